@@ -74,8 +74,8 @@ int init_from_compose(const std::string& compose_file, const std::string& out) {
       "what was accepted, and a check that looks for it afterwards:");
   text += R"(  "test": "./orders {node} {id} {shared}", "finally": "./audit {node} {shared}")"
           "\n";
-  say(R"(For a queue, a "client" and "workload": "jobs" do that. If recovery takes more than 30 s, )"
-      R"(set "recover_within_ms". Then:)");
+  say(R"(For a queue, a "client" and "workload": "jobs" do that. If recovery takes more )"
+      R"(than 30 s, set "recover_within_ms". Then:)");
   const std::string next = "  quorate sweep " + reports::shell_word(out);
   return exit_code(kFine, print(text + reports::printable(as_typed(next)) + '\n'));
 }

@@ -84,7 +84,7 @@ std::string site_text(const PlannedFault& fault) {
   const std::string site = reading::shown(fault.site, kLongest);
   if (fault.kind == FaultKind::stall) return ", only after " + site;
   if (fault.kind != FaultKind::fail_call) return ", right after " + site;
-  return ": " + (fault.nth > 1 ? "number " + std::to_string(fault.nth) + " of " : "the next ") + site;
+  return (fault.nth > 1 ? ": number " + std::to_string(fault.nth) + " of " : ": the next ") + site;
 }
 
 std::string sides_text(const Sides& sides, const Topology& topology) {

@@ -72,10 +72,12 @@ void FirstStart::plan_stages() {
     founders |= role.founders;
     stages_.push_back({role.founders, system_.role_settings.at(role.name).after});
     std::deque<Step>& steps = stages_.back().steps;
-    for (const NodeId node : EachOf{role.founders})
-      for (const SystemCommand& command : system_.nodes[node.value() - 1].init)
+    for (const NodeId node : EachOf{role.founders}) {
+      const System::Node& own = system_.nodes[node.value() - 1];
+      for (std::size_t nth = 0; nth < own.init.size(); ++nth)
         steps.push_back(
-            {node.value(), &command, system_.settings_of(node).is_once ? "`run`" : "`init`"});
+            {node.value(), &own.init[nth], nth < own.one_time_runs ? "`run`" : "`init`"});
+    }
     for (const NodeId node : EachOf{role.founders})
       if (const auto& ready = system_.nodes[node.value() - 1].ready)
         steps.push_back({node.value(), &*ready, kReadyKey});
@@ -184,6 +186,10 @@ void FirstStart::take_exit(Party node, const Exit& exit) {
     kill(node);
     own.restarts_at = now() + milliseconds(system_.failover_ms / 2 << std::min(own.restarts++, 2));
   }
+  // A later try may succeed, but no crash of this kind is a matter of waiting.
+  if (const ObservedOutput& output = nodes_[node].output;
+      !exit.command.is_of_node() && output.process_end(node, exit).ending == Ending::memory_fault)
+    reported_.exits.push_back({node, exit, output});
   for (Stage& stage : stages_)
     if (stage.runs_on(node)) end_try(stage, exit);
 }

@@ -15,9 +15,8 @@ subdir('suite')
 subdir('tests')
 program_sources = files(
   'bench.cc', 'calm_cluster.cc', 'confirm.cc', 'first_start.cc', 'learn_sites.cc',
-  'lone_command.cc',
-  'lone_machine.cc', 'program_kind.cc', 'real_run.cc', 'real_steps.cc', 'simulated_cluster.cc',
-  'survey.cc', 'trial_run.cc')
+  'lone_command.cc', 'lone_machine.cc', 'program_kind.cc', 'real_run.cc', 'real_steps.cc',
+  'simulated_cluster.cc', 'survey.cc', 'trial_run.cc')
 
 # The interface of system calls mixes signed and unsigned numbers throughout.
 program_args = cpp.get_supported_arguments('-Wno-sign-conversion')

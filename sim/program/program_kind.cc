@@ -196,7 +196,8 @@ std::string ProgramKind::remark_on_cache(const Scenario& scenario, std::uint64_t
   for (FaultEntry& fault : rebooted.faults) fault.keeps_cache = false;
   const RunResult run = run_one(*this, rebooted, seed, {.checks_repeats = false});
   if (run.violated || !run.cannot_run.empty()) return {};
-  return R"(; this needs a restart without a reboot after a failed sync, which "without": "kept_cache" leaves out)";
+  return "; this needs a restart without a reboot after a failed sync, "
+         R"(which "without": "kept_cache" leaves out)";
 }
 
 std::string ProgramKind::remark_on_disk(const Scenario& scenario, std::uint64_t seed) const {

@@ -24,6 +24,7 @@ class RealCluster final : public ProgramCluster {
   std::optional<real::RealMachines> machines;
 
  private:
+  bool is_waiting_free() const override { return false; }
   Machines& make_machines(MachineEvents& events) override {
     const auto note_call = [this](Party node, const CallClass& call, int error) {
       run().recorder->note_routine(NodeId(node),

@@ -104,8 +104,8 @@ const Fields<FaultEntry>& all_keys() {
       field("survives_percent", &FaultEntry::survives_percent, whole(0, 100),
             "how much of the unsynced bytes survives"),
       field("torn", &FaultEntry::torn, of_kind(ShapeKind::flag),
-            "whether the last surviving bytes are damaged; for a kill of programs, whether it ends a "
-            "write between two pages"),
+            "whether the last surviving bytes are damaged; for a kill of programs, whether it "
+            "ends a write between two pages"),
       field("kills", &FaultEntry::kills, of_kind(ShapeKind::flag),
             "whether only the process ends: its machine keeps everything that was written, synced "
             "or not"),
@@ -244,8 +244,8 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
       kind.kind == FaultKind::kill_process)
     table.add(field("relapses", &RandomFault::then_loses_power, of_kind(ShapeKind::flag),
                     {"for `crash`: the node is killed, restarts, answers 1 to 6 requests, and then "
-                     "loses power; for `fail_sync`: the node is killed 5 to 80 ms later; at a site: it "
-                     "crashes a few steps later",
+                     "loses power; for `fail_sync`: the node is killed 5 to 80 ms later; at a "
+                     "site: it crashes a few steps later",
                      kUsersCode}));
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),

@@ -36,7 +36,8 @@ std::string_view to_text(Moment moment) {
   return word_of(moment,
                  {"append",   "sync",       "ship",      "ack",      "reply",   "commit",  "vote",
                   "election", "truncation", "snapshot",  "transfer", "install", "start",   "repair",
-                  "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery", "error"});
+                  "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery",
+                  "error"});
 }
 
 }  // namespace quorate::sim

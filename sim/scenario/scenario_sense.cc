@@ -132,7 +132,7 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
   if (fault.nth > 1 && fault.site.empty() && fault.fault != FaultKind::fail_call)
     at.key("nth").complain("has no effect without `site`");
   if (!fault.site.empty() && (fault.holds || fault.sites != Sites::many))
-    at.key("site").complain("has no effect together with `holds` or `sites`; leave out one of them");
+    at.key("site").complain("has no effect together with `holds` or `sites`; leave out one");
   if (fault.holds && fault.sites != Sites::many)
     at.key("sites").complain("has no effect together with `holds`; leave out one of them");
   if (fault.holds) check_holds(fault, at.key("holds"));

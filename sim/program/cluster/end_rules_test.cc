@@ -6,11 +6,11 @@ namespace quorate::sim::program::end_rules_test {
 
 // A letter for each Ending: success, code 1, another code, killed, SIGPIPE, assertion, segfault.
 // "." is ordinary, "V" a violation, "K" one that keeps ending, and "?" no verdict. An excuse has
-// its first letter ("e": an error of the disk, "x": `restarts`).
+// its first letter ("e": an error of the disk, "p": a lost process, "x": `restarts`).
 std::string row_of(Owner owner, const Circumstances& now) {
   std::string row;
   for (int ending = 0; ending <= static_cast<int>(Ending::memory_fault); ++ending)
-    row += ".VK?dsrnexl"[static_cast<int>(judge_end({owner, static_cast<Ending>(ending)}, now))];
+    row += ".VK?dsrnepxl"[static_cast<int>(judge_end({owner, static_cast<Ending>(ending)}, now))];
   return row;
 }
 
@@ -24,6 +24,7 @@ TEST_CASE("ends: the table") {
       {{},                                               "VVVVVVV", ".....VV"},
       {{.restarts = true},                               "xxxxVxV", ".....xV"},
       {{.had_disk_error = true},                         "eeeeVeV", ".....eV"},
+      {{.has_lost_process = true},                       "ppppppV", ".....pV"},
       {{.may_be_removed = true},                         "rrrrVrV", ".....rV"},
       {{.is_newcomer = true},                            "nnVVVVV", ".....VV"},
       {{.is_stopping = true},                            ".ss.VVV", ".....VV"},
@@ -36,7 +37,7 @@ TEST_CASE("ends: the table") {
       {{.is_stopping = true, .may_need_io_uring = true}, ".ss.V?V", ".....VV"},
       {{.is_stopping = true, .had_disk_error = true},    ".ss.VeV", ".....eV"},
       {{.is_newcomer = true, .restarts = true},          "nnxxVxV", ".....xV"},
-      {{false, true, true, true, true, true},            ".ss.VrV", ".....rV"}}) {
+      {{false, true, true, true, true, false, true},     ".ss.VrV", ".....rV"}}) {
     // clang-format on
     CHECK(row_of(Owner::node, row.circumstances) == row.of_node);
     CHECK(row_of(Owner::child, row.circumstances) == row.of_child);

@@ -51,7 +51,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
        .replicas_agree = system.promises.contains("replicas_agree"),
        .failover = milliseconds(system.failover_ms),
        .waits_for_writes = true,
-       .looks_on = !drill_of(*run.scenario)});
+       .looks_on = is_waiting_free() && !drill_of(*run.scenario)});
   output_ = ObservedOutput(system.roles);
   observations_.clear();
   assertions_ = machines_->warm_up().assertions;

@@ -45,6 +45,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
  protected:
   // For run(). They must stay until the next call.
   virtual Machines& make_machines(MachineEvents& events) = 0;
+  // False: time passes at its real speed.
+  virtual bool is_waiting_free() const { return true; }
 
   const System& system() const { return machines_->system(); }
   const ObservedOutput& output() const { return output_; }

@@ -52,6 +52,9 @@ class Trial final : NodeKind {
   Trial(const std::string& keys, const std::string& faults, Script script = {})
       : NodeKind("puppets"), machines(R"({"run": "sleep 1", "finally": "true")" + keys + '}') {
     machines.script = std::move(script);
+    for (const Role& role : machines.system().roles)
+      for (const NodeId node : EachOf{machines.system().starts_early ? role.founders : 0})
+        machines.start_node(node, machines.system().nodes[node.value() - 1].run);
     const ProgramFormat format(machines.system(), [](const std::string&) {});
     const Scenario scenario =
         read_scenario(format, R"({"about": "A test.", "faults": [)" + faults + "]}", "s.json");

@@ -50,7 +50,14 @@ void LayerTree::apply(Chunks tar, const std::string& digest) {
     require_within_size(streamed += chunk.size());
     return chunk;
   });
-  ArchiveReader reader(Chunks(std::ref(digested)), ArchiveReader::Format::tar);
+  // umoci writes layers that end with the last byte of a file. The digest shows any other cut.
+  static constexpr std::array<char, 2048> kEndOfTar{};
+  std::string_view padding(kEndOfTar.data(), kEndOfTar.size());
+  const auto padded = [&] {
+    const std::string_view chunk = digested();
+    return chunk.empty() ? std::exchange(padding, {}) : chunk;
+  };
+  ArchiveReader reader(Chunks(padded), ArchiveReader::Format::tar);
   while (archive_entry* const entry = reader.next()) add(entry, reader);
   if (digested.sha256() != digest)
     throw DamagedArchive("its SHA-256 is not the one in the image's configuration");

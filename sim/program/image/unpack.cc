@@ -7,10 +7,10 @@
 
 #include <cstring>
 #include <fstream>
+#include <iostream>
 
 #include "core/base/bad_input.h"
 #include "core/base/fd.h"
-#include "sim/commands/cli.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
 #include "sim/program/image/layer_tree.h"
@@ -78,7 +78,7 @@ void write_in_cache(const fs::path& file, const std::string& bytes) {
 void add_to_cache(const Package& package, const Manifest& manifest, const fs::path& entry) {
   const CacheLock lock(entry);
   if (fs::exists(entry)) return;
-  cli::complain("unpacking an image into " + entry.string());
+  std::cerr << "quorate: unpacking an image into " << entry.string() << '\n';
   LayerTree tree(lock.scratch / "contents");
   for (const Manifest::Layer& layer : manifest.layers) {
     try {

@@ -110,6 +110,7 @@ struct Socket {
   }
   int option(int level, int name, int otherwise = 0) const;
   int tcp_option(int name) const;             // with Linux's default
+  Duration patience() const;                  // with a segment that does not get through
   std::optional<int> linger_seconds() const;  // nothing: SO_LINGER is off
   std::size_t buffer_size(int name) const;    // SO_SNDBUF or SO_RCVBUF
   std::size_t largest_record() const;         // or datagram, of a Unix socket

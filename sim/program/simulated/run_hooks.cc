@@ -280,11 +280,14 @@ bool RunHooks::fails_call(const Call& call, CallError error) {
   const Party machine = call.machine.party;
   tell_of_error(machine, error == CallError::eio ? DiskError::failed_call : DiskError::full);
   if (run_recorder_ != nullptr) run_recorder_->fails(call.thread.id, error);
-  if (is_traced)
-    note(machine,
-         call.process.name + (error == CallError::eio ? " gets EIO for " : " gets ENOSPC for ") +
-             words_of_call(call),
-         Topic::trouble);
+  if (!is_traced) return true;
+  const auto number = static_cast<long>(call.thread.registers.rax);
+  const CallClass what = class_of(call, number);
+  note(machine,
+       call.process.name + (error == CallError::eio ? " gets EIO for " : " gets ENOSPC for ") +
+           (what.is_on_file() ? name_of_call(number) + "() of " + what.pattern
+                              : words_of_call(call)),
+       Topic::trouble);
   return true;
 }
 

@@ -27,12 +27,36 @@ constexpr std::pair<std::string_view, const char*> kReasonsByKey[] = {
     {"healthcheck.disable", R"(the image's own check still runs, unless you add "ready": "true")"},
     {"volumes_from", "machines share no disks"}};
 
-// Parts of the names of images whose own durability is seldom what a compose file is tested for.
-constexpr std::string_view kImagesOfPostgres[] = {"postgres", "postgis", "pgvector", "timescale"};
-constexpr std::string_view kImagesOfStores[] = {
-    "redis",         "valkey",     "mysql",      "mariadb",   "mongo", "rabbitmq",
-    "mosquitto",     "nats",       "kafka",      "zookeeper", "etcd",  "minio",
-    "elasticsearch", "opensearch", "clickhouse", "memcached"};
+// Images whose own durability is seldom what a compose file is tested for. The names are whole, as
+// "postgrest" and "redis-worker" are no stores.
+constexpr std::string_view kImagesOfPostgres[] = {"postgres", "postgresql",  "postgis",
+                                                  "pgvector", "timescaledb", "timescaledb-ha"};
+constexpr std::string_view kImagesOfStores[] = {"redis",
+                                                "redis-stack",
+                                                "redis-stack-server",
+                                                "valkey",
+                                                "mysql",
+                                                "mysql-server",
+                                                "mariadb",
+                                                "mongo",
+                                                "mongodb",
+                                                "rabbitmq",
+                                                "mosquitto",
+                                                "eclipse-mosquitto",
+                                                "nats",
+                                                "kafka",
+                                                "cp-kafka",
+                                                "zookeeper",
+                                                "cp-zookeeper",
+                                                "etcd",
+                                                "minio",
+                                                "elasticsearch",
+                                                "opensearch",
+                                                "clickhouse",
+                                                "clickhouse-server",
+                                                "memcached"};
+constexpr const char* kTmpfsIsOnDisk =
+    "these folders are on the disk, and keep their files when the service restarts";
 // A kill can leave these files empty, and then PostgreSQL refuses to start.
 constexpr const char* kBeforePostgres =
     R"(sh -c 'rm -f "$PGDATA/postmaster.pid" /var/run/postgresql/.s.PGSQL.*.lock; exec "$@"' sh )";
@@ -60,10 +84,19 @@ std::string line_of_words(const std::vector<std::string>& words) {
   return line;
 }
 
-bool is_among_images(const std::string& image, std::span<const std::string_view> parts) {
-  const std::string last = image.substr(image.rfind('/') + 1),
-                    name = last.substr(0, last.find(':'));
-  return std::ranges::any_of(parts, [&](std::string_view part) { return name.starts_with(part); });
+// `image` may be the path of an archive, such as images/postgres-17.tar.
+bool is_among_images(const std::string& image, std::span<const std::string_view> names) {
+  const std::string last = image.substr(image.rfind('/') + 1);
+  const std::string name = last.substr(0, last.find_first_of(":@."));
+  return std::ranges::count(names, name.substr(0, name.find_last_not_of("0123456789-_") + 1)) > 0;
+}
+
+std::int64_t replicas_in(const JsonValue* service) {
+  for (const JsonValue* const count :
+       {member_of(member_of(service, "deploy"), "replicas"), member_of(service, "scale")})
+    if (count != nullptr && count->number() != nullptr)
+      return std::clamp<std::int64_t>(count->number()->as_int64().value_or(1), 0, kMaxNodes);
+  return 1;
 }
 
 class ComposeTranslator {
@@ -75,6 +108,9 @@ class ComposeTranslator {
         folder_(std::move(folder)) {}
 
   Translation translate() {
+    for (const auto& [name, service] : services_)
+      if (replicas_in(&service) == 0) leave_out("every key", name, "the service has no replicas");
+    std::erase_if(services_, [](const JsonMember& one) { return replicas_in(&one.value) == 0; });
     if (services_.empty()) at_.complain("there are no services");
     for (const auto& [name, service] : services_) name_role(name);
     JsonObject roles;
@@ -86,8 +122,8 @@ class ComposeTranslator {
                             ". Remove the roles that your test does not need.");
     made_.system = {{"roles", std::move(roles)}, {"clients_ask", roles_.at(front_service())}};
     if (!hosts_.empty()) made_.system.push_back({"files", JsonObject{{"/etc/hosts", hosts_}}});
-    for (const auto& [source, services] : writers_)
-      if (services.size() > 1)
+    for (const auto& [source, services] : users_)
+      if (written_.contains(source) && (services.size() > 1 || replicas_of(*services.begin()) > 1))
         for (const std::string& service : services)
           leave_out("the volume " + source, service,
                     "machines share no disks, so each has its own copy");
@@ -127,12 +163,7 @@ class ComposeTranslator {
   }
 
   std::int64_t replicas_of(const std::string& service) const {
-    const JsonValue* const keys = find(services_, service);
-    for (const JsonValue* const count :
-         {member_of(member_of(keys, "deploy"), "replicas"), member_of(keys, "scale")})
-      if (count != nullptr && count->number() != nullptr)
-        return std::clamp<std::int64_t>(count->number()->as_int64().value_or(1), 1, kMaxNodes);
-    return 1;
+    return replicas_in(find(services_, service));
   }
 
   void add_host_name(const std::string& service, const std::string& name) {
@@ -273,9 +304,12 @@ class ComposeTranslator {
       else
         volumes.push_back(target);
       if (is_bind && !fs::exists(status)) empty_folders_.insert(shown_source);
-      if (!source.empty() && !fs::is_regular_file(status) &&
-          (!is_bind || member_of(&volume, "read_only") == nullptr))
-        writers_[shown_source].insert(name_);
+      if (text_member(&volume, "type") == "tmpfs") leave_out("tmpfs", name_, kTmpfsIsOnDisk);
+      if (!source.empty() && !fs::is_regular_file(status)) users_[shown_source].insert(name_);
+      if (member_of(&volume, "read_only") == nullptr)
+        written_.insert(shown_source);
+      else
+        leave_out("volumes.read_only", name_, "the machine may change its own copy");
     }
     for (const std::string kind : {"configs", "secrets"})
       for (const JsonValue& use : elements_of(take(kind))) {
@@ -293,7 +327,7 @@ class ComposeTranslator {
       }
     for (const std::string& folder : texts_in(member_of(service_, "tmpfs")))
       if (!is_machines_own(folder)) volumes.push_back(folder.substr(0, folder.find(':')));
-    if (take("tmpfs") != nullptr) leave_out("tmpfs", name_, "these folders are on the disk");
+    if (take("tmpfs") != nullptr) leave_out("tmpfs", name_, kTmpfsIsOnDisk);
     add("mounts", mounts);
     add("volumes", volumes);
     add("files", files);
@@ -321,6 +355,8 @@ class ComposeTranslator {
     machines_ += replicas_of(name_);
     if (replicas_of(name_) > 1) add("nodes", replicas_of(name_));
     add("ready", line_of_words(health_check_of(member_of(health, "test"))));
+    if (texts_in(member_of(health, "test")) == std::vector<std::string>{"NONE"})
+      leave_out("healthcheck.disable", name_);
     for (const auto& [key, value] : members_of(health))
       if (key != "test")
         leave_out("healthcheck." + key, name_,
@@ -330,6 +366,8 @@ class ComposeTranslator {
       add("restarts", true);
     else if (!stores_.contains(name_))
       unsupervised_.insert(name_);
+    if ((policy != nullptr ? text_member(policy, "condition") : restart).starts_with("on-failure"))
+      leave_out("on-failure", name_, "`restarts` also starts a service that has exited with 0");
     if (stores_.contains(name_)) add("without", JsonList{"power_loss", "disk_full"});
   }
 
@@ -364,12 +402,13 @@ class ComposeTranslator {
         unsupervised_,
         "These have no restart policy, so it is a violation if one ends, even when its database is "
         "away: ",
-        R"(. If something restarts them in production, add "restarts": true. If one is a one-time job, add "once": true.)");
+        R"(. If something restarts them in production, add "restarts": true. )"
+        R"(If one is a one-time job, add "once": true.)");
     note(empty_folders_, "These are missing here, and become empty folders: ", ".");
   }
 
   const JsonValue& project_;
-  const JsonObject& services_;
+  JsonObject services_;
   const Place& at_;
   const fs::path folder_;
   Translation made_;
@@ -377,8 +416,9 @@ class ComposeTranslator {
   std::vector<std::string> hosts_;            // lines of /etc/hosts
   std::int64_t machines_ = 0;
   std::map<std::pair<std::string, std::string>, std::set<std::string>>
-      left_out_;                                          // by key and reason
-  std::map<std::string, std::set<std::string>> writers_;  // by volume
+      left_out_;                                        // by key and reason
+  std::map<std::string, std::set<std::string>> users_;  // by volume
+  std::set<std::string> written_;  // those volumes that some service may change
   std::set<std::string> pulled_, built_, stores_, unsupervised_, empty_folders_;
   // Of the present service:
   std::string name_;

@@ -107,9 +107,24 @@ class RoleReader {
     for (const std::string& fault : file_["roles"][role.name]["without"].texts())
       if (fault.starts_with("client_"))
         without.at.complain(in_quotes(fault) + " strikes no role; leave it out at the top");
+    warn_of_replaced_faults(role);
     read(role, "once", settings.is_once);
     if (settings.is_once) make_one_time_job(role, settings);
     system_.roles.push_back(std::move(role));
+  }
+
+  // An empty list is clearly meant to replace the one at the top.
+  void warn_of_replaced_faults(const Role& role) {
+    const std::vector<std::string> own = file_["roles"][role.name]["without"].texts();
+    for (const std::string& fault : file_["without"].texts()) {
+      Offers more = role.offers;
+      leave_out({fault}, file_["without"].at, more);
+      if (!own.empty() && !fault.starts_with("client_") && more != role.offers)
+        system_.warnings.insert(
+            "the role " + role.name +
+            " has a `without` of its own, which replaces that at the top, so it still gets `" +
+            fault + '`');
+    }
   }
 
   // Its work is done before the faults begin.

@@ -278,7 +278,7 @@ class SystemReader {
       of_role["agree"].at.complain("this takes two or more nodes");
     if (!system_.settings_of(NodeId(id)).is_once) return;
     node.init.insert(node.init.begin(), node.run.begin(), node.run.end());
-    node.run.clear();
+    node.one_time_runs = std::exchange(node.run, {}).size();
     node.ready = node.agree = std::nullopt;
   }
 

@@ -45,6 +45,7 @@ struct RoleSettings {
 struct System {
   struct Node {
     std::vector<SystemCommand> setup, run, init;
+    std::size_t one_time_runs = 0;  // with `once`, `init` begins with the commands of `run`
     std::vector<SystemCommand> join, upgraded_run, upgraded_join;  // empty: not given
     std::optional<SystemCommand> agree, ready;
     TextsByName files;  // by absolute path

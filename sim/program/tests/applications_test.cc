@@ -24,7 +24,8 @@ struct Application : Programs {
     write("node.c", "long from;\n" + store + "int main() { from = time(0) + " +
                         std::to_string(seconds) + ", serve(); }");
     compile("node", "node.c");
-    return R"("nodes": 1, "run": "./node", "client": "resp://{address}:6379", "promises": "keeps_writes")";
+    return R"("nodes": 1, "run": "./node", "client": "resp://{address}:6379",
+        "promises": "keeps_writes")";
   }
 };
 
@@ -59,8 +60,10 @@ TEST_CASE_FIXTURE(Application,
 
 TEST_CASE_FIXTURE(Application, "applications: {shared} is one folder for all tests and `finally`") {
   write("test.sh", R"(set -e; test ! -e own; touch own
-      echo $2 >>$1/ids; echo >draft; mv draft $1/file-$2; mkdir $1/first 2>/dev/null && echo >>$1/firsts
-      flock $1/lock sh -c 'n=$(cat $0/count 2>/dev/null); sleep 0.01; echo $((n + 1)) >$0/count' $1)");
+      echo $2 >>$1/ids; echo >draft; mv draft $1/file-$2;
+        mkdir $1/first 2>/dev/null && echo >>$1/firsts
+      flock $1/lock sh -c 'n=$(cat $0/count 2>/dev/null); sleep 0.01;
+        echo $((n + 1)) >$0/count' $1)");
   write("audit.sh",
         "cd $1; echo all: $(wc -l <ids) $(cat count) $(ls file-* | wc -l) $(wc -l <firsts)");
   const std::string keys =
@@ -90,7 +93,8 @@ TEST_CASE_FIXTURE(Application,
                   "applications: each command of a list of tests runs, and needs evidence") {
   CHECK(replay(kIdleNode + std::string(R"("test": ["true", "true", "false"])")) == 1);
   compile_main(
-      R"(connect(socket(AF_INET, SOCK_STREAM, 0), &(struct sockaddr_in){AF_INET, 9, {inet_addr(argv[1])}}, 16);)");
+      R"(connect(socket(AF_INET, SOCK_STREAM, 0),
+        &(struct sockaddr_in){AF_INET, 9, {inet_addr(argv[1])}}, 16);)");
   write("system.json", '{' + std::string(kIdleNode) + R"("test": ["true", "./node {node}"]})");
   CHECK(run("$Q sweep calm system.json --seeds 2") == 4);
   CHECK(says("UNDECIDED: test (command 2)"));
@@ -117,6 +121,25 @@ TEST_CASE_FIXTURE(Application,
   CHECK(run("$Q sweep dense system.json --seeds 3") == 4);
   CHECK(with(R"("run": "sh -c 'echo no schema; exit 1'", "once": true)") == 2);
   CHECK((says("`run` fails again and again") && says("no schema")));
+  CHECK(with(R"("run": "true", "init": "false", "once": true)") == 2);
+  CHECK(says("`init` fails again and again"));
+  compile_main(R"(if (open("tried", O_CREAT | O_EXCL, 0600) >= 0) *(volatile int*)0 = 0;)");
+  for (const char* const job :
+       {R"("run": "./node", "once": true)", R"("run": "sleep 999", "init": "./node")"}) {
+    CHECK(with(job) != 0);
+    CHECK(says("signal 11"));
+  }
+}
+
+TEST_CASE_FIXTURE(Application, "applications: a role that still gets a fault left out at the top") {
+  const auto with = [&](const std::string& own) {
+    return replay(R"("finally": "true", "without": "crash", "roles": {"db": {"run": "sleep 999",
+        "without": )" +
+                  own + "}}");
+  };
+  CHECK((with(R"("power_loss")") == 0 && says("so it still gets `crash`")));
+  CHECK((with(R"(["crash", "pause"])") == 0 && lacks("still gets")));
+  CHECK((with("[]") == 0 && lacks("still gets")));
 }
 
 TEST_CASE_FIXTURE(Application,
@@ -137,7 +160,8 @@ TEST_CASE_FIXTURE(Application,
         R"({"run": "sh -c 'echo $A$B >ab; exec sleep 999'", "env": {"A": "a", "B": "b"},
       "ready": "grep ax ab", "without": "pause"})");
   const std::string keys =
-      R"("finally": "true", "without": "crash", "roles": {"db": {"from": "role.json", "env": {"B": "x"}}})";
+      R"("finally": "true", "without": "crash",
+        "roles": {"db": {"from": "role.json", "env": {"B": "x"}}})";
   CHECK(replay(keys) == 0);
   CHECK(replay(keys, R"(, "faults": [{"fault": "crash", "node": "db-1", "at_ms": 1}])") == 2);
   write("role.json", R"({"rnu": "true"})");
@@ -156,7 +180,8 @@ TEST_CASE_FIXTURE(Application, "applications: the shipped PostgreSQL keeps what 
   write("system.json", R"json({"roles": {"db": {"from": "postgresql"}}, "max_clients": 2,
       "env": {"PGHOST": "db", "PGUSER": "postgres", "PSQL": "{folder_of:initdb}/psql -Atq"},
       "init": "sh -c '$PSQL -c \"CREATE TABLE t (id int)\"'",
-      "test": "sh -c '$PSQL -c \"INSERT INTO t VALUES ({id})\" && echo {id} >>{shared}/ids; sleep 0.5'",
+      "test":
+        "sh -c '$PSQL -c \"INSERT INTO t VALUES ({id})\" && echo {id} >>{shared}/ids; sleep .5'",
       "finally": "sh -c '$PSQL -c \"TABLE t\" >rows && ! grep -vxFf rows {shared}/ids'"})json");
   CHECK(run("$Q sweep quick_restarts system.json --seeds 3 --need-drills") == 0);
   CHECK(says("the system loses its data: noticed by `finally`"));
@@ -165,7 +190,8 @@ TEST_CASE_FIXTURE(Application, "applications: the shipped PostgreSQL keeps what 
 TEST_CASE_FIXTURE(Application, "applications: faults of links fall on those that carry bytes" *
                                    Needs{"redis-server"}) {
   write("system.json", R"({"finally": "true", "roles": {"db": {"from": "redis"},
-      "worker": {"nodes": 4, "run": "redis-cli -h db -r -1 -i 0.5 ping", "after": "db", "restarts": true}}})");
+      "worker": {"nodes": 4, "run": "redis-cli -h db -r -1 -i 0.5 ping",
+        "after": "db", "restarts": true}}})");
   write("s.json", R"({"about": "A test.", "random_faults": {"window_ms": 500,
       "partition": {"chance_percent": 100, "count": 60, "for_ms": 5}}})");
   run("$Q replay s.json system.json --trace | grep FAULT >faults; wc -l <faults");

@@ -9,7 +9,8 @@ using Json = nlohmann::json;
 
 // In the form that `docker compose config --format json` writes.
 constexpr const char* kProject = R"json({"name": "shop", "services": {
-  "Migrate.x": {"build": {"context": "HERE"}, "entrypoint": [], "command": ["sh", "-c", "echo 'a b'"],
+  "Migrate.x": {"build": {"context": "HERE"}, "entrypoint": [],
+             "command": ["sh", "-c", "echo 'a b'"],
                 "depends_on": {"db": {"condition": "service_healthy"}}},
   "api": {"build": {"context": "HERE"}, "command": ["--id", "{id}"], "entrypoint": null,
           "depends_on": {"Migrate.x": {"condition": "service_completed_successfully"}},
@@ -17,11 +18,14 @@ constexpr const char* kProject = R"json({"name": "shop", "services": {
           "links": ["db:database"], "networks": {"default": {"aliases": ["www"]}}, "user": "app",
           "ports": [{"target": 80}], "cap_add": ["NET_ADMIN"],
           "volumes": [{"type": "volume", "source": "data", "target": "/data"}]},
-  "db": {"image": "postgres:17", "restart": "unless-stopped", "environment": {"PW": "s3cr$$t", "NONE": null},
+  "db": {"image": "postgres:17", "restart": "unless-stopped",
+             "environment": {"PW": "s3cr$$t", "NONE": null},
          "healthcheck": {"test": ["CMD-SHELL", "pg_isready -U $$USER"], "interval": "5s"},
-         "configs": [{"source": "note", "target": "/note"}], "secrets": [{"source": "pw", "target": "pw"}],
+         "configs": [{"source": "note", "target": "/note"}],
+             "secrets": [{"source": "pw", "target": "pw"}],
          "volumes": [{"type": "volume", "source": "data", "target": "/var/lib/postgresql/data"},
-                     {"type": "bind", "source": "HERE/s.json", "target": "/etc/s", "read_only": true}]}},
+                     {"type": "bind", "source": "HERE/s.json", "target": "/etc/s",
+             "read_only": true}]}},
   "configs": {"note": {"content": "hi $${x}"}}, "secrets": {"pw": {"file": "HERE/s.json"}}})json";
 
 struct Compose : Programs {
@@ -40,12 +44,17 @@ TEST_CASE_FIXTURE(Compose, "compose: each service becomes a role") {
   CHECK(system["roles"]["db"]["run"].get<std::string>().ends_with("sh {entrypoint} {cmd}"));
   system["roles"]["db"].erase("run");
   CHECK(system == Json::parse(R"json({"clients_ask": "api", "roles": {
-      "migrate_x": {"image": "shop-Migrate.x", "run": "sh -c 'echo '\\''a b'\\'''", "after": ["db"], "once": true},
-      "api": {"image": "shop-api", "run": "{entrypoint} --id '{\\id}'", "user": "app", "volumes": ["/data"],
+      "migrate_x": {"image": "shop-Migrate.x", "run": "sh -c 'echo '\\''a b'\\'''",
+             "after": ["db"], "once": true},
+      "api": {"image": "shop-api", "run": "{entrypoint} --id '{\\id}'", "user": "app",
+             "volumes": ["/data"],
               "after": ["migrate_x"], "nodes": 2},
-      "db": {"image": "postgres:17", "env": {"PW": "s3cr$t"}, "ready": "/bin/sh -c 'pg_isready -U $USER'",
-             "mounts": {"/etc/s": "s.json", "/run/secrets/pw": "s.json"}, "files": {"/note": "hi ${x}"},
-             "volumes": ["/var/lib/postgresql/data"], "restarts": true, "without": ["power_loss", "disk_full"]}},
+      "db": {"image": "postgres:17", "env": {"PW": "s3cr$t"},
+             "ready": "/bin/sh -c 'pg_isready -U $USER'",
+             "mounts": {"/etc/s": "s.json", "/run/secrets/pw": "s.json"},
+             "files": {"/note": "hi ${x}"},
+             "volumes": ["/var/lib/postgresql/data"], "restarts": true,
+             "without": ["power_loss", "disk_full"]}},
       "files": {"/etc/hosts": ["{address:migrate_x-1} Migrate.x", "{address:db-1} database",
                                "{address:api-1} www", "{address:api-2} www"]}})json"));
 }
@@ -58,6 +67,24 @@ TEST_CASE_FIXTURE(Compose, "compose: what is not carried over is listed, and no 
     CHECK(says(words));
   CHECK((out + err).find("s3cr") == std::string::npos);
   CHECK(run("$Q init compose.json") == 2);  // it overwrites nothing
+}
+
+TEST_CASE_FIXTURE(Compose, "compose: so is a key that is carried over only in part") {
+  REQUIRE(init(R"({"services": {
+      "a": {"image": "postgrest/postgrest:12", "restart": "on-failure:3",
+             "healthcheck": {"test": ["NONE"]},
+            "volumes": [{"type": "tmpfs", "target": "/run"},
+             {"type": "bind", "source": "HERE", "target": "/in"}]},
+      "b": {"image": "redis-worker", "depends_on": {"off": {}},
+            "volumes": [{"type": "bind", "source": "HERE", "target": "/out", "read_only": true}]},
+      "c": {"image": "c", "scale": 2,
+             "volumes": [{"type": "volume", "source": "v", "target": "/v"}]},
+      "off": {"image": "off", "deploy": {"replicas": 0}}}})") == 0);
+  for (const char* const words :
+       {"on-failure of a", "healthcheck.disable of a", "tmpfs of a", "volumes.read_only of b",
+        "the volume . of a, b", "the volume v of c", "every key of off"})
+    CHECK(says(words));
+  CHECK(run("grep -E 'without|off|postmaster' system.json") == 1);
 }
 
 TEST_CASE_FIXTURE(Compose, "compose: a file in another form is refused") {
@@ -73,7 +100,8 @@ TEST_CASE_FIXTURE(Compose, "compose: YAML is read by docker's own tool") {
   CHECK(run(init) == 2);
   CHECK(says("docker compose config --format json"));
   write("tools/docker-compose", R"(#!/bin/sh
-      [ "$1" = version ] || [ "$*" = '--file compose.yaml config --format json' ] && echo '{"services": {"a": {"image": "b"}}}')");
+      [ "$1" = version ] || [ "$*" = '--file compose.yaml config --format json' ] &&
+             echo '{"services": {"a": {"image": "b"}}}')");
   CHECK(run("chmod +x tools/*; " + init) == 0);
   CHECK(Json::parse(text_of("system.json"))["roles"]["a"]["image"] == "b");
 }
@@ -82,10 +110,11 @@ TEST_CASE_FIXTURE(Images, "compose: its words reach the programs as they are" * 
   write("compose.json",
         R"json({"services": {"a": {"image": "./root", "restart": "always", "container_name": "box",
       "environment": {"A": "{address} $${id} {here} 'x'"},
-      "command": ["sh", "-c", "sleep 2.5; echo \"$$A\" \"$$0\" $$(cat /etc/hosts); sleep 99", "{id} > \\"]}}})json");
-  REQUIRE(
-      run(R"($Q init compose.json && sed -i 's/"clients_ask"/"finally": "true", &/' system.json)") ==
-      0);
+      "command": ["sh", "-c",
+             "sleep 2.5; echo \"$$A\" \"$$0\" $$(cat /etc/hosts); sleep 99",
+             "{id} > \\"]}}})json");
+  REQUIRE(run(R"($Q init compose.json &&
+             sed -i 's/"clients_ask"/"finally": "true", &/' system.json)") == 0);
   CHECK(run("$Q replay s.json system.json --trace") == 0);
   CHECK((says(R"({address} ${id} {here} 'x' {id} > \)") && says("127.0.1.1 box")));
 }

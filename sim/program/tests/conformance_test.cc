@@ -4,7 +4,7 @@
 TEST_CASE("conformance: calls give the results that Linux gives, and each call is tried") {
   Programs programs;
   for (const std::string name : {"files", "sockets", "processes", "variants", "machine", "proc",
-                                 "ipv6", "pidfds", "rarities"}) {
+                                 "ipv6", "pidfds", "options", "rarities"}) {
     programs.compile("node", "conformance/" + name + ".c");
     programs.compile("fixed", "conformance/" + name + ".c", "-static");
     REQUIRE(programs.run("mkdir " + name + " && cd " + name + " && ../node </dev/null") == 0);

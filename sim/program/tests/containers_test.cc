@@ -1,5 +1,7 @@
 // Machines with an image: their files and users, in the simulator and with real processes.
 #include "sim/program/tests/images_fixture.h"
+
+#include <map>
 #include "sim/program/tests/sandbox_fixture.h"
 
 namespace quorate::sim::program::containers_test {
@@ -10,8 +12,10 @@ constexpr const char* kRoot = R"("image": "./root")";
 constexpr const char* kBecomesUser = R"sh(
     test $(id -u) = 0; test "$(pwd) $HOME $HOSTNAME" = "/ /root node-1"; test ! -e /usr/bin/cc
     mkdir /srv/store; chown app:app /srv/store; echo x >>/etc/passwd
-    su app -c 'set -e; test "$(id -u) $(id -G)" = "70 71 50"; echo 1 >/srv/store/a; echo 2 >/dev/stderr
-               ! touch /srv/b; ! touch /etc/group; ! chown root /srv/store/a; ! su root -c true </dev/null'
+    su app -c 'set -e; test "$(id -u) $(id -G)" = "70 71 50";
+               echo 1 >/srv/store/a; echo 2 >/dev/stderr
+               ! touch /srv/b; ! touch /etc/group; ! chown root /srv/store/a;
+               ! su root -c true </dev/null'
     test $(stat -c %u:%g /srv/store/a) = 70:71; test ! -e /srv/b)sh";
 
 // Links and dots stay within the image, and names that are open follow their copies.
@@ -19,16 +23,17 @@ constexpr const char* kChangesFiles = R"sh(
     test ! -e /srv/up/system.json; test -e /srv/up/etc/passwd; test -e /../../etc/group
     cd /etc; exec 3</etc/group; before=$(stat -c %i .); echo new >made; test -e /etc/made
     test $(stat -c %i .) = $before; rm group; test ! -e /etc/group; cat <&3
-    test "$(cat /conf/a /one)" = "$(echo a; echo a)"; echo b >/conf/a; rm /conf/a; test ! -e /srv/hidden/old
+    test "$(cat /conf/a /one)" = "$(echo a; echo a)";
+               echo b >/conf/a; rm /conf/a; test ! -e /srv/hidden/old
     ! touch /here/check.sh; test -d /store)sh";
 
 struct Containers : Images {
   std::string keys_with_mounts() {
     run("ln -s ../../.. root/srv/up; mkdir conf root/srv/hidden; echo a >conf/a; touch "
         "root/srv/hidden/old");
-    return kRoot +
-           std::string(
-               R"(, "volumes": "/store", "mounts": {"/conf": "conf", "/one": "conf/a", "/srv/hidden": "conf"})");
+    return kRoot + std::string(
+                       R"(, "volumes": "/store",
+               "mounts": {"/conf": "conf", "/one": "conf/a", "/srv/hidden": "conf"})");
   }
 };
 
@@ -86,6 +91,14 @@ TEST_CASE_FIXTURE(Containers,
   CHECK(run("mkdir -p far/away && cp -a root s.json system.json far/away && $Q replay s.json "
             "system.json --trace >near.txt && "
             "cd far/away && $Q replay s.json system.json --trace | diff - ../../near.txt") == 0);
+}
+
+TEST_CASE_FIXTURE(Containers,
+                  "containers: a program is found in a mount behind a link" * Needs{"busybox"}) {
+  write("start", "#!/bin/sh\nsleep 999\n");
+  write("system.json", R"({"nodes": 1, "image": "./root", "finally": "true", "run": "start",
+      "mounts": {"/link/start": "start"}, "env": {"PATH": "/srv:/bin"}})");
+  CHECK(run("chmod +x start && ln -s srv root/link && $Q replay s.json system.json") == 0);
 }
 
 TEST_CASE_FIXTURE(Containers, "containers: a mistake in their keys is named" * Needs{"busybox"}) {

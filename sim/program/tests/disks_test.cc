@@ -320,6 +320,36 @@ TEST_CASE("disks: a kill does not stop a write with O_DSYNC halfway, but a power
   CHECK(printed_under(slow + ',' + crash_at(900), writes, R"(show("f", 0))") == "-");
 }
 
+TEST_CASE("disks: a kill may end a write between two pages") {
+  const std::string kill = R"(, "restart_after_ms": 1, "kills": true, "site": "pwrite64 f")";
+  const std::string writes = R"(pwrite(make("f", 8192), memset(big, 'x', 200), 200, 4000))";
+  const std::string reads = R"(show("f", 4095), show("f", 4096))";
+  CHECK(printed_under(fault_at(0, "crash", kill), writes, reads) == "x x");
+  CHECK(printed_under(fault_at(0, "crash", kill + R"(, "torn": true)"), writes, reads) == "x -");
+}
+
+TEST_CASE("disks: what a failed sync has lost can be read only while the cache has it") {
+  const std::string fails = R"(const int file = make("f", 4096);
+      sleep(1), write(file, "x", 1), SAY(fsync(file));)";
+  CHECK(printed_under(fault_at(500, "fail_sync"), fails + R"(
+    static _Alignas(4096) char page[4096];
+    SAY(syncfs(file)), SAY(syncfs(file)), show("f", 0);
+    read(open("f", O_RDONLY | O_DIRECT), page, 4096), printf("%d ", *page);
+    posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED), show("f", 0))") == "EIO EIO ok x 0 -");
+  const std::string kill =
+      ',' + fault_at(2000, "crash", R"(, "restart_after_ms": 1, "kills": true)");
+  CHECK(printed_under(fault_at(500, "fail_sync") + kill, fails, R"(show("f", 0))") == "EIO -");
+  CHECK(printed_under(fault_at(500, "fail_sync", R"(, "keeps_cache": true)") + kill, fails,
+                      R"(show("f", 0))") == "EIO x");
+}
+
+TEST_CASE("disks: a write that finds no room may take some pages, and then the rest fails") {
+  CHECK(printed_under(fault_at(0, "fail_call", R"(, "error": "ENOSPC", "site": "write f")"), R"(
+    const int file = make("f", 0);
+    printf("%ld ", write(file, big, 9000)),
+    SAY(write(file, big, 808)), SAY(write(file, big, 9)))") == "8192 ENOSPC ok");
+}
+
 // MariaDB never syncs a log for which either is so.
 TEST_CASE(
     "disks: a file can't be mapped as persistent memory, and is not on the device of /dev/shm") {

@@ -53,6 +53,13 @@ TEST_CASE("file system: a file keeps what was synced, and a prefix of its later 
   CHECK(disk.outcomes({.survives_percent = 100}) == Outcomes{"f="});
 }
 
+TEST_CASE("file system: an overwrite may survive the loss of an earlier extension") {
+  TwoFiles disk;
+  disk.resize(disk.file, 3 * kSector, disk.now);
+  disk.put(disk.file, 0, "c");
+  CHECK(disk.outcomes({.survives_percent = 50, .unordered_bytes = kSector}).contains("f=cb g=x"));
+}
+
 TEST_CASE("file system: a write ends at a page, or at any sector if it is torn") {
   TestDisk disk;
   const InodeId file = disk.add("f");

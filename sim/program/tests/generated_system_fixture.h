@@ -164,7 +164,8 @@ class GeneratedSystem {
           R"("memory_mib": 64)", R"("max_calls": 5000000)", R"("follow": "k[0-9]+")",
           R"("max_clients": 2)", R"("without": "pause")", R"("corrupts": true)",
           R"("fsync_keeps_name": false)", R"("env": {"TIMER": "1"})",
-          R"("recover_within_ms": 7000)"})
+          R"("recover_within_ms": 7000)", R"("fails_opens": true)",
+          R"("choose": {"name": [1, 2]}, "env": {"NAME": "{name}"})"})
       if (is_drawn(12)) add(sound, keys);
     if (sound.contains("test") && is_drawn(30))
       sound["test"] = {sound["test"], "touch {shared}/{id}"};

@@ -13,6 +13,7 @@ void make_nodes(Programs& programs, const std::string& answer, const std::string
     #define reply(status, ...) dprintf(client, "HTTP/1.1 " status "\r\n\r\n", ##__VA_ARGS__)
     static char values[1000][99], path[99], news[99], line[200];
     const int listener = socket(AF_INET, SOCK_STREAM, 0), id = atoi(argv[1]);
+    setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     bind(listener, &(struct sockaddr_in){AF_INET, htons(8080)}, sizeof(struct sockaddr_in));
     sigignore(13), listen(listener, 9);
     for (FILE* in;; fclose(in)) {

@@ -1,6 +1,8 @@
 // Images in archives and OCI layouts, their layers, and the cache.
 #include "sim/program/tests/images_fixture.h"
 
+#include <vector>
+
 namespace quorate::sim::program::image_archives_test {
 
 class Archives : public Images {
@@ -8,10 +10,11 @@ class Archives : public Images {
   Archives() { add_layer("-C root ."); }
 
   // `arguments`: of tar.
-  void add_layer(const std::string& arguments, const std::string& compressor = "cat") {
+  void add_layer(const std::string& arguments, const std::string& compressor = "cat",
+                 const std::string& edit = "true") {
     const std::string file = "layer" + std::to_string(digests_.size());
-    REQUIRE(run("mkdir -p saved && tar --owner 0 --group 0 -cf plain " + arguments + " && " +
-                compressor + " <plain >saved/" + file) == 0);
+    REQUIRE(run("mkdir -p saved && tar --owner 0 --group 0 -cf plain " + arguments + " && " + edit +
+                " && " + compressor + " <plain >saved/" + file) == 0);
     digests_.push_back(digest_of("plain"));
     files_.push_back(file);
   }
@@ -31,10 +34,10 @@ class Archives : public Images {
     write("saved/manifest.json",
           R"([{"Config": "c.json", "RepoTags": ["app:v1"], "Layers": [)" + names + "]}]");
     write("m.json", R"({"config": )" + blob("saved/c.json") + R"(, "layers": [)" + blobs + "]}");
-    write(
-        "platforms.json",
-        R"({"manifests": [{"digest": "sha256:0", "platform": {"os": "linux", "architecture": "arm64"}}, )" +
-            blob("m.json", R"(, "platform": {"os": "linux", "architecture": "amd64"})") + "]}");
+    write("platforms.json",
+          R"({"manifests": [{"digest": "sha256:0",
+        "platform": {"os": "linux", "architecture": "arm64"}}, )" +
+              blob("m.json", R"(, "platform": {"os": "linux", "architecture": "amd64"})") + "]}");
     write("oci/index.json",
           R"({"manifests": [)" +
               blob("platforms.json",
@@ -95,13 +98,15 @@ TEST_CASE_FIXTURE(Archives, "images: layers add, replace and hide files, in each
 TEST_CASE_FIXTURE(Archives, "images: the configuration says what runs, and how it is stopped" *
                                 Needs{"busybox"}) {
   if (!pack(
-          R"json("Entrypoint": ["sh", "-c", "trap 'echo ends $0 $A $B $(id -u) $PWD; exit' USR1; touch up; sleep 99 & wait"],
-      "Cmd": ["{id}"], "Env": ["A=a", "B=b", "PATH=/bin"], "User": "app", "WorkingDir": "/w", "StopSignal": "SIGUSR1",
+          R"json("Entrypoint": ["sh", "-c",
+        "trap 'echo ends $0 $A $B $(id -u) $PWD; exit' USR1; touch up; sleep 99 & wait"],
+      "Cmd": ["{id}"], "Env": ["A=a", "B=b", "PATH=/bin"],
+        "User": "app", "WorkingDir": "/w", "StopSignal": "SIGUSR1",
       "Healthcheck": {"Test": ["CMD-SHELL", "test -e up"]})json"))
     return;
-  write(
-      "s.json",
-      R"({"about": "A test.", "faults": [{"at_ms": 1, "fault": "stop", "node": "node-1", "restart_after_ms": 1}]})");
+  write("s.json",
+        R"({"about": "A test.", "faults":
+        [{"at_ms": 1, "fault": "stop", "node": "node-1", "restart_after_ms": 1}]})");
   for (const auto& [keys, words] :
        {std::pair{"", "ends {id} a b 70 /w"},
         {R"(, "run": "{entrypoint} {id}", "env": {"B": "c"})", "ends 1 a c 70 /w"}}) {
@@ -129,6 +134,12 @@ TEST_CASE_FIXTURE(Archives, "images: a name or a hard link outside of the image 
   SUBCASE("a name") { add_layer("-P --transform 's|^|../../|' x"); }
   SUBCASE("a hard link") { add_layer("-P --transform 's|^x|../../x|RS' x y"); }
   if (pack()) CHECK(refuses("saved.tar", "outside of the image"));
+}
+
+TEST_CASE_FIXTURE(Archives, "images: a layer need not end with padding" * Needs{"busybox"}) {
+  write("note", "hello");
+  add_layer("note", "gzip", "truncate -s 517 plain");
+  if (pack()) CHECK(check(R"("image": "oci")", "test $(cat /note) = hello") == 0);
 }
 
 TEST_CASE_FIXTURE(Archives, "images: a wrong or damaged one is refused" * Needs{"busybox"}) {

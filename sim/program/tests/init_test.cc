@@ -7,6 +7,7 @@ namespace init_test {
 // Arguments: the start of a write's request, and the format of a read's answer.
 constexpr const char* kHttpServer = R"(
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   bind(listener, &(struct sockaddr_in){AF_INET, htons(8080), {htonl(0x7f000001)}}, 16);
   char value[99] = "";
   for (listen(listener, 9);;) {
@@ -35,6 +36,7 @@ constexpr const char* kBully = R"(
   const int id = atoi(argv[1]), beats = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
   const int listener = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
   bind(beats, &(struct sockaddr_in){AF_INET, htons(7000)}, 16);
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, 16), listen(listener, 99);
   char in[99], value[99] = "";
   for (int silence = id == 1 ? 1 << 20 : 0, led = 0, client = -1;; usleep(10000), silence += 10) {

@@ -10,7 +10,8 @@ struct Queue : Programs {
     write(
         "s.json",
         R"({"about": "A test.", "workload": {"clients": 1, "writes": 6}, "recover_within_ms": 6000,
-        "random_faults": {"window_ms": 1500, "crash": {"chance_percent": 100, "count": 4, "for_ms": 5}}})");
+        "random_faults": {"window_ms": 1500,
+            "crash": {"chance_percent": 100, "count": 4, "for_ms": 5}}})");
   }
   void promise(const std::string& promises) {
     write("system.json",
@@ -20,7 +21,8 @@ struct Queue : Programs {
   }
   // As the walk-through does.
   void fix_worker() {
-    run(R"(sed -i 's/brpop todo/blmove todo todo right right/; /lpush/a ask lrem todo 1 "$job" >/dev/null' worker.sh)");
+    run(R"(sed -i -e 's/brpop todo/blmove todo todo right right/' \
+      -e '/lpush/a ask lrem todo 1 "$job" >/dev/null' worker.sh)");
   }
 };
 
@@ -44,10 +46,12 @@ TEST_CASE_FIXTURE(Queue,
 TEST_CASE_FIXTURE(Queue, "jobs: a repetition counts that comes long after the faults" *
                              Needs{"redis-server"}) {
   fix_worker();
-  run(R"(sed -i '/^while/i [ ! -e started ] || { sleep 5; ask lpush todo job-1; }; touch started' worker.sh)");
+  run(R"(sed -i '/^while/i [ ! -e started ] || { sleep 5; ask lpush todo job-1; }; >started' \
+      worker.sh)");
   write("s.json",
         R"({"about": "A test.", "workload": {"clients": 1, "writes": 2}, "recover_within_ms": 9000,
-      "faults": [{"fault": "crash", "node": "worker-1", "kills": true, "at_ms": 2000, "restart_after_ms": 1}]})");
+      "faults": [{"fault": "crash", "node": "worker-1", "kills": true,
+            "at_ms": 2000, "restart_after_ms": 1}]})");
   promise(R"("at_most_once")");
   CHECK(run("$Q replay s.json system.json") == 1);
   CHECK(says("repeated job: job-1 was done 2 times"));
@@ -59,21 +63,25 @@ TEST_CASE_FIXTURE(Programs,
                   "jobs: the built-in HTTP client submits them, and reads a list in JSON") {
   compile_main(R"(
       const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
       bind(listener, &(struct sockaddr_in){AF_INET, htons(80)}, sizeof(struct sockaddr_in));
       char done[9999] = "", in[999], job[99];
       for (listen(listener, 9);;) {
         const int client = accept(listener, 0, 0);
         memset(in, 0, sizeof in);
-        for (int size = 0, got; !strstr(in, "\r\n\r\n") && (got = read(client, in + size, 99)) > 0;) size += got;
+        for (int size = 0, got; !strstr(in, "\r\n\r\n") && (got = read(client, in + size, 99)) > 0;)
+            size += got;
         const int is_submit = sscanf(in, "POST /%s", job) == 1;
         if (is_submit && strcmp(job, argv[1]) != 0) sprintf(done + strlen(done), ",\"%s\"", job);
-        dprintf(client, "HTTP/1.0 %d Yes\r\n\r\n{\"done\": [%s]}", is_submit ? 202 : 200, *done ? done + 1 : "");
+        dprintf(client, "HTTP/1.0 %d Yes\r\n\r\n{\"done\": [%s]}",
+            is_submit ? 202 : 200, *done ? done + 1 : "");
         close(client);
       })");
   for (const std::string dropped : {"none", "job-2"}) {
     write("system.json",
           R"({"nodes": 1, "run": "./node )" + dropped + R"(", "workload": "jobs", "client":
-        {"write": "POST http://{address}/{key}", "read": "GET http://{address}/", "value": "/done"}})");
+        {"write": "POST http://{address}/{key}", "read": "GET http://{address}/",
+            "value": "/done"}})");
     CHECK(run("$Q replay calm system.json") == (dropped == "none" ? 0 : 1));
     CHECK(says(dropped == "none" ? "at_least_once: " : "lost job: job-2"));
   }

@@ -216,6 +216,38 @@ TEST_CASE_FIXTURE(Machines, "machines: nodes reach each other over both versions
   CHECK(lines("", "--nodes 2") == "fd00::1:1\n::ffff:127.0.1.1\nECONNREFUSED\nENETUNREACH\n");
 }
 
+TEST_CASE("machines: an option of sockets that would need an effect is refused by name") {
+  Programs programs;
+  programs.compile_main(R"(const int fd = socket(AF_INET, SOCK_DGRAM, 0), on = 1;
+      setsockopt(fd, SOL_SOCKET, SO_ZEROCOPY, &on, sizeof on), printf("%m\n");)");
+  programs.run(Programs::kAlone + std::string("-- ./node"));
+  CHECK(programs.says("Protocol not available"));
+  CHECK(programs.says("the socket option SO_ZEROCOPY"));
+}
+
+TEST_CASE("machines: after `late_news` a node gets its messages with their own spacing") {
+  Programs programs;
+  programs.compile_main(R"(const int fd = socket(AF_INET, SOCK_DGRAM, 0);
+      const struct sockaddr_in first = {AF_INET, htons(7000), {inet_addr(argv[2])}};
+      while (*argv[1] == '2') sendto(fd, "", 1, 0, &first, sizeof first), usleep(20000);
+      bind(fd, &first, sizeof first);
+      for (struct timespec now, last = {0}; recv(fd, &argc, 1, 0); last = now) {
+        clock_gettime(CLOCK_MONOTONIC, &now);
+        if (now.tv_sec == last.tv_sec && now.tv_nsec - last.tv_nsec < 5e6) dprintf(1, "at once\n");
+      })");
+  const auto bunched_under = [&](const std::string& fault) {
+    programs.write("s.json", R"({"about": "A test.", "network": {"twice_percent": 0}, "faults": [
+        {"node": "node-1", "at_ms": 100, "for_ms": 300, "fault": )" +
+                                 fault + "}]}");
+    programs.run(
+        "$Q replay s.json --nodes 2 --client resp://{address}:1 --trace -- ./node {id} {address:1}"
+        " | sed '/^$/q' | awk '$1 < 600' | grep -c 'at once'");
+    return std::stoi(programs.out);
+  };
+  CHECK(bunched_under(R"("pause")") > 10);
+  CHECK(bunched_under(R"("late_news", "by_us": 1000)") <= 1);
+}
+
 TEST_CASE_FIXTURE(Machines, "machines: a client may begin by opening a socket of IPv6") {
   make_server("", "");
   write("client.c", R"(

@@ -87,11 +87,57 @@ TEST_CASE_FIXTURE(TwoMachines, "network: a partition holds bytes up, and keeps t
   pass(49);
   network.send(near, "two");
   network.close(near);
+  pass(158);
   CHECK(network.poll(far) == (POLLOUT | POLLWRNORM));
   pass(2);
   CHECK(received(far) == "one two");
   CHECK(far.is_read_shut);
   CHECK(far.error == 0);
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: after a partition, old bytes wait for their timer") {
+  const auto [near, far] = connection();
+  silence(1, 7000);
+  network.send(near, "old");
+  pass(7001);
+  const auto [later, its_peer] = connection();
+  network.send(later, "new");
+  pass(1);
+  CHECK(received(its_peer) == "new");
+  CHECK((network.resumes_at() - agenda.now).us() / 1000 == 6309);
+  pass(6300);
+  CHECK(far.in.empty());
+  pass(20);
+  CHECK(received(far) == "old");
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: a sender that hears no acknowledgement stops sending") {
+  const auto [near, far] = connection();
+  silence(2, 1000);
+  network.send(near, "one ");
+  pass(500);
+  network.send(near, "two");
+  pass(1000);
+  CHECK(received(far) == "one ");
+  pass(200);
+  CHECK(received(far) == "one two");
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: a server that closes first keeps its port for 60 s") {
+  const auto [near, far] = connection();
+  network.close(far);
+  network.close(*listener);
+  pass(59'000);
+  SUBCASE("until the time is over") {
+    CHECK_THROWS_AS(listen(), CallFails);
+    pass(1000);
+  }
+  SUBCASE("or its machine reboots") { network.lose_power(2); }
+  SUBCASE("or the connection is reset") {
+    network.send(near, "x");
+    pass(1);
+  }
+  CHECK_NOTHROW(listen());
 }
 
 TEST_CASE_FIXTURE(TwoMachines, "network: a reader makes room, and that is news for the writer") {

@@ -16,6 +16,7 @@ constexpr const char* kBank = R"(
     const int file = open("accounts", O_RDWR | O_CREAT | O_DSYNC, 0644);
     if (read(file, money, 8) < 8) money[0] = 100, pwrite(file, money, 8, 0);
     const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     bind(listener, &place, 16), listen(listener, 9);
     for (int client, amount;; close(client)) {
       setsockopt(client = accept(listener, 0, 0), SOL_SOCKET, SO_RCVTIMEO, &(long[]){0, 9000}, 16);

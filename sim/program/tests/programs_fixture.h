@@ -44,6 +44,7 @@ class Programs : public Shell {
     }
     void serve(void) {
       const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
       bind(listener, (void*)&(struct sockaddr_in){AF_INET, htons(6379)}, 16);
       signal(SIGPIPE, SIG_IGN), listen(listener, 99);
       for (pthread_t one;; pthread_detach(one))
@@ -71,6 +72,7 @@ class Programs : public Shell {
                    const std::string& more_keys = "") {
     compile_main(at_start + R"(
       const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
       bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, sizeof(struct sockaddr_in));
       for (listen(listener, 9);;) {
         const int client = accept(listener, 0, 0);

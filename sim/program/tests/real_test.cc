@@ -152,6 +152,63 @@ TEST_CASE_FIXTURE(RealRuns, "real: a full disk refuses the call that the simulat
   CHECK(err.find("CONFIRMED") != std::string::npos);
 }
 
+TEST_CASE_FIXTURE(RealRuns, "real: a write is cut short, and a single call fails") {
+  if (!can_make_namespaces()) return;
+  make_server(R"(const int file = creat("f", 0600);
+      usleep(20000);
+      if (write(file, (char[9000]){0}, 9000) == 8192 || rename("f", "g") < 0)
+        *(volatile int*)0 = 0;)",
+              "");
+  for (const auto& [keys, step] :
+       {std::pair{R"("site": "write f", "error": "ENOSPC")", "write only 8,192 bytes"},
+        {R"("site": "rename")", "fail with EIO"}}) {
+    write_scenario(R"({"fault": "fail_call", "node": "node-1", "at_ms": 5, )" + std::string(keys) +
+                   '}');
+    CHECK(replay("--report -") == 1);
+    CHECK(says("CONFIRMED"));
+    CHECK(says(step));
+  }
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: another descriptor of the file hears of a failed sync, too") {
+  if (!can_mount_images()) return;
+  make_server(R"(const int file = creat("f", 0600), other = open("f", O_RDONLY);
+      usleep(50000), write(file, "x", 1);
+      if (fsync(file) < 0 && fsync(other) < 0 && fsync(other) == 0) *(volatile int*)0 = 0;)",
+              "");
+  write_scenario(R"({"fault": "fail_sync", "node": "node-1", "at_ms": 30})");
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: the process that was killed in the simulation is killed") {
+  if (!can_make_namespaces()) return;
+  make_server(
+      R"(if (fork() == 0) for (int file = creat("f", 0600);; usleep(9000)) write(file, "", 1);
+      if (fork() == 0) wait(0), pause();
+      wait(0), *(volatile int*)0 = 0;)",
+      "");
+  write_scenario(
+      R"({"fault": "kill_process", "node": "node-1", "at_ms": 30, "for_ms": 100,
+        "site": "write f"})");
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a server without SO_REUSEADDR can't bind after a kill") {
+  if (!can_make_namespaces()) return;
+  make_server(R"(const int first = socket(AF_INET, SOCK_STREAM, 0);
+      if (bind(first, &(struct sockaddr_in){AF_INET, htons(6379)}, 16) < 0)
+        return perror("bind"), 3;
+      close(first);)",
+              "");
+  write_scenario(
+      R"({"fault": "crash", "kills": true, "node": "node-1", "at_ms": 25, "restart_after_ms": 1})");
+  CHECK(replay("--trace") == 1);
+  CHECK(says("CONFIRMED"));
+  CHECK(says("Address already in use"));
+}
+
 TEST_CASE_FIXTURE(RealRuns, "real: without root a kill is confirmed, and a power loss is refused") {
   if (!can_make_namespaces()) return;
   const std::string user =

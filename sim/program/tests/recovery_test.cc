@@ -81,6 +81,7 @@ TEST_CASE_FIXTURE(Recovery, "recovery: clients go on asking a node that has fail
   };
   compile_main(R"(const int own = socket(AF_INET, SOCK_STREAM, 0);
       if (argc > 1 && open("once", O_CREAT | O_EXCL, 0644) < 0) execv(argv[1], argv + 1);
+      setsockopt(own, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
       bind(own, &(struct sockaddr_in){AF_INET, htons(7000)}, 16), listen(own, 9), accept(own, 0, 0);
       abort();)");
   CHECK(with_second("./node") == 1);

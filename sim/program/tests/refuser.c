@@ -101,6 +101,7 @@ int main(int argc, char** argv) {
   signal(SIGPIPE, SIG_IGN);
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
   const struct sockaddr_in place = {AF_INET, htons(7000)};
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   if (bind(listener, (const struct sockaddr*)&place, sizeof place) != 0) return 3;
   listen(listener, SOMAXCONN);
   for (pthread_t thread;; pthread_detach(thread))

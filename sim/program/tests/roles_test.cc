@@ -18,6 +18,7 @@ struct Deployment : Programs {
     compile_main(R"(
       struct sockaddr_in place = {AF_INET, htons(80), {argc > 1 ? inet_addr(argv[1]) : 0}};
       const int own = socket(AF_INET, SOCK_STREAM, 0);
+      setsockopt(own, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
       if (argc == 1) sleep(1), bind(own, (void*)&place, 16), listen(own, 99), pause();
       if (connect(own, (void*)&place, 16) != 0) return puts("no database"), 1;
       if (argc > 2) pause();)");

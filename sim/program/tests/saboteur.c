@@ -72,6 +72,7 @@ static void plant_bug(void) {
 static int listen_on_port(void) {
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
   const struct sockaddr_in place = {AF_INET, htons(kPort)};
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   if (bind(listener, &place, sizeof place) != 0) exit(3);
   listen(listener, SOMAXCONN);
   return listener;

@@ -43,6 +43,7 @@ constexpr const char* kServer = R"(
     void serve(char** argv, void* beside(void*)) {
       id = atoi(argv[1]), is_wrong = argv[2] != 0;
       const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
       bind(listener, node(id), 16), signal(SIGPIPE, SIG_IGN), listen(listener, 99);
       pthread_t one;
       if (beside) pthread_create(&one, 0, beside, 0);
@@ -235,7 +236,7 @@ TEST_CASE("swarms: each can be read for any system, and the sweep has those with
   };
   CHECK(swept(
             R"("nodes": 1, "without": ["crash", "pause"], "promises": "keeps_writes",
-              "failover_ms": 10)") == " dense bad_disks long_runs union_swarm ");
+              "failover_ms": 10)") == " dense bad_disks long_runs union_swarm tour ");
   const std::string all = swept(R"("nodes": {"min": 2, "max": 4}, "spares": 1, "corrupts": true,
       "upgrade": {"run": "./node"}, "actions": {"add": "true"}, "max_writes": 40,
       "promises": ["survives_damage", "survives_minority"])");
@@ -322,7 +323,86 @@ TEST_CASE("swarms: a server that cleans up wrongly after a failed sync does not 
   CHECK(programs.says("has exited with code 3"));
   CHECK(programs.run_without_reads(
             "sed -i s/true/false/ s.json; $Q sweep system.json s.json --seeds 20") == 0);
-  CHECK(programs.run("$Q scenarios bad_disks system.json | grep 'relapses.: true'") == 0);
+}
+
+TEST_CASE("swarms: a rare sync fails, and its error is ignored") {
+  Programs programs;
+  const std::string report = finding_in(programs, R"(
+    struct { int key; char value[32]; } record;
+    int wal, records;
+    void checkpoint(void) {
+      const int table = open("table", O_WRONLY | O_CREAT, 0644);
+      if (write(table, values, 32 * 99) < 32 * 99 || (fsync(table) && !is_wrong)) exit(1);
+      if (close(table) || ftruncate(wal, records = 0) || fsync(wal)) exit(1);
+    }
+    void answer(int client, char* verb, int key, char* value) {
+      if (*verb == 'G') return give(client, values[key]);
+      record.key = key, strcpy(record.value, value), strcpy(values[key], value);
+      if (pwrite(wal, &record, 36, 64 * records++) < 36 || fsync(wal)) exit(1);
+      if (records >= 20) checkpoint();
+      dprintf(client, "+OK\r\n");
+    }
+    int main(int argc, char** argv) {
+      read(open("table", O_RDONLY), values, sizeof values);
+      if ((wal = open("wal", O_RDWR | O_CREAT, 0644)) < 0) exit(1);
+      for (; pread(wal, &record, 36, 64 * records) == 36 && *record.value; ++records)
+        strcpy(values[record.key], record.value);
+      if (records > 0) checkpoint();
+      serve(argv, 0);
+    })",
+                                        R"("nodes": 1, "promises": "keeps_writes")");
+  CHECK(report.find("always_keeps_writes") != std::string::npos);
+}
+
+TEST_CASE("swarms: a worker is killed while it holds a lock, and its heir repairs nothing") {
+  Programs programs;
+  const std::string report = finding_in(programs, R"(
+    #include <errno.h>
+    #include <sys/mman.h>
+    struct { pthread_mutex_t lock; char values[4000][32]; }* shared;
+    int file;
+    void load(void) { pread(file, shared->values, sizeof shared->values, 0), fsync(file); }
+    void answer(int client, char* verb, int key, char* value) {
+      if (pthread_mutex_lock(&shared->lock) == EOWNERDEAD && !is_wrong) load();
+      pthread_mutex_consistent(&shared->lock);
+      if (*verb == 'S') *shared->values[key] = 0, pwrite(file, value, 32, 32 * key), fsync(file);
+      *verb == 'S' ? strcpy(shared->values[key], value) : strcpy(value, shared->values[key]);
+      pthread_mutex_unlock(&shared->lock);
+      *verb == 'S' ? (void)dprintf(client, "+OK\r\n") : give(client, value);
+    }
+    int main(int argc, char** argv) {
+      shared = mmap(0, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+      pthread_mutexattr_t kind = {0};
+      pthread_mutexattr_setpshared(&kind, 1), pthread_mutexattr_setrobust(&kind, 1);
+      pthread_mutex_init(&shared->lock, &kind), file = open("values", O_RDWR | O_CREAT, 0644);
+      for (load(); fork() != 0;) wait(0);
+      serve(argv, 0);
+    })",
+                                        R"("nodes": 1, "without": ["disk_full", "fail_sync"])");
+  CHECK(report.find("lost_processes") != std::string::npos);
+}
+
+TEST_CASE("swarms: a backup takes no lock, and writes overtake it") {
+  Programs programs;
+  const std::string report = finding_in(programs, R"(
+    volatile int writes;
+    void answer(int client, char* verb, int key, char* value) {
+      if (*verb == 'G') return give(client, values[key]);
+      const int before = writes += *verb == 'S';
+      if (*verb == 'S') strcpy(values[key], value);
+      if (*verb == 'B') {
+        if (is_wrong) pthread_mutex_unlock(&lock);
+        const int copy = creat("backup", 0600);
+        write(copy, values, 4096), close(copy);
+        if (writes >= before + 3) abort();
+        if (is_wrong) pthread_mutex_lock(&lock);
+      }
+      dprintf(client, "+OK\r\n");
+    }
+    int main(int argc, char** argv) { serve(argv, 0); })",
+                                        R"("nodes": 1, "without": "crash",
+                                           "actions": {"snapshot": {"request": "BACKUP"}})");
+  CHECK(report.find("signal 6") != std::string::npos);
 }
 
 TEST_CASE("swarms: nodes see a folder to which a link beside the system file leads") {

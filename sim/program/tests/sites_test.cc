@@ -1,0 +1,107 @@
+// Faults that aim at the sites of programs, and what a sweep says of those.
+#include "sim/program/tests/programs_fixture.h"
+
+namespace quorate::sim::program::sites_test {
+
+// Each request syncs the log, and every fifth one the index. Only a restart syncs the file
+// `marker`.
+class Sites : public Programs {
+ public:
+  explicit Sites(const std::string& more_keys = "") {
+    make_server(R"(int requests = 0;
+        int put(const char* name) {
+          const int file = open(name, O_WRONLY | O_CREAT | O_APPEND, 0600);
+          const int result = file < 0 || write(file, (char[4096]){0}, 4096) < 0 || fsync(file);
+          if (result) perror(name);
+          return close(file), result;
+        }
+        void append(void) { put("log.1"); }
+        void checkpoint(void) { put("index"); }
+        if (access("log.1", F_OK) == 0) put("marker");)",
+                R"(append(); if (++requests % 5 == 0) checkpoint())",
+                R"(, "promises": [], "max_clients": 1, "max_value_bytes": 16)" + more_keys);
+  }
+
+  // Of 20 writes under that fault. Returns the exit code.
+  int trace(const std::string& fault) {
+    write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
+        "workload": {"clients": 1, "writes": 20, "think_us": 1000},
+        "faults": [{"node": "node-1", "at_ms": 0, )" +
+                        fault + "}]}");
+    return run(
+        "$Q replay s.json --system system.json --trace >trace; code=$?; cat trace; exit $code");
+  }
+  // How many lines of the trace have `text`, up to the first that has `end`.
+  int count_before(const std::string& text, const std::string& end) {
+    run("sed '/" + end + "/q' trace | grep -c '" + text + "'");
+    return std::stoi(out);
+  }
+};
+
+TEST_CASE_FIXTURE(Sites, "sites: a crash follows the nth call whose name begins with those words") {
+  CHECK(trace(R"("fault": "crash", "restart_after_ms": 1, "site": "fsync index", "nth": 2)") == 0);
+  CHECK(says("right after fsync index"));
+  CHECK(count_before("has synced /data/log.1", "FAULT") == 10);
+  CHECK(count_before("has synced /data/index", "FAULT") == 2);
+  trace(R"("fault": "crash", "restart_after_ms": 1, "site": "fsync ind")");
+  CHECK(count_before("FAULT", "digest") == 0);
+  CHECK(trace(R"("fault": "crash", "site": "sink index")") == 2);
+  CHECK(says("no system call"));
+}
+
+TEST_CASE_FIXTURE(Sites, "sites: one call fails, with the error that was asked for") {
+  trace(R"("fault": "fail_call", "site": "fsync index")");
+  CHECK(says("node gets EIO for fsync() of index"));
+  CHECK(count_before("Input/output error", "digest") == 1);
+  trace(R"("fault": "fail_call", "site": "write log.*", "error": "ENOSPC", "nth": 3)");
+  CHECK(says("log.1: No space left on device"));
+  CHECK(count_before("has synced /data/log.1", "No space") == 2);
+  // Linux has no such error for this call.
+  trace(R"("fault": "fail_call", "site": "close", "error": "ENOSPC")");
+  CHECK(count_before("gets ENOSPC", "digest") == 0);
+}
+
+TEST_CASE("sites: a file that exists fails to open only on request") {
+  for (const bool is_asked : {false, true}) {
+    Sites sites(is_asked ? R"(, "fails_opens": true)" : "");
+    sites.trace(R"("fault": "fail_call", "site": "openat log.*", "nth": 2)");
+    CHECK(sites.count_before("log.1: Input/output error", "digest") == (is_asked ? 1 : 0));
+  }
+}
+
+TEST_CASE("sites: an error is left out with the fault that it resembles") {
+  Sites sites(R"(, "without": "disk_full")");
+  CHECK(sites.trace(R"("fault": "fail_call", "error": "ENOSPC")") == 2);
+  CHECK(sites.says("the system is tested without `disk_full`"));
+  sites.run(
+      "for seed in $(seq 12); do $Q replay struck_sites --system system.json --seed $seed --trace; "
+      "done | grep -o 'will fail with [A-Z]*' | sort -u");
+  CHECK(sites.out == "will fail with EIO\n");
+}
+
+TEST_CASE_FIXTURE(Sites, "sites: threads are held at one site only") {
+  trace(R"("fault": "stall", "for_ms": 900, "by_us": 5000, "site": "write index")");
+  CHECK(count_before("is held for", "digest") > 0);
+  CHECK(count_before("is held for.* after write()", "digest") ==
+        count_before("is held for", "digest"));
+  CHECK(count_before("is held for", "digest") <= 4);
+}
+
+TEST_CASE_FIXTURE(Sites,
+                  "sites: a sweep strikes all, those of recovery too, in any number of jobs") {
+  const std::string sweep = "$Q sweep system.json struck_sites --details ";
+  run(sweep + "--seeds 1");
+  CHECK(says("Sites that were never struck"));
+  CHECK(says("crash: fsync marker < put"));
+  run(sweep + "--seeds 300 --jobs 1 | grep -E '^(digest|sites|Sites)'");
+  const std::string alone = out;
+  CHECK(says("struck by crash "));
+  CHECK_MESSAGE(alone.find("never") == std::string::npos, alone);
+  run(sweep + "--seeds 300 --jobs 3 | grep -E '^(digest|sites|Sites)'");
+  CHECK(out == alone);
+  run("for shard in 1 2; do " + sweep + "--seeds 300 --shard $shard/2 --results results; done " +
+      ">/dev/null; $Q merge results --system system.json | grep -E '^(digest|sites|Sites)'");
+  CHECK(out == alone);
+}
+
+}  // namespace quorate::sim::program::sites_test
