@@ -153,6 +153,12 @@ void map_answers(const JsonMapping& json, Answers& answers) {
   json["lost"].count(answers.lost);
 }
 
+JsonValue other_run_json(const OtherRun& run) {
+  return JsonObject{{"other_builds", run.other_builds},
+                    {"similar_runs", run.similar_runs},
+                    {"found_nearby", run.outcome == OtherRun::Outcome::fails_nearby}};
+}
+
 void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["scenario"].text(run.scenario);
   json["about"].text(run.about);
@@ -181,6 +187,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   if (json.has("explain", !run.explain.empty())) json["explain"].text(run.explain);
   if (json.has("page", !run.page.empty())) json["page"].text(run.page);
   map_confirmation(json, run.real);
+  if (run.other_run) json.derived("other_run", other_run_json(*run.other_run));
   if (run.why) json.derived("why", why_json(*run.why));
 }
 
@@ -263,6 +270,8 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   quickest["seed"].count(failure.quickest.seed);
   quickest["events"].count(failure.quickest.events);
   json["shrunk"].text_or_null(failure.shrunk);
+  if (json.has("shrunk_digest", !failure.shrunk.empty()))
+    json["shrunk_digest"].digest(failure.shrunk_digest);
   if (json.has("rare")) json["rare"].flag(failure.is_rare);
 }
 

@@ -3,7 +3,7 @@ reports_sources = files(
   'abbreviation.cc', 'confirmation.cc', 'cost_text.cc', 'cycle.cc', 'diagram.cc', 'drill_text.cc',
   'failover_text.cc', 'failure_rate.cc', 'failure_text.cc', 'history_lines.cc', 'json_report.cc',
   'junit_report.cc', 'labels.cc', 'mistakes_json.cc', 'mistakes_text.cc', 'observation.cc',
-  'page.cc', 'progress.cc', 'sarif_report.cc', 'source_line.cc', 'sweep_result.cc',
+  'other_run.cc', 'page.cc', 'progress.cc', 'sarif_report.cc', 'source_line.cc', 'sweep_result.cc',
   'sweep_text.cc', 'table.cc', 'test_outcome.cc', 'tests_text.cc', 'text_report.cc',
   'untested_text.cc', 'utf8.cc', 'violation_text.cc', 'words.cc', 'xml.cc')
 

@@ -17,6 +17,7 @@
 #include "reports/cycle.h"
 #include "reports/needed_hold.h"
 #include "reports/observation.h"
+#include "reports/other_run.h"
 #include "reports/promise_evidence.h"
 #include "reports/why_result.h"
 
@@ -114,6 +115,7 @@ struct ReplayResult {
   Observations observations = {};
   EvidenceByPromise evidence = {};  // of a run that has passed
   std::optional<Confirmation> real = {};
+  std::optional<OtherRun> other_run = {};  // of a kept failure
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

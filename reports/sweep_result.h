@@ -94,6 +94,7 @@ struct Failure {
   bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk
   std::uint64_t extreme_runs = 0;  // with a speed or a hold that tests need not stand
   std::string message = {};        // its sentence in the shrunk run, or else in the quickest
+  std::uint64_t shrunk_digest = 0;
   std::string test = {};  // of `quorate test`, which may have run among others; none up to 0.4.0
 };
 

@@ -59,6 +59,8 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
           reached_by(run) + evidence_text(run.evidence, 1) + ends_text(run.observations, SIZE_MAX) +
           untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
+  if (run.other_run && run.other_run->outcome == OtherRun::Outcome::passes)
+    text += '\n' + other_run_text(*run.other_run) + '\n';
   put(out, text);
 }
 

@@ -5,6 +5,9 @@
 #include "sim/cli/system_options.h"
 #include "sim/commands/as_typed.h"
 #include "sim/store/store_kind.h"
+#if QUORATE_RUNS_PROGRAMS
+#include "sim/program/cpu/own_place.h"
+#endif
 
 namespace quorate::cli {
 
@@ -19,6 +22,9 @@ bool is_program(const std::string& word) {
 }  // namespace
 
 int run(int argc, char** argv) {
+#if QUORATE_RUNS_PROGRAMS
+  sim::program::leave_room_for_programs(argv);
+#endif
   const Program bare{
       .name = "quorate",
       .help =

@@ -8,6 +8,7 @@
 #include "sim/cli/commands.h"
 #include "sim/commands/debugger.h"
 #include "sim/commands/failure_folder.h"
+#include "sim/commands/kept_replay.h"
 #include "sim/commands/out_file.h"
 #include "sim/explain/crash_stack.h"
 #include "sim/explain/replay.h"
@@ -168,11 +169,13 @@ int run_one_test(Command& command) {
   TestKind& kind = load_tests(command, {kept ? kept->scenario : given.test});
   if (!kind.covers(given.test) && !kept)
     throw BadInput("--test: the command has no test " + sim::reading::in_quotes(given.test));
-  const sim::Scenario scenario = sim::find_scenario(kind, given.test);
-  const std::uint64_t seed =
-      RunArguments{{}, value_of<std::string>(command, "--seed"), {}}.seed_of(scenario);
+  const sim::Scenario named = sim::find_scenario(kind, given.test);
+  const KeptReplay replay(
+      kind, named, RunArguments{{}, value_of<std::string>(command, "--seed"), {}}.seed_of(named));
+  const sim::Scenario& scenario = replay.scenario;
+  const std::uint64_t seed = replay.seed;
   if (given.variables.empty())
-    given.variables = scenario.cluster.own.get<sim::program::TestKeys>().variables;
+    given.variables = named.cluster.own.get<sim::program::TestKeys>().variables;
   if (!given.variables.empty() && given.variables != kind.invocation().fingerprint())
     complain(
         "warning: the environment variables differ from those of the sweep, so the run may differ, "
@@ -191,6 +194,7 @@ int run_one_test(Command& command) {
     complain(reports::printable("the test is skipped" + (reason->empty() ? "" : ": " + *reason)));
     return kUndecided;
   }
+  if (!replay.caveat().empty()) complain(replay.caveat());
   if (!run.violated && !run.is_given_up()) return kFine;
   complain(reports::printable(
       run.violated

@@ -11,10 +11,10 @@
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
-#include <thread>
 
 #include "reports/words.h"
 #include "sim/json/wording.h"
+#include "sim/workers/usable_processors.h"
 #include "sim/workers/wall_clock.h"
 
 namespace quorate::cli {
@@ -117,7 +117,7 @@ void complain(const std::string& message) {
 
 void set_name_in_messages(const std::string& name) { name_in_messages = name; }
 
-int default_jobs() { return static_cast<int>(std::max(1u, std::thread::hardware_concurrency())); }
+int default_jobs() { return sim::usable_processors(); }
 
 bool is_terminal(int descriptor) { return isatty(descriptor) == 1; }
 

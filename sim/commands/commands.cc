@@ -71,7 +71,8 @@ void add_mistake_option(Command& command, const sim::NodeKind& kind, std::string
 }
 
 void add_jobs_option(Command& command, int& to) {
-  command.add("--jobs", &to, "number of worker processes (default: one per core)").within(1, 1024);
+  command.add("--jobs", &to, "number of worker processes (default: one per usable core)")
+      .within(1, 1024);
 }
 
 void check_has_history(const sim::NodeKind& kind) {

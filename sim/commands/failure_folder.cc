@@ -91,6 +91,7 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
       .shrunk = failure.shrunk,
       .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>(),
       .real = failure.first ? failure.first->real : std::nullopt};
+  file.digest = failure.shrunk.empty() ? 0 : failure.shrunk_digest;
   set_place(file, failure.place, failure.message, result);
   set_known_assertions(file, result);
   file.rates = rates_to_keep(file, result);
@@ -111,6 +112,8 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     file.rates = updated_rates(file, kept, result);
     if (kept.shrunk.empty()) return file;
     file.shrunk = kept.shrunk;
+    file.digest = kept.story->digest;
+    file.build_ids = kept.story->build_ids;
     file.is_rare = kept.is_rare;
     file.version = result.version;
   } else if (const reports::Failure* failure = failure_of(kept, result)) {

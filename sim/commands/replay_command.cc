@@ -4,6 +4,7 @@
 
 #include "sim/commands/commands.h"
 #include "sim/commands/debugger.h"
+#include "sim/commands/kept_replay.h"
 #include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
 #include "sim/commands/sweep_progress.h"
@@ -87,8 +88,12 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
   if (!options.history.empty()) check_has_history(sound);
   std::optional<WaitProgress> progress(/*is_reticent=*/true);
   const UnderTest tested(sound, {run.file}, run.mistake);
-  const sim::Scenario& scenario = tested.scenarios.front();
-  const std::uint64_t seed = run.seed_of(scenario);
+  progress.reset();
+  const KeptReplay kept(tested.kind, tested.scenarios.front(),
+                        run.seed_of(tested.scenarios.front()));
+  const sim::Scenario& scenario = kept.scenario;
+  const std::uint64_t seed = kept.seed;
+  progress.emplace(/*is_reticent=*/true);
   if (options.gdb) progress.reset();
   if (options.gdb) return debug(tested.kind, scenario, seed, options.event, options.goes_on);
   std::optional<OutFile> page =
@@ -114,6 +119,7 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
     };
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed, how);
   progress.reset();
+  kept.add_to(result);
   if (tested.mistaken && result.violations.empty())
     result.unshown = {sim::run_one(sound, scenario, seed).digest == result.digest,
                       sim::command_that_shows_mistake(tested.kind)};

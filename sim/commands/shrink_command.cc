@@ -5,6 +5,7 @@
 #include "reports/violation_text.h"
 #include "reports/words.h"
 #include "sim/commands/commands.h"
+#include "sim/commands/kept_replay.h"
 #include "sim/commands/sweep_progress.h"
 #include "sim/explain/needed_holds.h"
 #include "sim/run/cannot_run.h"
@@ -26,7 +27,9 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
                const ShrinkArguments& limits) {
   constexpr std::uint64_t kUsualEffort = 6'000'000, kUsualCostlyRuns = 500;
   const UnderTest tested(sound, {options.file}, options.mistake);
-  const std::uint64_t seed = options.seed_of(tested.scenarios.front());
+  const KeptReplay kept(tested.kind, tested.scenarios.front(),
+                        options.seed_of(tested.scenarios.front()));
+  const std::uint64_t seed = kept.seed;
   catch_interrupts();
   sim::ShrinkOptions how{.interrupted = &interrupted(),
                          .effort = limits.lasts.empty() ? kUsualEffort : UINT64_MAX,
@@ -38,15 +41,15 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
   how.progress = [&progress](const std::string& is, std::uint64_t runs) {
     progress.doing(is + " left, after " + std::to_string(runs) + " runs");
   };
-  const std::optional<sim::Shrunk> shrunk =
-      sim::shrink(tested.kind, tested.scenarios.front(), seed, how);
+  const std::optional<sim::Shrunk> shrunk = sim::shrink(tested.kind, kept.scenario, seed, how);
   end_progress();
   if (!shrunk) {
     const sim::RunResult run =
-        sim::run_one(tested.kind, tested.scenarios.front(), seed, {.checks_repeats = false});
+        sim::run_one(tested.kind, kept.scenario, seed, {.checks_repeats = false});
     if (!run.cannot_run.empty()) throw sim::CannotRun(run.cannot_run);
     throw BadInput(options.file + ": with seed " + std::to_string(seed) +
-                   " no check is violated, so there is nothing to shrink");
+                   " no check is violated, so there is nothing to shrink" +
+                   (kept.caveat().empty() ? "" : ": it has " + kept.caveat()));
   }
   if (!print(sim::write_scenario(sound.format(), shrunk->scenario))) return kNotWritten;
   std::cerr << shrunk->violated.check << ": " << reports::printable(shrunk->violated.sentence)
@@ -54,7 +57,7 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
             << reports::counted(shrunk->events_before, "event") << "\n  after   " << shrunk->is
             << "; " << reports::counted(shrunk->events, "event") << " (" << shrunk->runs
             << " runs tried)\n";
-  if (const std::int64_t ms = tested.scenarios.front().recover_within_ms;
+  if (const std::int64_t ms = kept.scenario.recover_within_ms;
       shrunk->scenario.recover_within_ms < ms)
     std::cerr
         << "recover_within_ms is lowered to end the run sooner. To keep it as a test, put back "

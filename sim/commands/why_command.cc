@@ -1,5 +1,6 @@
 // why FILE [--seed N] [--runs N] [--for TIME] [--page OUT] [--json]
 #include "sim/commands/commands.h"
+#include "sim/commands/kept_replay.h"
 #include "sim/commands/page_file.h"
 #include "sim/commands/print_result.h"
 #include "sim/explain/replay.h"
@@ -21,14 +22,18 @@ struct WhyArguments {
 int run_why(const sim::NodeKind& sound, const RunArguments& run, const WhyArguments& options) {
   const std::int64_t lasts_us = parse_duration_us(options.lasts);
   const UnderTest tested(sound, {run.file}, run.mistake);
-  const sim::Scenario& scenario = tested.scenarios.front();
-  const std::uint64_t seed = run.seed_of(scenario);
+  const KeptReplay kept(tested.kind, tested.scenarios.front(),
+                        run.seed_of(tested.scenarios.front()));
+  const sim::Scenario& scenario = kept.scenario;
+  const std::uint64_t seed = kept.seed;
   std::optional<OutFile> page = page_file(options.page, {run.file});
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed);
   if (result.is_given_up() && !result.reason.empty()) throw sim::CannotRun(result.reason);
   if (result.violations.empty())
     throw BadInput(run.file + ": with seed " + std::to_string(seed) +
-                   " no check is violated, so there is nothing to explain");
+                   " no check is violated, so there is nothing to explain" +
+                   (kept.caveat().empty() ? "" : ": it has " + kept.caveat()));
+  kept.add_to(result);
   catch_interrupts();
   add_why_to(result, tested.kind, scenario, /*is_reticent=*/options.json,
              {.runs = options.runs, .jobs = {options.jobs}, .lasts_us = lasts_us});

@@ -53,11 +53,7 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.sentence += kind.remark_on(scenario, result.seed, *run.violated);
   for (const Violated& further : run.further_violations)
     result.violations.push_back(violation_of(kind, further));
-  result.explain = command_for(kind, "why", scenario.file, result.seed) + " --page why.html";
-  // What is shrunk must not be what is written.
-  const bool is_taken = ('/' + scenario.file).ends_with("/smaller.json");
-  result.shrink = command_for(kind, "shrink", scenario.file, result.seed) +
-                  (is_taken ? " >smallest.json" : " >smaller.json");
+  set_commands(kind, scenario.file, result.seed, result);
   return recorded;
 }
 
@@ -127,6 +123,16 @@ reports::Diagram draw(const NodeKind& kind, const Scenario& scenario, std::uint6
 }
 
 }  // namespace
+
+void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t seed,
+                  reports::ReplayResult& result) {
+  result.repro = kind.repro(file, seed);
+  result.explain = command_for(kind, "why", file, seed) + " --page why.html";
+  // What is shrunk must not be what is written.
+  const bool is_taken = ('/' + file).ends_with("/smaller.json");
+  result.shrink =
+      command_for(kind, "shrink", file, seed) + (is_taken ? " >smallest.json" : " >smaller.json");
+}
 
 reports::Violation violation_of(const NodeKind& kind, const Violated& violated) {
   reports::Violation violation;

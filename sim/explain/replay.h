@@ -32,6 +32,10 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
 std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario& scenario,
                                             std::uint64_t seed, const RunResult& failed);
 
+// Of a run that fails: those that repeat, explain and shrink it.
+void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t seed,
+                  reports::ReplayResult& result);
+
 // With the tier of its check and the title of its clause.
 reports::Violation violation_of(const NodeKind& kind, const Violated& violated);
 

@@ -11,7 +11,7 @@ namespace {
 
 // Every command that aims at sites pays for these runs, a replay too. So a costly system gets only
 // one for each combination of its settings, and a cheap one a few more.
-constexpr std::uint64_t kMostRuns = 4;
+constexpr std::uint64_t kMostTours = 4;
 constexpr std::uint64_t kEnoughWork = 100'000;  // as in Coverage
 
 void add_site(Site& sum, const Site& part) {
@@ -33,7 +33,7 @@ LearnedSites learn_sites(const NodeKind& kind, const std::vector<Scenario>& tour
   options.lists_sites = true;
   try {
     for (std::uint64_t seed = 0, work = 0;
-         seed < tours.size() || (seed < kMostRuns && work < kEnoughWork); ++seed) {
+         seed < tours.size() || (seed < kMostTours && work < kEnoughWork); ++seed) {
       const RunResult run = run_one(kind, tours[seed % tours.size()], seed, options);
       work += run.is_given_up() ? kEnoughWork : run.coverage.work;
       learned.has_failed = learned.has_failed || run.violated;

@@ -42,7 +42,7 @@ void members(Packing& each, FailureDetails::Held& of) {
        of.was_woken, of.others);
 }
 void members(Packing& each, Hold& of) {
-  each(of.wait_us, of.thread, of.call, of.code, of.for_us, of.count, of.is_whole);
+  each(of.wait_us, of.thread, of.call, of.code, of.for_us, of.count, of.is_whole, of.function);
 }
 void members(Packing& each, MadeHold& of) { each(of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {

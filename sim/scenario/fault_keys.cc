@@ -58,7 +58,10 @@ Fields<Hold> hold_keys() {
             "for `stall`: the system call after which the thread is held"),
       field("code", &Hold::code, text(1, 1000),
             "for `preemption`: the name of a function, or an instruction as reports print it, such "
-            "as `vote+0x1240`"),
+            "as `vote+0x1240`; `NAME+*` is an instruction of that function, which the seed draws"),
+      field("function", &Hold::function, text(1, Hold::kLongestFunction),
+            "the function of `code`; in another build, the search for a kept failure tries its "
+            "other instructions"),
       field("for_us", &Hold::for_us, whole(1, kLongestUs),
             {"how long the thread is held; at most the fault's `by_us`", Need::required}),
       field("count", &Hold::count, whole(1, kMostHolds), "how many times"),

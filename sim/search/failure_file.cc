@@ -18,9 +18,10 @@ bool is_failure_file(const JsonMapping& json) { return json.has("check") && json
 
 // All that map_failure_file() may read.
 constexpr std::string_view kFailureKeys[] = {
-    "check",   "place",  "message",          "grouping",  "scenario", "seed",
-    "mistake", "commit", "version",          "build_ids", "mended",   "known",
-    "reason",  "rates",  "known_assertions", "rare",      "real",     "shrunk"};
+    "check",  "place",   "message", "grouping", "scenario",
+    "seed",   "mistake", "commit",  "version",  "build_ids",
+    "mended", "known",   "reason",  "rates",    "known_assertions",
+    "rare",   "real",    "shrunk",  "digest"};
 
 void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["check"].text(file.check);
@@ -32,6 +33,7 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("mistake", !file.mistake.empty())) json["mistake"].text(file.mistake);
   if (json.has("commit", !file.commit.empty())) json["commit"].text(file.commit);
   if (json.has("version", !file.version.empty())) json["version"].text(file.version);
+  if (json.has("digest", file.digest != 0)) json["digest"].digest(file.digest);
   if (json.has("build_ids", !file.build_ids.empty())) json["build_ids"].texts(file.build_ids);
   if (json.has("mended")) json["mended"].flag(file.is_mended);
   if (json.has("known")) json["known"].flag(file.is_known);

@@ -36,6 +36,7 @@ struct FailureFile {
   int grouping = 1;                                // the rules that gave it its place
   std::optional<reports::Confirmation> real = {};  // of the last sweep with --real
   std::string message = {};     // in the run that it replays; only if the place names a line
+  std::uint64_t digest = 0;     // of the run that it replays; 0: it is not known
   std::string other_keys = {};  // its user's, or a later release's, as the text of a JSON object
 
   // Before 0.3.0 that disk was the default for programs.

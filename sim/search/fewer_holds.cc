@@ -1,6 +1,9 @@
 #include "sim/search/fewer_holds.h"
 
+#include <algorithm>
 #include <utility>
+
+#include "sim/endings/code_address.h"
 
 namespace quorate::sim {
 
@@ -72,7 +75,15 @@ struct HoldReducer {
     }
   }
 
+  // A hold in libc tells its user little, and means nothing after the next update.
+  void prefer_own_code() {
+    std::vector<MadeHold> own = holds;
+    if (std::erase_if(own, [](const MadeHold& one) { return is_in_runtime({one.hold.code}); }) > 0)
+      take(std::move(own));
+  }
+
   void reduce() {
+    prefer_own_code();
     cut_off_end();
     for (std::ptrdiff_t size = std::ssize(holds) / 2; size > 1; size /= 2)
       remove_parts(size, kMostKeptParts);
@@ -92,6 +103,18 @@ struct HoldReducer {
 };
 
 }  // namespace
+
+bool lists_code(const FaultEntry& fault) {
+  return fault.holds && !fault.holds->empty() && !fault.holds->front().code.empty();
+}
+
+void name_functions(Scenario& scenario, const std::vector<MadeHold>& made) {
+  for (const auto& [fault, as_made] : made) {
+    if (fault >= scenario.faults.size() || !lists_code(scenario.faults[fault])) continue;
+    for (Hold& hold : *scenario.faults[fault].holds)
+      if (hold.code == as_made.code && !as_made.function.empty()) hold.function = as_made.function;
+  }
+}
 
 void reduce_holds(Scenario scenario, std::vector<MadeHold> made,
                   const std::function<bool(const Scenario&)>& fails) {

@@ -15,4 +15,10 @@ namespace quorate::sim {
 void reduce_holds(Scenario scenario, std::vector<MadeHold> made,
                   const std::function<bool(const Scenario&)>& fails);
 
+// Whether it lists a hold at an instruction.
+bool lists_code(const FaultEntry& fault);
+
+// Gives its holds at instructions the functions that its run has named.
+void name_functions(Scenario& scenario, const std::vector<MadeHold>& made);
+
 }  // namespace quorate::sim

@@ -57,28 +57,6 @@ bool has_left_out_fault(const ScenarioFormat& format, const reading::JsonValue& 
   });
 }
 
-// Without any run if this sweep can't show the failure.
-SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file) {
-  SoughtFailure sought{{file.check, file.place, file.message, naming_of(kind, file)}, {}, {}};
-  if (!kind.covers(file.scenario)) return sought;
-  try {
-    if (!file.shrunk.empty())
-      kind.fit(sought.shrunk.emplace(read_scenario(kind.format(), file.shrunk, path)));
-  } catch (const ScenarioError&) {
-    if (has_left_out_fault(kind.format(), reading::parse_json(file.shrunk, path))) return sought;
-    throw;
-  }
-  if (sought.shrunk && file.message.empty()) sought.record.message = sentence_of(*sought.shrunk);
-  try {
-    sought.original = with_seed(find_scenario(kind, file.scenario), file.seed);
-  } catch (const ScenarioError&) {
-    sought.original.reset();  // renamed or removed since then
-  }
-  for (std::optional<Scenario>* const run : {&sought.shrunk, &sought.original})
-    if (*run && file.had_strict_disk()) (*run)->disk.is_strict = true;
-  return sought;
-}
-
 std::optional<Shrunk> shrunk_run(const NodeKind& kind, const Scenario& failing,
                                  const std::string& check, const Jobs& jobs,
                                  std::optional<std::int64_t> lasts_us, const Doing& doing) {
@@ -244,6 +222,27 @@ class KeptRuns {
 
 }  // namespace
 
+SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file) {
+  SoughtFailure sought{{file.check, file.place, file.message, naming_of(kind, file)}, {}, {}};
+  if (!kind.covers(file.scenario)) return sought;
+  try {
+    if (!file.shrunk.empty())
+      kind.fit(sought.shrunk.emplace(read_scenario(kind.format(), file.shrunk, path)));
+  } catch (const ScenarioError&) {
+    if (has_left_out_fault(kind.format(), reading::parse_json(file.shrunk, path))) return sought;
+    throw;
+  }
+  if (sought.shrunk && file.message.empty()) sought.record.message = sentence_of(*sought.shrunk);
+  try {
+    sought.original = with_seed(find_scenario(kind, file.scenario), file.seed);
+  } catch (const ScenarioError&) {
+    sought.original.reset();  // renamed or removed since then
+  }
+  for (std::optional<Scenario>* const run : {&sought.shrunk, &sought.original})
+    if (*run && file.had_strict_disk()) (*run)->disk.is_strict = true;
+  return sought;
+}
+
 std::optional<std::int64_t> follow_up_us(const SweepOptions& options) {
   if (!options.plan.lasts_us) return {};
   return std::max<std::int64_t>(*options.plan.lasts_us / 2, 1'000'000);
@@ -311,6 +310,7 @@ void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenario
     const bool is_seldom = is_rare(kind, sought, options.jobs, doing);
     if (options.jobs.is_interrupted()) return;  // a file that is half shrunk would stay so
     failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
+    failure.shrunk_digest = shrunk->digest;
     failure.message = failure_in(*shrunk, sought).sentence;
     failure.is_rare = is_seldom;
     if (options.checkpoint) options.checkpoint(result);

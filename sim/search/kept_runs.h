@@ -16,6 +16,9 @@ namespace quorate::sim {
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file);
 std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder);
 
+// Without any run if these nodes can't show the failure. Throws ScenarioError.
+SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file);
+
 // Makes the runs of each file and, if they do not show its failure, searches near them (nearby.h).
 // Shrinks the run that fails unless the file has it already. `on_failure` gets the entries so far
 // whenever one more fails the sweep. Throws ScenarioError if a shrunk scenario is not valid.

@@ -28,32 +28,66 @@ std::string cause_in(const std::string& place) {
   return place.ends_with(')') ? place.substr(std::min(place.rfind('('), place.size())) : "";
 }
 
+struct Sort {
+  Scenario scenario;
+  bool is_in_file;
+  bool compares_place;  // shrinking may keep only the check
+};
+
+Scenario with_holds_anywhere_in_functions(Scenario scenario) {
+  constexpr std::int64_t kPasses = 20;
+  for (FaultEntry& fault : scenario.faults) {
+    if (!fault.holds) continue;
+    for (Hold& hold : *fault.holds)
+      if (!hold.function.empty())
+        hold = {.code = hold.function + std::string(kAnyInstruction),
+                .for_us = hold.for_us,
+                .count = kPasses};
+  }
+  return scenario;
+}
+
+Scenario with_drawn_holds(Scenario scenario) {
+  for (FaultEntry& fault : scenario.faults) fault.holds.reset();
+  return scenario;
+}
+
+// Each sort, in its forms.
+std::vector<std::vector<Sort>> sorts_near(const NodeKind& kind, const SoughtFailure& failure) {
+  std::vector<std::vector<Sort>> sorts;
+  if (failure.shrunk) {
+    sorts.push_back({{*failure.shrunk, true, false}});
+    for (const auto loosened : {with_holds_anywhere_in_functions, with_drawn_holds})
+      if (const Scenario form = loosened(*failure.shrunk); form != *failure.shrunk)
+        sorts.back().push_back({form, false, false});
+  }
+  if (failure.original) {
+    sorts.push_back({{pinned(kind, *failure.original, failure.original->seed), false, true}});
+    sorts.push_back({{*failure.original, true, true}});
+  }
+  return sorts;
+}
+
 // Stops after `hits` failing runs, and returns the last of them. With fewer, it returns none.
 NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                              std::uint64_t hits, std::optional<WorkBudget> work, const Jobs& jobs,
                              const Doing& doing) {
-  struct Sort {
-    Scenario scenario;
-    bool is_in_file;
-    bool compares_place;  // shrinking may keep only the check
-  };
-  std::vector<Sort> sorts;
-  if (failure.shrunk) sorts.push_back({*failure.shrunk, true, false});
-  if (failure.original) {
-    sorts.push_back({pinned(kind, *failure.original, failure.original->seed), false, true});
-    sorts.push_back({*failure.original, true, true});
-  }
+  const std::vector<std::vector<Sort>> sorts = sorts_near(kind, failure);
   NearbySearch search;
   if (sorts.empty()) return search;
-  const auto order = [&sorts](std::size_t nth) {
-    const Scenario& scenario = sorts[nth % sorts.size()].scenario;
+  const auto sort_of = [&sorts](std::size_t nth) -> const Sort& {
+    const std::vector<Sort>& forms = sorts[nth % sorts.size()];
+    return forms[nth / sorts.size() % forms.size()];
+  };
+  const auto order = [&](std::size_t nth) {
+    const Scenario& scenario = sort_of(nth).scenario;
     return RunOrder{scenario, scenario.seed + 1 + nth / sorts.size()};
   };
   const std::int64_t began_us = wall_us();
   run_all(kind, runs, order, jobs, [&](std::size_t nth, const RunResult& result) {
     doing("searching near a failure of " + failure.record.check + ": run " +
           std::to_string(++search.runs));
-    const Sort& sort = sorts[nth % sorts.size()];
+    const Sort& sort = sort_of(nth);
     const std::optional<Violated>& violated = result.violated;
     const bool is_hit =
         violated && violated->check == failure.record.check &&

@@ -3,6 +3,8 @@
 // Any change to the code may change the run of a seed, which then passes although the bug is still
 // there. Three sorts of run are near it, and are tried in turns: the shrunk scenario with other
 // seeds, the same cluster and faults with other delays, and the following seeds of its scenario.
+// In another build, the shrunk scenario's holds may be in the wrong places, so some of its runs
+// move them within their functions, and some draw them again.
 #pragma once
 
 #include <cstdint>

@@ -37,6 +37,7 @@ void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;
+    sum.shrunk_digest = part.shrunk_digest;
     sum.message = part.message;
     sum.is_rare = part.is_rare;
   }

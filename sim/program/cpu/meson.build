@@ -2,4 +2,4 @@
 cpu_hot_sources = files('low_memory.cc', 'processor.cc', 'real_memory.cc', 'space.cc')
 cpu_sources = files(
   'call_sites.cc', 'copied_code.cc', 'instruction_length.cc', 'loops.cc', 'memory_use.cc',
-  'process_files.cc', 'saved_pages.cc', 'vdso.cc')
+  'own_place.cc', 'process_files.cc', 'saved_pages.cc', 'vdso.cc')

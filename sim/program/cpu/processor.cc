@@ -1,6 +1,7 @@
 #include "sim/program/cpu/processor.h"
 
 #include <asm/hwcap2.h>
+#include <asm/prctl.h>
 #include <cpuid.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
@@ -202,6 +203,19 @@ QUORATE_WITHOUT_TLS bool read_own_counter(greg_t* registers) {
   return true;
 }
 
+// Likewise for `cpuid`, by which libraries choose their code.
+QUORATE_WITHOUT_TLS bool identify_for_simulator(greg_t* registers) {
+  const auto* code = reinterpret_cast<const std::uint8_t*>(registers[REG_RIP]);  // NOLINT
+  if (code[0] != 0x0f || code[1] != 0xa2) return false;
+  real_call(SYS_arch_prctl, ARCH_SET_CPUID, 1);
+  asm volatile("cpuid"
+               : "+a"(registers[REG_RAX]), "=b"(registers[REG_RBX]), "+c"(registers[REG_RCX]),
+                 "=d"(registers[REG_RDX]));
+  real_call(SYS_arch_prctl, ARCH_SET_CPUID, 0);
+  registers[REG_RIP] += 2;
+  return true;
+}
+
 // Makes a system call of it. A kernel that has the page has returned to the caller already; on
 // others the jump to it has faulted.
 QUORATE_WITHOUT_TLS bool take_vsyscall(int signal, const siginfo_t& info, greg_t* registers) {
@@ -233,7 +247,9 @@ QUORATE_WITHOUT_TLS void on_trap(int signal, siginfo_t* info, void* context) {
     if (!is_in_thread) return;  // its one instruction has led to call_entry()
     last_stop.kind = Stop::Kind::interrupted;
   } else if (!is_in_thread) {
-    if (signal == SIGSEGV && info->si_code == SI_KERNEL && read_own_counter(registers)) return;
+    if (signal == SIGSEGV && info->si_code == SI_KERNEL &&
+        (read_own_counter(registers) || identify_for_simulator(registers)))
+      return;
     static const RealAction kDefault;
     real_call(SYS_rt_sigaction, signal, static_cast<long>(address_of(&kDefault)), 0, 8);
     real_call(SYS_kill, real_call(SYS_getpid), signal);
@@ -337,6 +353,7 @@ void claim_processor() {
   real_call(SYS_setitimer, ITIMER_VIRTUAL, static_cast<long>(address_of(&ticks)));
   if (start_dispatch() != 0 || real_call(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0)
     throw CannotRun("this kernel refuses to trap a program's system calls and `rdtsc`");
+  real_call(SYS_arch_prctl, ARCH_SET_CPUID, 0);  // not every processor can
 }
 
 Stop run_thread(Registers& registers, ClockReadings& clock, int ticks) {

@@ -25,7 +25,7 @@
 namespace quorate::sim::program {
 
 struct RealMemory::Order {
-  enum class Kind : std::uint8_t { run, call, map, fork };
+  enum class Kind : std::uint8_t { run, call, map, fork, copy };
 
   std::atomic<int> is_open;  // a futex: the helper has yet to carry it out
   Kind kind;
@@ -34,7 +34,7 @@ struct RealMemory::Order {
   Stop stop;
   ClockReadings clock;
   Registers registers;
-  std::array<char, PATH_MAX> path;
+  std::array<char, PATH_MAX> path;  // also the buffer of `copy`
 };
 
 namespace {
@@ -162,6 +162,7 @@ void RealMemory::carry_out(Order& order) {
       break;
     case Order::Kind::call: order.result = real_call(a, b, c, d, e, f); break;
     case Order::Kind::map: order.result = map_here(order.arguments, order.path.data()); break;
+    case Order::Kind::copy: std::memcpy(pointer_to(a), pointer_to(b), c); break;
     case Order::Kind::fork: order.result = fork_helper(orders_ + a, CLONE_PARENT); break;
   }
 }
@@ -277,17 +278,38 @@ long RealMemory::map(Address at, std::uint64_t size, int protection, int flags,
   return ask(*order_);
 }
 
+// For where a sandbox refuses process_vm_readv() and process_vm_writev().
+void RealMemory::copy_there(Address to, Address from, std::size_t size) const {
+  order_->kind = Order::Kind::copy;
+  order_->arguments = {static_cast<long>(to), static_cast<long>(from), static_cast<long>(size)};
+  ask(*order_);
+}
+
 bool RealMemory::read(Address from, std::span<char> to) const {
   if (is_here()) return std::memcpy(to.data(), pointer_to(from), to.size()) != nullptr;
   const iovec ours{to.data(), to.size()}, theirs{pointer_to(from), to.size()};
-  return ::process_vm_readv(helper_, &ours, 1, &theirs, 1, 0) == std::ssize(to);
+  const ssize_t count = ::process_vm_readv(helper_, &ours, 1, &theirs, 1, 0);
+  if (count >= 0 || errno == EFAULT) return count == std::ssize(to);
+  for (std::size_t at = 0; at < to.size(); at += PATH_MAX) {
+    const std::size_t size = std::min<std::size_t>(to.size() - at, PATH_MAX);
+    copy_there(word_of(order_->path.data()), from + at, size);
+    std::memcpy(&to[at], order_->path.data(), size);
+  }
+  return true;
 }
 
 bool RealMemory::write(Address to, std::span<const char> from) const {
   if (is_here()) return std::memcpy(pointer_to(to), from.data(), from.size()) != nullptr;
   const iovec ours{const_cast<char*>(from.data()), from.size()};
   const iovec theirs{pointer_to(to), from.size()};
-  return ::process_vm_writev(helper_, &ours, 1, &theirs, 1, 0) == std::ssize(from);
+  const ssize_t count = ::process_vm_writev(helper_, &ours, 1, &theirs, 1, 0);
+  if (count >= 0 || errno == EFAULT) return count == std::ssize(from);
+  for (std::size_t at = 0; at < from.size(); at += PATH_MAX) {
+    const std::size_t size = std::min<std::size_t>(from.size() - at, PATH_MAX);
+    std::memcpy(order_->path.data(), &from[at], size);
+    copy_there(to + at, word_of(order_->path.data()), size);
+  }
+  return true;
 }
 
 }  // namespace quorate::sim::program

@@ -55,6 +55,7 @@ class RealMemory {
   [[noreturn]] static void serve(Order* order);
   static long fork_helper(Order* order, long flags);
   long ask(Order& order) const;
+  void copy_there(Address to, Address from, std::size_t size) const;
   Stop run_there(Registers& registers, ClockReadings& clock, int ticks) const;
 
   static inline Order* orders_ = nullptr;  // of all helpers

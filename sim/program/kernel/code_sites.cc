@@ -6,6 +6,7 @@
 #include "sim/program/cpu/instruction_length.h"
 #include "sim/program/kernel/functions.h"
 #include "sim/program/kernel/trapped_instructions.h"
+#include "sim/spec/holds.h"
 
 namespace quorate::sim::program {
 
@@ -98,13 +99,17 @@ std::string name_of_site(const std::string& path, std::uint64_t offset) {
   return path.substr(path.rfind('/') + 1) + '+' + reports::hex_offset(offset);
 }
 
-std::optional<CodeSite> site_named(const InstalledFile& file, const std::string& name) {
+std::optional<CodeSite> site_named(const InstalledFile& file, const std::string& name,
+                                   std::uint64_t noise) {
   const std::size_t plus = name.rfind("+0x");
   if (plus == name.npos) {
-    const auto sites = kept_sites(file, "sites of " + name, [&] {
-      return sites_of(file, functions_named(file, name), Sharing::possible);
+    const bool is_any = name.ends_with(kAnyInstruction);
+    const std::string function =
+        name.substr(0, name.size() - (is_any ? kAnyInstruction.size() : 0));
+    const auto sites = kept_sites(file, "sites of " + function, [&] {
+      return sites_of(file, functions_named(file, function), Sharing::possible);
     });
-    return sites.empty() ? std::nullopt : std::optional(sites.front());
+    return sites.empty() ? std::nullopt : std::optional(sites[is_any ? noise % sites.size() : 0]);
   }
   std::uint32_t offset = 0;
   std::from_chars(name.data() + plus + 3, name.data() + name.size(), offset, 16);

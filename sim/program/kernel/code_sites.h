@@ -18,7 +18,9 @@ std::span<const CodeSite> code_sites_in(const InstalledFile& file, bool only_ato
 
 // "libraft.so+0x1a2b"
 std::string name_of_site(const std::string& path, std::uint64_t offset);
-// By such a name, or by that of a function, which means its entry. Nothing: it is not in this file.
-std::optional<CodeSite> site_named(const InstalledFile& file, const std::string& name);
+// By such a name, or by that of a function, which means its entry. With kAnyInstruction after that,
+// `noise` chooses one of the function's. Nothing: it is not in this file.
+std::optional<CodeSite> site_named(const InstalledFile& file, const std::string& name,
+                                   std::uint64_t noise);
 
 }  // namespace quorate::sim::program

@@ -156,7 +156,9 @@ Address fill_stack(Space& space, const Process& process, const Command& command,
       {AT_EXECFN, next},
       {AT_NULL, 0}};
   for (const auto& [key, value] : auxiliary) table.insert(table.end(), {key, value});
-  const Address bottom = (text_at - table.size() * 8) / 16 * 16;
+  // Holds tell calls apart by the depth of the stack, which must not depend on the length of a
+  // path.
+  const Address bottom = (text_at / kStackAlignment * kStackAlignment - table.size() * 8) / 16 * 16;
   space.write(text_at, text);
   space.write(bottom, {reinterpret_cast<const char*>(table.data()), table.size() * 8});
   return bottom;

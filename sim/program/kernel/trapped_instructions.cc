@@ -138,9 +138,11 @@ bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const
     registers.rip += is_rdtscp ? 3 : 2;
     return true;
   }
-  const std::size_t prefixes = code.find(kTrap);
+  const bool is_plain_identify = code.starts_with(kIdentify);
+  const std::size_t prefixes = is_plain_identify ? 0 : code.find(kTrap);
   if (prefixes > 2) return false;
-  const std::string_view opcode = replaced_opcode(space, registers.rip + prefixes);
+  const std::string_view opcode =
+      is_plain_identify ? kIdentify : replaced_opcode(space, registers.rip + prefixes);
   if (opcode == kIdentify) {
     const auto words = identify_processor(static_cast<std::uint32_t>(registers.rax),
                                           static_cast<std::uint32_t>(registers.rcx));

@@ -2,9 +2,9 @@
 // chance without a system call, and CPUID, XGETBV and RDPID show it the real processor. PAUSE is
 // how it waits for another thread without a call.
 //
-// The processor can trap the first. The others are found in a file when it is mapped, and their
-// opcode is replaced by kTrap. They are looked for only in the functions that the file lists
-// (functions.h), and not in code that a program writes itself.
+// Every processor can trap the first, and many can trap CPUID. The others, and CPUID too, are found
+// in a file when it is mapped, and their opcode is replaced by kTrap. They are looked for only in
+// the functions that the file lists (functions.h), and not in code that a program writes itself.
 #pragma once
 
 #include "sim/program/kernel/kernel.h"

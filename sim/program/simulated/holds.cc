@@ -110,6 +110,15 @@ void require_call(const std::string& name) {
                      ", which is no system call; `--trace --calls` shows their names");
 }
 
+// As it is compiled: not one that Go has inlined. Empty: it has no name that a scenario can hold.
+std::string function_of(const Process& process, const Thread& thread) {
+  for (const CodeAddress& code : stack_of(process, thread, 1).frames)
+    if (!code.file.empty())
+      return reading::shown(code.function, Hold::kLongestFunction) == code.function ? code.function
+                                                                                    : "";
+  return {};
+}
+
 }  // namespace
 
 Holding& begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault) {
@@ -282,7 +291,8 @@ void Holder::set_listed_points(bool has_new_code) {
     if (!is_new) continue;
     for (const auto& [at, code] : space.regions())
       if (can_have_points(code))
-        if (const auto site = site_named(*InstalledFile::at(code.path), listed.hold.code))
+        if (const auto site = site_named(*InstalledFile::at(code.path), listed.hold.code,
+                                         mix(holding_.salt + listed.nth)))
           points->second.insert(set_point(space, at, code, *site));
   }
 }
@@ -320,10 +330,14 @@ void Holder::let_rest(Address point, bool is_wanted) {
 std::optional<Hold> Holder::at_switch_point() {
   if (!is_active() || process_.holds_parent) return {};
   const Address at = thread_.registers.rip;
-  if (!holding_.is_drawn)
-    return take_listed([&](auto& one) { return one.points[process_.memory].contains(at); });
   const auto& [begin, code] = *process_.space->region_at(at);
   const std::uint64_t offset = code.offset + (at - begin);
+  if (!holding_.is_drawn) {
+    auto hold = take_listed([&](auto& one) { return one.points[process_.memory].contains(at); });
+    if (hold && hold->code.ends_with(kAnyInstruction)) hold->code = name_of_site(code.path, offset);
+    if (hold && named_) hold->function = function_of(process_, thread_);
+    return hold;
+  }
   if (holding_.long_hold) {
     let_rest(at, /*is_wanted=*/false);
     if (!long_hold_point().at_instruction()) return {};

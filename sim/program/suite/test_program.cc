@@ -1,5 +1,7 @@
 #include "sim/program/suite/test_program.h"
 
+#include <sys/wait.h>
+
 #include "core/base/bad_input.h"
 #include "reports/utf8.h"
 #include "sim/json/wording.h"

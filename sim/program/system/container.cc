@@ -14,20 +14,20 @@ namespace fs = std::filesystem;
 using namespace reading;
 
 // Without the image's links to the folders that lead to it.
-std::string plain_path(const ContainerImage& image, const fs::path& path) {
+std::string without_links(const ContainerImage& image, const fs::path& path) {
   if (!path.has_relative_path()) return path;
   const std::string folder = image.real_path(path.parent_path());
-  return fs::path(folder.empty() ? plain_path(image, path.parent_path())
+  return fs::path(folder.empty() ? without_links(image, path.parent_path())
                                  : folder.substr(image.root.size())) /
          path.filename();
 }
 
 // Empty if the container has no such file.
 std::string real_path_in(const Container& container, const std::string& asked) {
-  const std::string path = plain_path(*container.image, asked);
+  const std::string path = without_links(*container.image, asked);
   TextsByName mounts{{std::string(kHereFolder), container.here}};
   for (const auto& [target, source] : container.mounts)
-    mounts[plain_path(*container.image, target)] = source;
+    mounts[without_links(*container.image, target)] = source;
   for (auto mount = mounts.rbegin(); mount != mounts.rend(); ++mount)  // inner ones first
     if ((path + '/').starts_with(mount->first + '/'))
       return mount->second + path.substr(mount->first.size());

@@ -1,0 +1,12 @@
+// Keeps the simulator itself out of the addresses that layout.h gives to programs.
+//
+// Linux puts it there if the limit of the stack is very large, with the legacy layout, or now and
+// then if it randomises 32 bits of addresses.
+#pragma once
+
+namespace quorate::sim::program {
+
+// If this process is in the way, executes it again with those arguments. Call it first in main().
+void leave_room_for_programs(char** argv);
+
+}  // namespace quorate::sim::program
