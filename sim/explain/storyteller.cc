@@ -289,6 +289,18 @@ void Storyteller::follow_request(const RunEvent& event) {
     line_of(tried.mapped()).weight += kLastTurn + kPerTurnBack;
   stress_causes(event, event.is_write ? kLastTurn - 2 * kPerTurnBack : kLastTurn);
   line_of(event).weight += kInvolved;
+  stress_last_words_of_client(event);
+}
+
+// A client that has met an error, and still says `ok`, is the usual cause of a false loss.
+void Storyteller::stress_last_words_of_client(const RunEvent& answer) {
+  for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
+    if (event->party != answer.party) continue;
+    if (event->type == RunEvent::Type::request) return;
+    if (event->type != RunEvent::Type::note || !event->is_logged) continue;
+    line_of(*event).weight += kFollowed;
+    return;
+  }
 }
 
 // Null: it is too long ago.

@@ -64,6 +64,7 @@ class Storyteller {
   std::int64_t weight_of(const RunEvent& event) const;
   void compare_states(const RunEvent& event);
   void drop_banner(const RunEvent& event);
+  void stress_last_words_of_client(const RunEvent& answer);
   void stress_last_acts(Party node);
   void keep_standing(const RunEvent& event);
   void offer(const RunEvent& event, std::int64_t weight);

@@ -116,6 +116,8 @@ bool holds_up_messages(FaultKind kind) {
          kind == FaultKind::late_news;
 }
 
+Duration latest_news(const PlannedFault& fault) { return fault.lasts + fault.by; }
+
 // After a plain pause the node gets its whole backlog at once, and a deposed leader steps down
 // before any client can ask it. This way the messages of each peer keep their spacing.
 void pause_with_late_news(World& world, const PlannedFault& fault) {
@@ -124,7 +126,7 @@ void pause_with_late_news(World& world, const PlannedFault& fault) {
   const auto whom = static_cast<std::uint64_t>(fault.lasts.us());
   for (const NodeId peer : EachOf{world.peers_of(fault.node) & world.nodes() & ~bit(fault.node)}) {
     Link& link = world.link(peer.value(), fault.node.value());
-    link.slow_until = world.now() + fault.lasts + fault.by;
+    link.slow_until = world.now() + fault.lasts + latest_news(fault);
     link.slow_us = fault.lasts.us() + world.choice().in(Range{0, fault.by.us()}, Purpose::late_news,
                                                         whom, peer.value());
   }
@@ -391,7 +393,7 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
       break;
     case FaultKind::late_news:
       pause_with_late_news(world, fault);
-      lasts_until(until + fault.by + fault.lasts + fault.by);
+      lasts_until(until + latest_news(fault) + latest_news(fault));
       break;
     case FaultKind::slow_disk:
       world.disk(fault.node).slow_until = until;

@@ -182,11 +182,7 @@ class Drawer {
       case FaultKind::partition: return partition(fault, nth, to);
       case FaultKind::pause: next_leader(fault, nth, to); break;
       case FaultKind::late_news: strike_amid_requests(fault); break;
-      case FaultKind::fail_call:
-        if (!offers_.has_fault(FaultKind::fail_sync) ||
-            (offers_.has_fault(FaultKind::disk_full) && below(2, Purpose::fault_detail, nth) == 0))
-          fault.error = CallError::enospc;
-        break;
+      case FaultKind::fail_call: fault.error = draw_error(nth); break;
       case FaultKind::corrupt: draw_corruption(fault, leader, some_follower, nth); break;
       case FaultKind::inject_ack:
         fault.ack = static_cast<InjectedAck>(below(4, Purpose::fault_detail, nth));
@@ -232,6 +228,14 @@ class Drawer {
       return Time(choice_.in(window_us_, Purpose::fault_at, whom_, nth));
     const std::uint32_t within = 400'000u >> below(11, Purpose::fault_at, 2000 + nth);
     return bunch_ + microseconds(offers_.slowed(below(within, Purpose::fault_at, nth)));
+  }
+
+  // Each error is left out together with the fault that it resembles.
+  CallError draw_error(std::uint64_t nth) const {
+    const bool lacks_room =
+        offers_.has_fault(FaultKind::disk_full) && below(2, Purpose::fault_detail, nth) == 0;
+    return lacks_room || !offers_.has_fault(FaultKind::fail_sync) ? CallError::enospc
+                                                                  : CallError::eio;
   }
 
   // The leader has answered a client, and has just sent something for the next request.

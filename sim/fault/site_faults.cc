@@ -74,7 +74,9 @@ class SiteDrawer {
   NodeId any_of(NodeSet nodes) { return nth_of(nodes, below(count_of(nodes))); }
 
   void aim(PlannedFault& fault, const Site& site, Time at, std::vector<PlannedFault>& to) {
-    const bool is_frequent = site.is_of_serving && site.most_calls >= kCallsOfFrequentSite;
+    const std::uint32_t most =
+        fault.kind == FaultKind::fail_call ? site.most_chances : site.most_calls;
+    const bool is_frequent = site.is_of_serving && most >= kCallsOfFrequentSite;
     const bool needs_restart = !site.is_of_serving && offers_->has_fault(FaultKind::crash) &&
                                below(kStrikesFirstStartOneIn) != 0;
     if (is_frequent || needs_restart) fault.at = at;
@@ -82,7 +84,7 @@ class SiteDrawer {
     if (site.is_of_serving && below(2) == 0 && (role_ == nullptr || role_->has_leader))
       fault.node = role_ == nullptr ? kWhoLeads : leader_among(role_->nodes);
     if (fault.kind == FaultKind::stall) return;
-    const std::uint32_t calls = std::min(site.most_calls, kCallsOfFrequentSite) >> below(2);
+    const std::uint32_t calls = std::min(most, kCallsOfFrequentSite) >> below(2);
     fault.nth = 1 + below(std::max(calls, 1U));
   }
 

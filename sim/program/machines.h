@@ -40,6 +40,9 @@ class Channel {
   virtual void close() = 0;
 };
 
+// By a text that tells what a process runs.
+using ProcessCounts = std::map<std::string, std::size_t>;
+
 enum class DiskError : std::uint8_t { full, failed_sync, failed_call, failed_transfer };
 
 // Of a client's try. `abandoned`: it has had no answer.
@@ -138,8 +141,8 @@ class Machines {
   virtual void ask_to_stop(NodeId node) = 0;
   // Whether one of those has a process.
   virtual bool is_running(NodeId node) const = 0;
-  // How many processes those have.
-  virtual std::size_t count_processes(NodeId node) const = 0;
+  // The processes of those.
+  virtual ProcessCounts processes_of(NodeId node) const = 0;
   // Ends what is left of that one of them, reports no exits, and starts it again.
   virtual void restart_command(NodeId node, const SystemCommand& command, CommandId id) = 0;
   // Ends all its processes, and reports no exits.
@@ -196,6 +199,8 @@ class Machines {
   virtual std::string caveat() const { return {}; }
   // Whether a program has asked for io_uring in vain. Most do without it, but some give up.
   virtual bool has_refused_io_uring() const { return false; }
+  // Likewise for an option of sockets, on that machine and within the last millisecond.
+  virtual bool has_just_refused_option(Party /*machine*/) const { return false; }
 };
 
 }  // namespace quorate::sim::program

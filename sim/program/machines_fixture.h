@@ -44,7 +44,7 @@ class ScriptedMachines : public Machines {
   }
   void ask_to_stop(NodeId node) override { record(node.value(), "signal 15"); }
   bool is_running(NodeId node) const override { return running.contains(node.value()); }
-  std::size_t count_processes(NodeId node) const override { return running.count(node.value()); }
+  ProcessCounts processes_of(NodeId /*node*/) const override { return {}; }
   void restart_command(NodeId node, const SystemCommand& command, CommandId /*id*/) override {
     record(node.value(), "restarts " + command.words.back());
   }

@@ -110,9 +110,13 @@ const LearnedSites& ProgramKind::learned_sites() const {
 const ValueSizes& ProgramKind::value_sizes() const {
   const bool are_open =
       system_.max_value_bytes == 0 && system_.has_registers() && system_.has_client;
-  if (!value_sizes_)
-    value_sizes_ = are_open ? try_value_sizes(*this, calm()) : ValueSizes{INT64_MAX};
-  return *value_sizes_;
+  if (value_sizes_) return *value_sizes_;
+  ValueSizes all{INT64_MAX};
+  for (const Scenario& scenario : are_open ? with_each_choice(calm()) : std::vector<Scenario>()) {
+    const ValueSizes own = try_value_sizes(*this, scenario);
+    all = {std::min(all.longest, own.longest), all.crashing ? all.crashing : own.crashing};
+  }
+  return value_sizes_.emplace(all);
 }
 
 bool ProgramKind::adds_to_default(const std::string& scenario) const {

@@ -130,9 +130,11 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
     const PlannedFault& fault = drawn.faults[nth];
     if (fault.kind == FaultKind::stall || fault.kind == FaultKind::damage_disk) continue;
     const auto anchor = std::ranges::find(plan.anchors, nth, &Anchor::fault);
-    const std::string when = anchor != plan.anchors.end() && (anchor->last || anchor->answers > 0)
-                                 ? moment_of(*anchor)
-                                 : ", from " + reports::virtual_time(fault.at.us() - 1) + " on";
+    const std::string when =
+        anchor != plan.anchors.end() && (anchor->last || anchor->answers > 0)
+            ? moment_of(*anchor)
+            : ", from " + reports::virtual_time(std::max<std::int64_t>(fault.at.us() - 1, 0)) +
+                  " on";
     if (const auto failed = plan.failed_calls.find(nth); failed != plan.failed_calls.end()) {
       steps.emplace(fault.at, "on " + topology.name_of(fault.node) + when + ", " +
                                   failure_words(failed->second, fault.keeps_cache));

@@ -141,6 +141,8 @@ void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) c
 
 void SimulatedCluster::add_sites(Coverage& to) const {
   const SiteWatcher& watcher = hooks_->sites();
+  if (watcher.is_awaiting(run().scenario->faults.size()))
+    to.observations[{Observation::Kind::remark, "no call has met the site of a listed fault"}] = 1;
   if (run().lists_sites) to.sites = watcher.sites();
   for (const RandomFault& spec : run().scenario->random_faults.faults) {
     if (spec.site_percent == 0 || spec.chance_percent == 0) continue;

@@ -14,10 +14,11 @@ enum class CallError : std::uint8_t { eio, enospc };
 
 // As some runs have shown it.
 struct Site {
-  std::string name;              // "fsync index < make_table < answer"
-  NodeSet nodes = 0;             // that have made the call
-  std::uint32_t most_calls = 0;  // of one node, between two of its starts
-  bool has_effect = false;       // it changes or syncs a file, or sends to another machine
+  std::string name;                // "fsync index < make_table < answer"
+  NodeSet nodes = 0;               // that have made the call
+  std::uint32_t most_calls = 0;    // of one node, between two of its starts
+  std::uint32_t most_chances = 0;  // those of them that could have failed: few opens create a file
+  bool has_effect = false;         // it changes or syncs a file, or sends to another machine
   bool is_sync = false;
   bool can_get_eio = false, can_get_enospc = false;
   bool is_of_serving = false;  // otherwise only a node that is starting makes it
@@ -33,7 +34,7 @@ struct Site {
 
 // For sim/workers/packing.h.
 void members(auto& each, Site& of) {
-  each(of.name, of.nodes, of.most_calls, of.has_effect, of.is_sync, of.can_get_eio,
+  each(of.name, of.nodes, of.most_calls, of.most_chances, of.has_effect, of.is_sync, of.can_get_eio,
        of.can_get_enospc, of.is_of_serving, of.has_company);
 }
 

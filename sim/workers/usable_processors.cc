@@ -1,12 +1,12 @@
 #include "sim/workers/usable_processors.h"
 
 #include <sched.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <climits>
 #include <fstream>
 #include <string>
-#include <thread>
 
 namespace quorate::sim {
 
@@ -28,7 +28,7 @@ int usable_processors(const std::filesystem::path& root) {
   cpu_set_t allowed;
   long least = ::sched_getaffinity(0, sizeof allowed, &allowed) == 0
                    ? CPU_COUNT(&allowed)
-                   : static_cast<long>(std::thread::hardware_concurrency());
+                   : ::sysconf(_SC_NPROCESSORS_ONLN);
   std::ifstream groups(root / "proc/self/cgroup");
   for (std::string number, controllers, group; std::getline(groups, number, ':') &&
                                                std::getline(groups, controllers, ':') &&

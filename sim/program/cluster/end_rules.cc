@@ -14,7 +14,7 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   if (ending == Ending::memory_fault || ending == Ending::broken_pipe) return Judgement::violation;
   if (node.is_stopping && !is_assertion) return Judgement::sigterm;
   if (node.may_be_removed) return Judgement::removal;
-  if (node.may_need_io_uring && owner == Owner::node && !node.had_disk_error)
+  if (node.may_need_more && owner == Owner::node && !node.had_disk_error)
     return Judgement::no_verdict;
   // It may give up because nobody knows it yet, but it must not panic.
   const bool may_retry =

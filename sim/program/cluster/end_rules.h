@@ -34,8 +34,9 @@ struct Circumstances {
   bool restarts = false;
   // It has not stayed up within `recover_within_ms` after the faults. This is no excuse.
   bool is_overdue = false;
-  // A program was refused io_uring. Until the system has shown that it does without.
-  bool may_need_io_uring = false;
+  // A program was refused what the simulator lacks. For io_uring, until the system has shown that
+  // it does without; for an option of sockets, until the next millisecond.
+  bool may_need_more = false;
   // A late fault has struck while `finally` ran. Until that is started again.
   bool is_disturbed = false;
 };

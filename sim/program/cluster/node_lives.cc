@@ -45,6 +45,8 @@ void NodeLives::launch(NodeId node) {
   run_.output.forget(node.value());
   life.commands = &(is_upgraded ? upgraded : joins ? own.join : own.run);
   life.bereft.reset();
+  life.processes.clear();
+  life.was_starting = false;
   life.replaced_by = Time::never();
   run_.machines.start_node(node, *life.commands);
   run_.machines.arm();
@@ -87,7 +89,10 @@ void NodeLives::stop(NodeId node) {
 
 void NodeLives::kill_process(const PlannedFault& fault, std::uint64_t noise) {
   Life& life = all_[fault.node];
-  life.processes = run_.machines.count_processes(fault.node);
+  for (const auto& [command, count] : run_.machines.processes_of(fault.node))
+    life.processes[command] = std::max(life.processes[command], count);
+  life.was_starting =
+      life.was_starting || run_.world.now() < run_.status.started_at(fault.node) + failover_;
   life.replaced_by = run_.world.now() + fault.lasts;
   run_.world.set_alarm(life.replaced_by, World::kBackendAlarm);
   run_.status.lost_process(fault.node);
@@ -100,8 +105,14 @@ void NodeLives::await_replacement(NodeId node) {
   Life& life = all_[node];
   if (run_.world.now() < life.replaced_by) return;
   life.replaced_by = Time::never();
-  if (is(node, NodeState::up) && run_.machines.count_processes(node) < life.processes)
-    halt(node, "is stopped by an operator: it has fewer processes than before the kill");
+  if (!is(node, NodeState::up)) return;
+  // Then it has had no set of processes to come back to.
+  if (life.was_starting)
+    return halt(node, "is stopped by an operator: it has lost a process as it started");
+  ProcessCounts now = run_.machines.processes_of(node);
+  if (std::ranges::any_of(life.processes,
+                          [&](const auto& one) { return now[one.first] < one.second; }))
+    halt(node, "is stopped by an operator: it lacks a process that it had before the kill");
 }
 
 void NodeLives::wipe(NodeId node) {
@@ -126,10 +137,12 @@ void NodeLives::invite(NodeId node, Duration within) {
 }
 
 void NodeLives::restart_after_error(NodeId node, Time before, const std::string& why) {
-  if (!is(node, NodeState::up)) return;
-  if (run_.status.disk_error_at(node) <= before)
+  if (is(node, NodeState::up) && run_.status.disk_error_at(node) <= before)
     halt(node, why + "its disk has had an error");
-  else if (run_.status.lost_process_at(node) <= before)
+}
+
+void NodeLives::restart_after_lost_process(NodeId node, Time before, const std::string& why) {
+  if (is(node, NodeState::up) && run_.status.lost_process_at(node) <= before)
     halt(node, why + "it has lost a process");
 }
 
@@ -160,7 +173,9 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
   const ProcessEnd end = output.process_end(machine, exit);
   // The failure of a test has a check of its own.
   if (end.owner == Owner::test && end.ending != Ending::memory_fault) return Judgement::ordinary;
-  const Judgement judgement = judge_end(end, run_.status.circumstances(machine));
+  Circumstances now = run_.status.circumstances(machine);
+  now.may_need_more = now.may_need_more || run_.machines.has_just_refused_option(machine);
+  const Judgement judgement = judge_end(end, now);
   if (judgement == Judgement::no_verdict)
     throw CannotRun(output.words_of(machine, exit) + run_.machines.caveat());
   if (judgement == Judgement::violation || judgement == Judgement::keeps_ending) {
@@ -232,7 +247,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   const std::string words = run_.output.words_of(node.value(), exit);
   if (!is(node, NodeState::up)) return run_.machines.note(node.value(), words);
   if (judgement == Judgement::lost_process && life.commands->size() > 1 &&
-      std::exchange(life.bereft, {}) == exit.command) {
+      !run_.world.disk(node).lost && std::exchange(life.bereft, {}) == exit.command) {
     run_.machines.note(node.value(), words + "; that command is started again");
     run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
     return run_.machines.arm();

@@ -33,9 +33,10 @@ class NodeLives {
   // While they are suspended, periodic jobs are not started again. Each start of a node kills all
   // else on its machine.
   void suspend_jobs(bool is_so) { are_jobs_suspended_ = is_so; }
-  // Halts the node, if it has had an error of its disk, or lost a process, at or before that time.
+  // Halts the node, if it has had an error of its disk at or before that time.
   // `why` begins the line of the trace.
   void restart_after_error(NodeId node, Time before, const std::string& why);
+  void restart_after_lost_process(NodeId node, Time before, const std::string& why);  // likewise
 
   // ---- events
 
@@ -68,9 +69,10 @@ class NodeLives {
     Steadiness steadiness;
     Time loaded_at;  // see needs_load()
     const std::vector<SystemCommand>* commands = nullptr;
-    // After kill_process: whose process it was, and by when the node must have as many as before.
+    // After kill_process: whose process it was, and by when the node must have those of before.
     std::optional<CommandId> bereft;
-    std::size_t processes = 0;
+    ProcessCounts processes;
+    bool was_starting = false;
     Time replaced_by = Time::never();
   };
 

@@ -148,7 +148,7 @@ Circumstances NodeStatus::circumstances(Party machine) const {
           .has_lost_process = own.lost_process_at != Time::never(),
           .restarts = system_.settings_of(node).restarts,
           .is_overdue = own.is_overdue,
-          .may_need_io_uring = may_need_io_uring(node)};
+          .may_need_more = may_need_io_uring(node)};
 }
 
 }  // namespace quorate::sim::program

@@ -252,10 +252,18 @@ void ProgramCluster::restart_wedged_nodes() {
   const Duration patience = std::min(milliseconds(kFailovers * system().failover_ms),
                                      milliseconds(run().scenario->recover_within_ms / 4));
   const Time before(run().world->now().us() - patience.us() - 1);
-  for (Party node = 1; clients_->failing_since() <= before && node <= run().world->node_count();
-       ++node)
-    lives_->restart_after_error(NodeId(node), before,
-                                "is stopped by an operator: requests fail, and ");
+  constexpr const char* kWhy = "is stopped by an operator: requests fail, and ";
+  // A queue still answers while its workers stand still.
+  const bool awaits_jobs =
+      system().promises.contains("at_least_once") && status_->has_final_read_begun();
+  for (const NodeId node : EachOf{run().world->nodes()}) {
+    if (awaits_jobs)
+      lives_->restart_after_error(node, run().world->now(),
+                                  "is stopped by an operator, as jobs are awaited and ");
+    if (clients_->failing_since() > before) continue;
+    lives_->restart_after_error(node, before, kWhy);
+    lives_->restart_after_lost_process(node, before, kWhy);
+  }
 }
 
 // ---- reports
@@ -274,6 +282,11 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
   add(longest < kLargeValueBytes,
       "values of more than " + reports::counted(longest, "byte") +
           ": much longer ones fail even without faults; see max_value_bytes");
+  for (const TextsByName& other : combinations_of(system.choices))
+    add(other != system.chosen, "the settings " + words_of_choice(other));
+  add(count_combinations(system.choices) > kMostCombinations,
+      "some combinations of `choose`: the seeds draw only " + std::to_string(kMostCombinations) +
+          " of " + reports::grouped(count_combinations(system.choices)));
   add(!system.fails_opens && run().scenario->offers.has_fault(FaultKind::fail_sync),
       R"(files that can't be opened: "fails_opens": true)");
   add(!system.has_strict_disk(run().scenario->disk.is_strict),

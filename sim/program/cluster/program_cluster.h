@@ -70,7 +70,9 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   Cost cost_of(FaultKind /*damage*/) const override { return Cost::node; }
   void watch_site(const PlannedFault& fault) override { machines_->watch_site(fault); }
   bool can_kill_process(NodeId node) const override {
-    return status_->state(node) == NodeState::up && machines_->count_processes(node) > 1;
+    const ProcessCounts all = machines_->processes_of(node);
+    return status_->state(node) == NodeState::up && !all.empty() &&
+           (all.size() > 1 || all.begin()->second > 1);
   }
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
               Observer& observer) override;

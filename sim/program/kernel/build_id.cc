@@ -27,4 +27,15 @@ std::string build_id_of(const InstalledFile& file) {
   return "digest:" + reports::hex16(digest.value());
 }
 
+std::vector<std::string> build_ids_in(const Kernel& kernel, std::set<std::string> paths) {
+  for (const auto& [party, machine] : kernel.machines)
+    for (const auto& [pid, process] : machine.processes)
+      if (process.space) list_code_in(process.space->regions(), paths);
+  std::vector<std::string> ids;
+  ids.reserve(paths.size());
+  for (const std::string& path : paths)
+    ids.push_back(build_id_of(*InstalledFile::at(path)) + ' ' + path);
+  return ids;
+}
+
 }  // namespace quorate::sim::program

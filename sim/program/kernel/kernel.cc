@@ -342,6 +342,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   unlock(machine, process.pid);  // a call may have got a lock after the close of its descriptor
   for (int descriptor = 0; descriptor < std::ssize(process.descriptors); ++descriptor)
     if (process.descriptors[descriptor].file != 0) close(machine, process, descriptor);
+  if (code_of_ended && process.space) list_code_in(process.space->regions(), *code_of_ended);
   process.space.reset();
   process.timers.clear();
   for (const auto& [id, context] : std::exchange(process.aio, {}))

@@ -63,7 +63,8 @@ struct Machine {
   int starts = 0;            // of its node
   bool has_written = false;  // to its disk, since the set-up
   std::optional<LastWrite> last_write;
-  std::set<FileNumber> untold_of_disk;  // open files through which syncfs() reports a failed sync
+  std::optional<Time> refused_option_at;  // of a socket, as it is not simulated
+  std::set<FileNumber> untold_of_disk;    // open files through which syncfs() reports a failed sync
   std::uint64_t lines_printed = 0, bytes_printed = 0;
   std::map<int, std::string> unfinished_assertions;  // by pid
 
@@ -187,6 +188,8 @@ class Kernel {
   std::vector<MadeHold> holds;
   std::vector<FailureDetails::Held> named_holds;  // only in a run that is traced
   std::uint64_t missed_holds = 0;  // that faults list, and that have not happened yet
+  // If it is set, it gets the files of code that processes have had when they ended.
+  std::optional<std::set<std::string>> code_of_ended;
 
  private:
   void close_file(Machine& machine, OpenFile& file);

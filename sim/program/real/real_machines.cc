@@ -136,8 +136,12 @@ void RealMachines::kill(Party machine) {
   calls_.forget(machine);
 }
 
-std::size_t RealMachines::count_processes(NodeId node) const {
-  return rack_.processes_of(node.value()).size();
+// By name, since a program may write its state into its command line.
+ProcessCounts RealMachines::processes_of(NodeId node) const {
+  ProcessCounts all;
+  for (const pid_t pid : rack_.processes_of(node.value()))
+    ++all[text_of_file(proc_of(pid) / "comm")];
+  return all;
 }
 
 void RealMachines::restart_command(NodeId node, const SystemCommand& command, CommandId id) {

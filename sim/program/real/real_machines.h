@@ -32,7 +32,7 @@ class RealMachines final : public Machines, Rack::Owner {
                                  CommandId id) override;
   void ask_to_stop(NodeId node) override { rack_.at(node.value()).ask_to_stop(); }
   bool is_running(NodeId node) const override { return rack_.is_running(node.value()); }
-  std::size_t count_processes(NodeId node) const override;
+  ProcessCounts processes_of(NodeId node) const override;
   void restart_command(NodeId node, const SystemCommand& command, CommandId id) override;
   void kill(Party machine) override;
 

@@ -138,7 +138,7 @@ class RealPlanner {
     FaultEntry fault;
     fault.fault = disk_full;
     fault.for_ms = (until - refused.at).us() / 1000 + 1;
-    add(fault, node, Time(std::max<std::int64_t>(refused.at.us() - 1, 0)));
+    add(fault, node, Time(refused.at.us() - 1));
   }
 
   // A real run does not see the calls that only open a file.
@@ -150,7 +150,7 @@ class RealPlanner {
     fault.error = failed.error;
     fault.keeps_cache = keeps_cache_[NodeId(failed.node)];
     plan_.failed_calls[plan_.scenario.faults.size()] = failed;
-    add(fault, NodeId(failed.node), Time(std::max<std::int64_t>(failed.at.us() - 1, 0)));
+    add(fault, NodeId(failed.node), Time(failed.at.us() - 1));
   }
 
   // A real run mostly begins with the same leaders, but later elections go their own way.
@@ -162,6 +162,7 @@ class RealPlanner {
     return system_.has_roles ? leader_among(peers) : kWhoLeads;
   }
 
+  // It strikes after all that has happened until `at`, which may be just before the start.
   void add(FaultEntry fault, NodeId node, Time at) {
     if (!node.is_none()) {
       const NodeId meant = meaning_of(node);

@@ -43,9 +43,16 @@ void SimulatedMachines::ask_to_stop(NodeId node) {
   wake(node.value());
 }
 
-std::size_t SimulatedMachines::count_processes(NodeId node) const {
-  return std::ranges::count_if(at(node.value()).processes,
-                               [](const auto& entry) { return runs_for_node(entry.second); });
+bool SimulatedMachines::is_running(NodeId node) const {
+  return std::ranges::any_of(at(node.value()).processes,
+                             [](const auto& entry) { return runs_for_node(entry.second); });
+}
+
+ProcessCounts SimulatedMachines::processes_of(NodeId node) const {
+  ProcessCounts all;
+  for (const auto& [pid, process] : at(node.value()).processes)
+    if (runs_for_node(process)) ++all[process.command_line];
+  return all;
 }
 
 void SimulatedMachines::restart_command(NodeId node, const SystemCommand& command, CommandId id) {
@@ -83,6 +90,12 @@ CommandId SimulatedMachines::kill_process(const PlannedFault& fault, std::uint64
                  .process = victim.name});
   kernel().end_process(machine, victim, SIGKILL);
   return victim.command;
+}
+
+bool SimulatedMachines::has_just_refused_option(Party machine) const {
+  const auto found = kernel().machines.find(machine);
+  return found != kernel().machines.end() && found->second.refused_option_at &&
+         kernel().now() <= *found->second.refused_option_at + milliseconds(1);
 }
 
 Time SimulatedMachines::connections_resume_at() const {

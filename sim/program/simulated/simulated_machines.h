@@ -24,8 +24,8 @@ class SimulatedMachines final : public Machines {
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                  CommandId id) override;
   void ask_to_stop(NodeId node) override;
-  bool is_running(NodeId node) const override { return count_processes(node) > 0; }
-  std::size_t count_processes(NodeId node) const override;
+  bool is_running(NodeId node) const override;
+  ProcessCounts processes_of(NodeId node) const override;
   void restart_command(NodeId node, const SystemCommand& command, CommandId id) override;
   void kill(Party machine) override { kernel().kill_all(at(machine)); }
 
@@ -56,6 +56,7 @@ class SimulatedMachines final : public Machines {
   void note_try(Party client, const Request& request) override;
   void note_end(Party client, TryEnd end) override;
   std::string caveat() const override { return hooks_.gaps().caveat(); }
+  bool has_just_refused_option(Party machine) const override;
   bool has_refused_io_uring() const override {
     return hooks_.gaps().missing_calls.contains("io_uring_setup");
   }

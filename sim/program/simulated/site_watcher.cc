@@ -109,7 +109,8 @@ void SiteWatcher::watch(const PlannedFault& fault) {
 void SiteWatcher::started(NodeId node) {
   serving_ &= ~bit(node);
   watches_.remove_if([node](const Watch& one) { return one.is_of_rest && one.fault.node == node; });
-  for (auto& [name, seen] : seen_) seen.calls[node] = 0;
+  for (auto& [name, seen] : seen_)
+    seen.calls[node] = seen.chances[0][node] = seen.chances[1][node] = 0;
 }
 
 bool SiteWatcher::is_met(const Watch& watch, const Call& call, long number) {
@@ -142,8 +143,10 @@ void SiteWatcher::called(const Call& call, long number, long result) {
 bool SiteWatcher::fails(const Call& call, CallError error) {
   const auto number = static_cast<long>(call.thread.registers.rax);
   if (lists_all_ && seen_.size() < kMostSites) {
-    Site& site = seen_in(call, number, class_of(call, number)).site;
+    auto& [site, calls, chances] = seen_in(call, number, class_of(call, number));
     (error == CallError::eio ? site.can_get_eio : site.can_get_enospc) = true;
+    std::uint32_t& count = chances.at(static_cast<std::size_t>(error))[NodeId(call.machine.party)];
+    site.most_chances = std::max(site.most_chances, ++count);
   }
   const auto met = std::ranges::find_if(watches_, [&](Watch& watch) {
     return watch.fault.kind == FaultKind::fail_call && watch.fault.error == error &&
@@ -171,6 +174,12 @@ void SiteWatcher::held(NodeId node) {
   for (const Watch& watch : watches_)
     if (watch.fault.kind == FaultKind::stall && watch.fault.node == node)
       strikes_.emplace(FaultKind::stall, watch.site);
+}
+
+bool SiteWatcher::is_awaiting(std::size_t faults) const {
+  return std::ranges::any_of(watches_, [faults](const Watch& one) {
+    return one.fault.index < faults && one.fault.kind != FaultKind::stall && !one.is_of_rest;
+  });
 }
 
 // ---- the list of all sites

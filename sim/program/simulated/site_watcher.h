@@ -43,6 +43,8 @@ class SiteWatcher {
   // The process whose call has last set off a fault.
   int last_caller() const { return last_caller_; }
   const Strikes& strikes() const { return strikes_; }
+  // Whether one of the plan's first faults, that many, still waits for its call.
+  bool is_awaiting(std::size_t faults) const;
   std::vector<Site> sites() const;
 
  private:
@@ -55,7 +57,8 @@ class SiteWatcher {
   };
   struct Seen {
     Site site;
-    PerNode<std::uint32_t> calls{};  // since each node's start
+    PerNode<std::uint32_t> calls{};                   // since each node's start
+    std::array<PerNode<std::uint32_t>, 2> chances{};  // likewise, by CallError
   };
   // Calls from one instruction, at one depth of the stack. Mostly they have the same site.
   struct Alike {

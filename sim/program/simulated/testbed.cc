@@ -199,14 +199,7 @@ Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
 std::vector<std::string> Testbed::build_ids(const Kernel& kernel) const {
   std::set<std::string> paths;
   launcher_.list_code(paths);
-  for (const auto& [party, machine] : kernel.machines)
-    for (const auto& [pid, process] : machine.processes)
-      if (process.space) list_code_in(process.space->regions(), paths);
-  std::vector<std::string> ids;
-  ids.reserve(paths.size());
-  for (const std::string& path : paths)
-    ids.push_back(build_id_of(*InstalledFile::at(path)) + ' ' + path);
-  return ids;
+  return build_ids_in(kernel, std::move(paths));
 }
 
 }  // namespace quorate::sim::program

@@ -17,6 +17,19 @@ reports::Clue of_node(const std::string& name, reports::Clue event) {
   return event;
 }
 
+// Whether the value that begins there breaks off at the end of the file, or at a hole. Any other
+// bytes may be the program's own, between two pieces of it.
+bool is_torn(const Contents& contents, std::uint64_t offset, std::string_view value) {
+  constexpr std::size_t kLeastHole = 64;
+  std::string bytes(std::min<std::uint64_t>(value.size() + kLeastHole, contents.size() - offset),
+                    0);
+  contents.read(offset, bytes);
+  const auto same =
+      static_cast<std::size_t>(std::ranges::mismatch(bytes, value).in1 - bytes.begin());
+  return same < value.size() &&
+         std::string_view(bytes).substr(same, kLeastHole).find_first_not_of('\0') == bytes.npos;
+}
+
 }  // namespace
 
 const char* words_for(LossCause cause) {
@@ -37,7 +50,7 @@ const char* words_for(LossCause cause) {
 }
 
 ValueTrail::ValueTrail(const std::string& value, const System& system)
-    : roles_(system.roles), value_(value.substr(0, kLongestSought)) {
+    : roles_(system.roles), value_(value.substr(0, kLongestSought)), whole_value_(value) {
   is_written_ = LinePattern(system.follow).is_in(value);  // no request tells of such a text
   if (is_written_ || !system.has_registers()) text_.emplace(value);
 }
@@ -68,7 +81,9 @@ std::optional<std::uint64_t> ValueTrail::find(const Contents& contents) const {
   for (const auto& [start, page] : contents.pages()) {
     bytes.resize(std::min<std::uint64_t>(kPage + 2 * SoughtText::kReach, contents.size() - start));
     contents.read(start, bytes);
-    if (const auto at = find(bytes); at && *at < kPage + SoughtText::kReach) return start + *at;
+    if (const auto at = find(bytes); at && *at < kPage + SoughtText::kReach &&
+                                     (text_ || !is_torn(contents, start + *at, whole_value_)))
+      return start + *at;
   }
   return {};
 }

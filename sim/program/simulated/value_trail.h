@@ -86,6 +86,7 @@ class ValueTrail {
 
   Roles roles_;
   std::string value_;
+  std::string whole_value_;
   std::optional<SoughtText> text_;  // unless it is of a register
   bool is_written_ = false, is_confirmed_ = false;
   std::set<Party> writers_;  // the clients whose last try writes it

@@ -4,6 +4,7 @@
 #include "sim/json/wording.h"
 #include "sim/program/cluster/end_rules.h"
 #include "sim/program/cluster/idle_server.h"
+#include "sim/program/kernel/build_id.h"
 #include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/disk_export.h"
 #include "sim/program/simulated/waits.h"
@@ -36,6 +37,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
                   [&](Exchanged& exchanged) { return program.start_quietly(*test_, exchanged); });
     machine_ = program.start(*test_, run.plan->world.seed, timing_.speed(), exchanged_);
     machine_->is_traced = run.recorder != nullptr;
+    if (run.lists_build_ids) machine_->kernel().code_of_ended.emplace();
     return BlackBoxCluster::begin(run);
   }
   HeldServer make(const ServerSettings& /*settings*/) override {
@@ -80,6 +82,8 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     to.evidence["test"].faults_are_holds = true;
     machine_->gaps().add_to(to.observations);
     to.work = machine_->kernel().calls;
+    if (const auto& ended = machine_->kernel().code_of_ended)
+      to.build_ids = build_ids_in(machine_->kernel(), *ended);
   }
   std::vector<MadeHold> made_holds() const override { return machine_->kernel().holds; }
   FailureDetails failure_details() const override {

@@ -21,6 +21,40 @@ void check_name_of_choice(const std::string& name, const reading::Place& at) {
     at.complain('{' + name + "} is one of quorate's own placeholders; take another name");
 }
 
+TextsByName nth_combination(const Choices& choices, std::size_t nth) {
+  TextsByName row;
+  for (const auto& [name, values] : choices) {
+    row[name] = values[nth % values.size()];
+    nth /= values.size();
+  }
+  return row;
+}
+
+// For each name in turn: a value that no earlier row has, or else the one that makes the most new
+// pairs with those so far, or else the one that fewest rows have together with all of those.
+TextsByName most_novel_combination(const Choices& choices,
+                                   const std::vector<TextsByName>& earlier) {
+  const auto rows_with = [&](const TextsByName& part) {
+    return std::ranges::count_if(earlier,
+                                 [&](const auto& row) { return std::ranges::includes(row, part); });
+  };
+  TextsByName row;
+  for (const auto& choice : choices) {
+    const std::string& name = choice.first;
+    const auto staleness = [&](const std::string& value) {
+      const auto old_pairs = std::ranges::count_if(row, [&](const auto& other) {
+        return rows_with({other, {name, value}}) > 0;
+      });
+      TextsByName with = row;
+      with[name] = value;
+      const auto uses = rows_with({{name, value}});
+      return std::tuple(uses > 0, old_pairs, rows_with(with), uses);
+    };
+    row.emplace(name, std::ranges::min(choice.second, {}, staleness));
+  }
+  return row;
+}
+
 }  // namespace
 
 std::string text_of_choice(const reading::JsonValue& value, const reading::Place& at) {
@@ -47,22 +81,20 @@ Choices read_choices(const reading::JsonValue* given, const reading::Place& at) 
   return choices;
 }
 
-std::vector<TextsByName> combinations_of(const Choices& choices) {
-  std::size_t product = 1;
+std::uint64_t count_combinations(const Choices& choices) {
+  constexpr std::uint64_t kCountless = 1'000'000'000;
+  std::uint64_t product = 1;
   for (const auto& [name, values] : choices)
-    product = std::min(product * values.size(), kMostCombinations + 1);
-  std::vector<TextsByName> all(std::min(product, kMostCombinations));
-  for (std::size_t row = 0; row < all.size(); ++row) {
-    std::size_t rest = row, column = 0;
-    for (const auto& [name, values] : choices) {
-      // If some must be left out, each name goes through its values, and shifts by its own step.
-      const std::size_t count = values.size();
-      const std::size_t nth = product == all.size() ? rest : row + row / count * column;
-      all[row][name] = values[nth % count];
-      rest /= count;
-      ++column;
-    }
-  }
+    product = std::min(product * values.size(), kCountless);
+  return product;
+}
+
+std::vector<TextsByName> combinations_of(const Choices& choices) {
+  const std::uint64_t count = count_combinations(choices);
+  std::vector<TextsByName> all;
+  while (all.size() < std::min<std::uint64_t>(count, kMostCombinations))
+    all.push_back(count <= kMostCombinations ? nth_combination(choices, all.size())
+                                             : most_novel_combination(choices, all));
   return all;
 }
 

@@ -21,8 +21,11 @@ inline constexpr std::size_t kMostCombinations = 6;
 Choices read_choices(const reading::JsonValue* given, const reading::Place& at);
 std::string text_of_choice(const reading::JsonValue& value, const reading::Place& at);
 
-// All of them if they are few, and otherwise some in which each value occurs. The first has the
-// first values. Without choices there is one, which is empty.
+// Of all that there are, but at most a billion.
+std::uint64_t count_combinations(const Choices& choices);
+
+// All of them if they are few, and otherwise some that have each value, and many of the pairs. The
+// first has the first values. Without choices there is one, which is empty.
 std::vector<TextsByName> combinations_of(const Choices& choices);
 
 // One value for each name: that of `chosen`, or else its first.

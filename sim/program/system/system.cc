@@ -110,7 +110,21 @@ class SystemReader {
     if (system_.speaks_http) at_.key(key).complain("this needs a client program");
   }
 
+  void refuse_choices_in_images() const {
+    for (const System::Node& node : system_.nodes) {
+      if (!node.container) continue;
+      std::string paths = node.container->folder;
+      for (const std::string& volume : node.container->volumes) paths += volume;
+      for (const auto& [target, source] : node.container->mounts) paths += target;
+      for (const auto& [name, values] : system_.choices)
+        if (paths.find('{' + name + '}') != paths.npos)
+          at_.key("choose").key(name).complain(
+              "a setting can't be in `workdir`, `volumes` or `mounts`");
+    }
+  }
+
   void check_for_idle_keys() {
+    refuse_choices_in_images();
     for (const auto& [name, values] : system_.choices)
       if (!placeholders_.used_choices.contains(name))
         system_.warnings.insert("`choose` has no effect on " + in_quotes(name) +

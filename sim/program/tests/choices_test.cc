@@ -35,12 +35,45 @@ TEST_CASE("choices: there are few combinations, and they have every value") {
   CHECK(values.size() == 8);
 }
 
+TEST_CASE("choices: no two switches are tied to each other") {
+  const std::vector<TextsByName> all =
+      combinations_of({{"a", {"0", "1"}}, {"b", {"0", "1"}}, {"c", {"0", "1"}}});
+  CHECK(std::set(all.begin(), all.end()).size() == kMostCombinations);
+  for (const auto& [one, other] : {std::pair{"a", "b"}, {"a", "c"}, {"b", "c"}}) {
+    std::set<std::string> pairs;
+    for (const TextsByName& row : all) pairs.insert(row.at(one) + row.at(other));
+    CHECK(pairs.size() == 4);
+  }
+}
+
+TEST_CASE_FIXTURE(Programs, "choices: values are as short as each combination needs them") {
+  std::string store = kStore;
+  for (std::size_t at = 0; (at = store.find("[99]")) != store.npos;)
+    store.replace(at, 4, "[65000]");
+  store.replace(store.find("%98s"), 4, "%s");
+  store.replace(store.find("strcpy(value, words[2])"), 23,
+                R"(snprintf(value, atoi(getenv("MOST")), "%s", words[2]))");
+  write("store.c", store + "int main(void) { serve(); }");
+  compile("store", "store.c");
+  write("system.json", R"({"nodes": 1, "run": "./store", "client": "resp://{address}:6379",
+      "without": "crash", "env": {"MOST": "{most}"}, "choose": {"most": [64000, 500]}})");
+  CHECK(run("$Q sweep system.json bad_disks --seeds 6") == 0);
+  CHECK(says("values of more than 16 bytes"));
+}
+
 TEST_CASE_FIXTURE(Settings, "choices: a failure names its own, and is kept with the first values") {
   CHECK(run("$Q sweep s.json --system system.json --seeds 20 --keep-going --failures kept") == 1);
   CHECK(says("with limit = 100, mode = "));
   CHECK(run(R"(grep '"choose": {"limit": "100", "mode": "a"}' kept/*)") == 0);
   CHECK(run("$Q replay kept/*.json --system system.json") == 1);
-  CHECK(run("sed -i 's/\"100\"/2/' kept/*; $Q replay kept/*.json --system system.json") == 0);
+  CHECK(run("sed -i 's/\"100\"/2/' kept/*; $Q replay kept/* --seed 99 --system system.json") == 0);
+}
+
+TEST_CASE("choices: the summary names the settings that no run has had") {
+  Settings settings(R"({"limit": [2], "mode": ["a", "b"]})");
+  settings.run("$Q sweep s.json --system system.json --seeds 1 | grep -c 'the settings limit = 2'");
+  CHECK(settings.out == "1\n");
+  CHECK(settings.run("$Q sweep s.json --system system.json --seeds 20 | grep 'the settings'") == 1);
 }
 
 TEST_CASE("choices: a mistake in the key is named") {

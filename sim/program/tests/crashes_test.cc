@@ -103,7 +103,7 @@ TEST_CASE("crashes: five bugs make five groups, and only one that is not known f
   FiveBugs programs;
   const std::set<std::string> five{"node (node): Aborted, in merge, called by misbehave",
                                    "node (node): Segmentation fault, in trim, called by misbehave",
-                                   "node (node): node.c:42: Assertion `way == * failed.",
+                                   "node (node): node.c:43: Assertion `way == * failed.",
                                    "a stale read", "a value that nobody wrote"};
   CHECK(Json(places_of(programs.sweep(1), false)) == Json(five));
   const std::string mark = R"(sed -i 's/"known": false/"known": true/' )";

@@ -46,12 +46,13 @@ TEST_CASE_FIXTURE(KeptRace, "elsewhere: after a fix, a replay says that it was a
   CHECK((replay("--seed 987") == 0 && out.find("another run") == std::string::npos));
 }
 
-TEST_CASE_FIXTURE(Programs, "elsewhere: the kept failure of a test is found again, too") {
+TEST_CASE_FIXTURE(Programs, "elsewhere: so does the replay of a test") {
   compile("late", "examples/late_ack.c", "-DACKS_EARLY");
   REQUIRE(run("$Q test --seeds 30 --jobs 1 --failures kept -- ./late") == 1);
-  compile("late", "examples/late_ack.c", "-DACKS_EARLY -O2");
   CHECK(run("$Q run --test kept/*.json -- ./late") == 1);
-  CHECK(says("late is another build"));
+  compile("late", "examples/late_ack.c");
+  CHECK(run("$Q run --test kept/*.json -- ./late") == 0);
+  CHECK(says("passed, but this is another run than the kept one, since late is another build"));
 }
 
 TEST_CASE_FIXTURE(Programs,

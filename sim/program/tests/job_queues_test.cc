@@ -43,6 +43,17 @@ TEST_CASE_FIXTURE(Queue,
   CHECK(says("worker is cut off for good: noticed by eventually_at_least_once"));
 }
 
+TEST_CASE_FIXTURE(Queue, "jobs: a worker that stops after an error of its disk is restarted" *
+                             Needs{"redis-server"}) {
+  fix_worker();
+  run(R"(sed -i '/^while/a echo >note-$((n=n+1)) || sleep 9999' worker.sh)");
+  write("s.json", R"({"about": "A test.", "workload": {"clients": 1, "writes": 4}, "faults": [
+      {"fault": "fail_call", "node": "worker-1", "at_ms": 0, "error": "ENOSPC"}]})");
+  promise("[]");
+  CHECK(run("$Q replay s.json system.json --trace") == 0);
+  CHECK(says("is stopped by an operator, as jobs are awaited"));
+}
+
 TEST_CASE_FIXTURE(Queue, "jobs: a repetition counts that comes long after the faults" *
                              Needs{"redis-server"}) {
   fix_worker();

@@ -8,7 +8,8 @@ class LostProcess : public Programs {
  public:
   int replay(const std::string& commands, const std::string& more_keys = "") {
     write("beat.sh", "while sleep 0.02; do echo >beat; done");
-    write("system.json", R"({"nodes": 1, "finally": "true", "run": )" + commands + more_keys + '}');
+    write("system.json", R"({"nodes": 1, "finally": "true", "failover_ms": 20, "run": )" +
+                             commands + more_keys + '}');
     write("s.json", R"({"about": "A test.", "faults": [{"fault": "kill_process", "node": "node-1",
         "at_ms": 50, "for_ms": 300, "site": "write beat"}]})");
     return run("$Q replay s.json --system system.json --trace");
@@ -28,7 +29,7 @@ class LostProcess : public Programs {
 TEST_CASE_FIXTURE(LostProcess, "lost processes: a node that replaces it goes on") {
   CHECK(replay_with_parent("") == 0);
   CHECK(says("gets SIGKILL"));
-  CHECK(!has("fewer processes"));
+  CHECK(!has("stopped by an operator"));
 }
 
 TEST_CASE_FIXTURE(LostProcess, "lost processes: a node may end on purpose, but not by a segfault") {
@@ -50,7 +51,23 @@ TEST_CASE_FIXTURE(LostProcess, "lost processes: the excuse ends with the node's 
 TEST_CASE_FIXTURE(LostProcess,
                   "lost processes: an operator restarts a node that replaces nothing") {
   CHECK(replay_with_parent("pause()") == 0);
-  CHECK(says("is stopped by an operator: it has fewer processes than before the kill"));
+  CHECK(says("is stopped by an operator: it lacks a process that it had before the kill"));
+}
+
+TEST_CASE_FIXTURE(LostProcess, "lost processes: later processes do not hide that one is missing") {
+  write("start.sh", R"(
+      (sleep 0.05; echo >first; exec sleep 999) &
+      while true; do (sleep 0.1; echo >second; exec sleep 999); done)");
+  write("system.json",
+        R"({"nodes": 1, "finally": "true", "failover_ms": 20, "run": "sh ./start.sh"})");
+  write("s.json", R"({"about": "A test.", "faults": [
+      {"fault": "kill_process", "node": "node-1", "at_ms": 0, "for_ms": 300, "site": "write first"},
+      {"fault": "kill_process", "node": "node-1", "at_ms": 0, "for_ms": 300,
+       "site": "write second"}]})");
+  CHECK(run("$Q replay s.json --system system.json --trace") == 0);
+  CHECK(says("it lacks a process that it had before the kill"));
+  run("sed -i 's/: 20,/: 200,/' system.json; $Q replay s.json --system system.json --trace");
+  CHECK(says("it has lost a process as it started"));
 }
 
 TEST_CASE_FIXTURE(LostProcess, "lost processes: one of several commands is started again alone") {

@@ -223,6 +223,11 @@ TEST_CASE("machines: an option of sockets that would need an effect is refused b
   programs.run(Programs::kAlone + std::string("-- ./node"));
   CHECK(programs.says("Protocol not available"));
   CHECK(programs.says("the socket option SO_ZEROCOPY"));
+  programs.make_server("",
+                       "if (setsockopt(client, SOL_SOCKET, SO_RCVLOWAT, &(int){9}, 4)) exit(1)");
+  programs.write_scenario("");
+  CHECK(programs.run("$Q replay s.json --system system.json") == 4);
+  CHECK(programs.says("what the simulator lacks: the socket option SO_RCVLOWAT"));
 }
 
 TEST_CASE("machines: after `late_news` a node gets its messages with their own spacing") {

@@ -155,14 +155,13 @@ TEST_CASE_FIXTURE(RealRuns, "real: a full disk refuses the call that the simulat
 TEST_CASE_FIXTURE(RealRuns, "real: a write is cut short, and a single call fails") {
   if (!can_make_namespaces()) return;
   make_server(R"(const int file = creat("f", 0600);
-      usleep(20000);
       if (write(file, (char[9000]){0}, 9000) == 8192 || rename("f", "g") < 0)
         *(volatile int*)0 = 0;)",
               "");
   for (const auto& [keys, step] :
        {std::pair{R"("site": "write f", "error": "ENOSPC")", "write only 8,192 bytes"},
         {R"("site": "rename")", "fail with EIO"}}) {
-    write_scenario(R"({"fault": "fail_call", "node": "node-1", "at_ms": 5, )" + std::string(keys) +
+    write_scenario(R"({"fault": "fail_call", "node": "node-1", "at_ms": 0, )" + std::string(keys) +
                    '}');
     CHECK(replay("--report -") == 1);
     CHECK(says("CONFIRMED"));

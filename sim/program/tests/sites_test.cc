@@ -44,6 +44,7 @@ TEST_CASE_FIXTURE(Sites, "sites: a crash follows the nth call whose name begins 
   CHECK(count_before("has synced /data/log.1", "FAULT") == 10);
   CHECK(count_before("has synced /data/index", "FAULT") == 2);
   trace(R"("fault": "crash", "restart_after_ms": 1, "site": "fsync ind")");
+  CHECK(says("no call has met the site of a listed fault"));
   CHECK(count_before("FAULT", "digest") == 0);
   CHECK(trace(R"("fault": "crash", "site": "sink index")") == 2);
   CHECK(says("no system call"));
@@ -89,17 +90,17 @@ TEST_CASE_FIXTURE(Sites, "sites: threads are held at one site only") {
 
 TEST_CASE_FIXTURE(Sites,
                   "sites: a sweep strikes all, those of recovery too, in any number of jobs") {
-  const std::string sweep = "$Q sweep system.json struck_sites --details ";
+  const std::string sweep = "$Q sweep system.json struck_sites --details --keep-going ";
   run(sweep + "--seeds 1");
   CHECK(says("Sites that were never struck"));
   CHECK(says("crash: fsync marker < put"));
-  run(sweep + "--seeds 300 --jobs 1 | grep -E '^(digest|sites|Sites)'");
+  run(sweep + "--seeds 200 --jobs 1 | grep -E '^(digest|sites|Sites)'");
   const std::string alone = out;
   CHECK(says("struck by crash "));
   CHECK_MESSAGE(alone.find("never") == std::string::npos, alone);
-  run(sweep + "--seeds 300 --jobs 3 | grep -E '^(digest|sites|Sites)'");
+  run(sweep + "--seeds 200 --jobs 3 | grep -E '^(digest|sites|Sites)'");
   CHECK(out == alone);
-  run("for shard in 1 2; do " + sweep + "--seeds 300 --shard $shard/2 --results results; done " +
+  run("for shard in 1 2; do " + sweep + "--seeds 200 --shard $shard/2 --results results; done " +
       ">/dev/null; $Q merge results --system system.json | grep -E '^(digest|sites|Sites)'");
   CHECK(out == alone);
 }

@@ -331,8 +331,10 @@ TEST_CASE("swarms: a rare sync fails, and its error is ignored") {
     struct { int key; char value[32]; } record;
     int wal, records;
     void checkpoint(void) {
+      int keys = 4000;
+      while (keys > 0 && !*values[keys - 1]) --keys;
       const int table = open("table", O_WRONLY | O_CREAT, 0644);
-      if (write(table, values, 32 * 99) < 32 * 99 || (fsync(table) && !is_wrong)) exit(1);
+      if (write(table, values, 32 * keys) < 32 * keys || (fsync(table) && !is_wrong)) exit(1);
       if (close(table) || ftruncate(wal, records = 0) || fsync(wal)) exit(1);
     }
     void answer(int client, char* verb, int key, char* value) {

@@ -36,8 +36,21 @@ func createLog(f format, records ...[]byte) *logFile {
 	return l
 }
 
+// dropCachedLog makes reads show what the disk has. After a failed sync, the page cache may have
+// bytes that will never reach the disk.
+func dropCachedLog() {
+	const dontNeed = 4 // POSIX_FADV_DONTNEED
+	file, err := os.Open(logName)
+	check(err)
+	defer file.Close()
+	if _, _, errno := syscall.Syscall6(syscall.SYS_FADVISE64, file.Fd(), 0, 0, dontNeed, 0, 0); errno != 0 {
+		check(errno)
+	}
+}
+
 // openLog returns the log and its records, all of which are durable then.
 func openLog(newest format) (l *logFile, records [][]byte) {
+	dropCachedLog()
 	data, err := os.ReadFile(logName)
 	check(err)
 	if len(data) < firstRecord {
