@@ -16,6 +16,7 @@ constexpr std::uint32_t kKillsOneIn = 3;  // the other crashes are power losses
 // What a fault has spoiled is mostly repaired or overwritten within a few requests.
 constexpr std::uint32_t kMostStepsToRelapse = 8;
 constexpr std::int64_t kLongestRestartMs = 20;
+constexpr Range kPartOfWritePercent{20, 80};
 
 const Offers& offers_of(const Scenario& scenario, NodeId node) {
   return scenario.roles.empty() ? scenario.offers : role_of(scenario.roles, node).offers;
@@ -107,7 +108,10 @@ class SiteDrawer {
     const Duration lasts = milliseconds(in(spec_.for_ms));
     if (fault.kind == FaultKind::crash) {
       fault.restart_after = lasts;
-      return draw_loss(fault);
+      draw_loss(fault);
+      // To lose all of that write, or none, is much like a crash at the site before or after it.
+      if (site.is_write && !fault.kills) fault.survives_percent = in(kPartOfWritePercent);
+      return;
     }
     fault.lasts = lasts;
     fault.by = microseconds(in(spec_.by_us));

@@ -190,6 +190,7 @@ SiteWatcher::Seen& SiteWatcher::seen_in(const Call& call, long number, const Cal
   seen.site.name = name;
   seen.site.has_effect = what.object != CallClass::Object::none;
   seen.site.is_sync = what.is_sync();
+  seen.site.is_write = what.is_write();
   return seen;
 }
 

@@ -47,8 +47,8 @@ TEST_CASE_FIXTURE(Queue, "jobs: a worker that stops after an error of its disk i
                              Needs{"redis-server"}) {
   fix_worker();
   run(R"(sed -i '/^while/a echo >note-$((n=n+1)) || sleep 9999' worker.sh)");
-  write("s.json", R"({"about": "A test.", "workload": {"clients": 1, "writes": 4}, "faults": [
-      {"fault": "fail_call", "node": "worker-1", "at_ms": 0, "error": "ENOSPC"}]})");
+  write("s.json", R"({"about": "A test.", "workload": {"writes": 6, "think_us": 90000},
+      "faults": [{"fault": "fail_call", "node": "worker-1", "at_ms": 0, "error": "ENOSPC"}]})");
   promise("[]");
   CHECK(run("$Q replay s.json system.json --trace") == 0);
   CHECK(says("is stopped by an operator, as jobs are awaited"));
