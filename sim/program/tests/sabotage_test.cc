@@ -73,6 +73,9 @@ const std::vector<Column> kColumns{
     {R"("nodes": 3, "agree": "echo same", "agree_exactly": true)"},
     {R"("run": "sh -c '{here}/saboteur serve BUG; exit $?'")"},
     {R"("node-1": {"run": ["sleep 9999", "./saboteur serve BUG"]})"},
+    // The excuse of a lost process ends with the node's next start.
+    {R"("run": ["sleep 9999", "./saboteur serve BUG"])",
+     R"({"at_ms": 1, "fault": "kill_process", "node": "node-1", "for_ms": 20})"},
     {R"("files": {"log": ""})"},
     {R"("choose": {"name": ["a", "b"]}, "env": {"NAME": "{name}"})"},
     {R"("setup": "touch log")"},
