@@ -22,8 +22,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// An entry of the cache is a folder with these, and has its name only when it is complete. A link
-// to it stands for each source from which it has come.
+// An entry of the cache is a folder with these, and has its name only when it is complete. Each
+// source of that image has a link to the entry.
 constexpr const char *kRootInCache = "root", *kConfigurationInCache = "configuration.json",
                      *kAttributesInCache = "attributes";
 

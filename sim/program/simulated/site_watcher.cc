@@ -194,20 +194,21 @@ SiteWatcher::Seen& SiteWatcher::seen_in(const Call& call, long number, const Cal
   return seen;
 }
 
-// A run has up to millions of calls. Of those that are alike and not on a file, only the first,
-// second, fourth and so on have their stack walked.
+// A run has up to millions of calls. So among similar calls that are not on a file, only the
+// first, second, fourth and so on have their stack walked.
 void SiteWatcher::count(const Call& call, long number) {
   if (seen_.size() >= kMostSites) return;
   const CallClass what = class_of(call, number);
   const Registers& registers = call.thread.registers;
-  Alike& alike = alike_[{number, what.object, registers.rip, registers.rsp % kStackAlignment}];
-  if (std::has_single_bit(++alike.calls) || what.is_on_file() || number == SYS_openat ||
+  Similar& similar =
+      similar_[{number, what.object, registers.rip, registers.rsp % kStackAlignment}];
+  if (std::has_single_bit(++similar.calls) || what.is_on_file() || number == SYS_openat ||
       number == SYS_open)
-    alike.seen = &seen_in(call, number, what);
+    similar.seen = &seen_in(call, number, what);
   const NodeId node(call.machine.party);
-  Site& site = alike.seen->site;
+  Site& site = similar.seen->site;
   site.nodes |= bit(node);
-  site.most_calls = std::max(site.most_calls, ++alike.seen->calls[node]);
+  site.most_calls = std::max(site.most_calls, ++similar.seen->calls[node]);
   site.is_of_serving = site.is_of_serving || contains(serving_, node);
   site.has_company = site.has_company || (site.has_effect && has_several_processes(call.machine));
 }

@@ -61,7 +61,7 @@ class SiteWatcher {
     std::array<PerNode<std::uint32_t>, 2> chances{};  // likewise, by CallError
   };
   // Calls from one instruction, at one depth of the stack. Mostly they have the same site.
-  struct Alike {
+  struct Similar {
     std::uint64_t calls = 0;
     Seen* seen = nullptr;
   };
@@ -77,7 +77,7 @@ class SiteWatcher {
   bool lists_all_ = false, has_failed_rest_ = false;
   NodeSet serving_ = 0;
   std::map<std::string, Seen> seen_;
-  std::map<std::tuple<long, CallClass::Object, Address, Address>, Alike> alike_;
+  std::map<std::tuple<long, CallClass::Object, Address, Address>, Similar> similar_;
 };
 
 }  // namespace quorate::sim::program

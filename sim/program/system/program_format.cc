@@ -193,6 +193,8 @@ void ProgramFormat::check_fault(const FaultEntry& fault, const Scenario& scenari
     at.key("error").complain(std::string("the system is tested without ") +
                              (is_eio ? "`fail_sync`" : "`disk_full`") +
                              ", and so without this error");
+  if (fault.keeps_cache && !is_eio)
+    at.key("keeps_cache").complain("has no effect with ENOSPC, since no sync gets that error");
   if (fault.among_last != 0) at.key("among_last").complain(kHasNoRecords);
   // There are at least two copies of a test.
   const std::int64_t clients =

@@ -60,6 +60,8 @@ TEST_CASE_FIXTURE(Sites, "sites: one call fails, with the error that was asked f
   // Linux has no such error for this call.
   trace(R"("fault": "fail_call", "site": "close", "error": "ENOSPC")");
   CHECK(count_before("gets ENOSPC", "digest") == 0);
+  CHECK(trace(R"("fault": "fail_call", "error": "ENOSPC", "keeps_cache": true)") == 2);
+  CHECK(says("has no effect with ENOSPC"));
 }
 
 TEST_CASE("sites: a file that exists fails to open only on request") {
