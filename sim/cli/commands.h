@@ -22,6 +22,8 @@ void add_init(Program& program);
 void add_run(Program& program);
 // Also adds --test to the command `run`.
 void add_test(Program& program);
+// Runs `replay`, `why` or `shrink` on the pack of a test, and returns the exit code.
+int run_packed_test(Program program, int argc, char** argv);
 // Takes the words after -- for `init`, `run` and `test`, as the parser would split one like [a,b].
 using CommandWords = std::vector<std::string>;
 void take_lone_command(Program& program, std::vector<std::string>& words);
@@ -30,6 +32,8 @@ struct RealArguments {
   bool is_on = false;
   int tries = 0;
   std::string report;
+
+  bool is_wanted() const { return is_on || !report.empty(); }
 };
 // Adds these to `replay` and `sweep`. One of the next two makes them work.
 void add_real_options(Program& program);

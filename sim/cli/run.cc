@@ -2,6 +2,7 @@
 
 #include "reports/utf8.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/pack_options.h"
 #include "sim/cli/system_options.h"
 #include "sim/commands/as_typed.h"
 #include "sim/store/store_kind.h"
@@ -17,6 +18,15 @@ namespace {
 bool is_program(const std::string& word) {
   return word.starts_with("pytest") || word.starts_with("python") ||
          (!word.ends_with(".json") && ::access(word.c_str(), X_OK) == 0);
+}
+
+void refuse_packs_of_store(Program& program) {
+  for (Command* const command : {&program.command("replay"), &program.command("sweep")})
+    command->action = [command, action = command->action] {
+      if (!command->arguments<PackArguments>().file.empty())
+        throw BadInput("--pack needs programs; the store's runs need only their scenario and seed");
+      return action();
+    };
 }
 
 }  // namespace
@@ -62,11 +72,17 @@ int run(int argc, char** argv) {
   add_system_options(program);
   add_real_options(program);
   run_store_for_real(program);
+  refuse_packs_of_store(program);
   std::vector<std::string> names;
   for (const Command& command : program.commands) names.push_back(command.name);
   if (argc > 0) set_program(argv[0], names);
   std::vector<std::string> words(argv, argv + argc);
   take_lone_command(program, words);
+  const std::string pack = take_pack(words);
+  if (!pack.empty() && words[1] != "replay" && words[1] != "why" && words[1] != "shrink") {
+    complain(reports::printable(pack) + " is a pack, which only replay, why and shrink take");
+    return kBadInput;
+  }
   const bool names_programs = take_programs(program, words);
   if (const auto rest = std::ranges::find(words, "--");
       rest < words.end() - 1 && words[1] == "sweep" && is_program(rest[1])) {
@@ -79,6 +95,7 @@ int run(int argc, char** argv) {
   std::vector<char*> changed;
   for (std::string& word : words) changed.push_back(word.data());
   const auto count = static_cast<int>(changed.size());
+  if (!pack.empty() && is_pack_of_test(pack)) return run_packed_test(bare, count, changed.data());
   return names_programs ? run_with_programs(bare, count, changed.data())
                         : run_program(program, count, changed.data());
 }

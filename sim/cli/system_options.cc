@@ -9,9 +9,12 @@
 #include "reports/sweep_result.h"
 #include "reports/words.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/pack_options.h"
 #include "sim/commands/cli.h"
+#include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
+#include "sim/program/image/pack.h"
 #include "sim/program/program_kind.h"
 #include "sim/program/system/role_files.h"
 
@@ -102,43 +105,106 @@ sim::reading::JsonValue read_system_file(const std::string& file) {
   }
 }
 
-[[maybe_unused]] void load(sim::program::ProgramKind& kind, const SystemArguments& given) {
+// A system before it is read: all that a pack needs of it.
+struct SystemSource {
+  std::string name, folder;
+  std::string keys;  // JSON, with those of the roles' files
+  std::vector<std::string> without;
+};
+
+[[maybe_unused]] void map_system_source(const sim::JsonMapping& json, SystemSource& source) {
+  json["name"].text(source.name);
+  json["folder"].text(source.folder);
+  json["without"].texts(source.without);
+  json["system"].nested_json(source.keys, source.name);
+}
+
+#if QUORATE_RUNS_PROGRAMS
+
+std::string folder_of(const SystemArguments& given) {
+  return given.file.empty() ? std::filesystem::current_path()
+                            : std::filesystem::absolute(given.file).parent_path();
+}
+
+SystemSource source_of(const SystemArguments& given) {
   using namespace sim::reading;
-  sim::program::ProgramOptions options{
-      {}, given.file, given.calls, !given.no_patch, !given.isolate, given.files};
-  const auto repeat = [&](const std::string& option, const std::string& value) {
-    options.arguments += ' ' + option + ' ' + reports::shell_word(value);
-  };
-  options.warn = [](const std::string& sentence) { complain("warning: " + sentence); };
-  std::error_code none;
-  if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
-    throw BadInput("--files: " + given.files + " is there already, and is not empty");
-  sim::program::System system;
-  if (!given.file.empty()) {
-    repeat("--system", given.file);
-    const std::filesystem::path folder = std::filesystem::absolute(given.file).parent_path();
-    const JsonValue keys =
-        sim::program::with_role_files(read_system_file(given.file), Place(given.file), folder);
-    system = sim::program::read_system(keys, given.file, folder);
-    options.id.fingerprint = fingerprint_of_system(keys, folder);
+  SystemSource source{given.file, folder_of(given), {}, {}};
+  if (sim::is_pack(given.file)) {
+    const JsonValue facts = sim::program::open_pack(given.file);
+    map_system_source(sim::JsonMapping(facts, Place(given.file)), source);
+  } else if (!given.file.empty()) {
+    source.keys = json_line(sim::program::with_role_files(read_system_file(given.file),
+                                                          Place(given.file), source.folder));
   } else {
     if (given.client.empty() || given.run.empty())
       throw BadInput("programs need --system FILE, or both --client and a command after --");
     JsonObject keys{{"client", given.client}, {"run", given.run}};
-    repeat("--client", given.client);
-    repeat("--run", given.run);
     if (given.nodes != 0) keys.push_back({"nodes", given.nodes});
-    if (given.nodes != 0) repeat("--nodes", std::to_string(given.nodes));
-    system = sim::program::read_system(keys, "the command line", ".");
-    options.id.fingerprint = fingerprint_of_system(keys, ".");
+    source.name = "the command line";
+    source.keys = json_line(keys);
   }
-  leave_out(given.without, Place("the command line").key("without"), system);
+  source.without.insert(source.without.end(), given.without.begin(), given.without.end());
+  return source;
+}
+
+// With a space before each.
+std::string arguments_of(const SystemArguments& given) {
+  std::string line;
+  const auto repeat = [&line](const std::string& option, const std::string& value) {
+    if (!value.empty()) line += ' ' + option + ' ' + reports::shell_word(value);
+  };
+  repeat("--system", given.file);
+  repeat("--client", given.client);
+  repeat("--run", given.run);
+  if (given.nodes != 0) repeat("--nodes", std::to_string(given.nodes));
   for (const std::string& fault : given.without) repeat("--without", fault);
-  const std::set<std::string_view> without(given.without.begin(), given.without.end());
+  return line;
+}
+
+void load(sim::program::ProgramKind& kind, const SystemArguments& given,
+          const SystemSource& source) {
+  using namespace sim::reading;
+  sim::program::ProgramOptions options{arguments_of(given), given.file,     given.calls,
+                                       !given.no_patch,     !given.isolate, given.files};
+  options.warn = [](const std::string& sentence) { complain("warning: " + sentence); };
+  std::error_code none;
+  if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
+    throw BadInput("--files: " + given.files + " is there already, and is not empty");
+  const JsonValue keys = parse_json(source.keys, source.name);
+  sim::program::System system = sim::program::read_system(keys, source.name, source.folder);
+  options.id.fingerprint = fingerprint_of_system(keys, source.folder);
+  leave_out(source.without, Place("the command line").key("without"), system);
+  const std::set<std::string_view> without(source.without.begin(), source.without.end());
   options.id.without = joined(Words(without.begin(), without.end()));
   kind.add_known_assertions(given.known_assertions);
   kind.load(std::move(system), options);
 }
+
+int load_and_act(sim::program::ProgramKind& kind, Command& command,
+                 const std::function<int()>& action) {
+  auto& given = command.arguments<SystemArguments>();
+  const auto& pack = command.arguments<PackArguments>();
+  if (given.no_patch) given.without.emplace_back("preemption");
+  // gdb sees one process, and can't unwind a patched call.
+  if (command.name == "replay" && command.is_set("--gdb"))
+    given.no_patch = true, given.isolate = false;
+  if (sim::is_pack(given.file) && (command.arguments<RealArguments>().is_wanted() || !pack.file.empty()))
+    throw BadInput("--real, --report and --pack need the installed programs, not a pack");
+  const SystemSource source = source_of(given);
+  if (command.name == "replay" && !pack.file.empty())
+    return make_pack(pack, source.folder, command.arguments<RunArguments>(), [&] {
+      load(kind, given, source);
+      return PackSubject{kind, sim::mapped_json(source, map_system_source),
+                         "The programs get none of your variables."};
+    });
+  // A report has the user's files that the programs read.
+  if (!command.arguments<RealArguments>().report.empty()) sim::program::host::take_notes();
+  load(kind, given, source);
+  pack_first_failure(command, pack, kind);
+  return action();
+}
+
+#endif
 
 }  // namespace
 
@@ -205,11 +271,14 @@ void add_system_options(Program& program) {
                 "--without preemption");
     command.add("--isolate", &to.isolate,
                 "run each simulated process in a real process of its own; slower");
+    add_pack_options(command);
     if (command.name != "replay") continue;
     command.add("--calls", &to.calls, "add the programs' system calls to the trace")
         .needs("--trace");
     command.add("--files FOLDER", &to.files,
                 "after a run of programs, copy each node's /data to this folder");
+    for (const char* const other : {"--trace", "--page", "--picture", "--history", "--go-on", "--gdb", "--json", "--files"})
+      command.option("--pack").excludes(other);
   }
 }
 
@@ -225,13 +294,7 @@ int run_with_programs(Program program, int argc, char** argv) {
   run_programs_for_real(program, kind);
   for (Command& command : program.commands)
     command.action = [&kind, &command, action = command.action] {
-      auto& given = command.arguments<SystemArguments>();
-      if (given.no_patch) given.without.emplace_back("preemption");
-      // gdb sees one process, and can't unwind a patched call.
-      if (command.name == "replay" && command.is_set("--gdb"))
-        given.no_patch = true, given.isolate = false;
-      load(kind, given);
-      return action();
+      return load_and_act(kind, command, action);
     };
   return run_program(program, argc, argv);
 #else

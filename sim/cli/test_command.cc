@@ -6,12 +6,14 @@
 #include "reports/violation_text.h"
 #include "reports/words.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/pack_options.h"
 #include "sim/commands/debugger.h"
 #include "sim/commands/failure_folder.h"
 #include "sim/commands/kept_replay.h"
 #include "sim/commands/out_file.h"
 #include "sim/explain/crash_stack.h"
 #include "sim/explain/replay.h"
+#include "sim/json/json_mapping.h"
 #include "sim/json/wording.h"
 #include "sim/run/packed_result.h"
 #include "sim/run/runner.h"
@@ -19,6 +21,7 @@
 #include "sim/search/failure_file.h"
 #include "sim/search/scenario_source.h"
 #if QUORATE_RUNS_PROGRAMS
+#include "sim/program/image/pack.h"
 #include "sim/program/suite/build_tool.h"
 #include "sim/program/suite/test_kind.h"
 #endif
@@ -52,17 +55,7 @@ Duration parse_hold(const std::string& text) {
   return hold;
 }
 
-// `stored`: as for TestKind::load().
-TestKind& load_tests(Command& command, const std::set<std::string>& stored) {
-  auto& given = command.arguments<TestArguments>();
-  const auto& words = command.arguments<CommandWords>();
-  if (words.empty()) throw BadInput(command.name + ": a command must follow --");
-  std::error_code none;
-  if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
-    throw BadInput("--files: " + given.files + " is there already, and is not empty");
-  if (!given.files.empty()) given.files = std::filesystem::absolute(given.files);
-  if (!given.folder.empty() && ::chdir(given.folder.c_str()) != 0)
-    throw BadInput("--in: there is no folder " + reports::printable(given.folder));
+void set_test_options(TestArguments& given) {
   if (!given.time_limit.empty())
     given.kind.options.time_limit =
         microseconds(parse_duration_us(given.time_limit, "--time-limit"));
@@ -74,6 +67,20 @@ TestKind& load_tests(Command& command, const std::set<std::string>& stored) {
       given.kind.options.without |=
           bit_of(word == "stall" ? sim::FaultKind::stall : sim::FaultKind::preemption);
   }
+}
+
+// `stored`: as for TestKind::load().
+TestKind& load_tests(Command& command, const std::set<std::string>& stored) {
+  auto& given = command.arguments<TestArguments>();
+  const auto& words = command.arguments<CommandWords>();
+  if (words.empty()) throw BadInput(command.name + ": a command must follow --");
+  std::error_code none;
+  if (std::filesystem::exists(given.files, none) && !std::filesystem::is_empty(given.files, none))
+    throw BadInput("--files: " + given.files + " is there already, and is not empty");
+  if (!given.files.empty()) given.files = std::filesystem::absolute(given.files);
+  if (!given.folder.empty() && ::chdir(given.folder.c_str()) != 0)
+    throw BadInput("--in: there is no folder " + reports::printable(given.folder));
+  set_test_options(given);
   for (const std::string& notice : given.kind.load(words, stored))
     complain(reports::printable(notice));
   return given.kind;
@@ -154,6 +161,7 @@ int sweep_tests(Command& command, Command& sweep) {
     return kFine;
   }
   value_of<bool>(sweep, "--keep-going") = !given.fails_fast;
+  pack_first_failure(sweep, command.arguments<PackArguments>(), kind);
   const int verdict = sweep.action();
   if (interrupted()) return verdict;
   bool is_written = given.files.empty() || write_files_of_tests(kind, given.files);
@@ -162,6 +170,65 @@ int sweep_tests(Command& command, Command& sweep) {
   return exit_code(verdict, is_written);
 }
 
+// ---- packs
+
+// The program of a packed test.
+struct PackedProgram {
+  sim::program::Invocation invocation;
+  std::string prefix;
+  TestArguments& given;
+};
+
+void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
+  sim::program::Invocation& invocation = program.invocation;
+  sim::program::TestOptions& options = program.given.kind.options;
+  std::vector<std::string> variables = sim::program::environment_of(invocation.variables);
+  json["command"].texts(invocation.words);
+  json.require(!invocation.words.empty(), "the command is empty");
+  json["folder"].text(invocation.folder);
+  json["variables"].texts(variables);
+  json["prefix"].text(program.prefix);
+  json["whole"].flag(options.is_whole);
+  json["without"].texts(program.given.without);
+  json["time_limit"].text(program.given.time_limit);
+  json["hold"].text(program.given.hold);
+  json["memory_mib"].count(options.memory_mib);
+  json["open_files"].count(options.open_files.soft);
+  json["most_open_files"].count(options.open_files.hard);
+  if (!json.reads()) return;
+  for (const std::string& both : variables)
+    invocation.variables[both.substr(0, both.find('='))] = both.substr(both.find('=') + 1);
+}
+
+// Of several programs only the test's own is loaded again, so that the pack has no other.
+int pack_test(TestArguments& given, const PackArguments& pack, const RunArguments& run) {
+  const sim::program::TestProgram& own =
+      *given.kind.test_of(sim::find_scenario(given.kind, run.file)).program;
+  PackedProgram program{own.invocation(), own.prefix(), given};
+  const std::vector<std::string> kept = program.invocation.hide_variables(pack.also);
+  return make_pack(pack, program.invocation.folder, run, [&] {
+    given.kind.load_program(program.invocation, program.prefix);
+    const std::string names = sim::reading::joined(sim::reading::Words(kept.begin(), kept.end()));
+    return PackSubject{given.kind, sim::mapped_json(program, map_packed_program),
+                       "Of your variables the test gets " +
+                           (kept.empty() ? "none" : "only " + reports::printable(names)) +
+                           "; --pack-also takes others."};
+  });
+}
+
+void load_packed_test(TestArguments& given, const std::string& pack, Command& command) {
+  const sim::reading::JsonValue facts = sim::program::open_pack(pack);
+  PackedProgram program{{}, {}, given};
+  map_packed_program(sim::JsonMapping(facts, sim::reading::Place(pack)), program);
+  set_test_options(given);
+  sim::program::TestOptions& options = given.kind.options;
+  options.arguments_of_pack = " --system " + reports::shell_word(pack);
+  options.is_debugged = command.name == "replay" && command.is_set("--gdb");
+  given.kind.load_program(program.invocation, program.prefix);
+}
+
+// ---- one run
+
 int run_one_test(Command& command) {
   auto& given = command.arguments<TestArguments>();
   given.kind.options.memory_mib = value_of<std::uint64_t>(command, "--memory-mib");
@@ -169,9 +236,11 @@ int run_one_test(Command& command) {
   TestKind& kind = load_tests(command, {kept ? kept->scenario : given.test});
   if (!kind.covers(given.test) && !kept)
     throw BadInput("--test: the command has no test " + sim::reading::in_quotes(given.test));
+  const RunArguments arguments{given.test, value_of<std::string>(command, "--seed"), {}};
+  if (const auto& pack = command.arguments<PackArguments>(); !pack.file.empty())
+    return pack_test(given, pack, arguments);
   const sim::Scenario named = sim::find_scenario(kind, given.test);
-  const KeptReplay replay(
-      kind, named, RunArguments{{}, value_of<std::string>(command, "--seed"), {}}.seed_of(named));
+  const KeptReplay replay(kind, named, arguments.seed_of(named));
   const sim::Scenario& scenario = replay.scenario;
   const std::uint64_t seed = replay.seed;
   if (given.variables.empty())
@@ -239,6 +308,8 @@ void add_test_to_run(Command& run) {
   run.add("--gdb", &to.kind.options.is_debugged,
           "run under gdb, and stop before the failure, or else at the start")
       .excludes("--files");
+  add_pack_options(run);
+  run.option("--pack").excludes("--gdb").excludes("--files");
   for (std::size_t nth = first; nth < run.options.size(); ++nth) run.options[nth].needs("--test");
   run.footer += "\nWith --test, files, variables and exit codes are as in `quorate test`.";
   run.action = [&run, &to, plain = run.action] {
@@ -285,10 +356,30 @@ void add_test(Program& program) {
       "the project.\n"
       "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided.";
   command.prepare = sweep.prepare;
+  add_pack_options(command);
   command.action = [&command, &sweep] { return sweep_tests(command, sweep); };
 }
 
+int run_packed_test(Program program, int argc, char** argv) {
+  TestArguments given;
+  std::string pack;
+  for (const auto add : {add_replay, add_why, add_shrink}) add(program, given.kind);
+  for (Command& command : program.commands) {
+    command.add("--system PACK", &pack, "the pack of the test");
+    command.action = [&, action = command.action] {
+      load_packed_test(given, pack, command);
+      return action();
+    };
+  }
+  return run_program(program, argc, argv);
+}
+
 #else
+
+int run_packed_test(Program /*program*/, int /*argc*/, char** /*argv*/) {
+  complain("programs can be tested only on Linux for x86-64");
+  return kUndecided;
+}
 
 void add_test(Program& program) {
   program.add("test", "Run your own tests (only on Linux for x86-64)").action =

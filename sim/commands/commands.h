@@ -12,6 +12,7 @@
 #include "sim/commands/cli.h"
 #include "sim/commands/command_line.h"
 #include "sim/run/node_kind.h"
+#include "sim/search/failure_file.h"
 
 namespace quorate::cli {
 
@@ -29,6 +30,8 @@ void add_mistakes(Program& program, const sim::NodeKind& kind);
 
 // If `sweep` finds one among its Command::arguments(), it calls it for one run of each failure.
 using Confirmer = std::function<reports::Confirmation(const sim::Scenario&, std::uint64_t seed)>;
+// Likewise, after the reports, for the first failure that fails the sweep.
+using FailureTaker = std::function<void(const sim::FailureFile&)>;
 
 // The main() of a test program that has all of these, and sweeps by default.
 int run_test_program(const sim::NodeKind& kind, int argc, char** argv);

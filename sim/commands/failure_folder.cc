@@ -132,6 +132,17 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
 
 }  // namespace
 
+std::optional<FailureFile> first_failure_of(const reports::SweepResult& result,
+                                            const FailureFiles& files) {
+  for (const reports::Failure& failure : result.failures)
+    if (failure.first && !is_known(failure, result) && !is_tolerated(failure))
+      return file_of(failure, result);
+  for (const reports::KeptFailure& kept : result.kept)
+    if (kept.fails_sweep() && files.contains(kept.file))
+      return updated(files.at(kept.file), kept, result);
+  return {};
+}
+
 FailureFolder::FailureFolder(std::string path) : path_(std::move(path)) {
   std::error_code error;
   for (std::filesystem::directory_iterator entry(path_, error), end; entry != end;

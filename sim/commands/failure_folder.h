@@ -5,6 +5,7 @@
 // writer, whether the shards share the folder or each has a copy. No file is ever deleted.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "reports/sweep_result.h"
@@ -34,5 +35,10 @@ class FailureFolder {
   FailureFiles files_;
   FailureFiles on_disk_;
 };
+
+// The file that the folder would have for the first failure that fails the sweep, if one does.
+// `files`: as they were before the sweep.
+std::optional<FailureFile> first_failure_of(const reports::SweepResult& result,
+                                            const FailureFiles& files);
 
 }  // namespace quorate::sim

@@ -258,7 +258,8 @@ void add_drills(const sim::NodeKind& kind, const sim::SweepOptions& options,
   result.interrupted = true;
 }
 
-int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confirmer& confirmer) {
+int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confirmer& confirmer,
+              const FailureTaker& take_failure) {
   const bool has_stated_end = !arguments.seeds.empty() || !arguments.lasts.empty();
   catch_interrupts();
   const bool is_reticent = arguments.report.json && arguments.lasts.empty();
@@ -317,7 +318,11 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   const bool has_pages =
       sweeper.is_spoiled() || write_pages(arguments.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
-  return exit_code(outputs.write(result, result_file), is_written);
+  const int verdict = outputs.write(result, result_file);
+  if (take_failure && !interrupted())
+    if (const auto first = sim::first_failure_of(result, outputs.failure_files()))
+      take_failure(*first);
+  return exit_code(verdict, is_written);
 }
 
 // What is known decides how far the shards' runs have gone, so it can't be changed afterwards.
@@ -407,7 +412,7 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
       "Without --seeds or --for, programs are swept for two minutes, and other nodes\n"
       "with 1000 seeds. ci.md in the manual says how the scenarios share them.\n"
       "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
-  command.action = [&] { return run_sweep(kind, to, command.arguments<Confirmer>()); };
+  command.action = [&] { return run_sweep(kind, to, command.arguments<Confirmer>(), command.arguments<FailureTaker>()); };
 }
 
 void add_merge(Program& program, const sim::NodeKind& kind) {

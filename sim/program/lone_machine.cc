@@ -8,6 +8,7 @@
 #include <csignal>
 
 #include "sim/program/cpu/processor.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/simulated/launcher.h"
 #include "sim/program/simulated/scheduler.h"
@@ -19,10 +20,9 @@ FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
                      std::vector<std::string> others) {
   others.push_back(folder);
   add_folders_of(command.path, others);
-  std::error_code none;
   for (const std::string& word : command.words)
     if (const auto file = std::filesystem::path(folder) / word;
-        std::filesystem::is_regular_file(file, none))
+        host::is_file(file))
       add_folders_of(file, others);
   FileSystem disk = fresh_disk("node-1", "127.0.0.1 localhost\n127.0.1.1 node-1\n", others);
   make_folder(disk, folder);

@@ -1,4 +1,5 @@
 # sim/program: ordinary Linux programs as nodes.
+subdir('host')
 subdir('image')
 subdir('system')
 subdir('output')
@@ -25,7 +26,7 @@ program_effort = level == '1' ? warm : cold
 program_dep = declare_dependency(dependencies: harness_dep, link_with: [
   static_library('linux_hot', cpu_hot_sources, kernel_hot_sources, calls_hot_sources,
     simulated_hot_sources, kwargs: hot, cpp_args: program_args, dependencies: base_dep),
-  static_library('image', image_sources, kwargs: cold, cpp_args: program_args,
+  static_library('image', host_sources, image_sources, kwargs: cold, cpp_args: program_args,
     dependencies: [base_dep, image_deps]),
   static_library('program', system_sources, output_sources, clients_sources, cluster_sources,
     recorded_sources, cpu_sources, kernel_sources, calls_sources, simulated_sources,

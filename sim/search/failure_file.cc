@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <string_view>
 
 #include "reports/json_parts.h"
 #include "reports/utf8.h"
 #include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
+#include "sim/json/scenario_error.h"
 #include "sim/search/failure_place.h"
 
 namespace quorate::sim {
@@ -58,7 +60,28 @@ FailureFile failure_file_of(const reading::JsonValue& whole, const JsonMapping& 
   return file;
 }
 
+// Nothing unless the file is a pack.
+std::optional<std::string> failure_text_in_pack(const std::string& path) {
+  constexpr std::size_t kHeaderBytes = 512, kSizeAt = 124;  // of tar; the size is in octal digits
+  std::error_code none;
+  if (!std::filesystem::is_regular_file(path, none)) return {};
+  std::ifstream in(path, std::ios::binary);
+  std::string header(kHeaderBytes, '\0');
+  in.read(header.data(), kHeaderBytes);
+  if (!header.starts_with(kFailureInPack + std::string(1, '\0'))) return {};
+  const std::size_t size = std::strtoul(&header[kSizeAt], nullptr, 8);
+  std::string text(std::min(size, reading::kLargestText), '\0');
+  if (!in.read(text.data(), std::ssize(text))) throw ScenarioError(path + ": the pack is cut short");
+  return text;
+}
+
 }  // namespace
+
+bool is_pack(const std::string& path) try {
+  return failure_text_in_pack(path).has_value();
+} catch (const ScenarioError&) {
+  return true;
+}
 
 std::string rate_name(const FailureFile& file, const std::string& scenario) {
   return file.check == reports::kTestCheck ? scenario : plain_path(scenario);
@@ -101,7 +124,8 @@ std::string failure_file_text(const FailureFile& file) {
 std::optional<FailureFile> read_if_failure_file(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error)) return {};  // a pipe can be read only once
-  const std::string text = reading::bytes_of_json_file(path);
+  const std::optional<std::string> packed = failure_text_in_pack(path);
+  const std::string text = packed ? *packed : reading::bytes_of_json_file(path);
   if (text.find("\"check\"") == std::string::npos) return {};  // spares scenarios a second parse
   const reading::JsonValue whole = reading::parse_json(text, path);
   const JsonMapping json(whole, reading::Place(path));

@@ -64,7 +64,11 @@ FailureFile read_failure_file(const std::string& path);
 // JSON for people to read and to commit. Throws ScenarioError if `shrunk` is not JSON.
 std::string failure_file_text(const FailureFile& file);
 
-// Nothing if `path` is another sort of file. Throws ScenarioError.
+// A pack is a tar archive whose first member has this name, and is the file of its failure.
+inline constexpr const char* kFailureInPack = "quorate-failure.json";
+bool is_pack(const std::string& path);
+
+// Also of a pack. Nothing if `path` is another sort of file. Throws ScenarioError.
 std::optional<FailureFile> read_if_failure_file(const std::string& path);
 
 }  // namespace quorate::sim

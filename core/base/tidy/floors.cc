@@ -48,6 +48,7 @@ constexpr std::array kFloors{
     Floor{"sim/store/tests/", 20},
     Floor{"sim/store/real/", 20},
     Floor{"sim/store/", 19},
+    Floor{"sim/program/host/", 14},
     Floor{"sim/program/image/", 15},
     Floor{"sim/program/system/", 16},
     Floor{"sim/program/output/", 17},

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
 #include "sim/program/frameworks/recognisers.h"
+#include "sim/program/host/host_files.h"
 
 namespace quorate::sim::program {
 
@@ -41,15 +41,11 @@ std::vector<ListedTest> Framework::list_by_running(Launch launch, const Lister& 
 }
 
 std::string text_of_script(const Launch& launch, const std::string& word) {
-  constexpr std::streamsize kMostBytes = 1 << 20;
+  constexpr std::size_t kMostBytes = 1 << 20;
   const auto folder = launch.variables.find("PWD");
   const std::filesystem::path path =
       std::filesystem::path(folder == launch.variables.end() ? "" : folder->second) / word;
-  std::error_code none;
-  if (!std::filesystem::is_regular_file(path, none)) return {};
-  std::string text(kMostBytes, '\0');
-  text.resize(std::ifstream(path).read(text.data(), kMostBytes).gcount());
-  return text;
+  return host::contents_of(path, kMostBytes);
 }
 
 const Framework* framework_of(const Launch& launch, std::string_view contents) {

@@ -1,11 +1,14 @@
 #include "sim/program/image/container_image.h"
 
+#include <sys/stat.h>
+
 #include <cstring>
 #include <deque>
 #include <filesystem>
 
 #include "core/base/bad_input.h"
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 
 namespace quorate::sim::program {
 
@@ -71,17 +74,16 @@ std::string ContainerImage::real_path(const std::string& path) const {
   const fs::path whole(path);
   std::deque<fs::path> rest(whole.begin(), whole.end());
   fs::path reached = "/";
-  std::error_code none;
   for (int links = 0; !rest.empty();) {
     const fs::path part = std::move(rest.front());
     rest.pop_front();
     if (part.empty() || part == ".") continue;
     const fs::path next = part == ".." ? reached.parent_path() : reached / part;
-    const fs::file_status status = fs::symlink_status(root + next.string(), none);
-    if (!fs::exists(status) || (fs::is_symlink(status) && ++links > kMostLinks)) return {};
-    const fs::path target = fs::read_symlink(root + next.string(), none);
+    const std::optional<host::Status> status = host::status_of(next == "/" ? root : root + next.string());
+    if (!status || (S_ISLNK(status->mode) && ++links > kMostLinks)) return {};
+    const fs::path target = status->target;
     rest.insert(rest.begin(), target.begin(), target.end());
-    if (!fs::is_symlink(status)) reached = next;
+    if (!S_ISLNK(status->mode)) reached = next;
   }
   return root + reached.string();
 }

@@ -93,9 +93,13 @@ ContainerImage image_called(const std::string& name, const fs::path& folder) {
 
 }  // namespace
 
+std::map<std::string, std::shared_ptr<const ContainerImage>>& opened_images() {
+  static std::map<std::string, std::shared_ptr<const ContainerImage>> opened;
+  return opened;
+}
+
 std::shared_ptr<const ContainerImage> open_image(const std::string& name, const fs::path& folder) {
-  static std::map<fs::path, std::shared_ptr<const ContainerImage>> opened;
-  std::shared_ptr<const ContainerImage>& known = opened[folder / name];
+  std::shared_ptr<const ContainerImage>& known = opened_images()[folder / name];
   if (known) return known;
   try {
     ContainerImage image = image_called(name, folder);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <memory>
 
 #include "sim/program/image/container_image.h"
@@ -13,5 +14,8 @@ namespace quorate::sim::program {
 // opens each image once. Throws BadInput or ScenarioError, whose messages do not repeat the name.
 std::shared_ptr<const ContainerImage> open_image(const std::string& name,
                                                  const std::filesystem::path& folder);
+
+// What open_image() returns without a look at the host, by `folder` / `name`. Some may be null.
+std::map<std::string, std::shared_ptr<const ContainerImage>>& opened_images();
 
 }  // namespace quorate::sim::program

@@ -13,6 +13,7 @@
 #include "core/base/fd.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
+#include "sim/program/image/cache.h"
 #include "sim/program/image/layer_tree.h"
 #include "sim/program/image/manifest.h"
 
@@ -27,24 +28,7 @@ namespace fs = std::filesystem;
 constexpr const char *kRootInCache = "root", *kConfigurationInCache = "configuration.json",
                      *kAttributesInCache = "attributes";
 
-fs::path image_cache() {
-  const auto variable = [](const char* name) {
-    const char* const value = std::getenv(name);
-    return fs::path(value == nullptr ? "" : value);
-  };
-  const fs::path own = !variable("QUORATE_CACHE").empty() ? variable("QUORATE_CACHE")
-                       : !variable("XDG_CACHE_HOME").empty()
-                           ? variable("XDG_CACHE_HOME") / "quorate"
-                           : variable("HOME") / ".cache/quorate";
-  std::error_code error;
-  // Images may have secrets.
-  if (fs::create_directories(own / "images", error))
-    fs::permissions(own / "images", fs::perms::owner_all, error);
-  if (error)
-    throw BadInput("can't make its cache " + (own / "images").string() + ": " + error.message() +
-                   "; QUORATE_CACHE names another folder");
-  return fs::canonical(own / "images");
-}
+fs::path image_cache() { return make_cache("images"); }
 
 // While it lives, no other process works on that entry or link, and `scratch` is this one's.
 class CacheLock {

@@ -1,7 +1,6 @@
 // The cache of unpacked images, by their digests. Several processes may use it at once.
 //
-// It is $QUORATE_CACHE/images, or else quorate/images in the user's cache. Both functions throw
-// BadInput or filesystem_error.
+// Both functions throw BadInput or filesystem_error.
 #pragma once
 
 #include <filesystem>

@@ -1,7 +1,8 @@
-// What takes the place of unpack.cc in a build without libarchive.
+// What takes the place of unpack.cc and archive_writer.cc in a build without libarchive.
 #ifndef QUORATE_HAS_LIBARCHIVE
 
 #include "core/base/bad_input.h"
+#include "sim/program/image/archive_writer.h"
 #include "sim/program/image/unpack.h"
 
 namespace quorate::sim::program {
@@ -15,6 +16,12 @@ ContainerImage unpack(const std::filesystem::path& /*packed*/, const std::string
 ContainerImage unpack_saved(const std::string& /*id*/,
                             const std::function<void(const std::filesystem::path&)>& /*save*/) {
   return unpack({}, {});
+}
+
+void write_image(const std::string& /*file*/, const ArchiveMember& /*first*/,
+                 const std::vector<ArchiveMember>& /*layer*/) {
+  throw BadInput(
+      "this build of quorate can't write archives. Build it where libarchive-dev is installed");
 }
 
 }  // namespace quorate::sim::program

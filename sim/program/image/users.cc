@@ -1,11 +1,11 @@
 #include "sim/program/image/users.h"
 
-#include <fstream>
 #include <sstream>
 
 #include "core/base/bad_input.h"
 #include "sim/json/parse_number.h"
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 
 namespace quorate::sim::program {
 
@@ -21,7 +21,7 @@ struct Account {
 
 std::vector<Account> accounts_in(const std::string& file) {
   std::vector<Account> all;
-  std::ifstream lines(file);
+  std::istringstream lines(host::contents_of(file));
   for (std::string line; std::getline(lines, line);) {
     std::istringstream in(line);
     std::string fields[6];

@@ -34,7 +34,10 @@ std::vector<std::string> build_ids_in(const Kernel& kernel, std::set<std::string
   std::vector<std::string> ids;
   ids.reserve(paths.size());
   for (const std::string& path : paths)
-    ids.push_back(build_id_of(*InstalledFile::at(path)) + ' ' + path);
+  {
+    const InstalledFile& file = *InstalledFile::at(path);
+    ids.push_back(build_id_of(file) + ' ' + file.host_path());
+  }
   return ids;
 }
 

@@ -5,12 +5,12 @@
 #include <unistd.h>
 
 #include <cstring>
-#include <filesystem>
 
 #include "core/base/fd.h"
 #include "sim/program/cpu/registers.h"
+#include "sim/program/host/host_files.h"
+#include "sim/program/host/shared_memo.h"
 #include "sim/program/kernel/errors.h"
-#include "sim/program/kernel/shared_memo.h"
 #include "sim/run/cannot_run.h"
 #include "sim/world/digest.h"
 
@@ -22,8 +22,7 @@ constexpr std::uint64_t kLargestKeptFile = 1 << 20;
 
 // Without st_ctime, which a new hard link changes.
 struct FileStatus {
-  std::uint64_t mode, inode;
-  std::int64_t size;
+  std::uint64_t mode, inode, size;
   timespec modified;
 };
 
@@ -39,13 +38,10 @@ SharedMemo& first_seen() {
 
 // The bytes of a FileStatus, and a link's target. Empty: programs see no file there.
 std::string real_status(const std::string& path) {
-  struct stat status {};
-  if (::lstat(path.empty() ? "/" : path.c_str(), &status) != 0 ||
-      !(S_ISREG(status.st_mode) || S_ISDIR(status.st_mode) || S_ISLNK(status.st_mode)))
-    return {};
-  std::error_code unreadable;
-  return as_string(FileStatus{status.st_mode, status.st_ino, status.st_size, status.st_mtim}) +
-         (S_ISLNK(status.st_mode) ? std::filesystem::read_symlink(path, unreadable).string() : "");
+  const std::optional<host::Status> status = host::status_of(host::original_path(path));
+  if (!status) return {};
+  return as_string(FileStatus{status->mode, status->inode, status->size, status->modified}) +
+         status->target;
 }
 
 }  // namespace
@@ -98,12 +94,14 @@ const InstalledFile* InstalledFile::top(const std::string& path, const std::stri
       trees;
   const auto [entry, is_new] = trees.try_emplace({path, label});
   auto& [tree, file] = entry->second;
-  if (is_new) file = look_at(path, tree = {path.size(), label, image}, nullptr);
+  const std::string stored = host::stored_path(path);
+  if (is_new) file = look_at(stored, tree = {stored.size(), label, image}, nullptr);
   return file.get();
 }
 
 const InstalledFile* InstalledFile::at(std::string_view path) {
   const InstalledFile* file = &root();
+  if (path.starts_with(file->path)) path.remove_prefix(file->path.size());
   while (file != nullptr && path.size() > 1) {
     const std::string_view name = path.substr(1, path.find('/', 1) - 1);
     file = file->find(name);
@@ -111,6 +109,8 @@ const InstalledFile* InstalledFile::at(std::string_view path) {
   }
   return file;
 }
+
+std::string InstalledFile::host_path() const { return host::original_path(path); }
 
 void InstalledFile::require_same() const {
   if (real_status(path) != status_)
@@ -124,7 +124,9 @@ void InstalledFile::require_unchanged() {
 }
 
 void InstalledFile::watch() const {
-  if (std::exchange(is_watched_, true)) return;
+  if (is_watched_) return;
+  host::path_to_read(host_path());
+  is_watched_ = true;
   watched_files().push_back(this);
   require_same();
 }
@@ -140,9 +142,7 @@ const InstalledFile::Entries& InstalledFile::entries() const {
   if (listed_) return *listed_;
   std::string_view names = first_seen().get("names " + path, [&] {
     std::string all;
-    std::error_code unreadable;
-    for (const auto& entry : std::filesystem::directory_iterator(path + '/', unreadable))
-      all += entry.path().filename().string() + '/';
+    for (const std::string& name : host::names_in(host_path())) all += name + '/';
     return all;
   });
   for (listed_.emplace(); !names.empty(); names.remove_prefix(names.find('/') + 1)) {
@@ -169,7 +169,7 @@ std::size_t InstalledFile::read(std::uint64_t offset, std::span<char> to) const 
 }
 
 std::size_t InstalledFile::read_real(std::uint64_t offset, std::span<char> to) const {
-  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
+  const Fd file(::open(host::path_to_read(host_path()).c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
   require(static_cast<bool>(file), EACCES);
   const ssize_t count = ::pread(file.get(), to.data(), to.size(), offset);
   require(count >= 0, EIO);

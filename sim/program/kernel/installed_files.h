@@ -30,7 +30,7 @@ class InstalledFile {
   // has it. `label` tells the trees of one machine apart. Null: there is none.
   static const InstalledFile* top(const std::string& path, const std::string& label,
                                   const std::shared_ptr<const ContainerImage>& image = {});
-  // By an absolute path without symbolic links. Null: there is none.
+  // By its `path` or its host_path(). Null: there is none.
   static const InstalledFile* at(std::string_view path);
   // While the result is held, all processes that are forked from now on see the same files.
   static std::shared_ptr<void> share();
@@ -60,8 +60,10 @@ class InstalledFile {
   std::string_view derived(const std::string& key, const std::function<std::string()>& make) const;
 
   std::string name() const { return path.substr(path.rfind('/') + 1); }
+  // Without symbolic links; empty for the root.
+  std::string host_path() const;
 
-  std::string path;                       // on the host, without symbolic links; empty for the root
+  std::string path;                       // where this process finds it: that, or within a pack
   const InstalledFile* parent = nullptr;  // null: it is the top of its tree
   std::optional<FileOwner> owner;         // in its image
   std::uint32_t mode = 0;

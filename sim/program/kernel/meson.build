@@ -3,5 +3,5 @@ kernel_hot_sources = files('kernel.cc', 'network.cc', 'network_delivery.cc', 'pa
 kernel_sources = files(
   'build_id.cc', 'code_sites.cc', 'contents.cc', 'copy_on_write.cc', 'extents.cc', 'file_system.cc',
   'fresh_disk.cc', 'functions.cc', 'go_table.cc', 'installed_files.cc', 'limits.cc', 'loader.cc',
-  'mirror.cc', 'processor_model.cc', 'shared_memo.cc', 'signals.cc', 'trapped_instructions.cc',
+  'mirror.cc', 'processor_model.cc', 'signals.cc', 'trapped_instructions.cc',
   'unwinder.cc', 'watches.cc')

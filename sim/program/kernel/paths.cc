@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <climits>
 
+#include "sim/program/host/host_files.h"
 #include "sim/program/kernel/errors.h"
 #include "sim/program/kernel/kernel.h"
 
@@ -66,10 +67,10 @@ FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view nam
                  const Viewpoint& from) {
   if (name == ".") return directory;
   if (directory.installed != nullptr) {
-    const std::string& path = directory.installed->path;
     if (name != "..") return {0, directory.installed->find(name)};
     if (const InstalledFile& above = *directory.installed->parent; disk.nearest_copy(above) != 0)
       return disk.copy_of(above) != 0 ? FileRef{disk.copy_of(above)} : FileRef{0, &above};
+    const std::string path = directory.installed->host_path();
     return find_path(disk, from, path.substr(0, path.rfind('/') + 1), true).file;
   }
   const Inode& inode = disk.at(directory.inode);
@@ -146,7 +147,7 @@ FileOwner owner_of(const FileSystem& disk, FileRef file) {
 }
 
 std::string path_of_real(const FileSystem& disk, const std::string& real) {
-  std::string path = real;
+  std::string path = host::original_path(real);
   std::size_t longest = 0;
   for (const InodeId id : disk.mounts()) {
     const Inode& mount = disk.at(id);
@@ -161,7 +162,7 @@ std::string path_of_real(const FileSystem& disk, const std::string& real) {
 
 std::string path_of(const FileSystem& disk, FileRef file) {
   if (const InstalledFile* const real = file.installed) {
-    if (disk.nearest_copy(*real) == 0) return real->path;
+    if (disk.nearest_copy(*real) == 0) return real->host_path();
     if (const InodeId copy = disk.copy_of(*real)) return disk.path_of(copy);
     const std::string above = path_of(disk, {0, real->parent});
     return (above == "/" ? "" : above) + '/' + real->name();

@@ -13,6 +13,7 @@
 #include <cstring>
 
 #include "sim/program/calls/table.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/kernel/limits.h"
 #include "sim/program/kernel/trapped_instructions.h"
@@ -221,7 +222,7 @@ std::string why_not_executed(const Machine& machine, const std::string& path, in
   if (error == ENOEXEC) return "it is neither a program for Linux on x86-64 nor a script with #!";
   if (error != ENOENT) return std::strerror(error);
   if (path.starts_with('/') && machine.disk.mounts().empty() && !file_at(machine, path) &&
-      ::access(path.c_str(), X_OK) == 0)
+      host::is_executable(path))
     return "a link on the way to it lies in a folder that nodes do not see; use its real path";
   return "it, or its interpreter, is not there";
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <fstream>
 #include <sstream>
+#include <utility>
 
 #include "core/base/bad_input.h"
 #include "reports/sweep_result.h"
@@ -23,6 +24,9 @@ constexpr std::string_view kUnsteadyVariables[] = {
     "_", "SHLVL", "PWD", "OLDPWD", "LINES", "COLUMNS", "PS1", "WINDOWID", "TMUX_PANE", "GPG_TTY",
     "SSH_TTY", "SSH_CLIENT", "SSH_CONNECTION", "SSH_AUTH_SOCK", "XDG_SESSION_ID", "TERM_SESSION_ID",
     "GNOME_TERMINAL_SCREEN", "QUORATE_DEBUG_TURN", "MALLOC_PERTURB_", "MESON_TEST_ITERATION"};
+constexpr std::string_view kPublicVariables[] = {
+    "PATH", "HOME", "TMPDIR", "LD_LIBRARY_PATH", "PYTHONPATH", "CLASSPATH", "NODE_PATH",
+    "CARGO_MANIFEST_DIR", "LANG", "LC_ALL", "LC_CTYPE", "TZ"};
 // clang-format on
 
 // `go test` builds in a folder with a random name.
@@ -75,6 +79,20 @@ void Invocation::keep_program(const std::string& name) try {
 } catch (const fs::filesystem_error& error) {
   throw BadInput(std::string("can't keep the test program; XDG_CACHE_HOME says where: ") +
                  error.what());
+}
+
+// With another last letter no program knows the name, and it keeps its place among the others.
+std::vector<std::string> Invocation::hide_variables(const std::vector<std::string>& also) {
+  std::vector<std::string> kept;
+  for (auto& [name, value] : std::exchange(variables, {})) {
+    if (std::ranges::count(kPublicVariables, name) + std::ranges::count(also, name) > 0) {
+      variables[kept.emplace_back(name)] = value;
+    } else if (!name.empty()) {
+      const std::string other = name.substr(0, name.size() - 1) + (name.ends_with('x') ? 'y' : 'x');
+      variables.emplace(other, std::string(value.size(), 'x'));
+    }
+  }
+  return kept;
 }
 
 std::string Invocation::fingerprint() const {

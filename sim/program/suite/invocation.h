@@ -13,6 +13,10 @@ struct Invocation {
   // Copies a program that its build tool will remove to where it stays, under that name. A replay
   // needs it at the same path. Throws BadInput.
   void keep_program(const std::string& name);
+  // Keeps the variables that say where files are or choose the locale, and those in `also`. Each
+  // other one gives way to a filler of the same size, so that the program's memory stays as it was.
+  // Returns the names of those that are kept.
+  std::vector<std::string> hide_variables(const std::vector<std::string>& also);
   // Tells whether the variables are the same, and nothing about their values.
   std::string fingerprint() const;
   // Writes $NAME for each value that is long enough to be recognised, except Cargo's facts on the

@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/kernel/fresh_disk.h"
 #include "sim/program/lone_machine.h"
 
@@ -25,34 +26,32 @@ bool may_show(const fs::path& folder) {
                             std::next(folder.begin())->string()) == 0;
 }
 
-fs::path project_of(const fs::path& folder) {
+}  // namespace
+
+fs::path project_of(const fs::path& folder, const fs::path& below) {
   fs::path project = folder;
-  std::error_code none;
-  for (fs::path above = folder; above != "/" && above != "/tmp"; above = above.parent_path())
+  for (fs::path above = folder; above != "/" && above != "/tmp" && above != below; above = above.parent_path())
     for (const char* const mark : kProjectMarks)
-      if (fs::exists(above / mark, none)) project = above;
+      if (host::exists(above / mark)) project = above;
   return project;
 }
-
-}  // namespace
 
 FileSystem project_disk(const Invocation& given, const SystemCommand& command) {
   const std::string& folder = given.folder;
   const TextsByName& variables = given.variables;
   std::vector<std::string> folders{project_of(folder)};
-  std::error_code none;
   for (const auto& [name, value] : variables) {  // such as a PYTHONPATH below /tmp
     std::istringstream paths(name == "TMPDIR" || name == "XDG_RUNTIME_DIR" ? "" : value);
     for (std::string path; std::getline(paths, path, ':');)
-      if (path.starts_with('/') && fs::is_directory(path, none) &&
-          may_show(fs::canonical(path, none)))
-        folders.push_back(fs::canonical(path, none));
+      if (path.starts_with('/') && host::is_folder(path) &&
+          may_show(host::resolved(path)))
+        folders.push_back(host::resolved(path));
   }
   std::ranges::sort(folders);  // a folder must show before those within it
   FileSystem made = lone_disk(command, folder, folders);
   for (const char* const name : {"TMPDIR", "XDG_RUNTIME_DIR", "HOME"})
     if (variables.contains(name) && variables.at(name).starts_with('/'))
-      make_private(made, fs::weakly_canonical(variables.at(name), none));
+      make_private(made, host::resolved(variables.at(name)));
   make_private(made, project_of(folder));
   return made;
 }

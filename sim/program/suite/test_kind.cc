@@ -45,7 +45,22 @@ std::vector<std::string> TestKind::load(const Arguments& words,
     notices = load_built_programs();
   else
     programs_.front().list_tests(/*may_select_none=*/false);
+  take_tests();
+  return notices;
+}
 
+void TestKind::load_program(Invocation program, std::string prefix) {
+  if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
+  invocation_ = std::move(program);
+  options.workers = worker_settings(*this, {});
+  programs_.clear();
+  TestProgram& only = programs_.emplace_back(*invocation_, std::move(prefix), options);
+  options.is_whole ? only.take_as_one_test() : only.list_tests(/*may_select_none=*/false);
+  take_tests();
+}
+
+void TestKind::take_tests() {
+  tests_.clear();
   for (const TestProgram& program : programs_)
     for (const Test& test : program.tests()) tests_[test.name] = &test;
   const bool has_jit =
@@ -53,7 +68,6 @@ std::vector<std::string> TestKind::load(const Arguments& words,
   scenario_text_ = test_scenario_text({options.demands, options.without, has_jit});
   // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
   installed_files_ = InstalledFile::share();
-  return notices;
 }
 
 std::vector<std::string> TestKind::load_built_programs() {
@@ -121,6 +135,7 @@ const Arguments& TestKind::typed_words() const {
 }
 
 std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
+  if (options.arguments_of_pack) return NodeKind::repro(file, seed);
   std::string line = program() + " run --test " + reports::shell_word(file) + " --seed " +
                      std::to_string(seed) + " --variables " + invocation_->fingerprint();
   if (invocation_->has_moved) line += " --in " + reports::shell_word(invocation_->folder);

@@ -12,6 +12,8 @@ class TestKind final : public NodeKind {
   // Builds and lists the tests. `stored`: the tests that kept failures or --test name. Returns what
   // the user should be told. Throws BadInput, ScenarioError and CannotRun.
   std::vector<std::string> load(const Arguments& words, const std::set<std::string>& stored);
+  // In place of that: one of the programs that load() has found. `prefix`: as for TestProgram.
+  void load_program(Invocation program, std::string prefix);
 
   const Invocation& invocation() const { return *invocation_; }
   const std::deque<TestProgram>& programs() const { return programs_; }
@@ -20,6 +22,7 @@ class TestKind final : public NodeKind {
   // Of the first failure that diagnose() has seen in that test; otherwise 0.
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
 
+  std::string arguments() const override { return options.arguments_of_pack.value_or(""); }
   std::string repro(const std::string& file, std::uint64_t seed) const override;
   reports::SystemId system_id() const override;
   std::unique_ptr<Cluster> make_cluster() const override;
@@ -37,6 +40,7 @@ class TestKind final : public NodeKind {
 
  private:
   std::vector<std::string> load_built_programs();
+  void take_tests();
   const Arguments& typed_words() const;
   // The options that change a run, and the command, with a space before each.
   std::string run_arguments(const Arguments& words) const;

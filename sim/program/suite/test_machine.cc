@@ -107,7 +107,8 @@ TestMachine::TestMachine(const Invocation& invocation, std::uint64_t seed,
                        [this](int descriptor, std::string_view bytes) {
                          on_output(descriptor, without_hidden_bytes(std::string(bytes)));
                          return true;
-                       }},
+                       },
+                   .open_files = options.open_files},
                   exchanged),
       invocation_(invocation) {
   kernel().mechanics.patches_calls = !options.is_debugged;

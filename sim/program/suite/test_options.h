@@ -20,8 +20,11 @@ struct TestOptions {
   FaultKindSet without = 0;                 // the kinds of holds that are not drawn
   std::optional<Duration> time_limit = {};  // the user's, beyond which a test fails
   std::uint64_t memory_mib = LoneCommand().memory_mib;
+  OpenFilesLimit open_files = OpenFilesLimit::of_caller();
   Demands demands = {};
   WorkerSettings workers = {};  // for runs beside the sweep's
+  // Only for the test of a pack: what commands need beside the file of a run.
+  std::optional<std::string> arguments_of_pack = {};
 
   // These are for a single run.
   std::string files_to = {};

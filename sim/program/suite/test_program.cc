@@ -5,6 +5,7 @@
 #include "core/base/bad_input.h"
 #include "reports/utf8.h"
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/output/output_tail.h"
 #include "sim/program/suite/project_disk.h"
 #include "sim/run/cannot_run.h"
@@ -54,7 +55,7 @@ TestProgram::TestProgram(Invocation invocation, std::string prefix, const TestOp
   for (const std::string& both : command_.environment)
     launch_.variables[both.substr(0, both.find('='))] = both.substr(both.find('=') + 1);
 
-  const std::string contents = contents_of(command_.path);
+  const std::string contents = host::contents_of(command_.path);
   framework_ = framework_of(launch_, contents);
   // With Go's own timer no deadlock would be seen as one. But a test may ask when that runs out.
   if (!endings::has_any(contents, {"testing.(*T).Deadline"}) &&

@@ -51,6 +51,7 @@ class TestProgram {
   const std::vector<Test>& tests() const { return tests_; }
   const Framework* framework() const { return framework_; }  // null: only its exit status is known
   const Invocation& invocation() const { return invocation_; }
+  const std::string& prefix() const { return prefix_; }
   std::string file_name() const;
   // Of the whole program, as `go test` gives it by default.
   std::optional<Duration> time_limit() const { return time_limit_; }

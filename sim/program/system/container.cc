@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/system/machine_paths.h"
 
 namespace quorate::sim::program {
@@ -35,24 +36,20 @@ std::string real_path_in(const Container& container, const std::string& asked) {
 }
 
 bool is_program_in(const Container& container, const TextsByName& files, const std::string& path) {
-  std::error_code none;
-  const fs::file_status status = fs::status(real_path_in(container, path), none);
-  return files.contains(path) ||
-         (fs::is_regular_file(status) && (static_cast<int>(status.permissions()) & 0111) != 0);
+  return files.contains(path) || host::is_executable(real_path_in(container, path));
 }
 
 std::string why_not_in(const Container& container, const std::string& name,
                        const std::string& path) {
   const std::string problem = "the image " + in_quotes(container.image->name) +
                               " has no executable file " + in_quotes(name);
-  std::error_code none;
   if (name.starts_with(kHereFolder))
     return "there is no executable file " + shown(real_path_in(container, name), 200);
   if (name.starts_with('/')) return problem;
   const std::string where = name.find('/') == name.npos ? " on its PATH, " + shown(path, 200)
                                                         : " in " + shown(container.folder, 200);
   return problem + where +
-         (fs::is_regular_file(fs::path(container.here) / name, none)
+         (host::is_file(fs::path(container.here) / name)
               ? "; the one beside the system file is {here}/" +
                     shown(fs::path(name).lexically_normal().string(), 200)
               : "");

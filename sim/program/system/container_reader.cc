@@ -2,6 +2,7 @@
 
 #include "core/base/bad_input.h"
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/image/open_image.h"
 
 namespace quorate::sim::program {
@@ -28,9 +29,8 @@ TextsByName read_mounts(const Given& mounts, const fs::path& folder) {
   TextsByName all;
   if (!mounts) return all;
   for (const auto& [place, source] : *mounts.value->object()) {
-    std::error_code none;
-    const fs::path real = fs::canonical(folder / *source.text(), none);
-    if (!fs::is_regular_file(real, none) && !fs::is_directory(real, none))
+    const fs::path real = host::resolved(folder / *source.text());
+    if (!host::exists(real))
       mounts[place].at.complain("there is no file or folder " + in_quotes(*source.text()) + " in " +
                                 folder.string());
     all[checked_place(place, mounts[place].at)] = real;

@@ -11,6 +11,7 @@
 #include "sim/json/place.h"
 #include "sim/json/read_value.h"
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/system/container_reader.h"
 #include "sim/program/system/line_pattern.h"
 #include "sim/program/system/machine_paths.h"
@@ -50,7 +51,7 @@ class SystemReader {
       : whole_(whole),
         at_(name),
         file_{&whole, at_},
-        folder_(fs::weakly_canonical(fs::absolute(folder))),
+        folder_(host::resolved(folder)),
         system_(settings_of(whole, at_)),
         founders_(static_cast<int>(founders > 0 ? founders : system_.sizes.min)),
         placeholders_(system_, folder_) {
@@ -183,12 +184,11 @@ class SystemReader {
     SystemCommand command =
         find_command(words_of(line, id, at, false), variables, files, folder_, at);
     if (command.path.starts_with('/')) add_folders_of(command.path, system_.folders);
-    std::error_code none;
     for (std::string& word : std::span(command.words).subspan(1)) {
       if (files.contains((fs::path("/data") / word).lexically_normal())) continue;
       const fs::path real = (folder_ / word).lexically_normal();
       if ((word.starts_with("./") || word.starts_with("../") || word.starts_with('/')) &&
-          fs::is_regular_file(real, none))
+          host::is_file(real))
         add_folders_of(word = real, system_.folders);
       else
         hint_at(word);
@@ -200,10 +200,9 @@ class SystemReader {
   void hint_at(const std::string& word) {
     const std::string value = word.substr(word.find('=') + 1);
     const fs::path path = fs::path(value.substr(0, value.find(':'))).lexically_normal();
-    std::error_code none;
     if ((value.starts_with('$') || value.starts_with("~/")) && value.find(' ') == value.npos)
       system_.hints.insert("No shell is involved, so " + in_quotes(word) + " is passed as it is.");
-    else if (!path.empty() && path.is_relative() && fs::exists(folder_ / path, none))
+    else if (!path.empty() && path.is_relative() && host::exists(folder_ / path))
       system_.hints.insert("Commands start in /data, so " + in_quotes(word) +
                            " does not name what is beside the system file. That is {here}" +
                            (path == "." ? "" : '/' + shown(path.string(), 200)));

@@ -1,15 +1,15 @@
 #include "sim/program/system/system_command.h"
 
-#include <unistd.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
 #include <set>
 #include <sstream>
 #include <utility>
 
 #include "sim/json/wording.h"
+#include "sim/program/host/host_files.h"
 #include "sim/program/system/machine_paths.h"
 
 namespace quorate::sim::program {
@@ -36,17 +36,12 @@ bool is_assignment(const std::string& word) {
   return end > 0 && end != word.npos && word[end] == '=';
 }
 
-bool is_executable(const fs::path& path) {
-  std::error_code none;
-  return fs::is_regular_file(path, none) && ::access(path.c_str(), X_OK) == 0;
-}
-
 // The shims of version managers such as pyenv are shell scripts, which are slow to start here.
 std::string find_on(const std::string& path, const std::string& name) {
   std::istringstream folders(path);
   std::string shim;
   for (std::string folder; std::getline(folders, folder, ':');) {
-    if (!folder.starts_with('/') || !is_executable(fs::path(folder) / name)) continue;
+    if (!folder.starts_with('/') || !host::is_executable(fs::path(folder) / name)) continue;
     if (!folder.ends_with("/shims")) return fs::path(folder) / name;
     if (shim.empty()) shim = fs::path(folder) / name;
   }
@@ -56,12 +51,11 @@ std::string find_on(const std::string& path, const std::string& name) {
 // With the folders of servers, which are seldom on it. Of Debian's PostgreSQL the newest comes
 // first.
 std::string users_path() {
-  const char* const variable = std::getenv("PATH");
+  const std::string servers = "/usr/lib/postgresql";
   std::map<int, std::string, std::greater<>> versions;
-  std::error_code none;
-  for (const fs::directory_entry& entry : fs::directory_iterator("/usr/lib/postgresql", none))
-    versions[std::atoi(entry.path().filename().c_str())] = entry.path() / "bin";
-  std::string path = std::string(variable == nullptr ? "" : variable) +
+  for (const std::string& version : host::names_in(servers))
+    versions[std::atoi(version.c_str())] = fs::path(servers) / version / "bin";
+  std::string path = host::search_path() +
                      ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
   for (const auto& [version, folder] : versions) path += ':' + folder;
   return path;
@@ -70,9 +64,8 @@ std::string users_path() {
 // Programs such as Python look for their first word on the PATH, and load the libraries that lie
 // beside what they find. The folder counts, as a venv's program is a link to the system's.
 bool finds_itself(const fs::path& program, const std::string& path) {
-  std::error_code none;
   const fs::path found = find_on(path, program.filename());
-  return fs::equivalent(found.parent_path(), program.parent_path(), none);
+  return !found.empty() && host::resolved(found.parent_path()) == host::resolved(program.parent_path());
 }
 
 void add_to_path(const std::string& folder, std::string& path) {
@@ -81,14 +74,13 @@ void add_to_path(const std::string& folder, std::string& path) {
 }
 
 std::string why_not_found(const std::string& name, const fs::path& folder) {
-  std::error_code none;
   const std::string problem = "there is no executable file " + in_quotes(name);
   if (name.starts_with('$') || name.starts_with('~') || name == "cd" || name == "exec" ||
       name == "export" || name == "source" || name == "ulimit")
     return problem + ": " + kUseShell + ", or use {here} for the system file's folder";
   if (name.find('/') == name.npos)
     return problem + " on the PATH; ./NAME is one in " + folder.string();
-  if (fs::is_regular_file(folder / name, none))
+  if (host::is_file(folder / name))
     return shown(name, 200) + " is not executable; chmod +x makes it so";
   return problem + " in " + folder.string();
 }
@@ -136,7 +128,7 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
     command.path = name;
   } else {
     if (!is_bare) command.path = (folder / name).lexically_normal();
-    if (!is_executable(command.path)) at.complain(why_not_found(name, folder));
+    if (!host::is_executable(command.path)) at.complain(why_not_found(name, folder));
     check_script(command.path, at);
     if (!is_bare || !finds_itself(command.path, variables.at("PATH")))
       command.words.front() = command.path;
@@ -149,7 +141,7 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
 fs::path program_called(const std::string& name, const Place& at) {
   const std::string found = find_on(users_path(), name);
   if (found.empty()) at.complain("there is no executable file " + in_quotes(name) + " on the PATH");
-  return fs::canonical(found);
+  return host::resolved(found);
 }
 
 std::vector<std::string> without_assignments(std::vector<std::string> words,
@@ -180,8 +172,7 @@ std::vector<std::string> environment_of(const TextsByName& variables) {
 
 // Editors on Windows save scripts that Linux can't start. After an option a \r may be harmless.
 void check_script(const std::string& path, const Place& at) {
-  std::string line(256, '\0');
-  std::ifstream(path, std::ios::binary).read(line.data(), std::ssize(line));
+  std::string line = host::contents_of(path, 256);
   line = line.substr(0, line.find('\n'));
   if (line.starts_with("\xEF\xBB\xBF#!"))
     at.complain(shown(path, 200) + " has a byte order mark before its #!; save it without one");
@@ -191,9 +182,8 @@ void check_script(const std::string& path, const Place& at) {
 
 // A program in `bin` has its libraries beside that, as in a venv or a conda environment.
 void add_folders_of(const fs::path& file, std::vector<std::string>& to) {
-  std::error_code none;
-  for (const fs::path& one : {file, fs::weakly_canonical(file, none)}) {
-    const fs::path folder = fs::weakly_canonical(one.parent_path(), none);
+  for (const fs::path& one : {file, host::resolved(file)}) {
+    const fs::path folder = host::resolved(one.parent_path());
     const bool is_in_prefix = (folder.filename() == "bin" || folder.filename() == "sbin") &&
                               std::distance(folder.begin(), folder.end()) > 3;
     to.push_back(is_in_prefix ? folder.parent_path() : folder);
@@ -202,10 +192,10 @@ void add_folders_of(const fs::path& file, std::vector<std::string>& to) {
 
 void add_with_linked_folders(const fs::path& folder, std::vector<std::string>& to) {
   std::set<std::string> targets;  // sorted, unlike a directory
-  std::error_code none;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, none)) {
-    if (!entry.is_symlink(none) || !entry.is_directory(none)) continue;
-    const fs::path target = fs::canonical(entry, none);
+  for (const std::string& name : host::names_in(folder == "/" ? "" : folder)) {
+    const std::optional<host::Status> status = host::status_of(folder / name);
+    if (!status || !S_ISLNK(status->mode) || !host::is_folder(folder / name)) continue;
+    const fs::path target = host::resolved(folder / name);
     // A folder at the top, such as /data, may be the node's own.
     if (std::distance(target.begin(), target.end()) > 2) targets.insert(target);
   }

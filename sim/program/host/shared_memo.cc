@@ -1,4 +1,4 @@
-#include "sim/program/kernel/shared_memo.h"
+#include "sim/program/host/shared_memo.h"
 
 #include <sys/mman.h>
 
@@ -53,6 +53,13 @@ std::string_view SharedMemo::get(std::string_view key, const std::function<std::
     if (entry->key == key) return entry->value;
     link = &entry->next;
   }
+}
+
+std::vector<std::string_view> SharedMemo::keys() const {
+  std::vector<std::string_view> all;
+  for (const Table::Entry* entry : table_->buckets)
+    for (; entry != nullptr; entry = entry->next) all.push_back(entry->key);
+  return all;
 }
 
 std::size_t SharedMemo::bytes_used() const { return table_->used; }

@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace quorate::sim::program {
 
@@ -20,6 +21,7 @@ class SharedMemo {
 
   // Calls `make` if the key is new. The result lives as long as the memo. Throws CannotRun if full.
   std::string_view get(std::string_view key, const std::function<std::string()>& make);
+  std::vector<std::string_view> keys() const;
   std::size_t bytes_used() const;
 
  private:

@@ -1,0 +1,247 @@
+#include "sim/cli/pack_options.h"
+
+#include <filesystem>
+#include <iostream>
+
+#include "reports/utf8.h"
+#include "reports/words.h"
+#include "sim/commands/kept_replay.h"
+#include "sim/commands/out_file.h"
+#include "sim/json/json_text.h"
+#include "sim/json/wording.h"
+#include "sim/program/image/cache.h"
+#include "sim/program/image/container_image.h"
+#include "sim/program/image/pack.h"
+#include "sim/program/image/tool.h"
+#include "sim/program/suite/project_disk.h"
+#include "sim/run/cannot_run.h"
+#include "sim/run/runs.h"
+#include "sim/scenario/scenario_json.h"
+#include "sim/search/failure_place.h"
+#include "sim/search/scenario_source.h"
+
+namespace quorate::cli {
+
+namespace {
+
+// In the file of a pack's failure, so that the kind of node is known before anything is unpacked.
+constexpr const char* kOfTest = R"({"packed": "test"})";
+
+}  // namespace
+
+void add_pack_options(Command& command) {
+  auto& to = command.arguments<PackArguments>();
+  const bool is_sweep = command.name == "sweep" || command.name == "test";
+  command.add("--pack FILE", &to.file,
+              std::string("write ") + (is_sweep ? "the first" : "this") +
+                  " failure of programs to one archive, with the files that they have read, so that "
+                  "it replays on any machine");
+  command
+      .add("--pack-also WHAT", &to.also,
+           "also pack the value of this variable, or what is read in this part of your home folder")
+      .needs("--pack");
+  if (!is_sweep) return;
+  command.prepare = [&to, prepare = command.prepare] {
+    if (prepare) prepare();
+    remove_old_file("--pack", to.file, sim::kFailureInPack);
+  };
+}
+
+std::string take_pack(std::vector<std::string>& words) {
+  const auto rest = std::ranges::find(words, "--");
+  if (rest - words.begin() < 3) return {};
+  for (auto word = words.begin() + 2; word < rest; ++word)
+    if (word[-1] == "--system" || word->starts_with("--system=")) {
+      const std::string file = word[-1] == "--system" ? *word : word->substr(word->find('=') + 1);
+      return sim::is_pack(file) ? file : "";
+    }
+  for (auto word = words.begin() + 2; word < rest; ++word) {
+    if (word[-1] == "--pack" || !sim::is_pack(*word)) continue;
+    const std::string pack = *word;
+    words.insert(rest, {"--system", pack});
+    return pack;
+  }
+  return {};
+}
+
+bool is_pack_of_test(const std::string& pack) try {
+  return sim::read_if_failure_file(pack).value_or(sim::FailureFile()).other_keys == kOfTest;
+} catch (const sim::ScenarioError&) {
+  return false;
+}
+
+#if QUORATE_RUNS_PROGRAMS
+
+namespace {
+
+namespace fs = std::filesystem;
+namespace host = sim::program::host;
+
+// Also says early whether the file can be written.
+void check_pack_arguments(const PackArguments& given) {
+  if (OutFile("--pack", given.file).is_stream())
+    throw BadInput("--pack: a pack must be a file, since quorate replays it before it is kept");
+  std::error_code none;
+  if (fs::exists(given.file, none) && !fs::is_empty(given.file, none) && !sim::is_pack(given.file))
+    throw BadInput("--pack: " + reports::printable(given.file) + " is there, and is no pack");
+  for (const std::string& word : given.also)
+    if (std::getenv(word.c_str()) == nullptr && !fs::exists(word, none))
+      throw BadInput("--pack-also: " + sim::reading::in_quotes(word) +
+                     " is neither a variable nor a file");
+}
+
+void hide_home_and_take_notes(const PackArguments& given, const std::string& folder) {
+  const char* const variable = std::getenv("HOME");
+  const std::string home = host::resolved(variable == nullptr ? "/" : variable);
+  // Some people keep their whole home folder in git.
+  const std::string outermost = sim::program::project_of(host::resolved(folder), /*below=*/home);
+  std::vector<std::string> shown;
+  std::vector<fs::path> named(given.also.begin(), given.also.end());
+  named.insert(named.end(), {outermost, sim::program::cache_folder()});
+  for (const fs::path& path : named) {
+    shown.push_back(host::resolved(path));
+    shown.push_back((fs::absolute(path) / "").lexically_normal().parent_path());  // perhaps a link
+  }
+  host::take_notes(home, shown);
+}
+
+std::string what_is_left_out() {
+  std::string text;
+  for (const std::string& path : host::missed_files())
+    text += (text.empty() ? "left out, as they are in your home folder: " : ", ") + path;
+  return text.empty() ? "" : reports::printable(text) + "; --pack-also takes each";
+}
+
+std::string listing_of(const host::SeenFiles& seen) {
+  std::map<std::string, std::string> names_by_folder;
+  std::uint64_t files = 0, bytes = 0;
+  for (const auto& [path, file] : seen.files) {
+    if (file.contents != host::SeenFiles::Contents::read) continue;
+    names_by_folder[fs::path(path).parent_path()] += ' ' + fs::path(path).filename().string();
+    ++files, bytes += file.status.size;
+  }
+  std::string text = "It has " + reports::counted(files, "file") + " that the run has read, with " +
+                     reports::counted(bytes, "byte") + ":\n";
+  for (const auto& [folder, names] : names_by_folder)
+    text += "  " + reports::printable(folder) + '\n' +
+            reports::wrapped(reports::printable(names), 6, reports::kTextColumns);
+  return text + "Of " + reports::grouped(seen.files.size() - files) +
+         " further files and folders it has only the names, sizes and times.\n";
+}
+
+// The run as a kept failure, whose scenario draws nothing, and its sentence.
+std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subject,
+                                                         const RunArguments& arguments) {
+  const sim::NodeKind& kind = subject.kind;
+  const sim::Scenario named = UnderTest(kind, {arguments.file}, {}).scenarios.front();
+  const KeptReplay kept(kind, named, arguments.seed_of(named));
+  const std::string text = write_scenario(kind.format(), pinned(kind, kept.scenario, kept.seed));
+  sim::Scenario scenario = read_scenario(kind.format(), text, "the pack");
+  kind.fit(scenario);
+  const sim::RunResult run =
+      run_one(kind, scenario, scenario.seed, {.checks_repeats = false, .lists_build_ids = true});
+  if (!run.cannot_run.empty()) throw sim::CannotRun(run.cannot_run);
+  if (!run.violated || !kept.caveat().empty())
+    throw BadInput("--pack: the run does not have the failure, so there is nothing to pack\n" +
+                   subject.variables);
+  const std::optional<sim::FailureFile> original = sim::read_if_failure_file(arguments.file);
+  const sim::FailureFile file{.check = run.violated->check,
+                              .place = failure_place(*run.violated, scenario),
+                              .scenario = original ? original->scenario : arguments.file,
+                              .seed = scenario.seed,
+                              .mistake = {},
+                              .commit = original ? original->commit : "",
+                              .version = QUORATE_VERSION,
+                              .shrunk = text,
+                              .build_ids = run.coverage.build_ids,
+                              .known_assertions = kind.known_assertions(),
+                              .grouping = sim::FailureFile::kPresentGrouping,
+                              .digest = run.digest,
+                              .other_keys = kind.traits().scenario_noun == reports::kTestNoun ? kOfTest : ""};
+  return {file, run.violated->sentence};
+}
+
+sim::program::ToolResult run_quorate(std::vector<std::string> words, const fs::path& cache = {}) {
+  words.insert(words.begin(), fs::read_symlink("/proc/self/exe"));
+  if (!cache.empty()) words.insert(words.begin(), {"/usr/bin/env", "QUORATE_CACHE=" + cache.string()});
+  return sim::program::ask_tool(words).value_or(sim::program::ToolResult());
+}
+
+// A new process sees nothing of the host but the pack, as one on another machine would.
+void require_same_run(const std::string& pack, std::uint64_t digest) {
+  const sim::program::ScratchFolder cache;
+  const sim::program::ToolResult replay = run_quorate({"replay", pack, "--json"}, cache.path);
+  if (replay.output.starts_with('{')) {
+    const sim::reading::JsonValue result = sim::reading::parse_json(replay.output, "the replay");
+    if (sim::program::text_member(&result, "digest") == reports::hex16(digest)) return;
+  }
+  throw sim::CannotRun("--pack: the pack does not repeat the run, so it was not kept\n" + replay.errors);
+}
+
+void write_checked_pack(const std::string& file, const sim::FailureFile& failure,
+                        const PackSubject& subject, const host::SeenFiles& seen) {
+  const std::string draft = fs::absolute(file + ".part" + std::to_string(::getpid()));
+  std::error_code error;
+  try {
+    sim::program::write_pack(draft, failure_file_text(failure), subject.facts, seen);
+    require_same_run(draft, failure.digest);
+    if (fs::rename(draft, file, error); error)
+      throw BadInput("--pack: can't write " + file + ": " + error.message());
+  } catch (...) {
+    fs::remove(draft, error);
+    throw;
+  }
+}
+
+}  // namespace
+
+int make_pack(const PackArguments& given, const std::string& folder, const RunArguments& run,
+              const std::function<PackSubject()>& load) {
+  check_pack_arguments(given);
+  hide_home_and_take_notes(given, folder);
+  try {
+    const PackSubject subject = load();
+    const auto [failure, sentence] = failure_to_pack(subject, run);
+    const host::SeenFiles seen = host::seen_files();
+    write_checked_pack(given.file, failure, subject, seen);
+    const std::string pack = reports::printable(reports::shell_word(given.file));
+    const std::string left_out = what_is_left_out();
+    const bool is_printed = print(
+        "VIOLATED: " + reports::printable(sentence) + "\n\nThe pack " + pack + " has " +
+        reports::counted(fs::file_size(given.file), "byte") + ". " + listing_of(seen) +
+        reports::wrapped(subject.variables, 0, reports::kTextColumns) +
+        reports::wrapped(left_out.empty() ? "" : "These were looked for, and " + left_out + '.', 0,
+                         reports::kTextColumns) +
+        "\nIt repeats the run, with the digest " + reports::hex16(failure.digest) +
+        ":\n  quorate replay " + pack + '\n');
+    return exit_code(kViolated, is_printed);
+  } catch (const std::runtime_error&) {
+    if (const std::string left_out = what_is_left_out(); !left_out.empty())
+      complain("--pack: the run may need files that were " + left_out);
+    throw;
+  }
+}
+
+void pack_first_failure(Command& sweep, const PackArguments& given, const sim::NodeKind& kind) {
+  if (given.file.empty()) return;
+  check_pack_arguments(given);
+  sweep.arguments<FailureTaker>() = [&given, &kind](const sim::FailureFile& failure) {
+    const sim::program::ScratchFolder scratch;
+    const std::string kept = scratch.path / "failure.json";
+    if (!write_file("--pack", kept, failure_file_text(failure))) return;
+    const std::uint64_t seed = sim::find_scenario(kind, kept).seed;
+    std::vector<std::string> words = sim::program::split_command(
+        kind.repro(kept, seed), sim::reading::Place("--pack"), /*is_request=*/true);
+    if (words.back() == "--trace" && words[1] == "replay") words.pop_back();
+    words.erase(words.begin());
+    words.insert(words.begin() + 1, {"--pack", fs::absolute(given.file)});
+    for (const std::string& word : given.also) words.insert(words.begin() + 1, {"--pack-also", word});
+    complain("packing the first failure");
+    const sim::program::ToolResult packing = run_quorate(words);
+    std::cerr << packing.errors << packing.output;
+  };
+}
+
+#endif
+
+}  // namespace quorate::cli
