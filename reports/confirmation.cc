@@ -1,8 +1,5 @@
 #include "reports/confirmation.h"
 
-#include <algorithm>
-#include <sstream>
-
 #include "reports/json_parts.h"
 #include "reports/utf8.h"
 
@@ -16,7 +13,13 @@ std::string tries_text(std::uint32_t count) {
 
 std::vector<std::string> remarks_on(const Confirmation& real) {
   std::vector<std::string> remarks;
-  if (real.fails_without_faults)
+  for (const std::string& clause : real.by_kernel) remarks.push_back("The kernel " + clause + '.');
+  for (const std::string& clause : real.injected) remarks.push_back("quorate " + clause + '.');
+  if (real.tries_without_faults > 0)
+    remarks.push_back("Without the faults it failed in " +
+                      std::to_string(real.confirmed_without_faults) + " of " +
+                      tries_text(real.tries_without_faults) + '.');
+  else if (real.fails_without_faults)  // it has none, or an earlier release has made the tries
     remarks.emplace_back(*real.fails_without_faults
                              ? "It also fails without any fault."
                              : "It did not fail in a run without the faults.");
@@ -39,25 +42,6 @@ std::string lines_text(const std::vector<std::string>& lines, const std::string&
     text +=
         indent + (is_numbered ? std::to_string(nth + 1) + ". " : "") + printable(lines[nth]) + '\n';
   return text;
-}
-
-// Indented, so that nothing in it can end it.
-std::string code_block(const std::string& text) {
-  std::string block = "\n";
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) block += "    " + printable(line) + '\n';
-  return block;
-}
-
-// Or else its end.
-std::vector<std::string> around_last_fault(const std::vector<std::string>& trace) {
-  constexpr std::ptrdiff_t kEachSide = 15;
-  const auto last = std::find_if(trace.rbegin(), trace.rend(), [](const std::string& line) {
-    return line.find(" ms  FAULT: ") != line.npos;
-  });
-  const auto middle = last == trace.rend() ? trace.end() : last.base();
-  return {middle - std::min(kEachSide, middle - trace.begin()),
-          middle + std::min(kEachSide, trace.end() - middle)};
 }
 
 }  // namespace
@@ -83,34 +67,15 @@ std::string headline_of(const Confirmation& real) {
 
 std::string confirmation_text(const Confirmation& real, bool with_trace) {
   return (with_trace ? lines_text(real.trace) + '\n' : "") + headline_of(real) + '\n' +
-         lines_text(real.steps, "  ", true) + lines_text(remarks_on(real));
+         steps_text(real, "  ") + lines_text(remarks_on(real));
 }
 
-std::string maintainers_report(const ReplayResult& run, const Setting& setting) {
-  const Confirmation& real = *run.real;
-  std::string text = "# A test with real processes: " + verdict_of(real) + "\n\n## Expected\n";
-  if (run.violations.empty()) {
-    text += "\nThe system keeps its promises, as it did in a simulation of these steps.\n";
-  } else {
-    const Violation& first = run.violations.front();
-    text += code_block(first.check + ": " + setting.expected) + "\n## Seen in a simulation\n" +
-            code_block(first.sentence);
-  }
-  text +=
-      "\n## Seen with real processes\n" +
-      code_block(headline_of(real) + '\n' + lines_text(remarks_on(real))) +
-      "\n## Steps\n\nEach machine starts with an empty `/data` as its working folder. Time 0 is "
-      "the start of the\nclients. `strace -f -e inject=` or a debugger can hold or kill a "
-      "program at a call.\n" +
-      code_block(lines_text(real.steps, "", true)) + "\n## From the trace of the real run\n" +
-      code_block(lines_text(around_last_fault(real.trace))) + "\n## Versions\n" +
-      code_block(lines_text(setting.versions)) + "\n## Configuration\n";
-  for (const auto& [title, file] : setting.files)
-    text += code_block("==> " + title + " <==\n" + file);
-  if (!real.logs.empty()) text += "\n## The last lines of the real logs\n";
-  for (const auto& [machine, lines] : real.logs)
-    text += code_block("==> " + machine + " <==\n" + lines_text(lines));
-  return text;
+std::string evidence_text(const Confirmation& real) {
+  return headline_of(real) + '\n' + lines_text(remarks_on(real));
+}
+
+std::string steps_text(const Confirmation& real, const std::string& indent) {
+  return lines_text(real.steps, indent, /*is_numbered=*/true);
 }
 
 void map_confirmation(const sim::JsonMapping& parent, std::optional<Confirmation>& given) {
@@ -127,6 +92,12 @@ void map_confirmation(const sim::JsonMapping& parent, std::optional<Confirmation
   if (std::optional<bool>& fails = real.fails_without_faults;
       json.has("fails_without_faults", fails.has_value()))
     json["fails_without_faults"].flag(fails ? *fails : fails.emplace());
+  if (json.has("tries_without_faults", real.tries_without_faults > 0)) {
+    json["tries_without_faults"].count(real.tries_without_faults);
+    json["confirmed_without_faults"].count(real.confirmed_without_faults);
+  }
+  if (json.has("by_kernel", !real.by_kernel.empty())) json["by_kernel"].texts(real.by_kernel);
+  if (json.has("injected", !real.injected.empty())) json["injected"].texts(real.injected);
   json["left_out"].texts(real.left_out);
   json["seen"].text_or_null(real.seen);
   json["steps"].texts(real.steps);

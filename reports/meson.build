@@ -18,7 +18,7 @@ configure_file(input: 'page_files.h.in', output: 'page_files.h',
 
 # The writers that only the program `quorate` needs. Users' libraries do not contain them.
 cli_reports_sources = files(
-  'bench_text.cc', 'check_text.cc', 'cli_json.cc', 'real_text.cc', 'stress_text.cc')
+  'bench_text.cc', 'bug_report.cc', 'check_text.cc', 'cli_json.cc', 'real_text.cc', 'stress_text.cc')
 
 tests += {'reports': ['store', [
   'abbreviation', 'check_report', 'cycle', 'diagram', 'failure_rate', 'history_lines',

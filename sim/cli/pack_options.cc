@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <iostream>
 
+#include "reports/test_outcome.h"
 #include "reports/utf8.h"
 #include "reports/words.h"
 #include "sim/commands/kept_replay.h"
@@ -18,6 +19,7 @@
 #include "sim/run/runs.h"
 #include "sim/scenario/scenario_json.h"
 #include "sim/search/failure_place.h"
+#include "sim/search/kept_runs.h"
 #include "sim/search/scenario_source.h"
 
 namespace quorate::cli {
@@ -32,10 +34,11 @@ constexpr const char* kOfTest = R"({"packed": "test"})";
 void add_pack_options(Command& command) {
   auto& to = command.arguments<PackArguments>();
   const bool is_sweep = command.name == "sweep" || command.name == "test";
-  command.add("--pack FILE", &to.file,
-              std::string("write ") + (is_sweep ? "the first" : "this") +
-                  " failure of programs to one archive, with the files that they have read, so that "
-                  "it replays on any machine");
+  command.add(
+      "--pack FILE", &to.file,
+      std::string("write ") + (is_sweep ? "the first" : "this") +
+          " failure of programs to one archive, with the files that they have read, so that "
+          "it replays on any machine");
   command
       .add("--pack-also WHAT", &to.also,
            "also pack the value of this variable, or what is read in this part of your home folder")
@@ -97,7 +100,12 @@ void hide_home_and_take_notes(const PackArguments& given, const std::string& fol
   const std::string outermost = sim::program::project_of(host::resolved(folder), /*below=*/home);
   std::vector<std::string> shown;
   std::vector<fs::path> named(given.also.begin(), given.also.end());
-  named.insert(named.end(), {outermost, sim::program::cache_folder()});
+  named.emplace_back(sim::program::cache_folder());
+  if (!(home + '/').starts_with(outermost == "/" ? outermost : outermost + '/'))
+    named.emplace_back(outermost);
+  else  // the work is done in the home folder itself, whose settings and keys are no part of it
+    for (const std::string& name : host::names_in(home))
+      if (!name.starts_with('.')) shown.push_back(fs::path(home) / name);
   for (const fs::path& path : named) {
     shown.push_back(host::resolved(path));
     shown.push_back((fs::absolute(path) / "").lexically_normal().parent_path());  // perhaps a link
@@ -105,10 +113,12 @@ void hide_home_and_take_notes(const PackArguments& given, const std::string& fol
   host::take_notes(home, shown);
 }
 
-std::string what_is_left_out() {
+// Any program is looked for in each folder of the PATH, which matters only if something goes wrong.
+std::string what_is_left_out(bool with_search_path) {
   std::string text;
   for (const std::string& path : host::missed_files())
-    text += (text.empty() ? "left out, as they are in your home folder: " : ", ") + path;
+    if (with_search_path || host::search_path().find(path + '/') == std::string::npos)
+      text += (text.empty() ? "left out, as they are in your home folder: " : ", ") + path;
   return text.empty() ? "" : reports::printable(text) + "; --pack-also takes each";
 }
 
@@ -129,41 +139,76 @@ std::string listing_of(const host::SeenFiles& seen) {
          " further files and folders it has only the names, sizes and times.\n";
 }
 
-// The run as a kept failure, whose scenario draws nothing, and its sentence.
-std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subject,
-                                                         const RunArguments& arguments) {
+// A run whose scenario draws nothing.
+struct PinnedRun {
+  PinnedRun(const sim::NodeKind& kind, const sim::Scenario& given, std::uint64_t seed)
+      : text(write_scenario(kind.format(), pinned(kind, given, seed))),
+        scenario(read_scenario(kind.format(), text, "the pack")) {
+    kind.fit(scenario);
+    result =
+        run_one(kind, scenario, scenario.seed, {.checks_repeats = false, .lists_build_ids = true});
+    if (!result.cannot_run.empty()) throw sim::CannotRun(result.cannot_run);
+  }
+
+  std::string text;
+  sim::Scenario scenario;
+  sim::RunResult result;
+};
+
+// Fewer variables make another run, and a program that misses a hidden file may well fail, too.
+PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
+                      const std::optional<sim::FailureFile>& original) {
   const sim::NodeKind& kind = subject.kind;
   const sim::Scenario named = UnderTest(kind, {arguments.file}, {}).scenarios.front();
   const KeptReplay kept(kind, named, arguments.seed_of(named));
-  const std::string text = write_scenario(kind.format(), pinned(kind, kept.scenario, kept.seed));
-  sim::Scenario scenario = read_scenario(kind.format(), text, "the pack");
-  kind.fit(scenario);
-  const sim::RunResult run =
-      run_one(kind, scenario, scenario.seed, {.checks_repeats = false, .lists_build_ids = true});
-  if (!run.cannot_run.empty()) throw sim::CannotRun(run.cannot_run);
-  if (!run.violated || !kept.caveat().empty())
-    throw BadInput("--pack: the run does not have the failure, so there is nothing to pack\n" +
+  PinnedRun run(kind, kept.scenario, kept.seed);
+  const std::optional<sim::Violated>& failure = run.result.violated;
+  if (!failure)
+    throw BadInput("--pack: the run does not fail, so there is nothing to pack. " +
                    subject.variables);
+  if (!original || original->digest == run.result.digest) return run;
+  sim::SoughtFailure sought = sought_by(kind, arguments.file, *original);
+  if (sought.record.find_in(*failure, run.scenario) || sought.is_as_shrunk(kind, *failure))
+    return run;
+  constexpr std::int64_t kLongestSearchUs = 30'000'000;
+  sought.search_us = kLongestSearchUs;
+  sought.known.add(failure->check, failure_place(*failure, run.scenario));
+  const auto found =
+      search_nearby(kind, sought, sim::kNearbyRuns, {}, [](const std::string&) {}).found;
+  if (found && sought.record.find_in(*found->result.violated, found->scenario))
+    if (PinnedRun near(kind, found->scenario, found->scenario.seed); near.result.violated)
+      return near;
+  throw BadInput("--pack: the run has another failure than the kept one: " +
+                 reports::printable(failure->sentence) + ". " + subject.variables);
+}
+
+// The run as a kept failure, and its sentence.
+std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subject,
+                                                         const RunArguments& arguments) {
+  const sim::NodeKind& kind = subject.kind;
   const std::optional<sim::FailureFile> original = sim::read_if_failure_file(arguments.file);
-  const sim::FailureFile file{.check = run.violated->check,
-                              .place = failure_place(*run.violated, scenario),
-                              .scenario = original ? original->scenario : arguments.file,
-                              .seed = scenario.seed,
-                              .mistake = {},
-                              .commit = original ? original->commit : "",
-                              .version = QUORATE_VERSION,
-                              .shrunk = text,
-                              .build_ids = run.coverage.build_ids,
-                              .known_assertions = kind.known_assertions(),
-                              .grouping = sim::FailureFile::kPresentGrouping,
-                              .digest = run.digest,
-                              .other_keys = kind.traits().scenario_noun == reports::kTestNoun ? kOfTest : ""};
+  const auto [text, scenario, run] = run_to_pack(subject, arguments, original);
+  const sim::FailureFile file{
+      .check = run.violated->check,
+      .place = failure_place(*run.violated, scenario),
+      .scenario = original ? original->scenario : arguments.file,
+      .seed = scenario.seed,
+      .mistake = {},
+      .commit = original ? original->commit : "",
+      .version = QUORATE_VERSION,
+      .shrunk = text,
+      .build_ids = run.coverage.build_ids,
+      .known_assertions = kind.known_assertions(),
+      .grouping = sim::FailureFile::kPresentGrouping,
+      .digest = run.digest,
+      .other_keys = kind.traits().scenario_noun == reports::kTestNoun ? kOfTest : ""};
   return {file, run.violated->sentence};
 }
 
 sim::program::ToolResult run_quorate(std::vector<std::string> words, const fs::path& cache = {}) {
   words.insert(words.begin(), fs::read_symlink("/proc/self/exe"));
-  if (!cache.empty()) words.insert(words.begin(), {"/usr/bin/env", "QUORATE_CACHE=" + cache.string()});
+  if (!cache.empty())
+    words.insert(words.begin(), {"/usr/bin/env", "QUORATE_CACHE=" + cache.string()});
   return sim::program::ask_tool(words).value_or(sim::program::ToolResult());
 }
 
@@ -175,7 +220,8 @@ void require_same_run(const std::string& pack, std::uint64_t digest) {
     const sim::reading::JsonValue result = sim::reading::parse_json(replay.output, "the replay");
     if (sim::program::text_member(&result, "digest") == reports::hex16(digest)) return;
   }
-  throw sim::CannotRun("--pack: the pack does not repeat the run, so it was not kept\n" + replay.errors);
+  throw sim::CannotRun("--pack: the pack does not repeat the run, so it was not kept\n" +
+                       replay.errors);
 }
 
 void write_checked_pack(const std::string& file, const sim::FailureFile& failure,
@@ -205,7 +251,7 @@ int make_pack(const PackArguments& given, const std::string& folder, const RunAr
     const host::SeenFiles seen = host::seen_files();
     write_checked_pack(given.file, failure, subject, seen);
     const std::string pack = reports::printable(reports::shell_word(given.file));
-    const std::string left_out = what_is_left_out();
+    const std::string left_out = what_is_left_out(/*with_search_path=*/false);
     const bool is_printed = print(
         "VIOLATED: " + reports::printable(sentence) + "\n\nThe pack " + pack + " has " +
         reports::counted(fs::file_size(given.file), "byte") + ". " + listing_of(seen) +
@@ -216,7 +262,7 @@ int make_pack(const PackArguments& given, const std::string& folder, const RunAr
         ":\n  quorate replay " + pack + '\n');
     return exit_code(kViolated, is_printed);
   } catch (const std::runtime_error&) {
-    if (const std::string left_out = what_is_left_out(); !left_out.empty())
+    if (const std::string left_out = what_is_left_out(/*with_search_path=*/true); !left_out.empty())
       complain("--pack: the run may need files that were " + left_out);
     throw;
   }
@@ -235,7 +281,8 @@ void pack_first_failure(Command& sweep, const PackArguments& given, const sim::N
     if (words.back() == "--trace" && words[1] == "replay") words.pop_back();
     words.erase(words.begin());
     words.insert(words.begin() + 1, {"--pack", fs::absolute(given.file)});
-    for (const std::string& word : given.also) words.insert(words.begin() + 1, {"--pack-also", word});
+    for (const std::string& word : given.also)
+      words.insert(words.begin() + 1, {"--pack-also", word});
     complain("packing the first failure");
     const sim::program::ToolResult packing = run_quorate(words);
     std::cerr << packing.errors << packing.output;

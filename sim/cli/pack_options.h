@@ -14,7 +14,8 @@ struct PackArguments {
 // Declares both options, whose targets are the PackArguments of that command.
 void add_pack_options(Command& command);
 
-// Lets the sweep pack its first failure, by the command that repeats it. Does nothing without --pack.
+// Lets the sweep pack its first failure, by the command that repeats it. Does nothing without
+// --pack.
 void pack_first_failure(Command& sweep, const PackArguments& given, const sim::NodeKind& kind);
 
 // What a pack's runs are of.

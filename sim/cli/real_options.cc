@@ -1,10 +1,15 @@
 // replay --real and sweep --real, for programs
+#include <filesystem>
+
+#include "reports/bug_report.h"
 #include "sim/cli/commands.h"
+#include "sim/commands/kept_replay.h"
 #include "sim/commands/out_file.h"
 #include "sim/commands/print_result.h"
 #include "sim/commands/sweep_progress.h"
 #include "sim/explain/replay.h"
 #include "sim/program/confirm.h"
+#include "sim/program/report/gather.h"
 #include "sim/run/cannot_run.h"
 
 namespace quorate::cli {
@@ -18,58 +23,92 @@ void add_real_options(Program& program) {
         name == "replay"
             ? "also run it with real processes, and compare the results"
             : "try to repeat one failure of each group with real processes; only for programs");
-    command
-        .add("--tries", &to.tries,
-             "number of real runs of programs (default: 3, or up to 12 until one confirms the "
-             "failure)")
-        .within(1, 1000)
-        .needs("--real");
+    Option& tries = command.add(
+        "--tries", &to.tries,
+        "number of real runs of programs (default: 3, or up to 12 until one confirms the "
+        "failure)");
+    tries.within(1, 1000);
+    if (name == "sweep") tries.needs("--real");
   }
   Command& replay = program.command("replay");
-  replay
-      .add("--report FILE", &replay.arguments<RealArguments>().report,
-           "write a bug report for the programs' maintainers to this Markdown file")
-      .needs("--real");
+  replay.prepare = [&given = replay.arguments<RealArguments>()] {
+    if (given.tries > 0 && !given.is_wanted()) throw BadInput("--tries needs --real");
+  };
+  replay.add(
+      "--report FILE", &replay.arguments<RealArguments>().report,
+      "write a bug report for the programs' maintainers to this Markdown file, and beside it "
+      "a script that needs no quorate; implies --real");
   for (const Option& other : replay.options)
     for (const char* name :
          {"--mistake", "--who", "--show", "--numbers", "--from", "--to", "--calls", "--go-on",
-          "--history", "--picture", "--page", "--gdb", "--files"})
-      if (other.name == name) replay.option("--real").excludes(name);
+          "--history", "--picture", "--page", "--gdb", "--files", "--pack"})
+      for (const char* const own : {"--real", "--report"})
+        if (other.name == name) replay.option(own).excludes(name);
 }
 
 #if QUORATE_RUNS_PROGRAMS
 
 namespace {
 
-reports::Confirmation confirm_with_progress(const sim::program::ProgramKind& kind, Command& command,
-                                            const sim::Scenario& scenario, std::uint64_t seed) {
-  WaitProgress progress(/*is_reticent=*/command.is_set("--json"));
-  return confirm(kind, scenario, seed,
-                 {static_cast<unsigned>(command.arguments<RealArguments>().tries), &interrupted(),
-                  [&progress](const std::string& what) { progress.doing(what); }});
+sim::program::ConfirmOptions confirm_options(Command& command, WaitProgress& progress) {
+  return {static_cast<unsigned>(command.arguments<RealArguments>().tries), &interrupted(),
+          [&progress](const std::string& what) { progress.doing(what); }, complain};
 }
+
+// The report of --report, and the script beside it.
+class ReportFiles {
+ public:
+  ReportFiles(const std::string& path, const std::vector<std::string>& inputs)
+      : report_("--report", path, inputs) {
+    if (report_.is_stream()) return;
+    script_ = std::filesystem::path(path).replace_extension(".repro.sh");
+    remove_old_file("--report", script_, reports::kScriptMark);
+    if (std::error_code none; std::filesystem::exists(script_, none))
+      throw BadInput("--report: its script would replace " + script_ + ", which is another file");
+  }
+
+  bool is_standard_output() const { return report_.is_standard_output(); }
+
+  // False: that has failed, and has been said.
+  bool write(reports::BugReport report) {
+    const bool has_file = !script_.empty() && !report.script.text.empty();
+    if (has_file) report.script.file = std::filesystem::path(script_).filename();
+    report_.text() << bug_report_text(report);
+    return report_.close() && (!has_file || write_file("--report", script_, report.script.text));
+  }
+
+ private:
+  OutFile report_;
+  std::string script_;  // empty: it stands in the report
+};
 
 int replay_programs_for_real(const sim::program::ProgramKind& kind, Command& command) {
   const auto& run = command.arguments<RunArguments>();
-  const sim::Scenario scenario = UnderTest(kind, {run.file}, {}).scenarios.front();
-  const std::uint64_t seed = run.seed_of(scenario);
   if (command.is_set("--trace") && command.is_set("--json"))
     throw BadInput("the trace of a real run is not in JSON; leave out --trace or --json");
-  std::optional<OutFile> file;
+  const sim::Scenario named = UnderTest(kind, {run.file}, {}).scenarios.front();
+  std::optional<ReportFiles> files;
   if (const std::string& path = command.arguments<RealArguments>().report; !path.empty())
-    file.emplace("--report", path, std::vector{run.file, kind.source() ? kind.source()->file : ""});
-  const Report form = report_as(command.is_set("--json"), file && file->is_standard_output());
-  reports::ReplayResult result = sim::replay(kind, scenario, seed);
+    files.emplace(path, std::vector{run.file, kind.source() ? kind.source()->file : ""});
+  const Report form = report_as(command.is_set("--json"), files && files->is_standard_output());
+  const KeptReplay kept(kind, named, run.seed_of(named));
+  reports::ReplayResult result = sim::replay(kind, kept.scenario, kept.seed);
+  kept.add_to(result);
   catch_interrupts();
-  const reports::Confirmation& real =
-      result.real.emplace(confirm_with_progress(kind, command, scenario, seed));
+  std::optional<WaitProgress> progress(/*is_reticent=*/command.is_set("--json"));
+  const sim::program::ConfirmOptions options = confirm_options(command, *progress);
+  const sim::program::PlainRun plain = plain_run(kind, kept.scenario, kept.seed, options);
+  const reports::Confirmation& real = result.real.emplace(confirm(kind, plain, options));
+  reports::BugReport report;
+  if (files && !interrupted()) report = bug_report_on(kind, plain, real, options);
+  progress.reset();
   end_progress();
   if (interrupted()) return kInterrupted;
-  if (file) file->text() << maintainers_report(result, setting_of(kind, result));
-  const bool is_saved = !file || file->close();
-  const bool is_printed = form == Report::json
-                              ? print_result(result, form)
-                              : print_as(form, confirmation_text(real, command.is_set("--trace")));
+  const bool is_saved = !files || files->write(report);
+  std::string text = confirmation_text(real, command.is_set("--trace"));
+  if (files && real.has_failure) text += script_sentences(report.script) + '\n';
+  if (!kept.caveat().empty()) text += "The simulated run has " + kept.caveat() + '\n';
+  const bool is_printed = form == Report::json ? print_result(result, form) : print_as(form, text);
   if (!result.violations.empty() || real.failed_otherwise > 0) return kViolated;
   return exit_code(real.undecided == real.tries ? kUndecided : kFine, is_saved && is_printed);
 }
@@ -79,12 +118,14 @@ int replay_programs_for_real(const sim::program::ProgramKind& kind, Command& com
 void run_programs_for_real(Program& program, const sim::program::ProgramKind& kind) {
   Command &replay = program.command("replay"), &sweep = program.command("sweep");
   replay.action = [&kind, &replay, simulated = replay.action] {
-    return replay.arguments<RealArguments>().is_on ? replay_programs_for_real(kind, replay)
-                                                   : simulated();
+    return replay.arguments<RealArguments>().is_wanted() ? replay_programs_for_real(kind, replay)
+                                                         : simulated();
   };
   const Confirmer confirmer = [&kind, &sweep](const sim::Scenario& scenario, std::uint64_t seed) {
     try {
-      return confirm_with_progress(kind, sweep, scenario, seed);
+      WaitProgress progress(/*is_reticent=*/sweep.is_set("--json"));
+      const sim::program::ConfirmOptions options = confirm_options(sweep, progress);
+      return confirm(kind, plain_run(kind, scenario, seed, options), options);
     } catch (const sim::CannotRun& why) {
       return reports::Confirmation{.reason = why.what()};
     }

@@ -46,7 +46,7 @@ void run_store_for_real(Program& program) {
       "Exit codes: 0 passed; 1 a check was violated, or --real gave another result;\n"
       "2 bad input; 4 undecided, or --real can't run this scenario; 130 interrupted.";
   command.action = [&command, &real, simulated = command.action] {
-    if (!real.is_on) return simulated();
+    if (!real.is_wanted()) return simulated();
     if (real.tries > 0 || !real.report.empty() || command.is_set("--trace"))
       throw BadInput("with --real, --tries, --report and --trace need a system of programs");
     return run_for_real(command.arguments<RunArguments>(), command.is_set("--json"));

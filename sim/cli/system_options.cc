@@ -188,7 +188,8 @@ int load_and_act(sim::program::ProgramKind& kind, Command& command,
   // gdb sees one process, and can't unwind a patched call.
   if (command.name == "replay" && command.is_set("--gdb"))
     given.no_patch = true, given.isolate = false;
-  if (sim::is_pack(given.file) && (command.arguments<RealArguments>().is_wanted() || !pack.file.empty()))
+  if (sim::is_pack(given.file) &&
+      (command.arguments<RealArguments>().is_wanted() || !pack.file.empty()))
     throw BadInput("--real, --report and --pack need the installed programs, not a pack");
   const SystemSource source = source_of(given);
   if (command.name == "replay" && !pack.file.empty())
@@ -277,7 +278,8 @@ void add_system_options(Program& program) {
         .needs("--trace");
     command.add("--files FOLDER", &to.files,
                 "after a run of programs, copy each node's /data to this folder");
-    for (const char* const other : {"--trace", "--page", "--picture", "--history", "--go-on", "--gdb", "--json", "--files"})
+    for (const char* const other :
+         {"--trace", "--page", "--picture", "--history", "--go-on", "--gdb", "--json", "--files"})
       command.option("--pack").excludes(other);
   }
 }

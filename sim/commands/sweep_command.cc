@@ -412,7 +412,9 @@ void add_sweep(Program& program, const sim::NodeKind& kind) {
       "Without --seeds or --for, programs are swept for two minutes, and other nodes\n"
       "with 1000 seeds. ci.md in the manual says how the scenarios share them.\n"
       "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
-  command.action = [&] { return run_sweep(kind, to, command.arguments<Confirmer>(), command.arguments<FailureTaker>()); };
+  command.action = [&] {
+    return run_sweep(kind, to, command.arguments<Confirmer>(), command.arguments<FailureTaker>());
+  };
 }
 
 void add_merge(Program& program, const sim::NodeKind& kind) {

@@ -1,19 +1,11 @@
 #include "sim/program/confirm.h"
 
-#include <sys/utsname.h>
-
-#include <sstream>
-
-#include "sim/fault/pinned.h"
+#include "sim/program/real_means.h"
 #include "sim/program/real_run.h"
 #include "sim/program/real_steps.h"
 #include "sim/run/cannot_run.h"
-#include "sim/run/packed_result.h"
-#include "sim/run/runner.h"
-#include "sim/run/runs.h"
 #include "sim/run/trace.h"
 #include "sim/search/failure_place.h"
-#include "sim/search/shrink.h"
 
 namespace quorate::sim::program {
 
@@ -22,91 +14,77 @@ namespace {
 // The first tries aim in each way once. While none confirms the failure, all of the table in
 // real_plan.cc are made.
 constexpr unsigned kUsualTries = 3, kMostTries = 12;
-constexpr Duration kTimeToShrink = milliseconds(20'000);   // of a processor
 constexpr Duration kTimeForTries = milliseconds(100'000);  // no further one begins after that
 constexpr Duration kTimeToRepeat = milliseconds(50'000);   // likewise, after a confirmation
 constexpr Duration kLongestTry = milliseconds(180'000);    // beyond twice the simulated time
 
-struct Simulated {
-  RunResult result;
-  RecordedRun recorded;
-};
-void members(auto& each, Simulated& of) { each(of.result, of.recorded); }
-
-Simulated simulate(const ProgramKind& kind, const Scenario& scenario) {
-  const auto job = [&](std::uint64_t) {
-    RunRecorder recorder;
-    Runner runner(kind, kind.make_cluster(&recorder));
-    RunResult result = runner.run(scenario, scenario.seed, {.records_events = true});
-    return packed(Simulated{std::move(result), std::move(recorder.recorded)});
-  };
-  Simulated run{without_verdict("the simulated run has not ended"), {}};
-  const auto take = [&run](JobResult&& done) {
-    if (!done.death) run = unpacked<Simulated>(done.answer);
-    return false;
-  };
-  run_in_workers(1, job, take, worker_settings(kind, {}));
-  if (!run.result.cannot_run.empty()) throw CannotRun(run.result.cannot_run);
-  return run;
+std::multiset<std::string> edges_of(const reports::Cycle& cycle) {
+  std::multiset<std::string> edges;
+  for (const reports::CycleStep& step : cycle) edges.insert(step.edge);
+  return edges;
 }
 
-Scenario small_scenario(const ProgramKind& kind, const Scenario& scenario, std::uint64_t seed,
-                        const ConfirmOptions& options) {
-  if (!scenario.random_faults.faults.empty()) {
-    options.doing("shrinking the simulated run");
-    if (const std::optional<Shrunk> shrunk =
-            shrink(kind, scenario, seed,
-                   {.interrupted = options.interrupted, .lasts_us = kTimeToShrink.us()}))
-      return pinned(shrunk->scenario, shrunk->scenario.seed);
-  }
-  return pinned(scenario, seed);
-}
-
-// The group of a real crash lacks the functions, as nothing unwinds its stack.
-bool repeats(const RunResult& real, const RunResult& simulated, const Scenario& scenario) {
-  if (!real.violated || !simulated.violated || real.violated->check != simulated.violated->check)
-    return false;
-  const std::string place = failure_place(*real.violated, scenario);
-  return (failure_place(*simulated.violated, scenario) + ',').starts_with(place + ',');
-}
-
-// The package that has installed the file. Empty unless conda or dpkg knows it.
-std::string package_of(const std::string& file) try {
-  std::error_code none;
-  for (std::filesystem::path prefix = file; prefix.has_relative_path();
-       prefix = prefix.parent_path())
-    for (const auto& list : std::filesystem::directory_iterator(prefix / "conda-meta", none))
-      if (real::text_of_file(list).find('"' + file.substr(prefix.string().size() + 1) + '"') !=
-          file.npos)
-        return ", of " + list.path().stem().string();
-  if (file.find(".so") != file.npos) return {};  // too many to ask dpkg for each
-  const std::string owner = real::run_tool({"dpkg-query", "-S", file}, "dpkg");
-  return real::run_tool(
-      {"dpkg-query", "-Wf, of ${Package} ${Version}", owner.substr(0, owner.find(':'))}, "dpkg");
-} catch (const CannotRun&) {
+// "exited with code 3" or "by signal 11", if the sentence has it.
+std::string way_of_ending(const std::string& sentence) {
+  for (const std::string words : {"by signal ", "exited with code "})
+    if (const std::size_t at = sentence.find(words); at != sentence.npos)
+      return sentence.substr(at, sentence.find_first_not_of("0123456789", at + words.size()) - at);
   return {};
 }
 
-std::set<std::string> jars_of(const System& system) {
-  std::set<std::string> jars;
-  for (const System::Node& node : system.nodes)
-    for (const auto* const texts : {&node.main().words, &node.main().environment})
-      for (const std::string& text : *texts) {
-        std::istringstream paths(text.substr(text.find('=') + 1));
-        for (std::string path; std::getline(paths, path, ':');)
-          if (path.starts_with('/') && path.ends_with(".jar")) jars.insert(path);
-      }
-  return jars;
+// All outages have one place, so only the logs can tell them apart. The place of a real crash lacks
+// the functions, as nothing unwinds its stack, and its last words may have a warning less.
+bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
+  const std::optional<Violated>&seen = real.result.violated, &wanted = simulated.result.violated;
+  if (!seen || !wanted || seen->check != wanted->check) return false;
+  const LogLines alarms = alarms_of(simulated);
+  const bool has_same_alarm = std::ranges::any_of(
+      real.logs, [&alarms](const auto& one) { return has_alarm(one.second, alarms); });
+  if (is_outage(*wanted)) return alarms.empty() || has_same_alarm;
+  if (fatal_end_of(simulated) != nullptr) {
+    if (way_of_ending(seen->sentence) != way_of_ending(wanted->sentence)) return false;
+    if (has_same_alarm) return true;
+  }
+  return edges_of(seen->cycle) == edges_of(wanted->cycle) &&
+         (failure_place(*wanted, simulated.scenario) + ',')
+             .starts_with(failure_place(*seen, simulated.scenario) + ',');
+}
+
+void show_try(const PlainRun& simulated, const RealPlan& plan, const RealRun& run,
+              reports::Confirmation& to) {
+  const Violated seen = run.result.violated.value_or(Violated());
+  to.seen = seen.sentence;
+  to.cycle = reports::cycle_text(seen.cycle);
+  to.steps = steps_of(simulated, plan);
+  to.by_kernel = done_by_kernel(plan);
+  to.injected = done_by_quorate(plan);
+  to.logs.clear();
+  for (const auto& [machine, logs] : run.logs)
+    if (LogLines lines = telling_lines(logs, alarms_of(simulated)); !lines.empty())
+      to.logs[machine] = std::move(lines);
+  to.trace.clear();
+  for (const RunEvent& event : run.result.events)
+    if (!event.text.empty()) to.trace.push_back(trace_line(event, simulated.scenario));
+}
+
+// A rare failure would pass a single run without the faults, whatever its cause.
+void try_without_faults(const ProgramKind& kind, const PlainRun& simulated, const RealPlan& plan,
+                        Duration limit, const ConfirmOptions& options, reports::Confirmation& to) {
+  RealPlan calm{.recorded = plan.recorded, .paces_clients = false, .scenario = plan.scenario};
+  calm.scenario.faults.clear();
+  for (unsigned nth = 1; nth <= to.tries - to.undecided && !options.is_interrupted(); ++nth) {
+    options.doing("try " + std::to_string(nth) + " without the faults");
+    const RealRun run = make_real_run(kind, calm, limit, options.interrupted);
+    to.tries_without_faults += run.result.is_given_up() ? 0 : 1;
+    to.confirmed_without_faults += has_same_damage(run, simulated) ? 1 : 0;
+  }
+  if (to.tries_without_faults > 0) to.fails_without_faults = to.confirmed_without_faults > 0;
 }
 
 }  // namespace
 
-reports::Confirmation confirm(const ProgramKind& kind, const Scenario& given, std::uint64_t seed,
+reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated,
                               const ConfirmOptions& options) {
-  const auto is_interrupted = [&] { return Jobs{0, options.interrupted}.is_interrupted(); };
-  const Scenario scenario = small_scenario(kind, given, seed, options);
-  const System system = system_of(kind.system(), scenario);
-  const Simulated simulated = simulate(kind, scenario);
   const Duration limit = kLongestTry + microseconds(2 * simulated.result.ended_at.us());
   const Time begin = real::real_now();
   reports::Confirmation all{.has_failure = simulated.result.violated.has_value()};
@@ -118,24 +96,18 @@ reports::Confirmation confirm(const ProgramKind& kind, const Scenario& given, st
   };
   RealPlan plan;
   bool has_started = false, was_reached = false;
-  while (goes_on() && !is_interrupted()) {
+  while (goes_on() && !options.is_interrupted()) {
     options.doing("try " + std::to_string(all.tries + 1) + " with real processes");
     if (all.confirmed == 0)
-      plan =
-          plan_real_run(system, scenario, simulated.recorded, simulated.result.events, all.tries);
+      plan = plan_real_run(simulated.system, simulated.scenario, simulated.recorded,
+                           simulated.result.events, all.tries);
     const RealRun run = make_real_run(kind, plan, limit, options.interrupted);
     has_started = has_started || run.has_started;
     if (!has_started && (all.tries > 0 || options.tries == 1))
       throw CannotRun(run.result.cannot_run);
-    const bool confirms = repeats(run.result, simulated.result, scenario);
-    if (all.tries++ == all.undecided || confirms || (run.result.violated && all.seen.empty())) {
-      all.seen = run.result.violated.value_or(Violated()).sentence;
-      all.steps = steps_of(system, plan);
-      all.logs = run.logs;
-      all.trace.clear();
-      for (const RunEvent& event : run.result.events)
-        if (!event.text.empty()) all.trace.push_back(trace_line(event, scenario));
-    }
+    const bool confirms = has_same_damage(run, simulated);
+    if (all.tries++ == all.undecided || confirms || (run.result.violated && all.seen.empty()))
+      show_try(simulated, plan, run, all);
     all.confirmed += confirms ? 1 : 0;
     all.failed_otherwise += run.result.violated && !confirms ? 1 : 0;
     if (run.result.is_given_up()) {
@@ -143,44 +115,17 @@ reports::Confirmation confirm(const ProgramKind& kind, const Scenario& given, st
       all.reason = run.result.cannot_run;
       continue;
     }
-    if (run.miss && all.missed.empty()) all.missed = words_of(system, *run.miss);
+    if (run.miss && all.missed.empty()) all.missed = words_of(simulated.system, *run.miss);
     was_reached =
         was_reached || confirms || (plan.aiming == Aiming::loose ? !plan.paces_clients : !run.miss);
   }
   if (was_reached) all.missed.clear();
   all.left_out = plan.left_out;
-  all.fails_without_faults = all.confirmed > 0 ? std::optional(true) : std::nullopt;
-  if (all.confirmed == 0 || plan.scenario.faults.empty()) return all;
-  options.doing("a real run without the faults");
-  RealPlan calm{.recorded = plan.recorded, .paces_clients = false, .scenario = plan.scenario};
-  calm.scenario.faults.clear();
-  const RunResult control = make_real_run(kind, calm, limit, options.interrupted).result;
-  all.fails_without_faults = repeats(control, simulated.result, scenario);
-  if (control.is_given_up()) all.fails_without_faults.reset();
+  if (all.confirmed > 0 && plan.scenario.faults.empty())
+    all.fails_without_faults = true;
+  else if (all.confirmed > 0)
+    try_without_faults(kind, simulated, plan, limit, options, all);
   return all;
-}
-
-reports::Setting setting_of(const ProgramKind& kind, const reports::ReplayResult& run) {
-  utsname host{};
-  ::uname(&host);
-  reports::Setting setting{{std::string("Linux ") + host.release, "quorate " QUORATE_VERSION}};
-  const System& system = kind.system();
-  for (const std::string& jar : jars_of(system)) setting.versions.push_back(jar + package_of(jar));
-  for (const std::string& entry : run.build_ids) {
-    const std::size_t gap = entry.find(' ');
-    const std::string file = entry.substr(gap + 1);
-    setting.versions.push_back(file + package_of(file) + ", build id " + entry.substr(0, gap));
-  }
-  for (Party node = 1; node <= system.nodes.size(); ++node) {
-    const std::string name = system.name_of(node) + " (" + to_text(address_of(node)) + "): ";
-    for (const auto& [path, text] : system.nodes[node - 1].files) setting.files[name + path] = text;
-    for (const std::string& variable : system.nodes[node - 1].main().environment)
-      setting.files[name + "environment"] += variable + '\n';
-  }
-  for (const About& check : kind.checks())
-    if (!run.violations.empty() && check.name == run.violations.front().check)
-      setting.expected = check.sentence;
-  return setting;
 }
 
 }  // namespace quorate::sim::program

@@ -1,6 +1,7 @@
 #include "sim/program/first_start.h"
 
 #include "reports/words.h"
+#include "sim/endings/log_lines.h"
 #include "sim/json/wording.h"
 #include "sim/run/cannot_run.h"
 #include "sim/workers/call_site.h"
@@ -15,6 +16,7 @@ constexpr const char* kOneTimeJob =
 constexpr Duration kLeastForStep = milliseconds(60'000);
 constexpr std::int64_t kFailoversForStep = 40;
 constexpr Duration kLongestStepPause = milliseconds(2000);
+constexpr std::size_t kMostAlarmsOfWarmUp = 200;
 // An entry script may start a server only to fill its database, and a health check may take that
 // for the real one. So a container must first be silent for a while.
 constexpr Duration kSilenceOfContainer = milliseconds(2000), kLongestEntry = milliseconds(15'000);
@@ -220,6 +222,8 @@ void FirstStart::printed(Party machine, CommandId command, std::string_view proc
   Node& node = nodes_[machine];
   (command.is_of_node() ? node.own_lines : node.step_lines).hear(process, line);
   if (command.is_of_node()) node.printed_at = now();
+  if (reported_.alarms.size() < kMostAlarmsOfWarmUp && endings::is_alarming(line))
+    reported_.alarms.emplace_back(line);
   node.output.hear(machine, command, process, line);
 }
 

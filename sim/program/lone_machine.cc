@@ -21,8 +21,7 @@ FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
   others.push_back(folder);
   add_folders_of(command.path, others);
   for (const std::string& word : command.words)
-    if (const auto file = std::filesystem::path(folder) / word;
-        host::is_file(file))
+    if (const auto file = std::filesystem::path(folder) / word; host::is_file(file))
       add_folders_of(file, others);
   FileSystem disk = fresh_disk("node-1", "127.0.0.1 localhost\n127.0.1.1 node-1\n", others);
   make_folder(disk, folder);

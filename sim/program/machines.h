@@ -106,6 +106,7 @@ struct WarmUp {
   std::map<Party, Duration> failed_after;
   std::vector<End> exits;  // that have not ended the warm-up, and are yet to be judged
   Partners partners;
+  std::vector<std::string> alarms;  // the first errors and warnings that the nodes have printed
 };
 
 class Machines {
@@ -195,6 +196,9 @@ class Machines {
   // A client is about to try a request, or that try has ended.
   virtual void note_try(Party /*client*/, const Request& /*request*/) {}
   virtual void note_end(Party /*client*/, TryEnd /*end*/) {}
+  // Before that end, if it has had an answer. The texts are as in Reply.
+  virtual void note_answer(Party /*client*/, const std::string& /*literal*/,
+                           const std::string& /*text*/) {}
   // Ends a sentence that blames the programs: "; the programs have asked for ...", or empty.
   virtual std::string caveat() const { return {}; }
   // Whether a program has asked for io_uring in vain. Most do without it, but some give up.

@@ -11,13 +11,15 @@ subdir('kernel')
 subdir('calls')
 subdir('simulated')
 subdir('real')
+subdir('report')
 subdir('frameworks')
 subdir('suite')
 subdir('tests')
 program_sources = files(
   'bench.cc', 'calm_cluster.cc', 'confirm.cc', 'first_start.cc', 'learn_sites.cc',
-  'lone_command.cc', 'lone_machine.cc', 'program_kind.cc', 'real_run.cc', 'real_steps.cc',
-  'simulated_cluster.cc', 'survey.cc', 'trial_run.cc')
+  'lone_command.cc', 'lone_machine.cc', 'plain_run.cc', 'program_kind.cc', 'real_means.cc',
+  'real_run.cc', 'real_steps.cc', 'request_steps.cc', 'simulated_cluster.cc',
+  'survey.cc', 'trial_run.cc')
 
 # The interface of system calls mixes signed and unsigned numbers throughout.
 program_args = cpp.get_supported_arguments('-Wno-sign-conversion')
@@ -30,5 +32,5 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
     dependencies: [base_dep, image_deps]),
   static_library('program', system_sources, output_sources, clients_sources, cluster_sources,
     recorded_sources, cpu_sources, kernel_sources, calls_sources, simulated_sources,
-    program_sources, frameworks_sources, suite_sources, real_machines_sources,
+    program_sources, frameworks_sources, suite_sources, real_machines_sources, report_sources,
     kwargs: program_effort, cpp_args: program_args + version_arg, dependencies: base_dep)])

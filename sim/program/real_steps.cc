@@ -4,6 +4,7 @@
 #include "sim/fault/plan.h"
 #include "sim/json/wording.h"
 #include "sim/program/calls/table.h"
+#include "sim/program/request_steps.h"
 #include "sim/program/system/placeholders.h"
 
 namespace quorate::sim::program {
@@ -40,32 +41,37 @@ void add_starts(const System& system, Steps& to) {
   for (const SystemCommand& command : system.last_init) to.push_back("run: " + line_of(command));
 }
 
-std::string clients_step(const System& system, const RealPlan& plan) {
-  constexpr std::size_t kShown = 4;
-  reading::Words first;
-  for (const RecordedRun::Try& one : plan.recorded->tries)
-    if (first.size() < kShown && std::ranges::count(first, one.words) == 0)
-      first.push_back(one.words);
-  const WorkloadSpec& load = plan.scenario.workload;
-  std::string text =
-      "start " + reports::counted(std::min(load.clients.max, system.max_clients), "client") + " (" +
-      (system.speaks_resp() ? "RESP"
-       : system.speaks_http ? "HTTP"
-                            : line_of(system.client)) +
-      ") with requests such as";
-  for (const std::string_view words : first) text += " \"" + std::string(words) + '"';
-  return text;
+std::string http_words(const System::Node& node) {
+  const auto words = [](const HttpRequest& request) {
+    return as_in_system_file(request.method + " http://" + request.authority + request.target +
+                             (request.body.empty() ? "" : ' ' + request.body));
+  };
+  return "a write is " + words(node.http_write) + ", and a read is " + words(node.http_read);
 }
 
+std::string clients_step(const System& system, const RealPlan& plan) {
+  const WorkloadSpec& load = plan.scenario.workload;
+  const System::Node& first = system.nodes[first_of(system.asked_role().nodes).value() - 1];
+  return "start " + reports::counted(std::min(load.clients.max, system.max_clients), "client") +
+         ": " +
+         (system.speaks_resp() ? "RESP, at " + to_text(first.server)
+          : system.speaks_http ? http_words(first)
+                               : line_of(system.client) + ", which reads each request as a line");
+}
+
+bool is_within_try(const RecordedRun& recorded, Time at) {
+  return std::ranges::any_of(recorded.tries, [at](const RecordedRun::Try& one) {
+    return one.began <= at && at <= one.answered_at();
+  });
+}
+
+// Its place among the requests is that of its step.
 std::string moment_of(Anchor anchor) {
-  std::string text;
-  if (anchor.answers > 0)
-    text = ", after " + reports::counted(anchor.answers, "answer") + " in all";
+  if (anchor.follows_answer) return ", before its next write or sync";
   if (!anchor.last)
-    return text + (anchor.is_since_try
-                       ? ", holding back its writes and syncs from the last request on"
-                       : "");
-  return text + ", right after its " + ordinal(count_in(anchor.calls, *anchor.last)) + ' ' +
+    return anchor.is_since_try ? ", holding back its writes and syncs from the last request on"
+                               : "";
+  return ", right after its " + ordinal(count_in(anchor.calls, *anchor.last)) + ' ' +
          words_of(*anchor.last) + " since " +
          (anchor.is_since_try     ? "the last request began"
           : anchor.since > Time() ? "its previous fault"
@@ -136,8 +142,12 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
             : ", from " + reports::virtual_time(std::max<std::int64_t>(fault.at.us() - 1, 0)) +
                   " on";
     if (const auto failed = plan.failed_calls.find(nth); failed != plan.failed_calls.end()) {
-      steps.emplace(fault.at, "on " + topology.name_of(fault.node) + when + ", " +
-                                  failure_words(failed->second, fault.keeps_cache));
+      const bool names_call =
+          anchor != plan.anchors.end() && anchor->last && !anchor->follows_answer;
+      const bool is_in_request = !names_call && is_within_try(*plan.recorded, failed->second.at);
+      steps.emplace(fault.at, "on " + topology.name_of(fault.node) +
+                                  (is_in_request ? ", before it works on the last request" : when) +
+                                  ", " + failure_words(failed->second, fault.keeps_cache));
       continue;
     }
     if (fault.kind != FaultKind::crash) {
@@ -173,11 +183,47 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
   return steps;
 }
 
+// Those that no crash has caused, such as an operator's after an error of the disk.
+void add_further_restarts(const System& system, const RealPlan& plan,
+                          std::multimap<Time, std::string>& to) {
+  using Life = RecordedRun::Life;
+  const RecordedRun& recorded = *plan.recorded;
+  for (auto life = recorded.lives.begin(); life != recorded.lives.end(); ++life) {
+    const auto next = std::ranges::find(life + 1, recorded.lives.end(), life->node, &Life::node);
+    const auto has_ended_it = [&](const Anchor& anchor) {
+      return anchor.node.value() == life->node && anchor.at == life->ended &&
+             plan.scenario.faults[anchor.fault].fault == FaultKind::crash;
+    };
+    if (next == recorded.lives.end() || std::ranges::any_of(plan.anchors, has_ended_it)) continue;
+    const std::string node = system.name_of(life->node);
+    to.emplace(next->began + microseconds(life->ending == Life::Ending::stop ? 1 : 0),
+               (life->ending == Life::Ending::kill ? "kill " + node + "; then "
+                                                   : "when " + node + " has ended, ") +
+                   (recorded.power_loss_after(*life) != nullptr ? "cut its power, and " : "") +
+                   "start it again");
+  }
+}
+
+// A real run leaves them out. One may have the very time of a crash, whose steps come first.
+void add_failed_opens(const PlainRun& run, std::multimap<Time, std::string>& to) {
+  for (const RecordedRun::FailedCall& call : run.recorded.failed_calls)
+    if (!call.what.is_on_file())
+      to.emplace(call.at + microseconds(1), "on " + run.system.name_of(call.node) + ", let " +
+                                                name_of_call(call.what.number) + "() of " +
+                                                call.file + " fail with " +
+                                                (call.error == CallError::eio ? "EIO" : "ENOSPC"));
+}
+
 }  // namespace
 
-Steps steps_of(const System& system, const RealPlan& plan) {
+Steps steps_of(const PlainRun& run, const RealPlan& plan) {
+  const System& system = run.system;
   Steps steps;
   add_starts(system, steps);
+  for (Party node = 1; node <= system.nodes.size(); ++node)
+    if (const std::optional<SystemCommand>& ready = system.nodes[node - 1].ready)
+      steps.push_back("repeat on " + system.name_of(node) +
+                      " until it succeeds, now and when the faults are over: " + line_of(*ready));
   if (system.starts_early) {
     const std::vector<NodeId>& leaders = plan.recorded->first_leaders;
     steps.push_back(
@@ -185,10 +231,26 @@ Steps steps_of(const System& system, const RealPlan& plan) {
         (leaders.empty() ? "" : " (here " + system.name_of(leaders.back().value()) + " leads)") +
         ", and sync all disks");
   }
+  if (std::ranges::count(run.scenario.faults, FaultKind::upgrade, &FaultEntry::fault) > 0)
+    for (Party node = 1; node <= system.nodes.size(); ++node)
+      for (const SystemCommand& command : system.nodes[node - 1].upgraded_run)
+        steps.push_back("note that after its upgrade " + system.name_of(node) +
+                        " starts as: " + line_of(command));
   if (system.has_client) steps.push_back(clients_step(system, plan));
   for (const SystemCommand& test : system.tests) steps.push_back("run the test: " + line_of(test));
-  for (auto& [at, step] : fault_steps(system, plan)) steps.push_back(std::move(step));
-  if (system.has_client) steps.emplace_back("let the clients finish, and read their data back");
+  std::multimap<Time, std::string> timed = fault_steps(system, plan);
+  add_further_restarts(system, plan, timed);
+  add_failed_opens(run, timed);
+  timed.merge(request_steps(run));
+  for (auto step = timed.begin(); step != timed.end();) {
+    const auto other =
+        std::find_if(step, timed.end(), [&](auto& one) { return one.second != step->second; });
+    const auto times = std::distance(step, other);
+    steps.push_back(step->second + (times > 1 ? " (" + std::to_string(times) + " times)" : ""));
+    step = other;
+  }
+  if (system.has_client && !plan.paces_clients)
+    steps.emplace_back("let the clients go on with such requests, at their own pace");
   if (system.finally) steps.push_back("run: " + line_of(*system.finally));
   return steps;
 }

@@ -1,12 +1,13 @@
 // The plan of a real run in words, as steps that somebody can follow without quorate.
 #pragma once
 
+#include "sim/program/plain_run.h"
 #include "sim/program/real/call_pacer.h"
 
 namespace quorate::sim::program {
 
-// `system` has the size of the plan's cluster.
-std::vector<std::string> steps_of(const System& system, const RealPlan& plan);
+// `plan` is one for that run.
+std::vector<std::string> steps_of(const PlainRun& run, const RealPlan& plan);
 
 std::string words_of(const CallClass& call);
 std::string words_of(const System& system, const real::Miss& miss);

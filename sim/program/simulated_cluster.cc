@@ -58,7 +58,7 @@ Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   hooks_ = std::make_unique<RunHooks>(*bed_, run(), events, options_.traces_calls);
   if (run_recorder_ != nullptr) {
     *run_recorder_ = {};
-    run_recorder_->recorded.first_leaders = bed_->warm_up().leaders;
+    run_recorder_->warmed_up(bed_->warm_up(), bed_->system);
     hooks_->record_run(*run_recorder_);
   }
   if (run().attempt == 0) {

@@ -71,7 +71,8 @@ std::optional<std::string> failure_text_in_pack(const std::string& path) {
   if (!header.starts_with(kFailureInPack + std::string(1, '\0'))) return {};
   const std::size_t size = std::strtoul(&header[kSizeAt], nullptr, 8);
   std::string text(std::min(size, reading::kLargestText), '\0');
-  if (!in.read(text.data(), std::ssize(text))) throw ScenarioError(path + ": the pack is cut short");
+  if (!in.read(text.data(), std::ssize(text)))
+    throw ScenarioError(path + ": the pack is cut short");
   return text;
 }
 

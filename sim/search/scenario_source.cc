@@ -67,6 +67,7 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
   if (depth == kDeepest) throw ScenarioError(word + ": kept failures name each other in a circle");
   try {
     Scenario original = with_seed(scenario_called(kind, kept->scenario, depth + 1), kept->seed);
+    kind.fit(original);  // while it has its own name, which may be that of a test
     original.file = word;
     return on_its_disk(original);
   } catch (const ScenarioError& error) {

@@ -61,6 +61,15 @@ std::string text_of(const Request& request) {
   return text;
 }
 
+std::string line_of(const Request& request) {
+  if (!request.words.empty()) return request.value;
+  if (request.op == OperationKind::get) return "read " + request.key;
+  if (request.op == OperationKind::del) return "delete " + request.key;
+  if (request.op == OperationKind::cas)
+    return "cas " + request.key + ' ' + request.from + ' ' + request.value;
+  return "write " + request.key + ' ' + request.value;
+}
+
 bool fits(const RespReply& reply, const Request& request) {
   if (reply.kind == RespKind::error || !request.words.empty()) return true;
   const OperationRow::Reply expected = row_of(request.op).reply;

@@ -86,6 +86,8 @@ void encode(const Request& request, Buffer& to);
 // "SET", and "SET k0 c1.3".
 std::string_view verb_of(const Request& request);
 std::string text_of(const Request& request);
+// As a client program gets it: "write k0 c1.3".
+std::string line_of(const Request& request);
 
 // Whether the reply is an error, or of the kind that such a request gets.
 bool fits(const RespReply& reply, const Request& request);

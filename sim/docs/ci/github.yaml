@@ -10,10 +10,12 @@ jobs:
       - uses: actions/cache/restore@v4
         with: {path: failures, key: "failures-${{ github.run_id }}", restore-keys: failures-}
       - run: ./install-quorate
-      - run: quorate sweep scenarios/*.json --for 1h --failures failures
+      - run: quorate sweep system.json --for 1h --failures failures --pack failure.pack
           --shard ${{ matrix.shard }}/4 --results results || [ $? = 1 ]
       - uses: actions/upload-artifact@v4
         with: {name: "shard-${{ matrix.shard }}", path: results}
+      - uses: actions/upload-artifact@v4
+        with: {name: "pack-${{ matrix.shard }}", path: failure.pack, if-no-files-found: ignore}
   merge:
     needs: sweep
     if: always()
@@ -26,7 +28,7 @@ jobs:
       - uses: actions/download-artifact@v4
         with: {pattern: shard-*, path: results}
       - run: ./install-quorate
-      - run: quorate merge results --failures failures --need-probes --sarif quorate.sarif
+      - run: quorate merge results --failures failures --sarif quorate.sarif
       - uses: actions/cache/save@v4
         if: always()
         with: {path: failures, key: "failures-${{ github.run_id }}-${{ github.run_attempt }}"}

@@ -1,4 +1,5 @@
-# A sweep as an indexed job. It needs an image with quorate, and a volume that all pods can write.
+# A sweep as an indexed job. It needs an image with quorate and your programs, and a volume that all
+# pods can write.
 # A pod that dies is started again, and a pod that finds a violation counts as complete.
 # Afterwards run `quorate merge /data/results` wherever the volume is mounted.
 apiVersion: batch/v1
@@ -16,8 +17,9 @@ spec:
           image: registry.example.com/quorate:COMMIT
           command: [sh, -c]
           args:
-            - quorate sweep general_swarm elected_swarm --for 1h --jobs 2 --commit COMMIT
-              --shard auto/16 --results /data/results || [ $? = 1 ]
+            - quorate sweep /app/system.json --for 1h --jobs 2 --commit COMMIT
+              --shard auto/16 --results /data/results
+              --pack /data/shard-$JOB_COMPLETION_INDEX.pack || [ $? = 1 ]
           resources: {requests: {cpu: "2"}}
           volumeMounts: [{name: data, mountPath: /data}]
       volumes: [{name: data, persistentVolumeClaim: {claimName: sweep}}]

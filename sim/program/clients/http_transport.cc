@@ -84,10 +84,10 @@ class HttpTransport final : public ClientTransport {
     if (!is_whole || !connection_.has_sent()) return connection_.give_up("the answer is cut off");
     connection_.consume(channel.received().size());
     connection_.close();
-    if (!request_->is_write() && is_among(system_.statuses.missing)) return Reply();
+    if (!request_->is_write() && is_among(system_.statuses.missing)) return with_literal({});
     const std::optional<HttpRequest> next =
         response_.redirect_of(http_, request_->is_write(), system_.roles);
-    if (!next) return system_.has_jobs() ? as_list_of_jobs(meaning()) : meaning();
+    if (!next) return with_literal(system_.has_jobs() ? as_list_of_jobs(meaning()) : meaning());
     if (++redirects_ > kMostRedirects) return Reply{Reply::Kind::unknown, "too many redirects"};
     http_ = *next;
     send();
@@ -103,6 +103,13 @@ class HttpTransport final : public ClientTransport {
     const std::string job(workload::Jobs::submitted_by(request_->value));
     connection_.send(http_.server,
                      http_.bytes(system_.has_jobs() ? job : request_->key, request_->value));
+  }
+
+  Reply with_literal(Reply reply) const {
+    const std::string& body = response_.body;
+    reply.literal =
+        std::to_string(response_.status) + ' ' + body.substr(0, body.find_last_not_of('\n') + 1);
+    return reply;
   }
 
   bool is_among(const std::vector<std::int64_t>& statuses) const {

@@ -17,13 +17,7 @@ class ProgramTransport final : public ClientTransport {
     node_ = node;
     if (!program_) program_ = machines_.start_client(client_, node);
     op_ = request.op;
-    const std::string line = !request.words.empty()      ? request.value
-                             : op_ == OperationKind::get ? "read " + request.key
-                             : op_ == OperationKind::del ? "delete " + request.key
-                             : op_ == OperationKind::cas
-                                 ? "cas " + request.key + ' ' + request.from + ' ' + request.value
-                                 : "write " + request.key + ' ' + request.value;
-    program_->send(line + '\n');
+    program_->send(line_of(request) + '\n');
   }
 
   std::optional<Reply> reply() override {
@@ -34,6 +28,20 @@ class ProgramTransport final : public ClientTransport {
     }
     std::string line = std::exchange(line_, {});
     line.erase(line.find_last_not_of(" \r\n") + 1);
+    Reply answer = meaning_of(line);
+    answer.literal = std::move(line);
+    return answer;
+  }
+
+  bool hang_up() override {
+    if (program_) std::exchange(program_, {})->close();
+    line_.clear();
+    has_announced_ = false;
+    return true;
+  }
+
+ private:
+  Reply meaning_of(const std::string& line) const {
     const std::size_t gap = line.find(' ');
     const std::string word = line.substr(0, gap);
     const auto rest = gap == line.npos ? std::nullopt : std::optional(line.substr(gap + 1));
@@ -47,14 +55,6 @@ class ProgramTransport final : public ClientTransport {
         "standard error");
   }
 
-  bool hang_up() override {
-    if (program_) std::exchange(program_, {})->close();
-    line_.clear();
-    has_announced_ = false;
-    return true;
-  }
-
- private:
   // Like take_line(). Antithesis's SDK for Python announces the file that quorate has named to it,
   // and adds an empty line.
   bool take_answer() {

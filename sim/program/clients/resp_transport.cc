@@ -85,6 +85,7 @@ class RespTransport final : public ClientTransport {
       return misfit;
     }
     Reply result = meaning_of(parsed, *request_);
+    result.literal = parsed.kind == RespKind::bulk ? parsed.text : in.substr(0, in.find('\r'));
     const std::optional<Endpoint> next = redirect_of(parsed, connection_.server(), system_.roles);
     const bool needs_asking = parsed.text.starts_with("ASK ");
     if (is_whole)

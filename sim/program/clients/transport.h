@@ -27,6 +27,8 @@ struct Reply {
   int ambiguous_status = 0;    // of a write that is unknown, since `confirmed` lacks this status
   std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
   bool is_misfit = false;  // a RESP answer of the wrong type; `text` names it, and holds no data
+  // For people: the client's line; RESP's line, or its bulk string; HTTP's status and body.
+  std::string literal = {};
 };
 
 // One request at a time. Functions throw CannotRun.

@@ -147,6 +147,7 @@ void ClientMachines::look(Party machine) {
                          reading::in_quotes(reply->text ? "ok " + *reply->text : "ok") +
                          "; expected " + expected);
   check_answer_time(client, reply->kind <= Reply::Kind::no);
+  run_.machines.note_answer(machine, reply->literal, reply->text.value_or(""));
   run_.machines.note_end(machine,
                          reply->kind <= Reply::Kind::no ? TryEnd::succeeded : TryEnd::failed);
   note_reply(client, *reply);

@@ -197,15 +197,15 @@ SeenFiles seen_files() {
   const auto add = [&seen](std::string path) {
     for (; !seen.files.contains(path); path.erase(path.empty() ? 0 : path.rfind('/'))) {
       const std::optional<Status> status = real_status_of(path);
-      if (!status) throw CannotRun(path + " has gone since the run has looked at it");
-      seen.files[path] = {*status};
+      if (status) seen.files[path] = {*status};  // it may have gone since
+      if (path.empty()) break;
     }
   };
   for (const std::string_view key : view().notes->keys()) {
     if (key.front() == kMissed) continue;
     const std::string path(key.substr(1));
     add(path);
-    if (key.front() == kRead)
+    if (key.front() == kRead && seen.files.contains(path))
       seen.files[path].contents = ::access(path.c_str(), R_OK) == 0
                                       ? SeenFiles::Contents::read
                                       : SeenFiles::Contents::unreadable;

@@ -1,7 +1,7 @@
 // The host's files, as they are seen by programs and by all that prepares their runs.
 //
-// Usually these are the real ones. While a pack is made, each look at them is noted. While a pack is
-// replayed, its files take their place. Unless a function says otherwise, a path is that of the
+// Usually these are the real ones. While a pack is made, each look at them is noted. While a pack
+// is replayed, its files take their place. Unless a function says otherwise, a path is that of the
 // original host, and a relative one begins in the working folder.
 #pragma once
 

@@ -85,8 +85,9 @@ void write_image(const std::string& file, const ArchiveMember& first,
   constexpr const char *kLayer = "layer.tar.zst", *kConfiguration = "configuration.json";
   const ScratchFolder scratch;
   write_tar(scratch.path / kLayer, layer, /*compresses=*/true);
-  const JsonObject layers{{"type", "layers"},
-                          {"diff_ids", JsonList{"sha256:" + sha256_of_layer(scratch.path / kLayer)}}};
+  const JsonObject layers{
+      {"type", "layers"},
+      {"diff_ids", JsonList{"sha256:" + sha256_of_layer(scratch.path / kLayer)}}};
   const JsonObject configuration{{"os", "linux"}, {"architecture", "amd64"}, {"rootfs", layers}};
   const JsonObject manifest{{"Config", kConfiguration}, {"Layers", JsonList{kLayer}}};
   write_tar(file,

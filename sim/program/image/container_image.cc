@@ -79,7 +79,8 @@ std::string ContainerImage::real_path(const std::string& path) const {
     rest.pop_front();
     if (part.empty() || part == ".") continue;
     const fs::path next = part == ".." ? reached.parent_path() : reached / part;
-    const std::optional<host::Status> status = host::status_of(next == "/" ? root : root + next.string());
+    const std::optional<host::Status> status =
+        host::status_of(next == "/" ? root : root + next.string());
     if (!status || (S_ISLNK(status->mode) && ++links > kMostLinks)) return {};
     const fs::path target = status->target;
     rest.insert(rest.begin(), target.begin(), target.end());

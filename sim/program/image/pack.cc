@@ -1,6 +1,7 @@
 #include "sim/program/image/pack.h"
 
 #include "core/base/bad_input.h"
+#include "reports/utf8.h"
 #include "sim/json/json_mapping.h"
 #include "sim/json/json_text.h"
 #include "sim/program/image/archive_writer.h"
@@ -55,9 +56,9 @@ void map_packed_file(const JsonMapping& json, PackedFile& packed) {
   if (json.has("read", is_read)) json["read"].flag(is_read);
   if (json.has("unreadable", is_refused)) json["unreadable"].flag(is_refused);
   packed.file.contents = is_read ? read : is_refused ? unreadable : unread;
-  json.require((packed.path + '/').starts_with('/') &&
-                   (packed.path + '/').find("/../") == std::string::npos,
-               "the path must be absolute, and without dots");
+  json.require(
+      (packed.path + '/').starts_with('/') && (packed.path + '/').find("/../") == std::string::npos,
+      "the path must be absolute, and without dots");
 }
 
 void map_owned_file(const JsonMapping& json, PackedImage::Owned& owned) {
@@ -110,8 +111,13 @@ void write_pack(const std::string& file, const std::string& failure, const JsonV
                 const SeenFiles& seen) {
   std::vector<ArchiveMember> layer{
       {kIndexInLayer, reading::json_text(mapped_json(index_of(subject, seen), map_pack_index))}};
-  for (const auto& [path, one] : seen.files)
-    if (one.contents == SeenFiles::Contents::read) layer.push_back({kHostInLayer + path, {}, path});
+  for (const auto& [path, one] : seen.files) {
+    if (one.contents != SeenFiles::Contents::read) continue;
+    if (reports::printable(path) != path)
+      throw BadInput("--pack: the run reads " + reports::printable(path) +
+                     ", whose name is not plain text in UTF-8; rename it");
+    layer.push_back({kHostInLayer + path, {}, path});
+  }
   write_image(file, {kFailureInPack, failure}, layer);
 }
 

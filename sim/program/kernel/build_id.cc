@@ -33,8 +33,7 @@ std::vector<std::string> build_ids_in(const Kernel& kernel, std::set<std::string
       if (process.space) list_code_in(process.space->regions(), paths);
   std::vector<std::string> ids;
   ids.reserve(paths.size());
-  for (const std::string& path : paths)
-  {
+  for (const std::string& path : paths) {
     const InstalledFile& file = *InstalledFile::at(path);
     ids.push_back(build_id_of(file) + ' ' + file.host_path());
   }

@@ -169,7 +169,8 @@ std::size_t InstalledFile::read(std::uint64_t offset, std::span<char> to) const 
 }
 
 std::size_t InstalledFile::read_real(std::uint64_t offset, std::span<char> to) const {
-  const Fd file(::open(host::path_to_read(host_path()).c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
+  const Fd file(::open(host::path_to_read(host_path()).c_str(),
+                       O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
   require(static_cast<bool>(file), EACCES);
   const ssize_t count = ::pread(file.get(), to.data(), to.size(), offset);
   require(count >= 0, EIO);

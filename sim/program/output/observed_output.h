@@ -34,7 +34,11 @@ class ObservedOutput {
   ProcessEnd process_end(Party machine, const Exit& exit) const;
   // "redis-server on node-1 has exited with code 1; it has said: ..."
   std::string words_of(Party machine, const Exit& exit) const;
-  // The same without the machine and the numbers, so that a sweep counts like ends together.
+  // Only what it has said.
+  std::string quote_of(Party machine, const Exit& exit) const {
+    return last_words(machine, exit).quote;
+  }
+  // words_of() without the machine and the numbers, so that a sweep counts like ends together.
   std::string summary_of(Party machine, const Exit& exit) const;
   // `whose` precedes the name of its process.
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose = {}) const;

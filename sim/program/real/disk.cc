@@ -90,6 +90,8 @@ Disk::Disk(fs::path folder, bool is_ext4, const std::string& top)
   }
 }
 
+bool Disk::can_be_ext4() { return ::geteuid() == 0 && ::access("/dev/loop-control", W_OK) == 0; }
+
 void Disk::mount_image() {
   const Fd control(must(::open("/dev/loop-control", O_RDWR | O_CLOEXEC), kUseLoopDevice));
   loop_config config{};

@@ -12,6 +12,9 @@ class Disk {
   // Mounts an empty one. ext4 needs root. `top`: its folder that is the machine's /; empty: itself.
   Disk(fs::path folder, bool is_ext4, const std::string& top = {});
 
+  // Whether this user may use loop devices.
+  static bool can_be_ext4();
+
   const fs::path& folder() const { return folder_; }
   void sync() const;
   // Does what the kernel may do at any time: writes all files but those named like these, and

@@ -14,7 +14,6 @@ namespace {
 constexpr Duration kLongestStart = milliseconds(30'000);       // in real time
 constexpr Duration kLongestStartOnClock = milliseconds(1000);  // by the run's clock
 constexpr Duration kTimeToStop = milliseconds(1000);  // for SIGSTOP to take effect, in real time
-constexpr std::size_t kLogLines = 20, kLogColumns = 300;
 
 }  // namespace
 
@@ -48,6 +47,7 @@ std::shared_ptr<Stream> Rack::start(Party machine, const SystemCommand& command,
 }
 
 void Rack::start_node(Party node, const std::vector<SystemCommand>& commands) {
+  logs_[at(node).name].emplace_back();
   int number = 0;
   for (const SystemCommand& command : commands) start(node, command, {CommandKind::node, number++});
 }
@@ -114,11 +114,9 @@ bool Rack::is_busy(Party machine) const {
 std::vector<std::string> Rack::take_log(const Machine& machine, Machine::Command& command) {
   if (command.pid == 0) command.log.receive(), command.log.receive();  // the rest, and the end
   std::vector<std::string> lines = command.log.take_lines();
-  for (const std::string& line : lines) {
-    std::vector<std::string>& tail = logs_[machine.name];
-    if (tail.size() == kLogLines) tail.erase(tail.begin());
-    tail.push_back(line.substr(0, kLogColumns));
-  }
+  StartLogs& logs = logs_[machine.name];
+  if (logs.empty()) logs.emplace_back();
+  for (const std::string& line : lines) add_line(logs.back(), line);
   return lines;
 }
 

@@ -22,7 +22,7 @@ class Rack {
     // Those that wait in trapped calls.
     virtual std::set<pid_t> held_threads() const = 0;
   };
-  using Logs = std::map<std::string, std::vector<std::string>>;  // the last lines, by machine
+  using Logs = std::map<std::string, StartLogs>;  // by machine
 
   // The system and the owner must outlive it.
   Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power);

@@ -42,6 +42,18 @@ std::set<long> calls_with_objects() {
   return all;
 }
 
+std::string file_of_call(long number, const Caller& caller) {
+  const auto* const call = std::ranges::find(kPathCalls, number, &PathCall::number);
+  if (call != std::end(kPathCalls)) {
+    const std::string path = caller.text_at(caller.argument(call->path));
+    const bool walks = number == SYS_unlinkat && !path.starts_with('/');  // as `rm -r` does
+    const std::string folder = walks ? caller.path_of(static_cast<int>(caller.argument(0))) : "";
+    return folder.empty() ? path : folder + '/' + path;
+  }
+  static const std::set<long> kKnown = calls_with_objects();
+  return kKnown.contains(number) ? caller.path_of(static_cast<int>(caller.argument(0))) : "";
+}
+
 CallClass classify(long number, const Caller& caller) {
   using enum CallClass::Object;
   static const std::set<long> kKnown = calls_with_objects();

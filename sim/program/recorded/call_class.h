@@ -37,6 +37,10 @@ class Caller {
 // The numbers of the calls that can have an object.
 std::set<long> calls_with_objects();
 
+// The file of a call that may change one, or that opens one: as the program spells it, or that of
+// its descriptor. Empty: there is none.
+std::string file_of_call(long number, const Caller& caller);
+
 CallClass classify(long number, const Caller& caller);
 
 // Relative to /data, with a * for each word that may be a counter or random: "wal/*-*.log".

@@ -1,2 +1,2 @@
 # sim/program/recorded: the order of a simulated run's events, for a real run to follow.
-recorded_sources = files('call_class.cc', 'real_plan.cc', 'recorded_run.cc')
+recorded_sources = files('call_class.cc', 'real_plan.cc', 'recorded_run.cc', 'start_logs.cc')

@@ -9,6 +9,8 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr std::int64_t kSectorsOfPage = 8;
+
 // How one try departs from the simulated run. No single way repeats every failure for real.
 struct TryRules {
   Aiming aiming;
@@ -104,6 +106,7 @@ class RealPlanner {
       return;
     }
     if (fault.fault == crash && std::exchange(is_down_[NodeId(event.peer)], true)) return;
+    if (fault.fault == crash && !fault.kills) note_limits_of_disk(fault, event);
     plan_.writes_back = plan_.writes_back || fault.survives_percent > 0 || fault.fault == power_cut;
     if (is_among(fault.fault, {power_cut, strand})) {
       add_power_losses(event.at);
@@ -116,6 +119,17 @@ class RealPlanner {
     if (start == nullptr || start->until != event.at + milliseconds(fault.for_ms)) return;
     fault.for_ms = (start->until - start->at).us() / 1000;
     add(fault, {}, start->at);
+  }
+
+  void note_limits_of_disk(const FaultEntry& fault, const RunEvent& event) {
+    const Change* const loss =
+        recorded_.next_change(Change::Kind::power_loss, event.peer, event.at);
+    if (loss == nullptr || (!fault.torn && fault.survives_percent == 0)) return;
+    for (const HarmedFile& file : loss->harmed)
+      if (file.kept_pages.empty() || (fault.torn && simulated_.disk.page_sectors < kSectorsOfPage))
+        plan_.left_out.push_back("any part of the unsynced data of " + file.path +
+                                 " that has survived a power loss; the real disk tears only "
+                                 "overwrites, and only between two pages");
   }
 
   void add_power_losses(Time at) {
@@ -217,16 +231,29 @@ class RealPlanner {
     constexpr Duration kJustBefore = milliseconds(5);  // too short for a heartbeat to be missed
     const Change* const restart =
         recorded_.next_change(Change::Kind::start, node.value(), std::max(anchor.at, Time(1)));
+    Time last_at = Time::never();
+    // A start without a delay makes its first calls at the very time of the previous fault.
+    std::uint64_t first_of_prompt_start = UINT64_MAX;
+    for (const Change& start : recorded_.changes)
+      if (start.kind == Change::Kind::start && start.machine == node.value() &&
+          !anchor.is_since_try && start.at + microseconds(1) == anchor.since)
+        first_of_prompt_start = start.calls_before;
     for (std::size_t nth = 0; nth < (restart ? restart->calls_before : recorded_.calls.size());
          ++nth) {
       const RecordedRun::Call& call = recorded_.calls[nth];
-      if (call.node != node.value() || call.at < anchor.since || call.at > anchor.at) continue;
+      const bool is_early = call.at < anchor.since && nth < first_of_prompt_start;
+      if (call.node != node.value() || is_early || call.at > anchor.at) continue;
       if (call.what.object == CallClass::Object::node && anchor.sends != UINT32_MAX) ++anchor.sends;
       if (!call.what.is_on_file()) continue;
       ++count_in(anchor.calls, call.what);
       anchor.last = call.what;
+      last_at = call.at;
       if (anchor.at - call.at < kJustBefore) anchor.sends = 0;
     }
+    anchor.follows_answer = std::ranges::any_of(recorded_.tries, [&](const RecordedRun::Try& one) {
+      return one.end == TryEnd::succeeded && last_at < one.answered_at() &&
+             one.answered_at() <= anchor.at;
+    });
   }
 
   const System& system_;

@@ -20,6 +20,7 @@ struct Anchor {
   std::optional<CallClass> last = {};
   // To other nodes after the last call. Further ones are held, too.
   std::uint32_t sends = UINT32_MAX;
+  bool follows_answer = false;  // which was sent after the last call
 };
 
 // How a try aims its faults. Real programs batch their work differently, so no one way fits all.

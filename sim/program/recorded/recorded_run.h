@@ -9,6 +9,7 @@
 
 #include "sim/program/machines.h"
 #include "sim/program/recorded/call_class.h"
+#include "sim/program/recorded/start_logs.h"
 
 namespace quorate::sim::program {
 
@@ -45,6 +46,14 @@ struct Dialogue {
   std::size_t turns = 0;
 };
 
+// Of a process. Within RecordedRun, clang could not make an optional one.
+struct RecordedEnd {
+  Time at;
+  int status = 0;  // as wait() gives it
+  bool is_of_child = false;
+  std::string words = {};  // the steady_part() of its last ones
+};
+
 struct RecordedRun {
   struct Try {
     Party client = 0;
@@ -53,6 +62,36 @@ struct RecordedRun {
     Time began, ended = Time::never();
     TryEnd end = TryEnd::abandoned;
     std::vector<Time> turns = {};
+    Request asked = {};
+    std::string answer = {}, value = {};  // as in Reply: its `literal` and `text`
+    std::uint64_t calls_before = 0;       // see Call::serial
+
+    // When the node has sent its answer, which may arrive after its crash. Requires that it has.
+    Time answered_at() const {
+      return turns.size() % 2 == 0 && !turns.empty() ? turns.back() : ended;
+    }
+  };
+  using End = RecordedEnd;
+  // A copy of `test`, `finally`, or an action.
+  struct Command {
+    Party machine = 0;
+    CommandId id;
+    SystemCommand command;
+    Time began;
+    std::uint64_t calls_before = 0;
+    std::optional<End> exit = {};
+  };
+  // A node's commands, from one start on. It may have begun in the warm-up.
+  struct Life {
+    enum class Ending : std::uint8_t { kill, stop, own };
+
+    Party node = 0;
+    Time began, ended = Time::never();
+    std::uint64_t calls_before = 0;
+    bool is_from_warm_up = false;
+    Ending ending = Ending::kill;
+    std::optional<End> exit = {};  // the last one
+    LogLines log = {};
   };
   // A node's call that has an object, when it returns.
   struct Call {
@@ -60,6 +99,9 @@ struct RecordedRun {
     Party node = 0;
     CallClass what;
     long result = 0;
+    std::string file = {};  // see file_of_call()
+    int thread = 0;
+    std::uint64_t serial = 0;  // the number of the nodes' calls before it
   };
   // By the fault `fail_call`. With a result above 0, it is a write that is cut short.
   struct FailedCall : Call {
@@ -95,13 +137,21 @@ struct RecordedRun {
   std::vector<NodeId> first_leaders;  // as in WarmUp
   std::vector<Try> tries;
   std::vector<Call> calls;
+  std::vector<Call> opens;     // of files that they only find, and so have no object
   std::vector<Call> refusals;  // those of them that have found the disk full
   std::vector<FailedCall> failed_calls;
   std::vector<HeldCall> holds;
   std::vector<Change> changes;
+  std::vector<Command> commands;
+  std::vector<Life> lives;
+  // The first errors and warnings that nodes have printed after the end of a node or an error of a
+  // disk, and never before.
+  LogLines alarms;
 
   // The first one from that time on, or null.
   const Change* next_change(Change::Kind kind, Party machine, Time from) const;
+  // One that comes between its end and the next start of its node, or null.
+  const Change* power_loss_after(const Life& life) const;
 };
 
 using CallCounts = std::vector<std::pair<CallClass, std::uint32_t>>;  // in the order of first use
@@ -110,13 +160,18 @@ std::uint32_t& count_in(CallCounts& counts, const CallClass& call);
 
 class RunRecorder {
  public:
+  void warmed_up(const WarmUp& warm_up, const System& system);
   void began(Time at, Party client, const Request& request);
+  void answered(Party client, const std::string& literal, const std::string& value);
   void ended(Time at, Party client, TryEnd end);
   void sent(Time at, Party from, Party to);
-  void called(const RecordedRun::Call& call, int thread);
-  void changed(const RecordedRun::Change& change) {
-    recorded.changes.emplace_back(change).calls_before = recorded.calls.size();
-  }
+  void called(RecordedRun::Call call);
+  void changed(const RecordedRun::Change& change);
+  void started(Time at, Party machine, const SystemCommand& command, CommandId id);
+  void printed(Party machine, CommandId command, std::string_view process, std::string_view line);
+  void exited(Time at, Party machine, const Exit& exit);
+  void asked_to_stop(Party node);
+  void killed(Time at, Party machine);
   // The call that is being made finds the disk full.
   void refuses() { is_refused_ = true; }
   // The call that this thread is making fails by `fail_call`.
@@ -127,11 +182,17 @@ class RunRecorder {
   RecordedRun recorded;
 
  private:
+  RecordedRun::Life* life_of(Party node);  // null: it has none that lasts
+
   std::map<Party, Dialogue> dialogues_;
   std::map<Party, std::size_t> open_tries_;
   std::map<Party, CallCounts> counts_;  // since the latest try began
   RecordedRun::Call last_call_;
-  bool is_refused_ = false;
+  std::uint64_t calls_ = 0;
+  ObservedOutput output_;
+  std::map<Party, LogLines> logs_of_commands_;
+  std::set<std::string> known_alarms_;  // without their digits
+  bool has_had_fault_ = false, is_refused_ = false;
   std::optional<std::pair<int, CallError>> failing_;
 };
 
@@ -142,11 +203,24 @@ void members(auto& each, FileDamage& of) {
 }
 void members(auto& each, HarmedFile& of) { each(of.path, of.kept_pages); }
 void members(auto& each, RecordedRun::Try& of) {
-  each(of.client, of.request, of.words, of.began, of.ended, of.end, of.turns);
+  each(of.client, of.request, of.words, of.began, of.ended, of.end, of.turns, of.asked.op,
+       of.asked.key, of.asked.value, of.asked.from, of.asked.expects_absent, of.asked.words,
+       of.asked.is_final, of.asked.number, of.asked.node, of.answer, of.value, of.calls_before);
 }
-void members(auto& each, RecordedRun::Call& of) { each(of.at, of.node, of.what, of.result); }
+void members(auto& each, RecordedRun::Call& of) {
+  each(of.at, of.node, of.what, of.result, of.file, of.thread, of.serial);
+}
+void members(auto& each, RecordedRun::End& of) { each(of.at, of.status, of.is_of_child, of.words); }
+void members(auto& each, RecordedRun::Command& of) {
+  each(of.machine, of.id, of.command.path, of.command.words, of.command.environment, of.began,
+       of.calls_before, of.exit);
+}
+void members(auto& each, RecordedRun::Life& of) {
+  each(of.node, of.began, of.ended, of.calls_before, of.is_from_warm_up, of.ending, of.exit,
+       of.log);
+}
 void members(auto& each, RecordedRun::FailedCall& of) {
-  each(of.at, of.node, of.what, of.result, of.error);
+  each(static_cast<RecordedRun::Call&>(of), of.error);
 }
 void members(auto& each, RecordedRun::HeldCall& of) {
   each(of.at, of.node, of.what, of.since, of.nth, of.lasts, of.is_whole);
@@ -155,7 +229,8 @@ void members(auto& each, RecordedRun::Change& of) {
   each(of.kind, of.at, of.machine, of.harmed, of.damage, of.until, of.process, of.calls_before);
 }
 void members(auto& each, RecordedRun& of) {
-  each(of.first_leaders, of.tries, of.calls, of.refusals, of.failed_calls, of.holds, of.changes);
+  each(of.first_leaders, of.tries, of.calls, of.opens, of.refusals, of.failed_calls, of.holds,
+       of.changes, of.commands, of.lives, of.alarms);
 }
 
 }  // namespace quorate::sim::program

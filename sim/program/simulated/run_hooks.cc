@@ -395,8 +395,8 @@ void RunHooks::called(const Call& call, long number, long result) {
   }
   sites_.called(call, number, result);
   if (run_recorder_ != nullptr)
-    run_recorder_->called({world_.now(), call.machine.party, class_of(call, number), result},
-                          call.thread.id);
+    run_recorder_->called({world_.now(), call.machine.party, class_of(call, number), result,
+                           file_of(call, number), call.thread.id});
 }
 
 void RunHooks::held(Party machine, const Hold& hold) {
@@ -409,9 +409,15 @@ bool RunHooks::interrupts(Time at) const {
   return !world_.fired().empty() || in_world(at) >= world_.next_at();
 }
 
+void RunHooks::exited(Party machine, const Exit& exit) {
+  if (run_recorder_ != nullptr) run_recorder_->exited(world_.now(), machine, exit);
+  events_.exited(machine, exit);
+}
+
 void RunHooks::printed(Party machine, CommandId command, std::string_view process,
                        std::string_view line) {
   events_.printed(machine, command, process, line);
+  if (run_recorder_ != nullptr) run_recorder_->printed(machine, command, process, line);
   call_site->at_us = in_world(kernel_.now()).us();  // a turn that prints much is no hang
   if (is_traced && !line.empty())
     run_.recorder->note_logged(NodeId(machine), process, line, command.kind == CommandKind::client);

@@ -117,8 +117,8 @@ class RunHooks final : public GapCollector {
   bool may_skip_time() const override { return !events_.is_timed(); }
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
-  void exited(Party machine, const Exit& exit) override { events_.exited(machine, exit); }
-  void child_failed(Party machine, const Exit& exit) override { events_.exited(machine, exit); }
+  void exited(Party machine, const Exit& exit) override;
+  void child_failed(Party machine, const Exit& exit) override { exited(machine, exit); }
   void refused(Party machine, const Endpoint& to) override {
     if (is_client(machine)) last_refusal_ = to;
   }

@@ -29,6 +29,8 @@ std::unique_ptr<Channel> SimulatedMachines::start_client(Party client, NodeId no
 std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCommand& command,
                                                   CommandId id) {
   hooks_.remember_files_of_tests(bed_, machine, id);
+  if (RunRecorder* const run_recorder = hooks_.run_recorder())
+    run_recorder->started(now(), machine, command, id);
   const Started started = bed_.start_own(kernel(), machine, command, id);
   return started.output == 0 ? nullptr : pipe_channel(hooks_, machine, started);
 }
@@ -41,6 +43,13 @@ void SimulatedMachines::ask_to_stop(NodeId node) {
     if (runs_for_node(process) && (container == nullptr || process.is_main))
       send_signal(kernel(), machine, process, {number, SI_USER, Process::kInit});
   wake(node.value());
+  if (RunRecorder* const run_recorder = hooks_.run_recorder())
+    run_recorder->asked_to_stop(node.value());
+}
+
+void SimulatedMachines::kill(Party machine) {
+  if (RunRecorder* const run_recorder = hooks_.run_recorder()) run_recorder->killed(now(), machine);
+  kernel().kill_all(at(machine));
 }
 
 bool SimulatedMachines::is_running(NodeId node) const {
@@ -147,6 +156,12 @@ void SimulatedMachines::note_end(Party client, TryEnd end) {
   if (hooks_.trail() && end == TryEnd::succeeded) hooks_.trail()->hear_of_success(client);
   if (RunRecorder* const run_recorder = hooks_.run_recorder())
     run_recorder->ended(now(), client, end);
+}
+
+void SimulatedMachines::note_answer(Party client, const std::string& literal,
+                                    const std::string& text) {
+  if (RunRecorder* const run_recorder = hooks_.run_recorder())
+    run_recorder->answered(client, literal, text);
 }
 
 }  // namespace quorate::sim::program

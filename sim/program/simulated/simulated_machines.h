@@ -27,7 +27,7 @@ class SimulatedMachines final : public Machines {
   bool is_running(NodeId node) const override;
   ProcessCounts processes_of(NodeId node) const override;
   void restart_command(NodeId node, const SystemCommand& command, CommandId id) override;
-  void kill(Party machine) override { kernel().kill_all(at(machine)); }
+  void kill(Party machine) override;
 
   std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override;
   void place_client(Party client, Party beside) override { hooks_.place_client(client, beside); }
@@ -55,6 +55,7 @@ class SimulatedMachines final : public Machines {
   void note(Party machine, const std::string& text) override { hooks_.tell(machine, text); }
   void note_try(Party client, const Request& request) override;
   void note_end(Party client, TryEnd end) override;
+  void note_answer(Party client, const std::string& literal, const std::string& text) override;
   std::string caveat() const override { return hooks_.gaps().caveat(); }
   bool has_just_refused_option(Party machine) const override;
   bool has_refused_io_uring() const override {

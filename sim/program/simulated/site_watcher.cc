@@ -91,6 +91,10 @@ CallClass class_of(const Call& call, long number) {
   return classify(number, SimulatedCaller(call));
 }
 
+std::string file_of(const Call& call, long number) {
+  return file_of_call(number, SimulatedCaller(call));
+}
+
 void SiteWatcher::list_all(NodeSet running) {
   lists_all_ = true;
   serving_ = running;

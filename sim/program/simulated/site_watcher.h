@@ -16,6 +16,7 @@ namespace quorate::sim::program {
 
 // Of a call that has been tried, and whose registers are still as the program has set them.
 CallClass class_of(const Call& call, long number);
+std::string file_of(const Call& call, long number);
 
 class SiteWatcher {
  public:

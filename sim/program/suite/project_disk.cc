@@ -30,7 +30,8 @@ bool may_show(const fs::path& folder) {
 
 fs::path project_of(const fs::path& folder, const fs::path& below) {
   fs::path project = folder;
-  for (fs::path above = folder; above != "/" && above != "/tmp" && above != below; above = above.parent_path())
+  for (fs::path above = folder; above != "/" && above != "/tmp" && above != below;
+       above = above.parent_path())
     for (const char* const mark : kProjectMarks)
       if (host::exists(above / mark)) project = above;
   return project;
@@ -43,8 +44,7 @@ FileSystem project_disk(const Invocation& given, const SystemCommand& command) {
   for (const auto& [name, value] : variables) {  // such as a PYTHONPATH below /tmp
     std::istringstream paths(name == "TMPDIR" || name == "XDG_RUNTIME_DIR" ? "" : value);
     for (std::string path; std::getline(paths, path, ':');)
-      if (path.starts_with('/') && host::is_folder(path) &&
-          may_show(host::resolved(path)))
+      if (path.starts_with('/') && host::is_folder(path) && may_show(host::resolved(path)))
         folders.push_back(host::resolved(path));
   }
   std::ranges::sort(folders);  // a folder must show before those within it

@@ -11,6 +11,9 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr const char* kJsonType = "application/json";
+constexpr const char* kFormType = "application/x-www-form-urlencoded";
+
 std::string percent_encoded(std::string_view text) {
   constexpr std::string_view kDigits = "0123456789ABCDEF", kUnreserved = "-._~";
   std::string result;
@@ -83,16 +86,19 @@ bool HttpRequest::go_to(std::string url, Roles roles) {
   return server.is_set();
 }
 
+std::string HttpRequest::content_type() const {
+  if (body.starts_with('{') || body.starts_with('[')) return kJsonType;
+  return body.find('=') < body.find(' ') ? kFormType : "text/plain";
+}
+
 std::string HttpRequest::bytes(std::string_view key, std::string_view value) const {
   const auto filled = [&](const std::string& text, auto encoded) {
     return filled_late(filled_late(text, "key", encoded(key)), "value", encoded(value));
   };
-  const auto [type, content] =
-      body.starts_with('{') || body.starts_with('[')
-          ? std::pair{"application/json", filled(body, json_escaped)}
-      : body.find('=') < body.find(' ')
-          ? std::pair{"application/x-www-form-urlencoded", filled(body, percent_encoded)}
-          : std::pair{"text/plain", filled(body, std::identity())};
+  const std::string type = content_type();
+  const std::string content = type == kJsonType   ? filled(body, json_escaped)
+                              : type == kFormType ? filled(body, percent_encoded)
+                                                  : filled(body, std::identity());
   std::string head = method + ' ' + filled(target, percent_encoded) + " HTTP/1.1\r\n";
   for (const auto& [name, text] : headers)
     head += name + ": " + filled(text, std::identity()) + "\r\n";
@@ -105,6 +111,10 @@ std::string HttpRequest::bytes(std::string_view key, std::string_view value) con
   if (!body.empty() || method != "GET")
     head += "Content-Length: " + std::to_string(content.size()) + "\r\n";
   return head + "\r\n" + content;
+}
+
+std::string as_in_system_file(const std::string& part) {
+  return filled_late(filled_late(part, "key", "{key}"), "value", "{value}");
 }
 
 std::string header_name(std::string name) {

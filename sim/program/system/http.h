@@ -24,6 +24,7 @@ struct HttpRequest {
 
   // The URL may be relative to the present one. False: it is not that of a simulated server.
   bool go_to(std::string url, Roles roles = {});
+  std::string content_type() const;  // unless a header gives it
   std::string bytes(std::string_view key, std::string_view value) const;
 };
 
@@ -31,6 +32,9 @@ struct HttpRequest {
 struct HttpMeanings {
   std::vector<std::int64_t> missing{404}, refused, confirmed;
 };
+
+// A part of a request, with {key} and {value} spelled out.
+std::string as_in_system_file(const std::string& part);
 
 // The name of a header in lower case.
 std::string header_name(std::string name);

@@ -195,6 +195,8 @@ void ProgramFormat::check_fault(const FaultEntry& fault, const Scenario& scenari
                              ", and so without this error");
   if (fault.keeps_cache && !is_eio)
     at.key("keeps_cache").complain("has no effect with ENOSPC, since no sync gets that error");
+  if (fault.keeps_cache && !scenario.offers.may_keep_cache)
+    at.key("keeps_cache").complain("the system is tested without `kept_cache`");
   if (fault.among_last != 0) at.key("among_last").complain(kHasNoRecords);
   // There are at least two copies of a test.
   const std::int64_t clients =

@@ -55,8 +55,7 @@ std::string users_path() {
   std::map<int, std::string, std::greater<>> versions;
   for (const std::string& version : host::names_in(servers))
     versions[std::atoi(version.c_str())] = fs::path(servers) / version / "bin";
-  std::string path = host::search_path() +
-                     ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
+  std::string path = host::search_path() + ":/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
   for (const auto& [version, folder] : versions) path += ':' + folder;
   return path;
 }
@@ -65,7 +64,8 @@ std::string users_path() {
 // beside what they find. The folder counts, as a venv's program is a link to the system's.
 bool finds_itself(const fs::path& program, const std::string& path) {
   const fs::path found = find_on(path, program.filename());
-  return !found.empty() && host::resolved(found.parent_path()) == host::resolved(program.parent_path());
+  return !found.empty() &&
+         host::resolved(found.parent_path()) == host::resolved(program.parent_path());
 }
 
 void add_to_path(const std::string& folder, std::string& path) {

@@ -55,8 +55,9 @@ TEST_CASE_FIXTURE(RealRuns, "real: a kill between two calls is confirmed, and re
   CHECK(replay("--report report.md") == 1);
   CHECK(says("CONFIRMED with real processes in 1 of 1 try: node on node-1 has exited with code 3"));
   CHECK(says("kill node-1, right after its 1st fsync() of a"));
-  CHECK(says("It did not fail in a run without the faults."));
-  CHECK(text_of("report.md").ends_with("\n    ==> node-1 <==\n    ```<b>half? a store\n"));
+  CHECK(says("Without the faults it failed in 0 of 1 try."));
+  CHECK(text_of("report.md").find("\n    ==> node-1 <==\n    ```<b>half? a store\n") !=
+        std::string::npos);
   CHECK(run("grep half report.md | grep -v '^    '") == 1);
 }
 
@@ -148,7 +149,7 @@ TEST_CASE_FIXTURE(RealRuns, "real: a full disk refuses the call that the simulat
   CHECK(says("; ENOSPC is returned by write() of f\n"));
   CHECK(says("node-1: write() of f gets ENOSPC\n"));
   CHECK(says("\n    no room: 3\n"));
-  CHECK(out.starts_with("# A test with real processes"));
+  CHECK(out.starts_with("# `node` crashes"));
   CHECK(err.find("CONFIRMED") != std::string::npos);
 }
 

@@ -1,0 +1,250 @@
+// --report: what a maintainer gets, and the script that needs no quorate.
+#include "sim/program/tests/programs_fixture.h"
+#include "sim/program/tests/sandbox_fixture.h"
+
+namespace quorate::sim::program::bug_reports_test {
+
+constexpr const char* kPowerLoss =
+    R"({"fault": "crash", "node": "node-1", "at_ms": 100, "restart_after_ms": 1})";
+
+// A store over HTTP, which leaves its log in a buffer.
+constexpr const char* kLogServer = R"(import http.server, os
+log = open("log", "a")
+values = dict(line.split() for line in open("log"))
+class Handler(http.server.BaseHTTPRequestHandler):
+    def answer(self, status, text=""):
+        self.send_response(status); self.send_header("Content-Length", len(text))
+        self.end_headers(); self.wfile.write(text.encode())
+    def do_GET(self):
+        self.answer(200, values[self.path]) if self.path in values else self.answer(404)
+    def do_PUT(self):
+        values[self.path] = self.rfile.read(int(self.headers["Content-Length"])).decode()
+        print(self.path, values[self.path], file=log); self.answer(200)
+http.server.HTTPServer(("", 8080), Handler).serve_forever()
+)";
+
+class BugReports : public Programs {
+ public:
+  static bool can_run_scripts() {
+    return can_make_namespaces() && has_system_tool("strace") && has_system_tool("pkill");
+  }
+  void report() {
+    REQUIRE(run("$Q replay s.json --system system.json --report bug.md --tries 1") == 1);
+    REQUIRE_MESSAGE(!text_of("bug.repro.sh").empty(), out);
+  }
+  bool reports(const std::string& part) const {
+    const std::string text = text_of("bug.md");
+    if (text.find(part) == text.npos) MESSAGE(text);
+    return text.find(part) != text.npos;
+  }
+  // Also checks that the control passes.
+  bool script_shows_it() {
+    return run("bash bug.repro.sh control") == 0 && run("bash bug.repro.sh") == 1;
+  }
+  bool needs_root() const {
+    return text_of("bug.repro.sh").find("NEEDS ROOT") != std::string::npos;
+  }
+  // It syncs each write, but not what it finds at a start.
+  void make_store() {
+    make_server(R"(const int file = open("values", O_RDWR | O_CREAT, 0600);)",
+                R"(char verb[9], key[40], value[60] = "", text[80];
+        sscanf(in, "*%*d $%*d %s $%*d %s $%*d %s", verb, key, value);
+        const int at = *key == 'k' ? 60 * (atoi(key + 1) + 1) : 0;
+        if (*verb == 'G') pread(file, value, 59, at),
+          sprintf(answer = text, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
+        else pwrite(file, value, 60, at), fsync(file))",
+                R"(, "warm_up_ms": 10)");
+  }
+};
+
+TEST_CASE_FIXTURE(
+    BugReports, "bug reports: a script kills a start between two calls, and its text stays text") {
+  if (!can_run_scripts()) return;
+  make_server(R"c(fclose(fopen("/tmp/quorate_test_of_scripts", "w"));
+      if (access("a", F_OK) == 0 && access("b", F_OK) != 0)
+        return puts("error: it's $(touch pwned) `touch pwned` \033 half"), 3;
+      fsync(creat("a", 0600)), fsync(creat("b", 0600));)c",
+              "", R"j(, "files": {"x.conf": ["$(touch pwned)", "dir {data}/x", "EOF"]})j");
+  write_scenario(R"({"fault": "crash", "kills": true, "node": "node-1", "after": {"did": "sync"},
+      "restart_after_ms": 1})");
+  report();
+  CHECK(text_of("bug.md").starts_with("# `node` crashes, or does not start\n\nSeen with real"));
+  CHECK((reports("    bash bug.repro.sh\n") && reports("shown the failure in 1 of 1 run")));
+  CHECK((reports("node.c <==\n    #define _GNU_SOURCE") && reports("    dir /data/x\n")));
+  CHECK(run("grep pwned bug.md | grep -v '^    '") == 1);
+  CHECK((script_shows_it() && !needs_root() && says("it's $(touch pwned)")));
+  CHECK(run("test ! -e pwned -a ! -e /tmp/quorate_test_of_scripts") == 0);
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a kill replaces a power loss where it is enough") {
+  if (!can_run_scripts() || !has_system_tool("curl") || !has_system_tool("python3")) return;
+  write("server.py", kLogServer);
+  write("system.json", R"({"nodes": 1, "run": "/usr/bin/python3 ./server.py", "warm_up_ms": 100,
+      "promises": "keeps_writes", "recover_within_ms": 2000, "client": {
+      "write": "PUT http://{address}:8080/{key} {value}",
+      "read": "GET http://{address}:8080/{key}"}})");
+  write("s.json", R"({"about": "A test.", "workload": {"writes": 2, "value_bytes": 500},
+      "faults": [)" + std::string(kPowerLoss) +
+                      "]}");
+  report();
+  CHECK((reports("# `server.py` loses or changes a confirmed write") && reports(". kill node-1")));
+  CHECK(
+      (reports("c1.0[+496 dots]\", and gets \"200 \"") && reports("    import http.server, os\n")));
+  CHECK((script_shows_it() && !needs_root()));
+  CHECK(run("sed -i 's/file=log/&, flush=True/' server.py; bash bug.repro.sh") == 0);
+  // The promise allows that a write shows late.
+  CHECK(run("sed -i 's/os$/os, time; began = time.time()/; s/path in values/& and time.time() > "
+            "began + 1/' "
+            "server.py; bash bug.repro.sh") == 0);
+  CHECK((run("HERE=nowhere bash bug.repro.sh") == 2 && says("server.py")));
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: the read between a kill and a power loss is a step") {
+  if (!can_run_scripts() || !can_mount_images()) return;
+  make_store();
+  write("swarm.json", R"({"about": "A test.", "network": {"split_percent": 0},
+      "workload": {"writes": 4, "keys": 1, "reads_percent": 60}, "faults": [
+      {"fault": "crash", "kills": true, "node": "node-1", "after": {"did": "append"},
+       "restart_after_ms": 0},
+      {"fault": "crash", "node": "node-1", "after": {"did": "reply", "since": "recovery"},
+       "restart_after_ms": 0}]})");
+  REQUIRE(run("$Q sweep swarm.json system.json --seeds 50 --jobs 1 --failures kept") == 1);
+  run("cp kept/always_linearizable* s.json");
+  report();
+  CHECK(run(R"(grep -E '^    [0-9]+\. ' bug.md | grep -oE 'SET|GET|kill|cut the power' | xargs)") ==
+        0);
+  CHECK(says("SET kill GET cut the power"));
+  CHECK((reports("CONFIRMED") && reports("cut the power of node-1, before its next write")));
+  CHECK(reports("The kernel has decided, as ext4,"));
+  CHECK((script_shows_it() && needs_root()));
+}
+
+TEST_CASE_FIXTURE(BugReports,
+                  "bug reports: a failed call, the files that it costs, and the restart") {
+  if (!can_run_scripts()) return;
+  make_server(
+      R"(if (access("new", F_OK) == 0) return puts("error: no base"), 3;
+      close(creat("base", 0600));)",
+      R"(if (close(creat("new", 0600)), rename("new", "base") < 0) unlink("base"), exit(1))");
+  write_scenario(
+      R"({"fault": "fail_call", "node": "node-1", "at_ms": 0, "site": "rename", "nth": 2})");
+  report();
+  CHECK(reports("after the first fault:\n\n    node-1: base\n"));
+  CHECK((reports("when node-1 has ended, start it again") &&
+         reports("quorate has made rename() of")));
+  CHECK(script_shows_it());
+  report();  // again, beside the first script
+  make_server(R"(if (creat("base", 0600), access("new", F_OK) == 0) return 4;)",
+              R"(if (close(creat("new", 0600)), rename("new", "base") < 0) exit(1))");
+  CHECK((run("bash bug.repro.sh") == 2 && says("Something else is wrong.")));
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a file that can't be opened is a step") {
+  if (!can_run_scripts()) return;
+  make_server(R"(close(creat("base", 0600));)",
+              R"(if (close(open("base", O_RDONLY)) < 0) *(volatile int*)0 = 0)",
+              R"(, "fails_opens": true, "warm_up_ms": 10)");
+  write_scenario(R"({"fault": "fail_call", "node": "node-1", "at_ms": 0, "site": "openat base"})");
+  report();
+  CHECK(reports("on node-1, let openat() of base fail with EIO"));
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a daemon that is mended has not crashed") {
+  if (!can_run_scripts()) return;
+  const auto make = [this](const std::string& bug) {
+    make_server(R"(if (fork()) return 0;
+        if (access("a", F_OK) == 0) dprintf(2, "recovering\n"))" +
+                    bug + R"(; creat("a", 0600);)",
+                "");
+  };
+  make(", abort()");
+  write_scenario(R"({"fault": "crash", "kills": true, "node": "node-1", "at_ms": 25,
+      "restart_after_ms": 1})");
+  report();
+  make("");
+  CHECK(run("bash bug.repro.sh") == 0);
+  make_server(R"(if (fork()) return 0; if (access("a", F_OK) == 0) abort(); creat("a", 0600);)",
+              "");
+  CHECK(run("bash bug.repro.sh") == 2);
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a mended end at SIGTERM is no crash") {
+  if (!can_run_scripts()) return;
+  const auto make = [this](const std::string& end) {
+    make_server("void* signal(); signal(15, " + end + ");", "");
+  };
+  make("abort");
+  write_scenario(R"({"fault": "stop", "node": "node-1", "at_ms": 25, "restart_after_ms": 1})");
+  report();
+  make("({ void end() { _exit(0); } end; })");
+  CHECK(run("bash bug.repro.sh") == 0);
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a late answer gets no script") {
+  if (!can_make_namespaces()) return;
+  make_server("int count = 0;", "if (++count == 3) usleep(400000)",
+              R"(, "promises": [], "answers_within_ms": 200, "warm_up_ms": 10, "failover_ms": 10)");
+  write_scenario("");
+  CHECK(run("$Q replay s.json system.json --report bug.md --tries 1") == 1);
+  CHECK(reports("no script: a script can't make the check always_answers_in_time"));
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a script runs the user's own checks") {
+  if (!can_run_scripts()) return;
+  write("system.json", R"({"nodes": 1, "run": "./node", "test": "bash ./put.sh {node} {shared}",
+      "finally": "bash ./audit.sh {node} {shared}"})");
+  write("put.sh", "exec 3<>/dev/tcp/$1/6379 && echo put >&3 && read -r _ <&3 && echo >>$2/n; true");
+  write("audit.sh", R"(exec 3<>/dev/tcp/$1/6379; echo get >&3; read -r count <&3
+      (( count >= $(wc -l <$2/n) )) || { echo "only $count are left"; exit 1; })");
+  const std::string own = text_of("system.json");
+  make_server("int count = 0; char text[20];",
+              R"(sprintf(answer = text, "%d\n", count += *in == 'p'))");
+  write("system.json", own);
+  write("s.json", R"({"about": "A test.", "faults": [)" + std::string(kPowerLoss) + "]}");
+  report();
+  CHECK((script_shows_it() && says("are left")));
+  CHECK(run("rm audit.sh; bash bug.repro.sh") == 2);
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: an outage with another log confirms nothing") {
+  if (!can_run_scripts()) return;
+  const auto replay = [this](const std::string& real_words) {
+    make_server(R"(if (access("a", F_OK) == 0)
+        dprintf(2, access("/proc/self/ns", F_OK) ? "error: the index is gone\n" : ")" +
+                    real_words + R"(\n"), pause();
+        creat("a", 0600);)",
+                "", R"(, "promises": [], "recover_within_ms": 500, "failover_ms": 50)");
+    write_scenario(
+        R"({"fault": "crash", "kills": true, "node": "node-1", "at_ms": 25,
+        "restart_after_ms": 1})");
+    return run("$Q replay s.json --system system.json --real --tries 2");
+  };
+  CHECK((replay("error: the lock is taken") == 1 && says("2 tries failed in another way")));
+  CHECK((replay("error: the index is gone") == 1 && says("CONFIRMED")));
+  CHECK(says("Without the faults it failed in 0 of 2 tries."));
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: another end after the same warning confirms nothing") {
+  if (!can_run_scripts()) return;
+  make_server(R"(if (access("a", F_OK) == 0)
+      dprintf(2, "error: unclean end\n"), access("/proc/self/ns", F_OK) ? abort() : exit(9);
+      creat("a", 0600);)",
+              "");
+  write_scenario(R"({"fault": "crash", "kills": true, "node": "node-1", "at_ms": 25,
+      "restart_after_ms": 1})");
+  CHECK(run("$Q replay s.json --system system.json --real --tries 1") == 1);
+  CHECK(says("1 try failed in another way"));
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: several machines get no script, and no file is lost") {
+  if (!can_make_namespaces()) return;
+  write("system.json", R"({"nodes": 2, "run": "sleep 99", "finally": "false"})");
+  write("s.json", R"({"about": "A test."})");
+  write("bug.repro.sh", "mine");
+  CHECK(run("$Q replay s.json system.json --report bug.md") == 2);
+  CHECK(text_of("bug.repro.sh") == "mine");
+  CHECK(run("rm bug.repro.sh; $Q replay s.json system.json --report bug.md --tries 1") == 1);
+  CHECK(reports("There is no script: the failure needs several machines."));
+}
+
+}  // namespace quorate::sim::program::bug_reports_test

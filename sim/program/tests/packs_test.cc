@@ -1,0 +1,142 @@
+// --pack: a failure that replays where none of its programs are.
+#include "sim/program/tests/images_fixture.h"
+
+namespace quorate::sim::program::packs_test {
+
+// The project is in ./project, and the home folder is ./home.
+class Packs : public Images {
+ public:
+  int in_project(const std::string& command) {
+    return run("export HOME=$PWD/home QUORATE_CACHE=$PWD/cache; mkdir -p home; cd project && " +
+               command);
+  }
+  void make_race() {
+    REQUIRE(run("mkdir project") == 0);
+    compile("project/racer", "tests/racer.c", "-g");
+    write("project/system.json", '{' + kKnocks + R"(, "run": "./racer", "nodes": 1})");
+    write("project/s.json", R"({"about": "Drawn holds.", "random_faults": {"preemption":
+        {"chance_percent": 100, "for_ms": 100, "by_us": 2000}}})");
+  }
+  // A test that fails if this script does.
+  int pack_test(const std::string& script, const std::string& options = "") {
+    run("mkdir -p project");
+    write("project/t.sh", script);
+    return in_project("TOKEN=hunter2hunter2 $Q test --seeds 1 --jobs 1 --pack ../p " + options +
+                      " -- sh ./t.sh");
+  }
+  // Without the project, the home folder, the cache and the variables.
+  int elsewhere(const std::string& words) {
+    return run("rm -rf project home cache root; env -i HOME=$PWD/other PATH=/usr/bin:/bin $Q " +
+               words);
+  }
+  std::string packed_digest() const {
+    const std::string all = out + err, words = "with the digest ";
+    REQUIRE_MESSAGE(all.find(words) != all.npos, all);
+    return all.substr(all.find(words) + words.size(), 16);
+  }
+  bool has_in_pack(const std::string& text) {
+    return run("tar -xOf p layer.tar.zst | zstd -d | cat - p | grep -qa '" + text + "'") == 0;
+  }
+};
+
+TEST_CASE_FIXTURE(
+    Packs, "packs: a sweep's race replays, and is explained and shrunk, without its programs") {
+  make_race();
+  REQUIRE(in_project("$Q sweep s.json system.json --seeds 100 --jobs 1 --pack ../p") == 1);
+  CHECK((says("/project\n      racer\n") && says(" libc.so.6")));
+  const std::string digest = packed_digest();
+  CHECK(elsewhere("replay p") == 1);
+  CHECK((says(digest) && says("racer.c:")));
+  CHECK(elsewhere("why p --runs 8 --for 1s --jobs 1") == 0);
+  CHECK(elsewhere("shrink p --for 2s >small.json") == 0);
+  CHECK(elsewhere("replay small.json --system p") == 1);
+  for (const char* const words : {"sweep p", "replay p --real", "replay p --pack again"})
+    CHECK(elsewhere(words) == 2);
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: gdb has the symbols of the packed program" * Needs{"gdb"}) {
+  make_race();
+  REQUIRE(in_project("$Q sweep s.json system.json --seeds 100 --jobs 1 --pack ../p") == 1);
+  write("orders", "continue\nbacktrace\nquit\n");
+  elsewhere("replay p --gdb <orders");
+  CHECK(says("racer.c:"));
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: the race of a test replays, too") {
+  run("mkdir project");
+  compile("project/late", "examples/late_ack.c", "-DACKS_EARLY");
+  REQUIRE(in_project("$Q test --seeds 30 --jobs 1 --failures kept -- ./late") == 1);
+  REQUIRE(in_project("$Q run --test kept/*.json --pack ../p -- ./late") == 1);
+  const std::string digest = packed_digest();
+  CHECK(run("ulimit -n 99; rm -r project; HOME=$PWD/other $Q replay p") == 1);
+  CHECK((says(digest) && says("replay p ")));
+  CHECK(elsewhere("shrink p --for 1s") == 0);
+  CHECK(elsewhere("why p --runs 8 --for 1s --jobs 1") == 0);
+}
+
+TEST_CASE_FIXTURE(Packs,
+                  "packs: a variable's value is left out, unless it is asked for" * Needs{"zstd"}) {
+  REQUIRE(pack_test("echo \"[$TOKEN]\"; echo end; false") == 1);
+  packed_digest();
+  CHECK(!has_in_pack("hunter2"));
+  CHECK((elsewhere("replay p") == 1 && says("[]")));
+
+  CHECK((pack_test("echo \"[$TOKEN]\"; false") == 1 && says("another failure than the kept one")));
+  CHECK(pack_test(R"(test -z "$TOKEN")") == 1);
+  CHECK((says("nothing to pack") && says("--pack-also takes others") && text_of("p").empty()));
+  CHECK(pack_test(R"(test -z "$TOKEN")", "--pack-also TOKEN") == 1);
+  CHECK(has_in_pack("hunter2"));
+  CHECK(elsewhere("replay p") == 1);
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: a test in the home folder itself does not bring its hidden files" *
+                             Needs{"zstd"}) {
+  run("mkdir -p home/.ssh project; echo swordfish >home/.ssh/key");
+  write("home/t.sh", "cat .ssh/key >/dev/null 2>&1; echo end; false");
+  REQUIRE(in_project("cd ~; $Q test --seeds 1 --jobs 1 --pack ../p -- sh ./t.sh") == 1);
+  CHECK((has_in_pack("echo end") && !has_in_pack("swordfish")));
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: so are files of the home folder, and those that nobody reads" *
+                             Needs{"zstd"}) {
+  run("mkdir -p home/.ssh project; echo swordfish >home/.ssh/key; echo marmalade >project/notes");
+  REQUIRE(pack_test("{ ls . ~; cat ~/.ssh/key; } >/dev/null 2>&1; echo end; false") == 1);
+  CHECK(says("/home/.ssh; --pack-also"));
+  CHECK((has_in_pack("notes") && !has_in_pack("marmalade") && !has_in_pack("swordfish")));
+
+  CHECK(pack_test("! cat ~/.ssh/key") == 1);
+  CHECK((says("the run may need files") && text_of("p").empty()));
+  CHECK(pack_test("! cat ~/.ssh/key", "--pack-also ../home/.ssh") == 1);
+  CHECK((elsewhere("replay p") == 1 && says("swordfish")));
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: a machine's image needs neither its folder nor its archive" *
+                             Needs{"busybox"}) {
+  run("mkdir project; mv root project");
+  write("project/system.json", R"({"nodes": 1, "image": "./root", "user": "app", "finally": "true",
+      "run": "sh -c 'sleep 3; id; cat /etc/group >&2; exit 3'", "failover_ms": 2000})");
+  REQUIRE(in_project("$Q replay ../s.json system.json --pack ../p") == 1);
+  const std::string digest = packed_digest();
+  CHECK((elsewhere("replay p") == 1 && says(digest) && says("uid=70(app)")));
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: bad input is named, and costs no file") {
+  make_race();
+  write("notes", "mine");
+  CHECK(in_project("$Q replay calm system.json --pack ../notes") == 2);
+  CHECK((says("is no pack") && text_of("notes") == "mine"));
+  CHECK(in_project("$Q replay calm system.json --pack ../p") == 2);
+  CHECK(says("nothing to pack"));
+  CHECK(in_project("$Q replay calm system.json --pack ../p --pack-also NO_SUCH_NAME") == 2);
+  CHECK(run("$Q replay five_records --pack p") == 2);
+
+  REQUIRE(in_project("$Q sweep s.json system.json --seeds 100 --jobs 1 --pack ../p") == 1);
+  for (const char* const size : {"600", "20000"}) {
+    run(std::string("head -c ") + size + " p >cut");
+    CHECK((run("HOME=$PWD/other $Q replay cut") == 2 && err.starts_with("quorate: ")));
+  }
+  CHECK(in_project("$Q sweep calm system.json --seeds 1 --pack ../p") == 0);
+  CHECK(text_of("p").empty());
+}
+
+}  // namespace quorate::sim::program::packs_test
