@@ -115,7 +115,7 @@ std::string steps_section(const Confirmation& real) {
       {"time 0", "Time 0 is the start of the clients"},
       {" ms on", "Times count from the start of the clients"},
       {"NODE", "`NODE` is the address of a node"},
-      {" dots]", "`[+9 dots]` stands for that many dots"},
+      {" dots]", "`[+9 dots]` means nine dots"},
       {"()", "`strace -f -P FILE -e inject=` can fail a call, or hold a program after one"},
       {"power",
        "To cut the power, keep `/data` on an ext4 image on a loop device, copy the image while it "

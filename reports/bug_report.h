@@ -12,7 +12,7 @@ inline constexpr const char* kScriptMark = "# Found by quorate";
 struct Script {
   std::string text = {};      // empty: there is none,
   std::string why_none = {};  // for this reason
-  std::string file = {};      // beside the report; empty: it stands in the report
+  std::string file = {};      // beside the report; if empty, the report has the script
   bool needs_root = false;
   bool has_control = false;  // it has faults, and has passed `tries` times without them
   std::string packages = {};
@@ -36,7 +36,7 @@ struct BugReport {
   std::vector<std::string> versions = {};
 };
 
-// In Markdown. Whatever comes from programs or their files stands in blocks of code.
+// In Markdown. Whatever comes from programs or their files is put into code blocks.
 std::string bug_report_text(const BugReport& report);
 
 // How often it has shown the failure, or why there is none. One printable line, without its end.

@@ -79,7 +79,7 @@ class ReportFiles {
 
  private:
   OutFile report_;
-  std::string script_;  // empty: it stands in the report
+  std::string script_;  // if empty, the report has the script
 };
 
 int replay_programs_for_real(const sim::program::ProgramKind& kind, Command& command) {

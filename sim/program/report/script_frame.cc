@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kScriptColumns = 100;
 
 // @NAME@ is filled in below. Without `unshare` the script would change the host's mounts, so it
-// goes on only as the first process of the namespaces that it has asked for.
+// continues only as the first process of the namespaces that it has asked for.
 constexpr const char* kBeginning =
     R"sh(control=$1; [[ $1 == ?(control) ]] || { echo "usage: $0 [control]"; exit 2; }
 # All happens in namespaces of its own, where your files are read-only. Nothing stays behind.

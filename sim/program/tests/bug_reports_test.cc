@@ -149,7 +149,7 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a file that can't be opened is a ste
   CHECK(reports("on node-1, let openat() of base fail with EIO"));
 }
 
-TEST_CASE_FIXTURE(BugReports, "bug reports: a daemon that is mended has not crashed") {
+TEST_CASE_FIXTURE(BugReports, "bug reports: the script passes a daemon after its fix") {
   if (!can_run_scripts()) return;
   const auto make = [this](const std::string& bug) {
     make_server(R"(if (fork()) return 0;
@@ -168,7 +168,7 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a daemon that is mended has not cras
   CHECK(run("bash bug.repro.sh") == 2);
 }
 
-TEST_CASE_FIXTURE(BugReports, "bug reports: a mended end at SIGTERM is no crash") {
+TEST_CASE_FIXTURE(BugReports, "bug reports: a clean exit at SIGTERM is no crash") {
   if (!can_run_scripts()) return;
   const auto make = [this](const std::string& end) {
     make_server("void* signal(); signal(15, " + end + ");", "");

@@ -26,7 +26,7 @@ class LostProcess : public Programs {
   bool has(const std::string& text) const { return out.find(text) != std::string::npos; }
 };
 
-TEST_CASE_FIXTURE(LostProcess, "lost processes: a node that replaces it goes on") {
+TEST_CASE_FIXTURE(LostProcess, "lost processes: a node that replaces it keeps running") {
   CHECK(replay_with_parent("") == 0);
   CHECK(says("gets SIGKILL"));
   CHECK(!has("stopped by an operator"));
