@@ -33,9 +33,8 @@ std::string head_of(const FileSystem& disk, FileRef file, std::uint64_t offset, 
   return bytes;
 }
 
-FileRef find_executable(const Machine& machine, const Process& process, const std::string& path) {
-  const FileRef file =
-      find_path(machine.disk, {process.directory, process.pid, &machine}, path, true).file;
+FileRef find_executable(const Machine& machine, const Viewpoint& from, const std::string& path) {
+  const FileRef file = find_path(machine.disk, from, path, true).file;
   require(static_cast<bool>(file), ENOENT);
   const std::uint32_t mode = mode_of(machine.disk, file);
   require(S_ISREG(mode) && (mode & 0111) != 0, EACCES);
@@ -170,6 +169,28 @@ std::string joined_by_zeros(const std::vector<std::string>& words) {
   return all;
 }
 
+struct Parts {
+  Elf program, linker;
+  std::vector<FileRef> files;  // theirs, and those of scripts
+};
+
+// For a script, `command` becomes that of its interpreter.
+Parts find_parts(const Machine& machine, const Viewpoint& from, Command& command) {
+  Parts parts;
+  const auto find = [&](const std::string& path) {
+    return parts.files.emplace_back(find_executable(machine, from, path));
+  };
+  FileRef file = find(command.path);
+  for (int depth = 0; add_interpreter(head_of(machine.disk, file, 0, 256), command); ++depth) {
+    require(depth < kMostInterpreters, ELOOP);
+    file = find(command.path);
+  }
+  parts.program = read_elf(machine.disk, file);
+  if (!parts.program.interpreter.empty())
+    parts.linker = read_elf(machine.disk, find(parts.program.interpreter));
+  return parts;
+}
+
 }  // namespace
 
 reports::ProgramCosts& program_costs() {
@@ -215,17 +236,17 @@ void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint
   space.protect(at, size, protection);
 }
 
+std::vector<FileRef> files_to_load(const Machine& machine, FileRef directory, Command command) {
+  if (command.words.empty()) command.words.emplace_back();
+  return find_parts(machine, {directory}, command).files;
+}
+
 void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Command command) {
   if (command.words.empty()) command.words.emplace_back();
   const std::string name = command.path.substr(command.path.rfind('/') + 1, 15);
-  FileRef file = find_executable(machine, process, command.path);
-  for (int depth = 0; add_interpreter(head_of(machine.disk, file, 0, 256), command); ++depth) {
-    require(depth < kMostInterpreters, ELOOP);
-    file = find_executable(machine, process, command.path);
-  }
-  Elf program = read_elf(machine.disk, file), linker;
-  if (!program.interpreter.empty())
-    linker = read_elf(machine.disk, find_executable(machine, process, program.interpreter));
+  Parts parts = find_parts(machine, {process.directory, process.pid, &machine}, command);
+  Elf& program = parts.program;
+  Elf& linker = parts.linker;
   std::string command_line = joined_by_zeros(command.words);
   std::string environment = joined_by_zeros(command.environment);
   require(command_line.size() + environment.size() +
@@ -245,7 +266,7 @@ void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Co
   for (const Elf64_Phdr& segment : program.segments)
     if (segment.p_type == PT_GNU_RELRO && program.header.e_type == ET_EXEC)
       process.relocations = page_down(segment.p_vaddr);
-  process.program = path_of(machine.disk, file);
+  process.program = path_of(machine.disk, program.file);
   process.name = name;
   process.cost = &program_costs()[name + (is_client(machine.party) ? " (client)" : "")];
   process.command_line = std::move(command_line);

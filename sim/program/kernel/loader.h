@@ -25,6 +25,9 @@ struct Command {
 // Sets the thread's registers. Throws CallFails before it has changed anything.
 void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Command command);
 
+// What load() reads in that working folder: scripts, the program and its linker. Throws CallFails.
+std::vector<FileRef> files_to_load(const Machine& machine, FileRef directory, Command command);
+
 // Those of AT_RANDOM.
 void draw_random_bytes(Kernel& kernel, Machine& machine, const Space& space);
 

@@ -70,26 +70,47 @@ bool may_be_of_tests(const Call& call, const std::string& path) try {
   return false;
 }
 
+bool may_change_its_programs(const Machine& machine, const Command& command) {
+  return command.container != nullptr && !is_client(machine.party);
+}
+
+FileRef working_folder_of(const Machine& machine, const Command& command) {
+  if (command.container == nullptr) return file_at(machine, kDataFolder);
+  const FileRef folder = file_at(machine, command.container->folder);
+  return folder ? folder : FileRef{FileSystem::kRoot};  // a program may have removed it
+}
+
+// Whether a node finds the same at that path, whenever it looks. `lookups`: of one in a container.
+bool is_constant_on_node(const Call& call, int directory, std::string name, Lookups* lookups) {
+  if (name.empty()) return true;
+  if (directory != AT_FDCWD || !name.starts_with('/')) return false;
+  if (lookups != nullptr && name != "/proc/self/exe" &&
+      (name.starts_with("/proc/") || !lookups->add(call.disk, name)))
+    return false;
+  // /etc is the machine's own, but mostly lacks the files that the linker looks for.
+  if (name == "/etc/ld.so.preload" || (lookups != nullptr && name.starts_with("/etc/ld")))
+    return true;
+  // Only the part of the path that exists counts: ld.so looks into many missing folders.
+  for (; !name.empty(); name.erase(name.rfind('/'))) {
+    try {
+      const Found found = find_path(call.disk, call.viewpoint(), name, true);
+      return found.file.installed != nullptr || found.directory.installed != nullptr;
+    } catch (const CallFails&) {
+    }
+  }
+  return false;
+}
+
 // Whether the call finds the same, and changes only its own process, whenever the command starts.
-bool is_preparation(Call& call, bool with_sockets) {
+bool is_preparation(Call& call, bool with_sockets, Lookups* lookups) {
   const bool of_client = is_client(call.machine.party);
   const auto argument = [&](std::size_t nth) { return argument_of(call.thread.registers, nth); };
   const auto number = static_cast<long>(call.thread.registers.rax);
   const auto first = static_cast<int>(argument(0));
   const auto is_constant = [&](int directory, std::size_t nth) {
-    const Path path{argument(nth)};
-    if (of_client) return !may_be_of_tests(call, call.text(path));
-    if (call.text(path).empty() || call.text(path) == "/etc/ld.so.preload") return true;
-    // Only the part of the path that exists counts: ld.so looks into many missing folders.
-    for (std::string name = call.text(path); directory == AT_FDCWD && name.starts_with('/');) {
-      try {
-        const Found found = find_path(call.disk, call.viewpoint(), name, true);
-        return found.file.installed != nullptr || found.directory.installed != nullptr;
-      } catch (const CallFails&) {
-        name.erase(name.rfind('/'));
-      }
-    }
-    return false;
+    const std::string path = call.text(Path{argument(nth)});
+    return of_client ? !may_be_of_tests(call, path)
+                     : is_constant_on_node(call, directory, path, lookups);
   };
   try {
     switch (number) {
@@ -140,7 +161,8 @@ bool is_in_linker(const Process& process, const Thread& thread) {
 // AT_RANDOM. Any other look at those bytes ends the preparation, so they are kept unreadable.
 // Returns whether the program has asked for its host name.
 bool run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread& thread,
-                     bool with_sockets, PythonStart& python, const std::string& host_name) {
+                     bool with_sockets, PythonStart& python, const std::string& host_name,
+                     Lookups* lookups) {
   bool knows_host_name = false;
   Space& space = *process.space;
   const Address random = space.window().random();
@@ -171,7 +193,7 @@ bool run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
     if (stop.kind != Stop::Kind::call) throw_spins(machine, process, thread);
     show_random(false);
     Call call(kernel, machine, process, thread);
-    if (!python.allows(call) && !is_preparation(call, with_sockets)) {
+    if (!python.allows(call) && !is_preparation(call, with_sockets, lookups)) {
       thread.state = Thread::State::calls;
       break;
     }
@@ -234,13 +256,11 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, Com
   process.pid = process.group = thread.pid = thread.id = pid;
   process.session = Process::kInit;
   process.command = id;
-  process.directory = file_at(machine, kDataFolder);
+  process.directory = working_folder_of(machine, command);
   if (command.container != nullptr) {
     const auto& [user, group] = command.container->user.ids;
-    process.directory = file_at(machine, command.container->folder);
     process.credentials = {
         {user, user, user}, {group, group, group}, command.container->user.further_groups};
-    if (!process.directory) process.directory = {FileSystem::kRoot};  // a program has removed it
   }
   try {
     load(kernel, machine, process, thread, command);
@@ -270,14 +290,16 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   const int pid = start_anew(scratch, copy, command, id).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
+  Lookups lookups;
   const bool knows_host_name =
-      run_preparation(scratch, copy, process, thread, with_sockets, python, machine.name);
+      run_preparation(scratch, copy, process, thread, with_sockets, python, machine.name,
+                      may_change_its_programs(machine, command) ? &lookups : nullptr);
   // The warm-up's snapshot makes an image of each node in turn.
   Image image = late == Duration() ? process.space->image(is_client(machine.party)) : Image();
   python.finish(Call(scratch, copy, process, thread));
   process.space.reset();
   return {std::move(process), std::move(thread), std::move(copy.files), std::move(image), {},
-          knows_host_name};
+          knows_host_name,    std::move(lookups)};
 }
 
 // Each attempt that has gone too far is followed by a shorter one.
@@ -307,7 +329,25 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
   }
 }
 
-const Launcher::Prepared& Launcher::image_for(const Recipe& recipe) {
+std::optional<Launcher::Origin> Launcher::origin_of(const Machine& machine, const Command& command,
+                                                    CommandId id) try {
+  // An action starts with any pid, so its images would rarely be used twice.
+  if (command.is_unique || id.kind == CommandKind::agree || id.is_operators() ||
+      !command.path.starts_with('/') || file_at(machine, command.path).installed == nullptr)
+    return {};
+  if (!may_change_its_programs(machine, command)) return Origin();
+  const FileRef folder = working_folder_of(machine, command);
+  std::vector<const InstalledFile*> files;
+  for (const FileRef file : files_to_load(machine, folder, command)) {
+    if (file.installed == nullptr) return {};
+    files.push_back(file.installed);
+  }
+  return Origin(command.container, path_of(machine.disk, folder), std::move(files));
+} catch (const CallFails&) {
+  return {};  // the start will say why
+}
+
+const Launcher::Prepared& Launcher::image_for(const Recipe& recipe, const Origin& origin) {
   const auto key = [&](bool knows_host_name) {
     return Key{recipe.command.words,
                recipe.command.environment,
@@ -315,24 +355,23 @@ const Launcher::Prepared& Launcher::image_for(const Recipe& recipe) {
                recipe.machine.last_pid,
                recipe.window.number,
                recipe.seed,
-               knows_host_name ? recipe.machine.party : 0};
+               knows_host_name ? recipe.machine.party : 0,
+               origin};
   };
   for (const bool knows_host_name : {false, true})
     if (const auto found = prepared_.find(key(knows_host_name)); found != prepared_.end())
-      return found->second;
+      for (const Prepared& one : found->second)
+        if (one.lookups.are_same_on(recipe.machine.disk)) return one;
   Prepared made = prepare(recipe);
-  Prepared& kept = prepared_[key(made.knows_host_name)];
-  return kept = std::move(made);
+  std::list<Prepared>& kept = prepared_[key(made.knows_host_name)];
+  kept.push_back(std::move(made));
+  return kept.back();
 }
 
 Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, CommandId id,
                         Party aim) {
   Started started;
-  // An action starts with any pid, so its images would rarely be used twice. A container may have
-  // changed any of its files.
-  if (command.is_unique || id.kind == CommandKind::agree || id.is_operators() ||
-      (command.container != nullptr && !is_client(machine.party)) ||
-      !command.path.starts_with('/') || file_at(machine, command.path).installed == nullptr) {
+  if (const std::optional<Origin> origin = origin_of(machine, command, id); !origin) {
     started = start_anew(kernel, machine, command, id);
   } else {
     const bool draws = is_client(machine.party) && aim == 0;
@@ -340,12 +379,13 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     const Window window = aim == 0 ? window_for(kernel, machine, drawn, kImagesPerClient)
                                    : window_for(kernel, machine, aim - 1, kernel.network.nodes);
     const std::uint64_t seed = window.number == 0 ? drawn : window.number;
-    const Prepared& prepared = image_for({kernel, machine, command, id, window, seed});
+    const Prepared& prepared = image_for({kernel, machine, command, id, window, seed}, *origin);
     const int pid = ++machine.last_pid;
     machine.threads[pid] = prepared.thread;
     Process& process = machine.processes[pid] = prepared.process;
     process.space = std::make_shared<Space>(prepared.image, kernel.mechanics);
     process.memory = ++machine.numbers_given;
+    process.directory = working_folder_of(machine, command);
     draw_random_bytes(kernel, machine, *process.space);
     prepared.renewables.renew(kernel, machine, *process.space);
     const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
@@ -365,7 +405,8 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
 }
 
 void Launcher::list_code(std::set<std::string>& to) const {
-  for (const auto& [key, prepared] : prepared_) list_code_in(prepared.image.regions, to);
+  for (const auto& [key, all] : prepared_)
+    for (const Prepared& one : all) list_code_in(one.image.regions, to);
 }
 
 }  // namespace quorate::sim::program

@@ -4,16 +4,20 @@
 // Python client imports its modules. That part runs once, takes no virtual time and is in no trace.
 // It ends at the first use of the clock, of random bytes, of other machines or of a node's disk, so
 // each start has its own. python_start.h makes the exceptions. A client has several images, which
-// differ in their addresses and in the seed of Python's hash().
+// differ in their addresses and in the seed of Python's hash(). A node in a container has one for
+// each state of the files that this part looks at.
 #pragma once
 
+#include <list>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
 #include <vector>
 
 #include "sim/program/kernel/loader.h"
+#include "sim/program/simulated/lookups.h"
 #include "sim/program/simulated/python_start.h"
 
 namespace quorate::sim::program {
@@ -43,6 +47,7 @@ class Launcher {
     Image image;
     Renewables renewables = {};
     bool knows_host_name = false;
+    Lookups lookups = {};  // only of a node in a container
   };
   struct Recipe {
     const Kernel& kernel;
@@ -53,17 +58,23 @@ class Launcher {
     std::uint64_t seed = 0;
     bool with_sockets = true;
   };
+  // What a start in a container depends on, besides its look-ups: the working folder, and the files
+  // of the program.
+  using Origin = std::tuple<const Container*, std::string, std::vector<const InstalledFile*>>;
   // Words, environment, id, pid, window, the image's seed, and the machine whose name it knows,
   // or 0.
   using Key = std::tuple<std::vector<std::string>, std::vector<std::string>, CommandId, int,
-                         unsigned, std::uint64_t, Party>;
+                         unsigned, std::uint64_t, Party, Origin>;
 
-  const Prepared& image_for(const Recipe& recipe);
+  // Nothing: the command starts without an image.
+  static std::optional<Origin> origin_of(const Machine& machine, const Command& command,
+                                         CommandId id);
+  const Prepared& image_for(const Recipe& recipe, const Origin& origin);
   static Prepared prepare(Recipe recipe);
   // With `late` the clocks are ahead, and no image is made.
   static Prepared attempt(const Recipe& recipe, PythonStart& python, Duration late = {});
 
-  std::map<Key, Prepared> prepared_;
+  std::map<Key, std::list<Prepared>> prepared_;
 };
 
 }  // namespace quorate::sim::program

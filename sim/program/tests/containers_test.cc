@@ -83,6 +83,35 @@ TEST_CASE_FIXTURE(Containers,
   }
 }
 
+TEST_CASE_FIXTURE(Programs, "containers: a start is prepared once, until its files change") {
+  compile_main(R"(
+    char text[9] = "";
+    read(open(argv[1], O_RDONLY), text, 8);
+    fprintf(stderr, "found '%s'\n", text);
+    sleep(3);
+    if (argc > 2) unlink(argv[1]), symlink(argv[2], argv[1]);
+    else write(open(argv[1], O_WRONLY | O_CREAT, 0600), "new", 3);
+    sync();
+    pause();)");
+  make_root_for_host();
+  REQUIRE(run("mkdir root/etc") == 0);
+  write("root/etc/one", "old");
+  write("root/etc/other", "new");
+  write("s.json", R"({"about": "A test.", "faults": [
+      {"at_ms": 10, "fault": "crash", "node": "node-1", "restart_after_ms": 1},
+      {"at_ms": 4000, "fault": "crash", "node": "node-1", "restart_after_ms": 1}]})");
+  for (const std::string words : {"/etc/one", "/etc/one /etc/other", "/usr/missing"}) {
+    CAPTURE(words);
+    write("system.json", R"({"nodes": 1, "finally": "true", "run": "{here}/node )" + words +
+                             R"(", )" + kMountsOfHost + '}');
+    REQUIRE_MESSAGE(run("$Q replay s.json system.json --trace --calls >trace") == 0, err);
+    run("grep -o \"| found.*\" trace | tail -n 2");
+    CHECK(out == (words == "/usr/missing" ? "| found ''\n| found 'new'\n"
+                                          : "| found 'old'\n| found 'new'\n"));
+    CHECK(run("grep 'node.*ld.so.cache' trace") == 1);
+  }
+}
+
 TEST_CASE_FIXTURE(Containers,
                   "containers: a run does not depend on where the image is" * Needs{"busybox"}) {
   write("system.json",
