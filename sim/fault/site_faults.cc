@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 
 namespace quorate::sim {
 
@@ -16,6 +17,9 @@ constexpr std::uint32_t kKillsOneIn = 3;  // the other crashes are power losses
 // What a fault has spoiled is mostly repaired or overwritten within a few requests.
 constexpr std::uint32_t kMostStepsToRelapse = 8;
 constexpr std::int64_t kLongestRestartMs = 20;
+// Only a power loss at one of the few writes that replace several synced pages can leave a mix of
+// old and new ones. Shared evenly with all other sites and crashes, few runs would have that.
+constexpr std::uint32_t kTearsOverwriteOneIn = 3;
 constexpr Range kPartOfWritePercent{20, 80};
 
 const Offers& offers_of(const Scenario& scenario, NodeId node) {
@@ -50,8 +54,14 @@ class SiteDrawer {
         whom_(static_cast<std::uint64_t>(spec.fault) << 32 | nth) {}
 
   bool draw(std::uint32_t nodes, Time at, std::vector<PlannedFault>& to) {
-    const std::vector<const Site*> sites = sites_for(spec_.fault, scenario_);
+    std::vector<const Site*> sites = sites_for(spec_.fault, scenario_);
     if (sites.empty()) return false;
+    const auto can_tear = [this](const Site* one) {
+      return one->overwrites && may_lose_power(*one);
+    };
+    tears_ = spec_.fault == FaultKind::crash && std::ranges::any_of(sites, can_tear) &&
+             below(kTearsOverwriteOneIn) == 0;
+    if (tears_) std::erase_if(sites, std::not_fn(can_tear));
     const Site& site = *sites[below(sites.size())];
     const NodeId seen_on = any_of(nodes_to_strike(spec_.fault, site, scenario_));
     role_ = scenario_.roles.empty() ? nullptr : &role_of(scenario_.roles, seen_on);
@@ -73,6 +83,12 @@ class SiteDrawer {
   }
   std::int64_t in(Range range) { return choice_.in(range, Purpose::fault_site, whom_, draws_++); }
   NodeId any_of(NodeSet nodes) { return nth_of(nodes, below(count_of(nodes))); }
+
+  bool may_lose_power(const Site& site) const {
+    for (const NodeId node : EachOf{nodes_to_strike(FaultKind::crash, site, scenario_)})
+      if (!offers_of(scenario_, node).has_power_losses) return false;
+    return true;
+  }
 
   void aim(PlannedFault& fault, const Site& site, Time at, std::vector<PlannedFault>& to) {
     const std::uint32_t most =
@@ -109,6 +125,7 @@ class SiteDrawer {
     if (fault.kind == FaultKind::crash) {
       fault.restart_after = lasts;
       draw_loss(fault);
+      if (tears_) fault.kills = false;
       // To lose all of that write, or none, is much like a crash at the site before or after it.
       if (site.is_write && !fault.kills) fault.survives_percent = in(kPartOfWritePercent);
       return;
@@ -144,6 +161,7 @@ class SiteDrawer {
   const Choice& choice_;
   const std::uint64_t whom_;
   std::uint64_t draws_ = 0;
+  bool tears_ = false;          // the fault is a power loss amid an overwrite
   const Role* role_ = nullptr;  // these two are of the node that is struck
   const Offers* offers_ = nullptr;
 };

@@ -1,4 +1,5 @@
-// Draws faults that aim at the sites of programs, each site equally often.
+// Draws faults that aim at the sites of programs, each site equally often. Only
+// overwrites of synced pages get more power losses.
 //
 // Faults that are spread over time nearly all strike the frequent calls, and so never the sync of a
 // rare task in the background.

@@ -19,8 +19,9 @@ void add_site(Site& sum, const Site& part) {
   sum.nodes |= part.nodes;
   sum.most_calls = std::max(sum.most_calls, part.most_calls);
   sum.most_chances = std::max(sum.most_chances, part.most_chances);
-  for (const auto flag : {&Site::has_effect, &Site::is_sync, &Site::is_write, &Site::can_get_eio,
-                          &Site::can_get_enospc, &Site::is_of_serving, &Site::has_company})
+  for (const auto flag :
+       {&Site::has_effect, &Site::is_sync, &Site::is_write, &Site::overwrites, &Site::can_get_eio,
+        &Site::can_get_enospc, &Site::is_of_serving, &Site::has_company})
     sum.*flag = sum.*flag || part.*flag;
 }
 

@@ -20,6 +20,7 @@ struct Site {
   std::uint32_t most_chances = 0;  // those of them that could have failed: few opens create a file
   bool has_effect = false;         // it changes or syncs a file, or sends to another machine
   bool is_sync = false, is_write = false;  // of a file
+  bool overwrites = false;  // it has replaced synced bytes on several pages, which can tear
   bool can_get_eio = false, can_get_enospc = false;
   bool is_of_serving = false;  // otherwise only a node that is starting makes it
   bool has_company = false;    // its node had several processes
@@ -35,7 +36,7 @@ struct Site {
 // For sim/workers/packing.h.
 void members(auto& each, Site& of) {
   each(of.name, of.nodes, of.most_calls, of.most_chances, of.has_effect, of.is_sync, of.is_write,
-       of.can_get_eio, of.can_get_enospc, of.is_of_serving, of.has_company);
+       of.overwrites, of.can_get_eio, of.can_get_enospc, of.is_of_serving, of.has_company);
 }
 
 }  // namespace quorate::sim

@@ -85,6 +85,18 @@ bool has_several_processes(const Machine& machine) {
          }) > 1;
 }
 
+// For a write that has just succeeded.
+bool has_overwritten_pages(const Call& call) {
+  OpenFile* const open = call.find_file(static_cast<int>(argument_of(call.thread.registers, 0)));
+  const DiskFile* const file = open == nullptr ? nullptr : open->as<DiskFile>();
+  if (file == nullptr || file->file.inode == 0) return false;
+  const Inode& inode = call.disk.at(file->file.inode);
+  if (inode.unsynced.empty()) return false;
+  const Inode::Change& write = inode.unsynced.back();
+  const std::uint64_t end = std::min(write.offset + write.bytes.size(), inode.durable_data.size());
+  return end > page_down(write.offset) + kPage;
+}
+
 }  // namespace
 
 CallClass class_of(const Call& call, long number) {
@@ -214,6 +226,7 @@ void SiteWatcher::count(const Call& call, long number) {
   site.nodes |= bit(node);
   site.most_calls = std::max(site.most_calls, ++similar.seen->calls[node]);
   site.is_of_serving = site.is_of_serving || contains(serving_, node);
+  site.overwrites = site.overwrites || (what.is_write() && has_overwritten_pages(call));
   site.has_company = site.has_company || (site.has_effect && has_several_processes(call.machine));
 }
 

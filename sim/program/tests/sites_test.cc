@@ -1,4 +1,6 @@
 // Faults that aim at the sites of programs, and what a sweep says of those.
+#include <nlohmann/json.hpp>
+
 #include "sim/program/tests/programs_fixture.h"
 
 namespace quorate::sim::program::sites_test {
@@ -105,6 +107,23 @@ TEST_CASE_FIXTURE(Sites,
   run("for shard in 1 2; do " + sweep + "--seeds 200 --shard $shard/2 --results results; done " +
       ">/dev/null; $Q merge results --system system.json | grep -E '^(digest|sites|Sites)'");
   CHECK(out == alone);
+}
+
+TEST_CASE_FIXTURE(Programs,
+                  "sites: an overwrite of several pages is torn often, among many sites") {
+  make_server(
+      R"(static char pages[2][4096];
+      const int table = open("table", O_RDWR | O_CREAT, 0600);
+      if (read(table, pages, 8192) == 8192 && pages[0][0] && pages[1][0] && pages[0][0] != pages[1][0])
+        abort();)",
+      R"(for (char name[] = "a"; *name < 'u'; ++*name) {
+        const int file = open(name, O_WRONLY | O_CREAT | O_APPEND, 0600);
+        write(file, "x", 1), close(file);
+      }
+      memset(pages, pages[0][0] % 100 + 1, 8192), pwrite(table, pages, 8192, 0), fsync(table))",
+      R"(, "promises": [], "max_clients": 1, "max_value_bytes": 16, "without": "fail_call")");
+  run("$Q sweep system.json struck_sites --seeds 100 --keep-going --jobs 1 --json");
+  CHECK(nlohmann::json::parse(out).at("violations") >= 8);
 }
 
 }  // namespace quorate::sim::program::sites_test
