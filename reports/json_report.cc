@@ -96,6 +96,13 @@ void map_observation(const JsonMapping& json, Observation& one, std::uint64_t& c
   json["count"].count(count);
 }
 
+void map_settings(const JsonMapping& json, std::string& settings, SettingsEvidence& evidence) {
+  json["settings"].text(settings);
+  json["runs"].count(evidence.runs);
+  json["runs_with_evidence"].count(evidence.runs_with_any);
+  json["reason"].text_or_null(evidence.why_none);
+}
+
 void map_evidence(const JsonMapping& json, std::string& promise, PromiseEvidence& evidence) {
   json["promise"].text(promise);
   json["unit"].text(evidence.unit);
@@ -106,6 +113,7 @@ void map_evidence(const JsonMapping& json, std::string& promise, PromiseEvidence
   json["reason"].text_or_null(evidence.why_none);
   if (json.has("faults_are_holds", evidence.faults_are_holds))
     json["faults_are_holds"].flag(evidence.faults_are_holds);
+  map_entries(json, "by_settings", evidence.by_settings, map_settings);
 }
 
 // An enumerator as its word; the words are in the order of the enumerators.

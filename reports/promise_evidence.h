@@ -7,6 +7,14 @@
 
 namespace quorate::reports {
 
+// Under one combination of the settings that the seeds draw.
+struct SettingsEvidence {
+  std::uint64_t runs = 0;  // that needed evidence
+  std::uint64_t runs_with_any = 0;
+  std::string why_none = {};
+  friend bool operator==(const SettingsEvidence&, const SettingsEvidence&) = default;
+};
+
 struct PromiseEvidence {
   std::string unit;               // "answer"; its plural takes an s
   std::uint64_t judged = 0;       // only those that could have shown a violation
@@ -16,10 +24,12 @@ struct PromiseEvidence {
   bool is_needed = true;
   std::uint64_t runs = 0;         // that have judged any; the runner sets it
   bool faults_are_holds = false;  // the only faults that the runs can have are holds of threads
+  std::map<std::string, SettingsEvidence> by_settings = {};  // by their words; mostly empty
 
-  std::string reason() const {
+  static std::string reason_for(const std::string& why_none) {
     return why_none.empty() ? "no run that could show it has come to its end" : why_none;
   }
+  std::string reason() const { return reason_for(why_none); }
   friend bool operator==(const PromiseEvidence&, const PromiseEvidence&) = default;
 };
 

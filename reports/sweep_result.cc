@@ -276,15 +276,23 @@ std::string given_up_text(const SweepResult& sweep) {
 }
 
 std::string unjudged_text(const SweepResult& sweep) {
+  constexpr std::uint64_t kRunsThatHaveEvidence = 3;  // fewer may lack it by chance
   if (!is_whole(sweep) || sweep.violations > known_runs(sweep)) return {};
   if (const std::string ended = all_that_failures_ended(sweep); !ended.empty())
     return printable("known failures have ended " + ended + ", and may hide any other bug");
   std::string text;
-  for (const auto& [promise, evidence] : sweep.evidence)
-    if (evidence.is_needed && evidence.judged == 0)
-      text += (text.empty() ? "" : "; ") +
-              (is_of_tests(sweep) ? "no test has passed: " : promise + " has judged nothing: ") +
-              evidence.reason();
+  const auto add = [&text](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
+  for (const auto& [promise, evidence] : sweep.evidence) {
+    if (evidence.is_needed && evidence.judged == 0) {
+      add((is_of_tests(sweep) ? "no test has passed: " : promise + " has judged nothing: ") +
+          evidence.reason());
+      continue;
+    }
+    for (const auto& [settings, its] : evidence.by_settings)
+      if (its.runs >= kRunsThatHaveEvidence && its.runs_with_any == 0)
+        add(promise + " has judged nothing with the settings " + settings + ": " +
+            PromiseEvidence::reason_for(its.why_none));
+  }
   return printable(text);
 }
 

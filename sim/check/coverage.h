@@ -36,6 +36,7 @@ struct Coverage {
   Observations observations;
   // The runner voids it if the run does not come to its end.
   reports::EvidenceByPromise evidence;
+  std::string settings;  // that the seed has drawn, in words. Only the runner reads it.
   // A sentence each. A sweep reports those that all its runs have in common.
   std::vector<std::string> not_looked_at;
   // Of programs, on request: "ID PATH" for each program and library.

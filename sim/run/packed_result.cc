@@ -15,8 +15,12 @@ void members(sim::Packing& each, Clue& of) { each(of.words, of.event, of.at_us, 
 void members(sim::Packing& each, Observation& of) {
   each(of.kind, of.text, of.last_words, of.took_ms, of.stated_ms, of.fault);
 }
+void members(sim::Packing& each, SettingsEvidence& of) {
+  each(of.runs, of.runs_with_any, of.why_none);
+}
 void members(sim::Packing& each, PromiseEvidence& of) {
-  each(of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs, of.faults_are_holds);
+  each(of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs, of.faults_are_holds,
+       of.by_settings);
 }
 
 }  // namespace quorate::reports

@@ -522,6 +522,8 @@ RunResult Runner::result() {
     if (is_void || evidence.judged > 0) evidence.why_none.clear();
     if (is_void) evidence.judged = evidence.after_fault = 0;
     evidence.runs = evidence.judged > 0 ? 1 : 0;
+    if (evidence.is_needed && !result.coverage.settings.empty())
+      evidence.by_settings[result.coverage.settings] = {1, evidence.runs, evidence.why_none};
   }
   if (result.faults == 0 && !kind_.is_trusted())
     result.coverage.not_looked_at.emplace_back("faults: none has struck");

@@ -74,6 +74,12 @@ void add_evidence(reports::SweepResult& sum, const reports::EvidenceByPromise& p
     to.runs += from.runs;
     if (reason(from) > reason(to)) reason(to) = reason(from);
     if (to.judged > 0) to.why_none.clear();
+    for (const auto& [settings, more] : from.by_settings) {
+      reports::SettingsEvidence& its = to.by_settings[settings];
+      its.runs += more.runs;
+      its.runs_with_any += more.runs_with_any;
+      its.why_none = its.runs_with_any > 0 ? "" : std::max(its.why_none, more.why_none);
+    }
   }
 }
 

@@ -344,6 +344,7 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   clients_->add_coverage(to);
   own_checks_->add_coverage(to);
   to.drill = drill_->fate();
+  to.settings = words_of_choice(system().chosen);
 }
 
 FailureDetails ProgramCluster::failure_details() const {

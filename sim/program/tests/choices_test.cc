@@ -46,6 +46,20 @@ TEST_CASE("choices: no two switches are tied to each other") {
   }
 }
 
+TEST_CASE_FIXTURE(Programs, "choices: one combination is no evidence for another, also in shards") {
+  make_server(R"(if (*argv[1] == 'b') pause();)", "");
+  write("system.json", R"({"nodes": 1, "run": "./node {mode}", "choose": {"mode": ["a", "b"]},
+      "test": "bash -c '(exec 3<>/dev/tcp/{node}/6379 && echo >&3 && read <&3); true'"})");
+  write_scenario("");
+  const std::string words = "test has judged nothing with the settings mode = b: no node has sent";
+  CHECK(run("$Q sweep system.json s.json --seeds 12") == 4);
+  CHECK(says(words));
+  run("for shard in 1 2; do $Q sweep system.json s.json --seeds 12 --shard $shard/2 --results r; "
+      "done");
+  CHECK(run("$Q merge r --system system.json") == 4);
+  CHECK(says(words));
+}
+
 TEST_CASE_FIXTURE(Programs, "choices: values are as short as each combination needs them") {
   std::string store = kStore;
   for (std::size_t at = 0; (at = store.find("[99]")) != store.npos;)
