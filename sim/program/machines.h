@@ -156,6 +156,8 @@ class Machines {
   virtual void place_client(Party client, Party beside) = 0;
   // Whether a client's present command has made a socket that can reach other machines.
   virtual bool has_used_network(Party machine) const = 0;
+  // Whether it has such a socket open, or has made one since this was last asked.
+  virtual bool is_trying_network(Party machine) { return has_used_network(machine); }
 
   // ---- faults
 

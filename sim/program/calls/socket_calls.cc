@@ -41,7 +41,7 @@ Socket& open_socket(const Call& call, int family, int type, int protocol) {
 }
 
 long sys_socket(Call& call, int family, int type, int protocol) {
-  if (family != AF_UNIX) call.machine.has_used_network = true;
+  if (family != AF_UNIX) call.machine.has_used_network = call.machine.has_new_socket = true;
   return call.install(SocketEnd{open_socket(call, family, type, protocol).number},
                       O_RDWR | (type & kSocketFlags));
 }

@@ -45,6 +45,7 @@ void OwnChecks::enter(Stage stage) {
   stage_ = stage;
   stage_began_at_ = now();
   has_tried_again_ = false;
+  late_try_at_ = Time::never();
   lives_.suspend_jobs(false);
 }
 
@@ -148,8 +149,7 @@ void OwnChecks::answered(Party machine) {
 }
 
 bool OwnChecks::look(Party machine) {
-  if (stage_ == Stage::serving && copies_.contains(machine) && copies_.at(machine).id != 0)
-    has_tried_again_ = has_tried_again_ || run_.machines.has_used_network(machine);
+  if (stage_ == Stage::serving && copies_.contains(machine)) watch_tries(machine);
   agreement_.look(machine);
   return copies_.contains(machine) || machine == run_.world.stranger();
 }
@@ -270,17 +270,35 @@ void OwnChecks::end_copies() {
   enter(Stage::recovery);
 }
 
-// The nodes have answered the test before, but not since the last fault.
+void OwnChecks::watch_tries(Party machine) {
+  if (copies_.at(machine).id == 0 || !run_.machines.is_trying_network(machine)) return;
+  has_tried_again_ = true;
+  if (has_waited(microseconds(recover_within_.us() / 2)))
+    late_try_at_ = std::min(late_try_at_, now());
+}
+
+// The nodes have answered the test before, but not since the last fault. An early try shows
+// nothing, as they were still recovering. So a test that pauses after it gets more time for
+// another.
 void OwnChecks::judge_serving() {
+  constexpr std::int64_t kMostPeriods = 4;
   if (aftermath_.faults_over_at > stage_began_at_)
     return enter(Stage::last_copies);  // a late fault
   if (aftermath_.can_recover && answered_at_ < aftermath_.faults_over_at) {
+    for (const auto& [machine, copy] : copies_) watch_tries(machine);
     if (!has_waited(recover_within_)) return;
-    if (has_tried_again_)
+    if (late_try_at_ == Time::never()) {
+      if (has_tried_again_ && !has_waited(microseconds(kMostPeriods * recover_within_.us())))
+        return;
+      if (has_tried_again_)
+        run_.remark("no node has answered the test after the last fault, but it has hardly tried");
+    } else {
+      if (now() < late_try_at_ + microseconds(recover_within_.us() / 4)) return;
       run_.checker.violate(EventuallyServes::kAbout,
                            "no node answers the test for " +
                                std::to_string(run_.scenario.recover_within_ms) +
                                " ms after the last fault");
+    }
     answered_at_.reset();
   }
   enter(Stage::last_copies);

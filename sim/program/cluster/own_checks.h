@@ -90,6 +90,7 @@ class OwnChecks {
   bool are_faults_past();
   void plan_extra_requests(NodeSet nodes);
   void end_copies();
+  void watch_tries(Party machine);
   void judge_serving();
   void await_recovery();
   void begin_last_checks();
@@ -119,8 +120,11 @@ class OwnChecks {
   std::uint64_t last_id_ = 0, draws_ = 0;
   std::deque<ExtraLoad> extra_requests_;  // of the present round
   std::optional<Time> answered_at_;       // when a node last sent something to a copy
-  bool has_tried_again_ = false;          // a copy has used the network in Stage::serving
-  std::optional<Audit> audit_;            // nothing: it has not ended
+  // In Stage::serving: whether a copy has tried the network, and when one first did so in the
+  // second half of `recover_within_ms`, or later.
+  bool has_tried_again_ = false;
+  Time late_try_at_ = Time::never();
+  std::optional<Audit> audit_;  // nothing: it has not ended
   reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
   std::vector<reports::PromiseEvidence> tested_by_command_{system_.tests.size(), tested_};
   reports::PromiseEvidence audited_{"check"};

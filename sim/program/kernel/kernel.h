@@ -75,6 +75,7 @@ struct Machine {
   Time busy_until;                     // with its last turn
   Time next_timer_at = Time::never();  // of its processes' signal timers and AIO, at the earliest
   bool has_used_network = false;       // it has made a socket that can reach other machines
+  bool has_new_socket = false;         // likewise, until Machines::is_trying_network() is asked
   bool has_dozers = false;             // see the scheduler
   bool has_priorities = false;         // likewise
   Duration call_time = microseconds(1);

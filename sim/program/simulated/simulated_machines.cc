@@ -82,6 +82,14 @@ void SimulatedMachines::tear_write(NodeId node, std::uint64_t noise) {
   hooks_.record({RecordedRun::Change::Kind::torn_write, now(), node.value()});
 }
 
+bool SimulatedMachines::is_trying_network(Party machine) {
+  return std::exchange(at(machine).has_new_socket, false) ||
+         std::ranges::any_of(at(machine).files, [this](auto& entry) {
+           const SocketEnd* const end = entry.second.template as<SocketEnd>();
+           return end != nullptr && !kernel().network[end->socket].is_unix;
+         });
+}
+
 CommandId SimulatedMachines::kill_process(const PlannedFault& fault, std::uint64_t noise) {
   Machine& machine = at(fault.node.value());
   std::vector<Process*> own;

@@ -32,6 +32,7 @@ class SimulatedMachines final : public Machines {
   std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override;
   void place_client(Party client, Party beside) override { hooks_.place_client(client, beside); }
   bool has_used_network(Party machine) const override { return at(machine).has_used_network; }
+  bool is_trying_network(Party machine) override;
 
   bool has_written(NodeId node) const override { return at(node.value()).has_written; }
   void power_off(NodeId node, std::int64_t survives_percent, bool is_torn,

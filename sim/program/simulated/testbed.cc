@@ -174,7 +174,7 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
   machine.disk = client_disk_;
   machine.pipes.clear();
   machine.segments.clear();
-  machine.has_used_network = false;
+  machine.has_used_network = machine.has_new_socket = false;
   return machine;
 }
 

@@ -255,4 +255,21 @@ TEST_CASE_FIXTURE(Own, "own checks: a test that fails at once is a violation, to
   CHECK(says("the test fails: no such module"));
 }
 
+TEST_CASE_FIXTURE(Programs,
+                  "own checks: one early try of a test that then pauses shows no outage") {
+  write("ask", R"(ask() { (exec 3<>/dev/tcp/$1/6379 && echo >&3 && read <&3); }
+      ask $1 || { sleep 7; ask $1; }; true)");
+  write("s.json", R"({"about": "A test.", "recover_within_ms": 5000, "faults": [
+      {"at_ms": 100, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1}]})");
+  // The node needs 6 s for its restart, of which the last fault's own copies wait 5, or for ever.
+  for (const auto& [seconds, code] : {std::pair{"6", 0}, {"999", 1}}) {
+    make_server(R"(if (access("began", F_OK) == 0) sleep(atoi(argv[1])); creat("began", 0600);)",
+                "");
+    write("system.json", R"({"nodes": 1, "test": "bash {here}/ask {node}", "run": "./node )" +
+                             std::string(seconds) + "\"}");
+    CHECK_MESSAGE(run("$Q replay s.json system.json") == code, out, err);
+    if (code == 1) CHECK(says("no node answers the test"));
+  }
+}
+
 }  // namespace own_checks_test
