@@ -139,7 +139,8 @@ std::string ObservedOutput::group_prefix(Party machine, CommandId command,
                                         : role_of(roles_, NodeId(machine)).name;
   if (command.kind == CommandKind::test) role = command == kFinally ? "finally" : "test";
   if (command.kind == CommandKind::agree) role = "agree on " + role;
-  if (command.is_operators()) role = "operator on " + role;
+  if (command.kind == CommandKind::step) role = "ready on " + role;
+  if (command.kind == CommandKind::action) role = "operator on " + role;
   return reading::shown(program, kLongestProgramName) + " (" + role + "): ";
 }
 
