@@ -42,8 +42,8 @@ class TestMachine final : public LoneMachine {
   // Nothing unless it has stopped, and can be copied.
   std::optional<TestImage> image();
 
-  // So far. Only the last of a long output is kept.
-  std::string_view printed() const { return output_; }
+  // Only the last of a long output is kept.
+  std::string_view printed_so_far() const { return output_; }
   Outputs outputs() const;
   // Its disk, without what quorate and the framework have exchanged.
   FileSystem users_files() const;

@@ -221,7 +221,8 @@ std::unique_ptr<TestMachine> TestProgram::start(const Test& test, std::uint64_t 
   if (!options_.on_output) return machine;
   machine->on_output = options_.on_output;
   // What its image has printed; a further attempt does not repeat it.
-  if (exchanged.counting_loops.empty()) machine->on_output(STDOUT_FILENO, machine->printed());
+  if (exchanged.counting_loops.empty())
+    machine->on_output(STDOUT_FILENO, machine->printed_so_far());
   return machine;
 }
 

@@ -103,9 +103,9 @@ std::string test_scenario_text(const TestScenarioShape& shape) {
 
 ScenarioFormat::Keys test_keys() {
   using namespace reading;
-  constexpr std::size_t kLongestTestName = 4000;
+  constexpr std::size_t kLongestKeptName = 4000;
   return {
-      {inside<Scenario>(field("test", &TestKeys::test, text(1, kLongestTestName)), test_keys_of),
+      {inside<Scenario>(field("test", &TestKeys::test, text(1, kLongestKeptName)), test_keys_of),
        inside<Scenario>(field("speed", &TestKeys::speed, text(1, 16)), test_keys_of),
        inside<Scenario>(field("variables", &TestKeys::variables, text(1, 16)), test_keys_of),
        inside<Scenario>(field("preemptible", &TestKeys::is_preemptible, of_kind(ShapeKind::flag)),
