@@ -3,6 +3,7 @@
 #include <cxxabi.h>
 
 #include <cstdlib>
+#include <map>
 
 #include "sim/endings/go_names.h"
 #include "sim/endings/rust_names.h"
@@ -34,6 +35,23 @@ std::string demangled(const std::string& symbol) {
   for (std::size_t at = 0; (at = name.find(kAnonymous)) != name.npos;)
     name.erase(at, kAnonymous.size());
   return name.substr(0, name.find('('));
+}
+
+struct Symbol {
+  std::uint64_t address = 0, size = 0;
+  std::uint64_t name_at = 0;  // in the file
+};
+
+// Those of functions.
+std::vector<Symbol> symbols_of(const InstalledFile& file) {
+  std::vector<Symbol> all;
+  for (const auto& [table, names] : {std::pair{".symtab", ".strtab"}, {".dynsym", ".dynstr"}}) {
+    const std::uint64_t names_at = file.section(names).sh_offset;
+    for (const Elf64_Sym& symbol : items_of<Elf64_Sym>(file, file.section(table)))
+      if (ELF64_ST_TYPE(symbol.st_info) == STT_FUNC)
+        all.push_back({symbol.st_value, symbol.st_size, names_at + symbol.st_name});
+  }
+  return all;
 }
 
 }  // namespace
@@ -69,10 +87,10 @@ std::vector<FunctionRange> functions_named(const InstalledFile& file, std::strin
 }
 
 std::string symbol_at(const InstalledFile& file, std::uint64_t address) {
-  for (const auto& [table, names] : {std::pair{".symtab", ".strtab"}, {".dynsym", ".dynstr"}})
-    for (const Elf64_Sym& symbol : items_of<Elf64_Sym>(file, file.section(table)))
-      if (ELF64_ST_TYPE(symbol.st_info) == STT_FUNC && address - symbol.st_value < symbol.st_size)
-        return demangled(text_at(file, file.section(names).sh_offset + symbol.st_name));
+  static std::map<std::string, std::vector<Symbol>> by_file;  // Node.js has megabytes of them
+  if (!by_file.contains(file.path)) by_file.emplace(file.path, symbols_of(file));
+  for (const Symbol& symbol : by_file.at(file.path))
+    if (address - symbol.address < symbol.size) return demangled(text_at(file, symbol.name_at));
   return {};
 }
 

@@ -88,7 +88,13 @@ std::optional<Object> object_at(const Space& space, Address at) {
 }
 
 // The entry for the function that has this code. Static programs have no index of them.
-Address entry_for(const Space& space, const Object& object, Address code) {
+struct FrameEntry {
+  Address code = 0, entry = 0;  // as they were linked
+  std::uint32_t code_size = 0;
+};
+
+// Sorted by their code.
+std::vector<FrameEntry> entries_of(const Space& space, const Object& object) {
   struct Head {
     std::uint32_t size, to_common;  // 0: it is a common entry itself
     std::int32_t to_code;
@@ -97,6 +103,7 @@ Address entry_for(const Space& space, const Object& object, Address code) {
   // A large program has tens of thousands of entries, and each read is a system call.
   constexpr Address kMostAtOnce = 65'536;
   std::string bytes;
+  std::vector<FrameEntry> all;
   for (Address entry = object.frames, from = entry; entry + sizeof(Head) <= object.frames_end;) {
     if (entry + sizeof(Head) > from + bytes.size()) {
       bytes.resize(std::min(kMostAtOnce, object.frames_end - entry));
@@ -105,10 +112,23 @@ Address entry_for(const Space& space, const Object& object, Address code) {
     }
     Head head{};
     std::memcpy(&head, &bytes[entry - from], sizeof head);
-    if (head.to_common != 0 && code - (entry + 8 + head.to_code) < head.code_size) return entry;
+    if (const Address linked = entry - object.moved_by; head.to_common != 0 && head.code_size != 0)
+      all.push_back({linked + 8 + head.to_code, linked, head.code_size});
     entry += 4 + std::uint64_t{head.size};
   }
-  fail(ENOENT);
+  std::ranges::stable_sort(all, {}, &FrameEntry::code);
+  return all;
+}
+
+// To scan the entries anew for each address took an eighth of a short sweep of Node.js.
+Address entry_for(const Space& space, const Object& object, Address code) {
+  static std::map<std::string, std::vector<FrameEntry>> by_file;
+  if (!by_file.contains(object.path)) by_file.emplace(object.path, entries_of(space, object));
+  const std::vector<FrameEntry>& all = by_file.at(object.path);
+  const Address linked = code - object.moved_by;
+  const auto next = std::ranges::upper_bound(all, linked, {}, &FrameEntry::code);
+  require(next != all.begin() && linked - next[-1].code < next[-1].code_size, ENOENT);
+  return next[-1].entry + object.moved_by;
 }
 
 // How to find the caller's registers at one instruction of a function.
