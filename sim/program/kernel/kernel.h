@@ -103,8 +103,9 @@ struct Machine {
 struct MachineSettings {
   std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
   std::uint64_t memory_bytes = 2 * kGiB;
-  std::int64_t most_calls = kMostEvents;  // of all machines together
-  std::int64_t most_held_percent = 100;   // of the time, by the drawn holds of one fault
+  std::int64_t most_calls = kMostEvents;            // of all machines together
+  std::int64_t most_held_percent = 100;             // of the time, by the drawn holds of one fault
+  std::optional<Duration> longest_short_hold = {};  // only tests have long ones
   // A command that ends well and leaves a descendant has started a daemon, which takes its place.
   bool follows_daemons = true;
 };

@@ -14,7 +14,7 @@ struct LongHoldAim {
   enum Kind : std::uint8_t {
     kEndOfSleep,   // the thread's own sleep or timeout has run out
     kBesideTimer,  // that of another thread will run out soon
-    kWakeUp,       // the thread has just been started or woken
+    kWakeUp,       // the thread has just been started or woken, or has woken another
     kAnywhere,
     kKinds
   };

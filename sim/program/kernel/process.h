@@ -89,7 +89,9 @@ struct Thread {
   bool has_begun = false;     // it has been chosen to run
   int id = 0;
   int pid = 0;
-  Time held_until;  // by the fault `stall` or `preemption`
+  Time held_until;             // by the fault `stall` or `preemption`
+  bool has_long_hold = false;  // these two: see interpreter_lock.h
+  Duration rest_of_hold;
   Wait wait;
   Registers registers;
   Idleness idleness;

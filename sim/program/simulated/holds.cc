@@ -365,6 +365,8 @@ void Holder::hold(Hold hold) {
   for (Thread* const one : machine_.all_threads())
     if (one == &thread_ || (hold.is_whole && one->pid == thread_.pid))
       one->held_until = std::max(one->held_until, until);
+  const std::optional<Duration>& short_hold = kernel_.settings.longest_short_hold;
+  thread_.has_long_hold = short_hold && hold.for_us > short_hold->us() && !hold.is_whole;
   if (kernel_.hooks().is_traced) tell(hold);
   hold.wait_us = (now_ - holding_.began_at).us();
   hold.thread = thread_.id;

@@ -106,11 +106,13 @@ bool LongHoldPoint::after(const FinishedCall& call) {
       mix(thread_.registers.rip + call.number) + thread_.registers.rsp % kStackAlignment;
   const std::int64_t weight_of_sleep =
       kWeightOfNewPlace * std::min(call.waited, kWeightySleep).us() / kWeightySleep.us();
+  // Linux often gives the processor to the woken thread.
+  const bool has_woken = call.number == SYS_futex && call.result > 0;
   const bool is_loading = thread_.id == thread_.pid && !has_waited && is_of_loading(call.number);
   return (call.ends_sleep() && pass(LongHoldAim::kEndOfSleep, place, weight_of_sleep)) ||
          ((is_beside_timer() || has_own_timer(call) || has_sent(machine_, thread_, call)) &&
           pass(LongHoldAim::kBesideTimer, place, kWeightOfNewPlace)) ||
-         (has_waited && !call.has_timed_out &&
+         (((has_waited && !call.has_timed_out) || has_woken) &&
           pass(LongHoldAim::kWakeUp, place, kWeightOfNewPlace)) ||
          pass(LongHoldAim::kAnywhere, place, is_loading ? kWeightOfLoading : kWeightOfNewPlace);
 }

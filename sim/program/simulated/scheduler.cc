@@ -13,6 +13,7 @@
 #include "sim/program/simulated/breakpoints.h"
 #include "sim/program/simulated/computing.h"
 #include "sim/program/simulated/holds.h"
+#include "sim/program/simulated/interpreter_lock.h"
 #include "sim/program/simulated/meanwhile.h"
 #include "sim/run/cannot_run.h"
 
@@ -338,6 +339,7 @@ class Turn {
                       result == kRestarts ? std::optional(number) : std::nullopt);
     nap(thread, length);
     if (call.yields) thread.priority = 0;
+    if (has_waited) pass_on_interpreter_lock(machine_, process, thread, finished, now_);
     if (Holder holder(kernel_, machine_, machine_.stall, process, thread); holder.is_active())
       if (auto hold = holder.after_call(finished)) holder.hold(std::move(*hold));
     return thread.state == ThreadState::runs && !call.yields && !process.is_stopped &&

@@ -137,6 +137,7 @@ MachineTimes draw_machine_settings(Kernel& kernel, Machine& machine, const Speed
     return kernel.choice.in(range, Purpose::program_test, 1, nth);
   };
   kernel.settings.most_held_percent = 15;  // tests have tight timeouts
+  kernel.settings.longest_short_hold = kLongestShortHold;
   // With priorities a thread that computes would keep the others from their time slices.
   machine.has_priorities = drawn({0, 2}, 0) == 0 && !speed.computing_takes_time;
   machine.call_time = microseconds(drawn(speed.call_us, 1));

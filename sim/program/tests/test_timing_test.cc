@@ -221,6 +221,22 @@ unittest.main()
         1);
 }
 
+TEST_CASE_FIXTURE(Timing,
+                  "timing: a held thread of Python does not stop the others" * Needs{"python3"}) {
+  write("late.py", R"(import queue, threading, time
+started, done = queue.SimpleQueue(), []
+def work(): time.sleep(1); started.put(1); finish()
+def finish(): done.append(1)
+threading.Thread(target=work).start()
+started.get()
+time.sleep(0.02)
+assert done
+)");
+  CHECK(sweep("--seeds 2000 --without preemption --hold 100ms --fail-fast -- /usr/bin/python3 -S "
+              "late.py") == 1);
+  CHECK(says("is held for"));
+}
+
 TEST_CASE_FIXTURE(Timing, "timing: an event loop is late for its own timer") {
   compile_flaky(R"(#include <poll.h>
       int main(void) {
