@@ -70,10 +70,11 @@ void ProgramKind::plan_drills() {
   for (const std::string& clause : passing)
     unnoticed += (unnoticed.empty() ? "" : ", and ") + clause;
   drills_.clear();
-  for (auto& [scenario, report] : drill_scenarios(system_, scenarios_.front())) {
+  for (auto& [scenario, report, patient] : drill_scenarios(system_, scenarios_.front())) {
     report.detail = unnoticed;
-    drills_.push_back({scenario.name, report, own_checks});
+    drills_.push_back({scenario.name, report, own_checks, patient ? patient->name : ""});
     scenarios_.push_back(std::move(scenario));
+    if (patient) scenarios_.push_back(std::move(*patient));
   }
 }
 

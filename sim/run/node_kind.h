@@ -54,6 +54,8 @@ struct PlannedDrill {
   // The checks that the user has written, with the key of each. They run after Drill::promise has
   // had its chance.
   std::map<std::string, std::string> own_checks = {};
+  // If `scenario` saves time by a short wait, which may fail a slow system: one that does not.
+  std::string patient_scenario = {};
 };
 
 using ScenarioChange = std::function<void(Scenario&)>;

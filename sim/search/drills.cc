@@ -63,7 +63,7 @@ int weight_of(DrillOutcome outcome) {
 
 std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailures& known,
                                         const Jobs& jobs) {
-  const std::vector<PlannedDrill> planned = kind.drills();
+  std::vector<PlannedDrill> planned = kind.drills();
   std::vector<Scenario> scenarios;
   std::vector<reports::Drill> drills;
   std::vector<std::size_t> open;
@@ -74,6 +74,7 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailure
   }
   for (std::uint64_t nth = 0; nth < kSeedsPerDrill && !open.empty(); ++nth) {
     const std::vector<std::size_t> round = std::exchange(open, {});
+    std::vector<std::size_t> impatient;
     const auto order = [&](std::size_t i) -> RunOrder {
       const Scenario& scenario = scenarios[round[i]];
       return {scenario, scenario.seed + nth, {.checks_repeats = false}};
@@ -82,6 +83,11 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailure
       const RunOrder made = order(i);
       reports::Drill& drill = drills[round[i]];
       const DrillFinding found = finding_of(planned[round[i]], made.scenario, run, known);
+      if (found.is_new_bug && !planned[round[i]].patient_scenario.empty() &&
+          nth + 1 < kSeedsPerDrill) {
+        impatient.push_back(round[i]);
+        return true;
+      }
       if (++drill.runs == 1 || found.is_new_bug ||
           weight_of(found.outcome) > weight_of(drill.outcome)) {
         drill.outcome = found.outcome;
@@ -93,6 +99,10 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailure
       if (drill.is_missed() && !found.is_new_bug && !run.is_given_up()) open.push_back(round[i]);
       return true;
     });
+    for (const std::size_t one : impatient) {
+      scenarios[one] = find_scenario(kind, std::exchange(planned[one].patient_scenario, {}));
+      open.push_back(one);
+    }
   }
   return drills;
 }

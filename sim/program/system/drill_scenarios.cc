@@ -42,7 +42,13 @@ reports::Drill report_of(const System& system, DrillKind kind, const Role* role)
   return drill;
 }
 
-Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm& calm) {
+// The same run without the drill must pass, and jobs may take their time.
+bool has_hopeless_wait(const System& system, const reports::Drill& drill) {
+  return drill.kind == DrillKind::cut_off && !drill.promise.empty() && !system.has_jobs();
+}
+
+Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm& calm,
+                  bool is_patient) {
   JsonValue whole = parse_json(calm.text, calm.name);
   auto& keys = std::get<JsonObject>(whole.held);
   const std::string kind(to_text(drill.kind));
@@ -53,8 +59,7 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
           (drill.kind == DrillKind::cut_off ? " are cut off for good." : " lose their data."));
   set_member(keys, "drill", kind);
   if (!drill.role.empty()) set_member(keys, "drill_role", drill.role);
-  // The same run without the drill must pass, and jobs may take their time.
-  if (drill.kind == DrillKind::cut_off && !drill.promise.empty() && !system.has_jobs())
+  if (has_hopeless_wait(system, drill) && !is_patient)
     set_member(keys, "recover_within_ms", kFailoversOfHopelessWait * system.failover_ms);
   if (system.has_client) {
     auto& workload =
@@ -64,7 +69,9 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
     if (system.is_linearizable) set_member(workload, "keys", kWritesOfDrill);
     set_member(workload, "think_us", 1000 * system.failover_ms / kWritesOfDrill);
   }
-  return {"drill_" + kind + (drill.role.empty() ? "" : '_' + drill.role), json_text(whole), false};
+  return {std::string(is_patient ? "patient_" : "") + "drill_" + kind +
+              (drill.role.empty() ? "" : '_' + drill.role),
+          json_text(whole), false};
 }
 
 }  // namespace
@@ -80,7 +87,9 @@ std::vector<DrillScenario> drill_scenarios(const System& system, const Swarm& ca
   std::vector<DrillScenario> all;
   const auto add = [&](DrillKind kind, const Role* role) {
     const reports::Drill drill = report_of(system, kind, role);
-    all.push_back({scenario_of(system, drill, calm), drill});
+    all.push_back({scenario_of(system, drill, calm, false), drill});
+    if (has_hopeless_wait(system, drill))
+      all.back().patient = scenario_of(system, drill, calm, true);
   };
   add(DrillKind::cut_off, nullptr);
   // The key `drills` can't excuse a promise.

@@ -1,6 +1,7 @@
 // The drills of a system, and the scenario of each (sim/docs/drills.md).
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "sim/program/system/system.h"
@@ -10,7 +11,8 @@ namespace quorate::sim::program {
 
 struct DrillScenario {
   Swarm scenario;
-  reports::Drill report;  // without an outcome
+  reports::Drill report;              // without an outcome
+  std::optional<Swarm> patient = {};  // see PlannedDrill
 };
 
 // Those of the whole system come first. `calm` is the system's scenario without faults.

@@ -29,6 +29,13 @@ const std::string kChecksOfRoles = R"("clients_ask": "front", "test": "./store t
     "finally": "./ask {address:db} 'read kept' 'ok yes'",
     "roles": {"db": {"init": "./ask {address} 'write kept yes' ok"}, "front": {},)";
 
+TEST_CASE_FIXTURE(Drills, "drills: a system that takes long to start gets all of its time") {
+  write("system.json", R"({"run": "sh -c 'sleep 4; exec {here}/store serve none'", )" +
+                           std::string(kClient) + '}');
+  CHECK(run("$Q sweep calm --system system.json --seeds 2 --jobs 1") == 0);
+  CHECK(says("cut off for good: noticed by eventually_serves"));
+}
+
 TEST_CASE_FIXTURE(Drills, "drills: a node that fails after its loss of data gets no extra load") {
   write("system.json", R"({"restarts": true, "run":
       "sh -c '[ -e once ] || { touch once; exit 1; }; exec {here}/store serve none'", )" +
