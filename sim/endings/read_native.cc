@@ -6,6 +6,15 @@ namespace quorate::sim::endings {
 namespace {
 
 // "a.c:3:5: runtime error: ...". The program goes on, unless it was compiled not to recover.
+// "runtime error: " is also what many programs call their own errors. These words are the
+// sanitizer's, and each of its messages has some.
+bool is_worded_as_undefined(std::string_view message) {
+  return has_any(message, {"type '", "of type ", "in type ", "null pointer", "pointer overflow",
+                           "overflowed to", "division by zero", "shift exponent", "left shift of",
+                           "execution reached", "variable length array", "passing zero to",
+                           "misaligned address", "byte alignment"});
+}
+
 void read_undefined_behaviour(const Output& output, std::size_t at, Causes& found) {
   const std::string source = source_in(output[at]), column = between(output[at], source, " ");
   if (source.empty() || !has_any(output[at], {source + column + " runtime error: "})) return;
@@ -13,6 +22,7 @@ void read_undefined_behaviour(const Output& output, std::size_t at, Causes& foun
   while (output.is_indented(finding.end) || output[finding.end].starts_with("SUMMARY: Undefined"))
     ++finding.end;
   found.push_back(finding);
+  if (!is_worded_as_undefined(between(output[at], " runtime error: "))) return;
   finding.kind = Cause::Kind::memory_fault;
   finding.certainty = Certainty::possible;
   finding.exit_code = 1;

@@ -83,6 +83,7 @@ void NodeLives::halt(NodeId node, const std::string& why) {
 void NodeLives::stop(NodeId node) {
   if (!is(node, NodeState::up) && !is(node, NodeState::resting)) return;
   enter(node, NodeState::stopping, microseconds(kFailoversToStop * failover_.us()));
+  run_.output.forget_node(node.value());  // it has outlived all that it has reported
   run_.machines.ask_to_stop(node);
   run_.machines.arm();
 }
@@ -209,7 +210,7 @@ void NodeLives::judge_exit(Party machine, Exit exit) {
 
 bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
   const Steadiness& own = all_[node].steadiness;
-  return own.is_job_since(faults_over_at) ||
+  return (own.is_job_since(faults_over_at) && !own.has_failed()) ||
          (is(node, NodeState::up) &&
           own.has_run_long_enough(run_.status.started_at(node), run_.world.now()));
 }

@@ -1,7 +1,8 @@
 // Tells a node that stays up from one that keeps ending, by the ends that were excused.
 //
 // After a failure a node must run clearly longer than it had run before that failure. Otherwise a
-// command that gives up after a timeout at each start would seem to be up.
+// command that gives up after a timeout at each start would seem to be up. Likewise a periodic job
+// must succeed more often in a row than it had, or one that fails whenever it has work would pass.
 #pragma once
 
 #include <quorate/units.h>
@@ -29,7 +30,10 @@ class Steadiness {
     if (child_failed_at_ >= started_at) {
       interval_ = now - started_at;
     } else if (has_succeeded) {
-      forget();
+      if (++successes_ >= needed_successes_) {
+        failures_in_a_row_ = 0;
+        interval_ = {};
+      }
       job_began_at_ = started_at;
     } else {
       failed_after(now - started_at);
@@ -38,6 +42,8 @@ class Steadiness {
   void failed_after(Duration interval) {
     failures_in_a_row_ = interval >= needed() ? 1 : failures_in_a_row_ + 1;
     interval_ = interval;
+    if (successes_ > 0) needed_successes_ = std::min(successes_ * 3 / 2 + 2, kMostNeededSuccesses);
+    successes_ = 0;
     job_began_at_.reset();
   }
   // It has ended for a reason that a restart removes.
@@ -57,6 +63,8 @@ class Steadiness {
   bool has_failed_repeatedly() const { return failures_in_a_row_ > 1; }
 
  private:
+  static constexpr int kMostNeededSuccesses = 12;
+
   Duration needed() const {
     return least_ + std::min(microseconds(interval_.us() * 3 / 2), most_margin_);
   }
@@ -64,6 +72,7 @@ class Steadiness {
   Duration least_, most_margin_;
   Duration interval_;  // that it had run for before its last failure
   int failures_in_a_row_ = 0;
+  int successes_ = 0, needed_successes_ = 1;  // in a row
   std::optional<Time> child_failed_at_, job_began_at_;
 };
 

@@ -20,7 +20,9 @@ endings::Termination termination_of(const Exit& exit) {
   const int code = WIFEXITED(exit.status) ? WEXITSTATUS(exit.status) : 0, passed_on = code - 128;
   if (exit.crash.signal != 0) return {exit.crash.signal, code};
   if (!WIFEXITED(exit.status)) return {WTERMSIG(exit.status), code};
-  return {!exit.is_child && passed_on > 0 && passed_on <= SIGTERM ? passed_on : 0, code};
+  if (exit.is_child || passed_on <= 0 || passed_on > SIGTERM) return {0, code};
+  const bool is_crash = endings::is_wild(passed_on) || endings::is_abort(passed_on);
+  return {is_crash && exit.sees_crashes ? 0 : passed_on, code};
 }
 
 Ending ending_of(const Exit& exit, const std::optional<endings::Cause>& cause) {
@@ -30,8 +32,8 @@ Ending ending_of(const Exit& exit, const std::optional<endings::Cause>& cause) {
   // An exception leaves the exit code to the code that catches it.
   const bool counts = cause && (fits(*cause, end) || (!cause->exit_code && !cause->may_abort));
   const Kind kind = counts ? cause->kind : Kind::error;
-  if (endings::is_wild(signal))
-    return signal == SIGPIPE ? Ending::broken_pipe : Ending::memory_fault;
+  if (signal == SIGPIPE) return WIFEXITED(exit.status) ? Ending::other_code : Ending::broken_pipe;
+  if (endings::is_wild(signal)) return Ending::memory_fault;
   if (endings::is_abort(signal))
     return kind == Kind::memory_fault ? Ending::memory_fault : Ending::failed_assertion;
   if (signal != 0) return Ending::killed;

@@ -14,7 +14,7 @@ enum class Ending : std::uint8_t {
   code_one,          // with 1
   other_code,        // with any other
   killed,            // by a signal that is no crash, such as SIGTERM
-  broken_pipe,       // by SIGPIPE
+  broken_pipe,       // by its own SIGPIPE, not a child's
   failed_assertion,  // also abort(), and a panic of its own
   memory_fault,      // a segfault or the like, even if a handler or a runtime has made it an exit
 };
@@ -38,7 +38,8 @@ struct ProcessEnd {
 
 Owner owner_of(const Exit& exit);
 
-// Shells and the JVM pass a signal on as 128 + its number, which counts as that signal.
+// Shells and the JVM pass a signal on as 128 + its number, which counts as that signal. But any
+// program may exit with such a code, so it is no crash where none was seen.
 endings::Termination termination_of(const Exit& exit);
 
 // The cause counts only if it fits the exit, and can only make the ending graver.

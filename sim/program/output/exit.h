@@ -19,6 +19,8 @@ struct Exit {
   // Of the last descendant that has failed without a parent to wait for it, as a daemon does that
   // ends before the command which has started it. 0: there is none.
   int status_of_orphan = 0;
+  // Whether `crash` would show a child's signal. If not, only the exit code hints at one.
+  bool sees_crashes = true;
 };
 
 }  // namespace quorate::sim::program

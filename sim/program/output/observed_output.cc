@@ -99,6 +99,12 @@ void ObservedOutput::forget(Party machine) {
   std::erase_if(printed_, [&](const auto& entry) { return entry.first.first == machine; });
 }
 
+void ObservedOutput::forget_node(Party machine) {
+  std::erase_if(printed_, [&](const auto& entry) {
+    return entry.first.first == machine && entry.first.second.is_of_node();
+  });
+}
+
 endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit) const {
   const auto found = printed_.find({machine, exit.command});
   if (found == printed_.end() || (exit.is_child && found->second.speaker != exit.name)) return {};

@@ -30,6 +30,8 @@ class ObservedOutput {
 
   void hear(Party machine, CommandId command, std::string_view process, std::string_view line);
   void forget(Party machine);
+  // Only what the commands of `run` have printed.
+  void forget_node(Party machine);
 
   ProcessEnd process_end(Party machine, const Exit& exit) const;
   // "redis-server on node-1 has exited with code 1; it has said: ..."

@@ -139,6 +139,7 @@ std::set<Party> Rack::report(ProgramEvents& to) {
                                                   command.exit.command == kFinally);
       if (!has_ended || std::exchange(command.is_reported, true)) continue;
       if (command.channel) command.channel->receive();
+      command.exit.sees_crashes = false;
       to.exited(party, command.exit);
       heard.insert(party);
     }

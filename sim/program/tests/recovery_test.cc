@@ -28,15 +28,40 @@ TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not excuse a command that
   const std::string keys = R"("restarts": true, "finally": "true")";
   for (const char* again :
        {"exit 1", "sleep 1; exit 1", "kill -ABRT $$", "{here}/node | cat; exit 0",
-        "sh -c \\\"exit 1\\\" & exec sleep 0.1", "while :; do {here}/node; sleep 0.1; done"}) {
+        "sh -c \\\"exit 1\\\" & exec sleep 0.1", "while :; do {here}/node; sleep 0.1; done",
+        "rm b || { touch b; exit 0; }; exit 1"}) {
     CAPTURE(again);
     CHECK(replay(node_that(again, keys), kCrash) == 1);
     CHECK(says("eventually_up"));
     CHECK(says("node-1 keeps ending"));
   }
-  // A periodic job, and a command that fails twelve times and then stays up.
-  for (const char* again : {"exit 0", "echo >>n; [ $(wc -l <n) -gt 12 ] || exit 1"})
+  // A periodic job, one that fails once, and a command that fails twelve times and then stays up.
+  for (const char* again : {"exit 0", "echo >>n; [ $(wc -l <n) != 3 ]; exit",
+                            "echo >>n; [ $(wc -l <n) -gt 12 ] || exit 1"})
     CHECK_MESSAGE(replay(node_that(again, keys), kCrash) == 0, again, out);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: what only looks like a crash is excused as an exit") {
+  for (const std::string end :
+       {"exit 139", "exit 141", "bash -c \\\"set -o pipefail; yes | true\\\"; exit",
+        "echo kv.c:25:3: runtime error: no answer; exit 1"})
+    CHECK_MESSAGE(replay(node_that("mkdir once && { " + end + "; }",
+                                   R"("restarts": true, "finally": "true")"),
+                         kCrash) == 0,
+                  end, out, err);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a report from before SIGTERM is not why a node has ended" *
+                                Needs{"/usr/bin/python3"}) {
+  write("node.py", R"(import signal, sys, time, traceback
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+try: assert False, "an optional setting"
+except AssertionError: traceback.print_exc()
+time.sleep(9999)
+)");
+  CHECK(replay(R"({"nodes": 1, "run": "/usr/bin/python3 -S ./node.py", "finally": "true"})",
+               R"({"at_ms": 500, "fault": "stop", "node": "node-1", "restart_after_ms": 5})") == 0);
+  CHECK(says("after SIGTERM"));
 }
 
 TEST_CASE_FIXTURE(Recovery,
