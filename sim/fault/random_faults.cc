@@ -80,7 +80,12 @@ class Drawer {
 
   // Draws a role, and then the fault as if that role were the whole cluster.
   [[gnu::noinline]] void one_in_role(std::uint64_t nth, std::vector<PlannedFault>& to) const {
-    const NodeSet exposed = exposed_to(scenario_.roles, spec_.fault);
+    // Two nodes have no two majorities, so their seesaw would only be a costly loop of restarts.
+    const NodeSet exposed = exposed_to(scenario_.roles, spec_.fault) &
+                            nodes_where(scenario_.roles, [this](const Role& role) {
+                              return spec_.fault != FaultKind::seesaw || count_of(role.nodes) > 2;
+                            });
+    if (exposed == 0) return;
     const NodeSet preferred =
         exposed & nodes_where(scenario_.roles, [&](const Role& role) {
           const auto is_offered = [&](const std::string& name) {
