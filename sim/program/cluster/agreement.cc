@@ -101,12 +101,13 @@ bool Agreement::compare(bool is_overdue) {
       (is_running && now < round_at_ + milliseconds(run_.scenario.recover_within_ms)))
     return false;
   const ObservedOutput::Failure failure = disagreements();
-  const std::string& problem = failure.sentence;
-  const bool is_void = !problem.empty() && is_cut_short();
-  rounds_cut_short_ += is_void ? 1 : 0;
-  if (problem.empty()) {
+  const bool is_cut = std::ranges::any_of(run_.system.roles,
+                                          [this](const Role& role) { return is_cut_short(role); });
+  const bool is_agreed = failure.sentence.empty() && !is_cut;
+  rounds_cut_short_ += is_cut ? 1 : 0;
+  if (is_agreed) {
     count_agreement();
-  } else if (is_overdue && is_void) {
+  } else if (is_overdue && failure.sentence.empty()) {
     of_any_role_.why_none = "a node ends each time before it is over, or is not there for it";
     run_.remark("`agree` was not judged: " + of_any_role_.why_none);
   } else if (is_overdue) {
@@ -115,15 +116,15 @@ bool Agreement::compare(bool is_overdue) {
   }
   round_at_ = now + microseconds((now - began_at_).us() / 2);
   statements_.clear();
-  return problem.empty() || is_overdue;
+  return is_agreed || is_overdue;
 }
 
 // A command has not succeeded on a node that has ended meanwhile, or that has yet to start again.
-bool Agreement::is_cut_short() const {
-  return std::ranges::any_of(statements_, [this](const auto& entry) {
+bool Agreement::is_cut_short(const Role& role) const {
+  return std::ranges::any_of(statements_of(role), [this](const auto& entry) {
     const NodeId node(entry.first);
-    return entry.second.error != "" && (run_.status.emptied_at(node) > round_at_ ||
-                                        run_.status.state(node) == NodeState::resting);
+    return entry.second->error != "" && (run_.status.emptied_at(node) > round_at_ ||
+                                         run_.status.state(node) == NodeState::resting);
   });
 }
 
@@ -139,7 +140,7 @@ ObservedOutput::Failure Agreement::disagreements() const {
   ObservedOutput::Failure all;
   for (const Role& role : run_.system.roles) {
     const std::string sentence = disagreement(role);
-    if (sentence.empty()) continue;
+    if (sentence.empty() || is_cut_short(role)) continue;
     if (!run_.system.has_roles) return {sentence, ""};
     const bool has_outputs = std::ranges::all_of(
         statements_of(role), [](const auto& one) { return one.second->error == ""; });

@@ -48,7 +48,7 @@ class Agreement {
   Statements statements_of(const Role& role) const;
   ObservedOutput::Failure disagreements() const;
   std::string disagreement(const Role& role) const;
-  bool is_cut_short() const;
+  bool is_cut_short(const Role& role) const;
   void count_agreement();
 
   const ProgramRun run_;
