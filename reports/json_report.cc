@@ -88,6 +88,7 @@ void map_observation(const JsonMapping& json, Observation& one, std::uint64_t& c
   one.kind = observation_kind(word).value_or(Observation::Kind::remark);  // of a later release
   if (json.has("text", !one.text.empty())) json["text"].text(one.text);
   if (json.has("last_words", !one.last_words.empty())) json["last_words"].text(one.last_words);
+  if (json.has("abort", one.is_unprovoked_abort)) json["abort"].flag(one.is_unprovoked_abort);
   if (one.kind == Observation::Kind::site) json["fault"].text(one.fault);
   if (one.kind == Observation::Kind::failover) {
     json["took_ms"].count(one.took_ms);

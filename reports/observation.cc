@@ -104,6 +104,12 @@ std::vector<std::string> unstruck_sites(const Observations& all) {
   return lines;
 }
 
+std::string excused_aborts_text(const Observations& all) {
+  std::uint64_t aborts = 0;
+  for (const auto& [one, count] : all) aborts += one.is_unprovoked_abort ? count : 0;
+  return aborts == 0 ? "" : "`restarts` has excused " + counted(aborts, "abort");
+}
+
 std::string ends_text(const Observations& all, std::size_t most_lines) {
   using enum Observation::Kind;
   return most_frequent(all, client_failure, "The client ended with an error ", most_lines) +

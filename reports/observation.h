@@ -27,10 +27,11 @@ struct Observation {
 
   Kind kind = Kind::remark;
   std::string text = {};
-  std::string last_words = {};  // of an excused end, without what varies from run to run
-  std::uint32_t took_ms = 0;    // of a failover, rounded
-  std::uint32_t stated_ms = 0;  // the system's failover_ms
-  std::string fault = {};       // of a site: the kind that aims at it
+  std::string last_words = {};       // of an excused end, without what varies from run to run
+  std::uint32_t took_ms = 0;         // of a failover, rounded
+  std::uint32_t stated_ms = 0;       // the system's failover_ms
+  std::string fault = {};            // of a site: the kind that aims at it
+  bool is_unprovoked_abort = false;  // of an end: an abort that only `restarts` excuses
 
   friend auto operator<=>(const Observation&, const Observation&) = default;
 };
@@ -53,6 +54,9 @@ std::optional<Observation> observation_named(std::string_view probe);
 std::string struck_sites_text(const Observations& all);
 // "crash: NAME"
 std::vector<std::string> unstruck_sites(const Observations& all);
+
+// "`restarts` has excused 7 aborts". Empty if it has excused none.
+std::string excused_aborts_text(const Observations& all);
 
 // Paragraphs on the most frequent ends of clients and of nodes. Empty if there are none.
 std::string ends_text(const Observations& all, std::size_t most_lines);

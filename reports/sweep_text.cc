@@ -139,9 +139,12 @@ class SweepText {
                                                         : drills_text(sweep_, options_.details);
   }
 
-  std::string with_missed_drills(std::string line) const {
-    const std::string missed = missed_drills_text(sweep_);
-    return missed.empty() ? line : line.insert(line.size() - 1, ", but " + missed);
+  std::string with_caveats(std::string line) const {
+    const char* joint = ", but ";
+    for (const std::string& caveat :
+         {missed_drills_text(sweep_), excused_aborts_text(sweep_.observations)})
+      if (!caveat.empty()) line.insert(line.size() - 1, std::exchange(joint, "; and ") + caveat);
+    return line;
   }
 
   std::string verdict() const {
@@ -160,7 +163,7 @@ class SweepText {
                              (known == 0 ? "" : " but known failures in " + grouped(known)) + '\n';
     const std::string passed = painted("passed", Paint::good, options_.colour);
     switch (verdict_of(sweep_)) {
-      case SweepVerdict::passed: return passed + ": " + with_missed_drills(runs);
+      case SweepVerdict::passed: return passed + ": " + with_caveats(runs);
       case SweepVerdict::interrupted: return passed + " so far: " + runs;
       case SweepVerdict::violated: return alarm("VIOLATED") + "by a kept failure; in " + runs;
       default: return alarm(word_for(verdict_of(sweep_))) + runs;

@@ -13,7 +13,7 @@ void members(sim::Packing& each, CycleStep& of) {
 }
 void members(sim::Packing& each, Clue& of) { each(of.words, of.event, of.at_us, of.stack); }
 void members(sim::Packing& each, Observation& of) {
-  each(of.kind, of.text, of.last_words, of.took_ms, of.stated_ms, of.fault);
+  each(of.kind, of.text, of.last_words, of.took_ms, of.stated_ms, of.fault, of.is_unprovoked_abort);
 }
 void members(sim::Packing& each, SettingsEvidence& of) {
   each(of.runs, of.runs_with_any, of.why_none);

@@ -72,6 +72,9 @@ long sys_bind(Call& call, int descriptor, Address at, unsigned size) {
 long sys_listen(Call& call, int descriptor, int backlog) {
   Socket& socket = socket_of(call, descriptor);
   call.kernel.network.listen(socket, backlog);
+  call.process.has_listened = true;
+  if (call.process.command.is_of_node())
+    call.machine.has_listened = call.machine.has_listened_since_start = true;
   socket.pid = call.process.pid;
   return 0;
 }

@@ -22,8 +22,8 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   if (may_retry && !node.is_overdue) return Judgement::newcomer;
   if (node.had_disk_error) return Judgement::disk_error;
   if (!node.restarts) return may_retry ? Judgement::keeps_ending : Judgement::violation;
-  return node.is_overdue && ending != Ending::success ? Judgement::keeps_ending
-                                                      : Judgement::restarts;
+  const bool has_failed = ending != Ending::success || node.is_failed_server;
+  return node.is_overdue && has_failed ? Judgement::keeps_ending : Judgement::restarts;
 }
 
 }  // namespace

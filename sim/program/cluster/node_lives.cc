@@ -176,6 +176,8 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
   if (end.owner == Owner::test && end.ending != Ending::memory_fault) return Judgement::ordinary;
   Circumstances now = run_.status.circumstances(machine);
   now.may_need_more = now.may_need_more || run_.machines.has_just_refused_option(machine);
+  now.is_failed_server =
+      end.owner == Owner::node && run_.machines.has_given_up_listening(NodeId(machine));
   const Judgement judgement = judge_end(end, now);
   if (judgement == Judgement::no_verdict)
     throw CannotRun(output.words_of(machine, exit) + run_.machines.caveat());
@@ -188,7 +190,8 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
     if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
     run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash);
   } else if (judgement != Judgement::ordinary) {
-    run_.count_excuse(judgement, output.summary_of(machine, exit));
+    run_.count_excuse(judgement, output.summary_of(machine, exit),
+                      judgement == Judgement::restarts && end.ending == Ending::failed_assertion);
     if (end.ending != Ending::success) excused_errors_.insert(output.summary_of(machine, exit));
   }
   return judgement;
@@ -253,10 +256,11 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
     run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
     return run_.machines.arm();
   }
-  if (judgement == Judgement::restarts && exit.status != 0) failed_at_ = run_.world.now();
+  const bool has_succeeded = exit.status == 0 && !run_.machines.has_given_up_listening(node);
+  if (judgement == Judgement::restarts && !has_succeeded) failed_at_ = run_.world.now();
   if (judgement == Judgement::restarts || judgement == Judgement::newcomer)
     life.steadiness.ended(run_.status.started_at(node), run_.world.now(),
-                          judgement == Judgement::restarts && exit.status == 0);
+                          judgement == Judgement::restarts && has_succeeded);
   else
     life.steadiness.forget();
   if (judgement == Judgement::violation || judgement == Judgement::keeps_ending ||

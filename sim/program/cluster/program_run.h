@@ -23,9 +23,11 @@ struct ProgramRun {
     observations[{Observation::Kind::remark, std::move(sentence)}] = 1;
   }
   // For the summary. `summary`: see ObservedOutput::summary_of().
-  void count_excuse(Judgement excuse, std::string summary) const {
-    ++observations[{Observation::Kind::excused_end, std::string(reason_of(excuse)),
-                    std::move(summary)}];
+  void count_excuse(Judgement excuse, std::string summary, bool is_unprovoked_abort = false) const {
+    ++observations[{.kind = Observation::Kind::excused_end,
+                    .text = std::string(reason_of(excuse)),
+                    .last_words = std::move(summary),
+                    .is_unprovoked_abort = is_unprovoked_abort}];
   }
   // Between two tries of something that has `recover_within_ms` from `began_at` on. Pauses grow
   // with the wait, so that a long one stays cheap, and shrink again towards its limit.

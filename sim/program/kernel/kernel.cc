@@ -44,6 +44,25 @@ void note_orphan(Machine& machine, const Process& orphan) {
       process.status_of_orphan = *orphan.status;
 }
 
+bool is_server(const Process& process) {
+  return process.has_listened || process.session != Process::kInit;
+}
+
+// A start script may leave helpers behind, besides its daemon. Which is which shows only later.
+void prefer_server_as_heir(Machine& machine, CommandId command) {
+  Process* heir = nullptr;
+  Process* server = nullptr;
+  for (auto& [pid, process] : machine.processes) {
+    if (process.status || process.command != command) continue;
+    if (process.is_heir) heir = &process;
+    if (server == nullptr && process.parent == Process::kInit && is_server(process))
+      server = &process;
+  }
+  if (heir == nullptr || server == nullptr || is_server(*heir)) return;
+  heir->is_main = heir->is_heir = false;
+  server->is_main = server->is_heir = true;
+}
+
 }  // namespace
 
 Limit limit_of(const Process& process, int resource) {
@@ -325,6 +344,7 @@ void Kernel::end_thread(Machine& machine, Thread& thread, int status) {
 
 void Kernel::end_process(Machine& machine, Process& process, int status) {
   if (process.status) return;
+  if (process.parent == Process::kInit) prefer_server_as_heir(machine, process.command);
   process.status = status;
   if (const int signal = process.crash_of_child.signal;
       signal != 0 && status == W_EXITCODE(128 + signal, 0))
@@ -383,10 +403,10 @@ void Kernel::tell_parent(Machine& machine, Process& process) {
 
 void Kernel::end_command(Machine& machine, const Process& process) {
   for (auto& [pid, other] : machine.processes) {
-    if (!settings.follows_daemons || process.command == kFinally || *process.status != 0 ||
+    if (!settings.follows_daemons || !process.command.may_be_daemon() || *process.status != 0 ||
         process.crash.signal != 0 || other.status || other.command != process.command)
       continue;
-    other.is_main = true;
+    other.is_main = other.is_heir = true;
     return;
   }
   hooks_->exited(machine.party, {process.command, *process.status, process.name, process.crash,
@@ -406,7 +426,7 @@ void Kernel::bury(Machine& machine) {
 
 void Kernel::kill_all(Machine& machine) {
   for (auto& [pid, process] : machine.processes) {
-    process.is_main = false;
+    process.is_main = process.is_heir = false;
     process.parent = Process::kInit;
   }
   for (auto& [pid, process] : machine.processes) end_process(machine, process, SIGKILL);

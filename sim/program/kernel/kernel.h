@@ -60,8 +60,9 @@ struct Machine {
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes
   int last_pid = 0;
-  int starts = 0;            // of its node
-  bool has_written = false;  // to its disk, since the set-up
+  int starts = 0;                                               // of its node
+  bool has_written = false;                                     // to its disk, since the set-up
+  bool has_listened = false, has_listened_since_start = false;  // a process of its node
   std::optional<LastWrite> last_write;
   std::optional<Time> refused_option_at;  // of a socket, as it is not simulated
   std::set<FileNumber> untold_of_disk;    // open files through which syncfs() reports a failed sync

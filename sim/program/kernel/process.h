@@ -153,6 +153,8 @@ struct Process {
   int session = 0;
   CommandId command;          // among those of its machine: the one that it descends from
   bool is_main = false;       // its end is the end of that command
+  bool is_heir = false;       // it has become that as a daemon, when its parent had exited
+  bool has_listened = false;  // on a socket; or an ancestor had, before the fork
   std::optional<int> status;  // as wait() gives it, once it has ended
   Stack crash, crash_of_child;
   int status_of_orphan = 0;                         // of a main process, for its Exit

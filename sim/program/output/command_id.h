@@ -21,6 +21,8 @@ struct CommandId {
   int number = 0;  // among those of its kind
 
   bool is_of_node() const { return kind == CommandKind::node; }
+  // Whether it lasts, after an exit with 0, for as long as the processes that it has left behind.
+  bool may_be_daemon() const { return is_of_node() || kind == CommandKind::client; }
   // Whether the test has the other end of its standard input, and of its standard output.
   bool has_input_channel() const { return kind == CommandKind::client; }
   bool has_output_channel() const { return has_input_channel() || kind == CommandKind::agree; }

@@ -136,7 +136,7 @@ std::set<Party> Rack::report(ProgramEvents& to) {
         heard.insert(party);
       }
       const bool has_ended = command.pid == 0 && (command.exit.status != 0 || !command.listener ||
-                                                  command.exit.command == kFinally);
+                                                  !command.exit.command.may_be_daemon());
       if (!has_ended || std::exchange(command.is_reported, true)) continue;
       if (command.channel) command.channel->receive();
       command.exit.sees_crashes = false;

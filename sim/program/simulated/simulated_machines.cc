@@ -18,6 +18,7 @@ bool runs_for_node(const Process& process) {
 void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
   hooks_.forget_connections(node);
   hooks_.sites().started(node);
+  at(node.value()).has_listened_since_start = false;
   hooks_.record({RecordedRun::Change::Kind::start, now(), node.value()});
   bed_.start_node(kernel(), node.value(), commands);
 }
@@ -68,7 +69,7 @@ void SimulatedMachines::restart_command(NodeId node, const SystemCommand& comman
   Machine& machine = at(node.value());
   for (auto& [pid, process] : machine.processes) {
     if (process.command != id) continue;
-    process.is_main = false;
+    process.is_main = process.is_heir = false;
     kernel().end_process(machine, process, SIGKILL);
   }
   Kernel::bury(machine);

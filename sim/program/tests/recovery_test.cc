@@ -64,6 +64,36 @@ time.sleep(9999)
   CHECK(says("after SIGTERM"));
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: a server that only exits with 0 is no periodic job") {
+  make_server(R"(if (mkdir("lock", 0700)) return 0;)", "");
+  CHECK(replay(R"({"nodes": 1, "run": "./node", "restarts": true, "finally": "true"})", kCrash) ==
+        1);
+  CHECK(says("node-1 keeps ending"));
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: the last line has the aborts that `restarts` has excused") {
+  REQUIRE(replay(node_that("mkdir once && kill -ABRT $$", R"("restarts": true, )" + kKnocks),
+                 kCrash) == 0);
+  CHECK(run("$Q sweep s.json --system system.json --seeds 2 | tail -n 1") == 0);
+  CHECK(says("but `restarts` has excused 2 aborts"));
+}
+
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a child that is left behind counts only if it is the daemon") {
+  const std::string leaves = R"("sh -c '(sleep 0.1; exit 1) & sleep 999 & echo same'")";
+  for (const std::string key : {"test", "agree", "ready", "init"})
+    CHECK_MESSAGE(replay(R"({"nodes": 2, "run": "sleep 9999", "finally": "true", ")" + key +
+                             "\": " + leaves + '}',
+                         kCrash) == 0,
+                  key, out, err);
+  make_server(R"(if (fork()) return 0; alarm(atoi(argv[1]));)", "");
+  for (const auto& [script, code] :
+       {std::pair{"(sleep 0.2; exit 1) & {here}/node 999", 0}, {"sleep 999 & {here}/node 1", 1}})
+    CHECK(replay(R"({"nodes": 1, "finally": "sleep 2", "run": "sh -c ')" + std::string(script) +
+                     "'\"}",
+                 kCrash) == code);
+}
+
 TEST_CASE_FIXTURE(Recovery,
                   "recovery: a role that never stays up is a mistake of the system file") {
   write("system.json", R"({"finally": "true", "roles": {"db": {"run": "sleep 9999"},
