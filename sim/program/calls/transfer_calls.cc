@@ -171,9 +171,14 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
   Contents before = may_tear ? call.disk.at(inode).data : Contents();
   const long size = write_to_disk(call, inode, at, from.gather(0, from.size()));
   if (may_tear && std::cmp_equal(size, from.size()) && (own_flags & (RWF_DSYNC | RWF_SYNC)) == 0)
-    call.machine.last_write = {
-        call.process.pid,  inode, at, from.size(), std::move(before), call.kernel.calls,
-        call.kernel.slices};
+    call.machine.last_write = {call.process.pid,
+                               inode,
+                               at,
+                               from.size(),
+                               std::move(before),
+                               call.kernel.calls,
+                               call.kernel.slices,
+                               offset ? 0 : file.number};
   if (!offset) on_disk.position = at + size;
   const auto scope = scope_of_write(file.flags, own_flags, at, size);
   if (!scope && (file.flags & O_DIRECT) != 0)

@@ -137,12 +137,9 @@ void NodeLives::invite(NodeId node, Duration within) {
     enter(node, NodeState::resting, within);
 }
 
-void NodeLives::restart_after_error(NodeId node, Time before, const std::string& why) {
+void NodeLives::restart_if_harmed(NodeId node, Time before, const std::string& why) {
   if (is(node, NodeState::up) && run_.status.disk_error_at(node) <= before)
     halt(node, why + "its disk has had an error");
-}
-
-void NodeLives::restart_after_lost_process(NodeId node, Time before, const std::string& why) {
   if (is(node, NodeState::up) && run_.status.lost_process_at(node) <= before)
     halt(node, why + "it has lost a process");
 }

@@ -33,10 +33,9 @@ class NodeLives {
   // While they are suspended, periodic jobs are not started again. Each start of a node kills all
   // else on its machine.
   void suspend_jobs(bool is_so) { are_jobs_suspended_ = is_so; }
-  // Halts the node, if it has had an error of its disk at or before that time.
+  // Halts the node, if it has had an error of its disk or lost a process, at or before that time.
   // `why` begins the line of the trace.
-  void restart_after_error(NodeId node, Time before, const std::string& why);
-  void restart_after_lost_process(NodeId node, Time before, const std::string& why);  // likewise
+  void restart_if_harmed(NodeId node, Time before, const std::string& why);
 
   // ---- events
 

@@ -149,8 +149,8 @@ void ProgramCluster::happened(const Happening& /*happening*/) {
 void ProgramCluster::restart_before_last_checks() {
   for (const NodeId node : EachOf{run().world->nodes()})
     if (system().has_own_checks() || system().nodes[node.value() - 1].ready)
-      lives_->restart_after_error(node, run().world->now(),
-                                  "is stopped by an operator before the last checks: ");
+      lives_->restart_if_harmed(node, run().world->now(),
+                                "is stopped by an operator before the last checks: ");
 }
 
 // Each round of it has new connections, since a node may fail when one begins or ends.
@@ -246,7 +246,8 @@ void ProgramCluster::take_exit(Party machine, const Exit& exit) {
   if (is_client(machine)) output_.forget(machine);
 }
 
-// After an error of its disk a node may refuse all work until an operator has seen to it.
+// After an error of its disk or the loss of a process, a node may refuse all work until an operator
+// has seen to it.
 void ProgramCluster::restart_wedged_nodes() {
   constexpr std::int64_t kFailovers = 10;
   const Duration patience = std::min(milliseconds(kFailovers * system().failover_ms),
@@ -258,11 +259,9 @@ void ProgramCluster::restart_wedged_nodes() {
       system().promises.contains("at_least_once") && status_->has_final_read_begun();
   for (const NodeId node : EachOf{run().world->nodes()}) {
     if (awaits_jobs)
-      lives_->restart_after_error(node, run().world->now(),
-                                  "is stopped by an operator, as jobs are awaited and ");
-    if (clients_->failing_since() > before) continue;
-    lives_->restart_after_error(node, before, kWhy);
-    lives_->restart_after_lost_process(node, before, kWhy);
+      lives_->restart_if_harmed(node, run().world->now(),
+                                "is stopped by an operator, as jobs are awaited and ");
+    if (clients_->failing_since() <= before) lives_->restart_if_harmed(node, before, kWhy);
   }
 }
 

@@ -42,6 +42,7 @@ struct LastWrite {
   std::uint64_t offset = 0, size = 0;
   Contents before;
   std::uint64_t calls = 0, slices = 0;  // of the kernel, then
+  FileNumber advanced = 0;              // the open file whose position it has moved, if any
 };
 
 struct Machine {

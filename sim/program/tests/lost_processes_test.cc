@@ -29,7 +29,32 @@ class LostProcess : public Programs {
 TEST_CASE_FIXTURE(LostProcess, "lost processes: a node that replaces it keeps running") {
   CHECK(replay_with_parent("") == 0);
   CHECK(says("gets SIGKILL"));
-  CHECK(!has("stopped by an operator"));
+  CHECK(!has("lacks a process"));
+}
+
+TEST_CASE_FIXTURE(LostProcess, "lost processes: a node may refuse all work until its restart") {
+  compile_main(R"(for (unlink("fenced");; creat("fenced", 0600)) {
+      if (fork() == 0)
+        for (const int beat = creat("beat", 0600);; usleep(20000)) write(beat, "", 1);
+      wait(0);
+    })");
+  CHECK(replay(R"("./node")", R"(, "ready": "test ! -e fenced")") == 0);
+  CHECK(says("before the last checks: it has lost a process"));
+}
+
+TEST_CASE_FIXTURE(LostProcess,
+                  "lost processes: a write that is cut short moves a shared offset less") {
+  compile_main(R"(const int log = creat("log", 0600);
+      if (fork() == 0) usleep(9000), write(log, (char[20000]){0}, 20000), pause();
+      wait(0);
+      dprintf(1, "the offset is %s\n", lseek(log, 0, SEEK_CUR) == lseek(log, 0, SEEK_END) ? "right" : "wrong");
+      pause();)");
+  write("system.json", R"({"nodes": 1, "finally": "true", "run": "./node"})");
+  write("s.json", R"({"about": "A test.", "faults": [{"fault": "kill_process", "node": "node-1",
+      "at_ms": 0, "for_ms": 300, "site": "write log", "torn": true}]})");
+  CHECK(run("$Q replay s.json --system system.json --trace") == 0);
+  CHECK(says("is killed within that write"));
+  CHECK(says("the offset is right"));
 }
 
 TEST_CASE_FIXTURE(LostProcess, "lost processes: a node may end on purpose, but not by a segfault") {
