@@ -60,8 +60,15 @@ void NodeLives::kill(NodeId node) {
 void NodeLives::end_processes(NodeId node) {
   run_.machines.kill(node.value());
   all_[node].due = Time::never();
+  all_[node].runs_ready = false;
   run_.status.lost_processes(node);
   run_.machines.arm();
+}
+
+// `ready` may need longer than a periodic job, and must get to give its verdict.
+void NodeLives::clear_for_next_life(NodeId node) {
+  if (!all_[node].runs_ready || !is_periodic_job(node) || run_.machines.is_running(node))
+    end_processes(node);
 }
 
 void NodeLives::enter(NodeId node, NodeState state, Duration lasts) {
@@ -155,7 +162,7 @@ void NodeLives::look() {
     const bool is_due = run_.world.now() >= life.due;
     if (is(node, NodeState::resting) && is_due) {
       if (are_jobs_suspended_ && is_periodic_job(node)) continue;
-      end_processes(node);  // kills what is left of actions and of `ready`
+      clear_for_next_life(node);  // kills what is left of actions and of `ready`
       launch(node);
     } else if (is(node, NodeState::stopping) && run_.world.now() >= run_.world.paused_until(node)) {
       const bool runs = run_.machines.is_running(node);
@@ -265,7 +272,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
       (judgement == Judgement::restarts && ++life.restarts <= kRestartsAsFaults))
     return halt(node, words);
   run_.machines.note(node.value(), words);
-  end_processes(node);
+  clear_for_next_life(node);
   Duration pause = microseconds(failover_.us() / 2 << std::min(life.rests++, 4));
   if (judgement == Judgement::restarts)
     pause = std::min({pause, failover_, microseconds(run_.scenario.recover_within_ms * 100)});

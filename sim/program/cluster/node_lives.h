@@ -33,6 +33,9 @@ class NodeLives {
   // While they are suspended, periodic jobs are not started again. Each start of a node kills all
   // else on its machine.
   void suspend_jobs(bool is_so) { are_jobs_suspended_ = is_so; }
+  // Whether a try of its `ready` is under way. The end of all processes of its machine ends that.
+  void set_runs_ready(NodeId node, bool is_so) { all_[node].runs_ready = is_so; }
+  bool runs_ready(NodeId node) const { return all_[node].runs_ready; }
   // Halts the node, if it has had an error of its disk or lost a process, at or before that time.
   // `why` begins the line of the trace.
   void restart_if_harmed(NodeId node, Time before, const std::string& why);
@@ -65,6 +68,7 @@ class NodeLives {
     bool is_invited = true;
     bool is_upgraded = false;
     int rests = 0, restarts = 0;
+    bool runs_ready = false;
     Steadiness steadiness;
     Time loaded_at;  // see needs_load()
     const std::vector<SystemCommand>* commands = nullptr;
@@ -78,6 +82,7 @@ class NodeLives {
   bool is(NodeId node, NodeState state) const { return run_.status.state(node) == state; }
   void launch(NodeId node);
   void end_processes(NodeId node);
+  void clear_for_next_life(NodeId node);
   void await_replacement(NodeId node);
   void enter(NodeId node, NodeState state, Duration lasts);
   void end_life(NodeId node, Judgement judgement, const Exit& exit);

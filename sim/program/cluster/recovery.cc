@@ -6,7 +6,10 @@ void Recovery::begin() {
   began_at_ = run_.world.now();
   readiness_.clear();
   first_try_ = last_try_ + 1;
-  for (const NodeId node : EachOf{run_.world.nodes()}) run_.status.set_overdue(node, false);
+  for (const NodeId node : EachOf{run_.world.nodes()}) {
+    run_.status.set_overdue(node, false);
+    lives_.set_runs_ready(node, false);
+  }
 }
 
 bool Recovery::is_complete(Time faults_over_at, bool is_overdue) {
@@ -39,9 +42,8 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
   if (!ready) return true;
   Readiness& own = readiness_[node.value()];
   if (const Time began_at = run_.status.started_at(node); own.life_began_at != began_at) {
-    // The end of a periodic job also ends its `ready`, which may need longer than the job.
-    const bool is_excused = own.has_succeeded || (own.was_tried && !own.failure);
-    own = {began_at, {}, is_excused && lives_.is_periodic_job(node), std::move(own.failure)};
+    own = {began_at, lives_.runs_ready(node) ? own.tries_at : Time(),
+           own.has_succeeded && lives_.is_periodic_job(node), std::move(own.failure)};
   }
   if (own.has_succeeded) return true;
   const Time now = run_.world.now();
@@ -56,7 +58,7 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
                                                   std::to_string(limit_ms) + " ms: "));
   } else if (now >= own.tries_at) {
     own.tries_at = now + milliseconds(limit_ms / 4);  // if this try hangs
-    own.was_tried = true;
+    lives_.set_runs_ready(node, true);
     run_.machines.note(node.value(), "starts `ready`");
     run_.machines.start(node.value(), *ready, {CommandKind::step, ++last_try_});
     run_.machines.arm();
@@ -68,6 +70,7 @@ bool Recovery::take(Party machine, const Exit& exit) {
   if (exit.command.kind != CommandKind::step) return false;
   run_.machines.note(machine, "`ready`: " + run_.output.words_of(machine, exit));
   if (exit.command.number < first_try_) return true;
+  lives_.set_runs_ready(NodeId(machine), false);
   Readiness& own = readiness_[machine];
   own.has_succeeded = own.has_succeeded || exit.status == 0;
   if (exit.status != 0) own.failure = run_.output.failure_of(machine, exit, "");

@@ -33,7 +33,6 @@ class Recovery {
     Time tries_at = {};
     bool has_succeeded = false;
     std::optional<ObservedOutput::Failure> failure = {};  // the last one, of any life
-    bool was_tried = false;
   };
 
   bool is_ready(NodeId node, bool is_overdue);

@@ -159,11 +159,15 @@ void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCom
   // so two take turns.
   constexpr int kPidsApart = 1000;
   Machine& machine = kernel.machines.at(node);
-  machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
+  const bool is_empty = std::ranges::all_of(
+      machine.processes, [](const auto& entry) { return entry.second.status.has_value(); });
+  if (is_empty) machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
   int number = 0;
-  for (const SystemCommand& command : commands)
-    launcher_.start(kernel, machine, command_on(system, node, command),
-                    {CommandKind::node, number++});
+  for (const SystemCommand& command : commands) {
+    Command started = command_on(system, node, command);
+    started.is_unique = started.is_unique || !is_empty;
+    launcher_.start(kernel, machine, started, {CommandKind::node, number++});
+  }
 }
 
 Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {

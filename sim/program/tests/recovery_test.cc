@@ -290,6 +290,14 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job may end before its `ready`
                "") == 0);
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: the `ready` of a periodic job gives its own verdict") {
+  const std::string keys = R"("restarts": true, "finally": "true",
+      "ready": "sh -c 'mkdir first || { rm -f beat; sleep 1; test -e beat; }'")";
+  CHECK_MESSAGE(replay(node_that("touch beat; exit 0", keys), kCrash) == 0, out, err);
+  CHECK(replay(node_that("exit 0", keys), kCrash) == 1);
+  CHECK(says("node-1 is not ready again"));
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a periodic job does not cut `agree` short") {
   CHECK(replay(R"({"nodes": 2, "run": "sleep 0.1", "restarts": true,
                    "agree": "sh -c 'sleep 1; echo same'"})",
