@@ -91,6 +91,10 @@ std::size_t part_that_fits(const Call& call, InodeId file, std::uint64_t offset,
 // `event`: of inotify.
 void name_changed(Call& call, const Found& place, InodeId file, std::uint32_t event,
                   std::uint32_t cookie = 0) {
+  // A name can be data, too.
+  const std::uint32_t mode = call.disk.at(file).mode;
+  if (!call.disk.at(place.directory.inode).is_in_memory && !S_ISSOCK(mode) && !S_ISFIFO(mode))
+    call.machine.has_written = true;
   call.kernel.agenda.now = call.now() + call.kernel.hooks().name_time();
   touch(call, place.directory.inode);
   notify(call.kernel, call.machine, place.directory.inode,

@@ -15,7 +15,7 @@ namespace quorate::sim::program {
 class Steadiness {
  public:
   Steadiness() = default;
-  // A node must run for `least`, and after a failure for at most `most_margin` more.
+  // A node must run for `least`, and after its first failure for at most `most_margin` more.
   Steadiness(Duration least, Duration most_margin) : least_(least), most_margin_(most_margin) {}
 
   // `started_at` is always the beginning of the node's present life.
@@ -31,7 +31,7 @@ class Steadiness {
       interval_ = now - started_at;
     } else if (has_succeeded) {
       if (++successes_ >= needed_successes_) {
-        failures_in_a_row_ = 0;
+        failures_ = failures_in_a_row_ = 0;
         interval_ = {};
       }
       job_began_at_ = started_at;
@@ -42,6 +42,7 @@ class Steadiness {
   void failed_after(Duration interval) {
     failures_in_a_row_ = interval >= needed() ? 1 : failures_in_a_row_ + 1;
     interval_ = interval;
+    ++failures_;
     if (successes_ > 0) needed_successes_ = std::min(successes_ * 3 / 2 + 2, kMostNeededSuccesses);
     successes_ = 0;
     job_began_at_.reset();
@@ -66,12 +67,13 @@ class Steadiness {
   static constexpr int kMostNeededSuccesses = 12;
 
   Duration needed() const {
-    return least_ + std::min(microseconds(interval_.us() * 3 / 2), most_margin_);
+    const Duration margin = microseconds(interval_.us() * 3 / 2);
+    return least_ + (failures_ > 1 ? margin : std::min(margin, most_margin_));
   }
 
   Duration least_, most_margin_;
   Duration interval_;  // that it had run for before its last failure
-  int failures_in_a_row_ = 0;
+  int failures_ = 0, failures_in_a_row_ = 0;
   int successes_ = 0, needed_successes_ = 1;  // in a row
   std::optional<Time> child_failed_at_, job_began_at_;
 };

@@ -29,6 +29,13 @@ const std::string kChecksOfRoles = R"("clients_ask": "front", "test": "./store t
     "finally": "./ask {address:db} 'read kept' 'ok yes'",
     "roles": {"db": {"init": "./ask {address} 'write kept yes' ok"}, "front": {},)";
 
+TEST_CASE_FIXTURE(Drills, "drills: an empty file is data, too") {
+  write("system.json",
+        R"({"nodes": 1, "run": "sh -c ': >order; exec sleep 9999'", )" + kKnocks + '}');
+  CHECK(run("$Q sweep calm --system system.json --seeds 2 --jobs 1 --need-drills") == 5);
+  CHECK(says("if the system lost its data"));
+}
+
 TEST_CASE_FIXTURE(Drills, "drills: a system that takes long to start gets all of its time") {
   write("system.json", R"({"run": "sh -c 'sleep 4; exec {here}/store serve none'", )" +
                            std::string(kClient) + '}');

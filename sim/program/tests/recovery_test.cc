@@ -64,6 +64,17 @@ time.sleep(9999)
   CHECK(says("after SIGTERM"));
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: long lives do not hide that each ends with an error") {
+  CHECK(
+      replay(
+          node_that("sleep 6; exit 1", R"("restarts": true, "finally": "true")"),
+          kCrash +
+              std::string(
+                  R"(, {"at_ms": 13000, "fault": "slow_disk", "node": "node-1", "for_ms": 1, "by_us": 1})")) ==
+      1);
+  CHECK(says("node-1 keeps ending"));
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a server that only exits with 0 is no periodic job") {
   make_server(R"(if (mkdir("lock", 0700)) return 0;)", "");
   CHECK(replay(R"({"nodes": 1, "run": "./node", "restarts": true, "finally": "true"})", kCrash) ==
@@ -75,7 +86,7 @@ TEST_CASE_FIXTURE(Recovery, "recovery: the last line has the aborts that `restar
   REQUIRE(replay(node_that("mkdir once && kill -ABRT $$", R"("restarts": true, )" + kKnocks),
                  kCrash) == 0);
   CHECK(run("$Q sweep s.json --system system.json --seeds 2 | tail -n 1") == 0);
-  CHECK(says("but `restarts` has excused 2 aborts"));
+  CHECK(says("`restarts` has excused 2 aborts"));
 }
 
 TEST_CASE_FIXTURE(Recovery,
@@ -332,6 +343,10 @@ TEST_CASE_FIXTURE(Recovery, "recovery: the crash that `finally` provokes does no
   CHECK(replay(R"({"nodes": 1, "run": "./node", "restarts": true,
       "finally": "bash -c 'exec 3<>/dev/tcp/{node}/6379; echo >&3; read -r -u 3'"})",
                "") == 1);
+  CHECK(says("node-1 keeps ending"));
+  // With more time, the ends that count as faults run out first.
+  write("s.json", R"({"about": "A test.", "recover_within_ms": 600000})");
+  CHECK(run("$Q replay s.json --system system.json") == 1);
   CHECK(says("always_finally_passes"));
 }
 
