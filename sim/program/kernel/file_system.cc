@@ -313,11 +313,14 @@ void FileSystem::change_data(InodeId id, Inode::Change change) {
   const auto shape = [&] { return std::pair(file.data.size(), file.data.pages().size()); };
   const auto before = shape();
   const auto [begin, end] = file.extent_of(change.offset, change.bytes.size());
+  // Pages of zeros are not stored, so only the extents show that those fill a hole.
+  const std::uint64_t inner_end = std::max(begin, std::min(end, file.data.size()));
+  const bool fills_hole = file.extents.bytes_within(begin, inner_end) < inner_end - begin;
   if (!change.is_resize) file.extents.add(begin, end);
   if (change.is_resize && change.offset <= file.data.size())
     file.extents.remove(change.offset, UINT64_MAX);
   apply(change, file.data);
-  change.is_journaled = change.is_resize || shape() != before;
+  change.is_journaled = change.is_resize || fills_hole || shape() != before;
   change.needs_blocks = shape().second > before.second;
   const std::int64_t tick = change.at.us() / kKernelTick.us();
   change.has_new_time = std::exchange(file.changed_in_tick, tick) != tick;

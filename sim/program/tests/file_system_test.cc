@@ -184,6 +184,19 @@ TEST_CASE("file system: on ext4 a sync commits other names only if it needs the 
   }
 }
 
+TEST_CASE("file system: on ext4 zeros that fill a hole need the journal, but only once") {
+  TestDisk disk;
+  const InodeId file = disk.add("f");
+  disk.resize(file, 2 * kPage, disk.now);
+  for (const auto& [name, outcomes] : {std::pair{"g", 1U}, {"h", 2U}}) {
+    disk.sync_all(disk.now);
+    disk.add(name);
+    disk.write(file, 0, std::string(kPage, '\0'), disk.now);
+    disk.fsync(file, {.is_data_only = true});
+    CHECK(disk.outcomes().size() == outcomes);
+  }
+}
+
 TEST_CASE("file system: on ext4 only fsync makes the rename of a synced file durable") {
   for (const bool is_data_only : {false, true}) {
     TwoFiles disk;
