@@ -39,7 +39,8 @@ struct Circumstances {
   // A program was refused what the simulator lacks. For io_uring, until the system has shown that
   // it does without; for an option of sockets, until the next millisecond.
   bool may_need_more = false;
-  // A late fault has struck while `finally` ran. Until that is started again.
+  // A late fault has struck, or a node has failed, while `finally` ran. Until that is started
+  // again.
   bool is_disturbed = false;
 };
 

@@ -347,15 +347,19 @@ void OwnChecks::judge_finally() {
   if (!audit_ && !has_waited(recover_within_)) return;
   const Party machine = run_.world.stranger();
   const bool is_disturbed = aftermath_.faults_over_at > judged_after_;
+  const bool has_node_failed = aftermath_.can_recover && lives_.has_failed_since(stage_began_at_);
   const Judgement judgement =
-      audit_ ? judge_end(audit_->end, {.is_disturbed = is_disturbed}) : Judgement::ordinary;
+      audit_ ? judge_end(audit_->end, {.is_disturbed = is_disturbed || has_node_failed})
+             : Judgement::ordinary;
   if (judgement == Judgement::violation) {
     run_.violate(kFinallyPasses, audit_->failure.after("`finally` fails: "));
   } else if (is_disturbed) {
     if (judgement != Judgement::ordinary) run_.count_excuse(judgement, audit_->summary);
     stop(machine, "a late fault struck while `finally` ran, so it was run again");
     return enter(Stage::last_copies);
-  } else if (audit_ && has_failure_spoiled("`finally`")) {
+  } else if (has_failure_spoiled("`finally`")) {
+    if (judgement != Judgement::ordinary) run_.count_excuse(judgement, audit_->summary);
+    if (!audit_) stop(machine, "`finally` did not end, but a node had failed meanwhile");
     return enter(Stage::last_copies);
   } else if (audit_) {
     run_.count(audited_);

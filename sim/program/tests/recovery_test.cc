@@ -344,10 +344,18 @@ TEST_CASE_FIXTURE(Recovery, "recovery: the crash that `finally` provokes does no
       "finally": "bash -c 'exec 3<>/dev/tcp/{node}/6379; echo >&3; read -r -u 3'"})",
                "") == 1);
   CHECK(says("node-1 keeps ending"));
-  // With more time, the ends that count as faults run out first.
-  write("s.json", R"({"about": "A test.", "recover_within_ms": 600000})");
-  CHECK(run("$Q replay s.json --system system.json") == 1);
-  CHECK(says("always_finally_passes"));
+}
+
+TEST_CASE_FIXTURE(
+    Recovery, "recovery: a `finally` that fails with a node is repeated, also after many ends") {
+  make_server(R"(const int starts = open("starts", O_WRONLY | O_CREAT | O_APPEND, 0600);
+      if (write(starts, "x", 1) && lseek(starts, 0, SEEK_CUR) < 9) return 1;)",
+              R"(if (mkdir("asked", 0700) == 0) exit(1))");
+  CHECK_MESSAGE(replay(R"({"nodes": 1, "run": "./node", "restarts": true,
+      "finally": "bash -c 'exec 3<>/dev/tcp/{node}/6379; echo >&3; read -r -u 3'"})",
+                       "") == 0,
+                out, err);
+  CHECK(says("and was repeated"));
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: `finally` runs after the loss of a minority") {
