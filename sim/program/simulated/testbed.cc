@@ -95,6 +95,21 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   Kernel& kernel_;
 };
 
+void empty_folder(Kernel& kernel, Machine& machine, InodeId folder) {
+  for (const auto& [name, id] : Inode::Entries(machine.disk.at(folder).entries)) {
+    empty_folder(kernel, machine, id);
+    machine.disk.unlink(folder, name, kernel.now());
+    kernel.release_if_unused(machine, id);
+  }
+}
+
+// An engine mounts a new one for each start of a container.
+void empty_shared_memory(Kernel& kernel, Machine& machine) try {
+  const InodeId folder = find_path(machine.disk, {}, "/dev/shm", true).file.inode;
+  if (folder != 0 && machine.disk.at(folder).is_in_memory) empty_folder(kernel, machine, folder);
+} catch (const CallFails&) {  // a program has removed /dev
+}
+
 }  // namespace
 
 Testbed::Testbed(const System& of, Mechanics mechanics)
@@ -162,6 +177,7 @@ void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCom
   const bool is_empty = std::ranges::all_of(
       machine.processes, [](const auto& entry) { return entry.second.status.has_value(); });
   if (is_empty) machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
+  if (is_empty && system.container_of(node) != nullptr) empty_shared_memory(kernel, machine);
   int number = 0;
   for (const SystemCommand& command : commands) {
     Command started = command_on(system, node, command);

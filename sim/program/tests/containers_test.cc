@@ -83,6 +83,15 @@ TEST_CASE_FIXTURE(Containers,
   }
 }
 
+TEST_CASE_FIXTURE(Containers, "containers: /dev/shm is empty at each start" * Needs{"busybox"}) {
+  write("s.json",
+        R"({"about": "A test.", "faults": [{"at_ms": 100, "fault": "crash", "node": "node-1",
+      "kills": true, "restart_after_ms": 1}]})");
+  write("system.json", R"({"nodes": 1, "image": "./root", "finally": "sleep 1", "run":
+      "sh -c 'mkdir /dev/shm/lock && echo $$ >/dev/shm/lock/pid && exec sleep 999'"})");
+  CHECK_MESSAGE(run("$Q replay s.json system.json") == 0, out, err);
+}
+
 TEST_CASE_FIXTURE(Programs, "containers: a start is prepared once, until its files change") {
   compile_main(R"(
     char text[9] = "";
