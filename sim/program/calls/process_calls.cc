@@ -165,8 +165,16 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
   Process &process = call.process, before;
   before.space = process.space;
   before.memory = process.memory;
+  const Stack crash = process.is_main && !call.thread.interruptions.empty()
+                          ? stack_of(process, call.thread)
+                          : Stack();
+  const std::string crashed = process.name;
   load(call.kernel, call.machine, process, call.thread,
        {call.text(path), get_words(call, words), get_words(call, environment)});
+  // A handler that starts the program anew has not undone the crash.
+  if (crash.signal != 0)
+    call.kernel.hooks().child_failed(call.machine.party,
+                                     {process.command, crash.signal, crashed, crash, true});
   ++process.cost->starts;
   if (call.is_traced()) call.note("runs " + process.program, Topic::other);
   for (auto& [id, thread] : call.machine.threads) {

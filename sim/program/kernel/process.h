@@ -80,6 +80,7 @@ struct Thread {
   struct Interruption {
     Address frame = 0;
     VectorRegisters vectors;
+    bool is_abandoned = false;  // the thread has made a call above its frame, as after longjmp()
   };
 
   // What the scheduler looks through comes first.

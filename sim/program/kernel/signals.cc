@@ -116,6 +116,11 @@ void stop_or_continue(Kernel& kernel, Machine& machine, Process& process, int si
                 signal_of_child(process.pid, *process.change, SIGCHLD));
 }
 
+bool are_on_one_stack(const Space& space, const Thread& thread, Address one, Address other) {
+  return space.region_at(one) == space.region_at(other) &&
+         is_on_signal_stack(thread, one) == is_on_signal_stack(thread, other);
+}
+
 }  // namespace
 
 bool is_ignored(const Process& process, int signal) {
@@ -239,7 +244,8 @@ std::optional<Interrupted> interrupted_by(const Space& space, const Thread& thre
                                           Address stack_pointer) {
   const Address at = stack_pointer - 8;
   Frame frame;
-  if (std::ranges::count(thread.interruptions, at, &Thread::Interruption::frame) == 0 ||
+  const auto known = std::ranges::find(thread.interruptions, at, &Thread::Interruption::frame);
+  if (known == thread.interruptions.end() || known->is_abandoned ||
       !space.read(at, bytes_of(frame)))
     return {};
   const int signal = frame.info.si_signo;
@@ -247,15 +253,22 @@ std::optional<Interrupted> interrupted_by(const Space& space, const Thread& thre
   return Interrupted{frame.registers, is_crash ? signal : 0};
 }
 
-// A handler that has left by longjmp() is still in the list. Its frame is below the stack pointer,
-// on another stack, or overwritten.
+void note_abandoned_handlers(const Space& space, Thread& thread) {
+  const Address top = thread.registers.rsp;
+  for (Thread::Interruption& one : thread.interruptions)
+    // A handler that returns has popped the way back, which begins its frame.
+    if (one.frame + sizeof(Address) < top && are_on_one_stack(space, thread, one.frame, top))
+      one.is_abandoned = true;
+}
+
+// A handler that has left by longjmp() is still in the list. Its frame is abandoned, below the
+// stack pointer, on another stack, or overwritten.
 std::optional<Interrupted> crash_above(const Process& process, const Thread& thread,
                                        Address stack_pointer) {
   const Space& space = *process.space;
-  for (const auto& [at, vectors] : thread.interruptions) {
-    if (at < stack_pointer || space.region_at(at) != space.region_at(stack_pointer) ||
-        is_on_signal_stack(thread, at) != is_on_signal_stack(thread, stack_pointer))
-      continue;
+  for (const Thread::Interruption& one : thread.interruptions) {
+    const Address at = one.frame;
+    if (at < stack_pointer || !are_on_one_stack(space, thread, at, stack_pointer)) continue;
     const std::optional<Interrupted> code = interrupted_by(space, thread, at + 8);
     Frame frame;
     if (code && code->crash != 0 && space.read(at, bytes_of(frame)) &&

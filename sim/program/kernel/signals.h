@@ -46,6 +46,8 @@ std::optional<Interrupted> interrupted_by(const Space& space, const Thread& thre
 // stack pointer.
 std::optional<Interrupted> crash_above(const Process& process, const Thread& thread,
                                        Address stack_pointer);
+// For a thread that makes a system call.
+void note_abandoned_handlers(const Space& space, Thread& thread);
 // For a thread that is about to end its process: if it is handling a crash, that is the cause.
 void note_handled_crash(Process& process, const Thread& thread);
 

@@ -305,6 +305,7 @@ class Turn {
     Call call(kernel_, machine_, process, thread);
     const auto number = static_cast<long>(thread.registers.rax);
     const std::string words = hooks_.traces_calls ? words_of_call(call) : std::string();
+    if (!thread.interruptions.empty()) note_abandoned_handlers(*process.space, thread);
     const long result = perform(call);
     if (result == kWaits) {
       if (thread.state != ThreadState::ended) thread.state = ThreadState::waits;
