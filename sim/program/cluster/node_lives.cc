@@ -212,7 +212,7 @@ void NodeLives::judge_exit(Party machine, Exit exit) {
     run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));
   if (judgement != Judgement::restarts) return;
   all_[node].steadiness.child_failed(run_.status.started_at(node), run_.world.now());
-  failed_at_ = run_.world.now();
+  all_[node].failed_at = failed_at_ = run_.world.now();
 }
 
 bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
@@ -261,7 +261,8 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
     return run_.machines.arm();
   }
   const bool has_succeeded = exit.status == 0 && !run_.machines.has_given_up_listening(node);
-  if (judgement == Judgement::restarts && !has_succeeded) failed_at_ = run_.world.now();
+  if (judgement == Judgement::restarts && !has_succeeded)
+    life.failed_at = failed_at_ = run_.world.now();
   if (judgement == Judgement::restarts || judgement == Judgement::newcomer)
     life.steadiness.ended(run_.status.started_at(node), run_.world.now(),
                           judgement == Judgement::restarts && has_succeeded);

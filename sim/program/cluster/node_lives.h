@@ -58,6 +58,7 @@ class NodeLives {
   bool is_newly_loaded(NodeId node) const;
   // Whether `restarts` has excused an error or a crash on any node, at or after that time.
   bool has_failed_since(Time time) const { return failed_at_ >= time; }
+  bool has_failed_since(NodeId node, Time time) const { return all_[node].failed_at >= time; }
   // Of the first exit that was a violation.
   const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
   const std::set<std::string>& excused_errors() const { return excused_errors_; }
@@ -69,6 +70,7 @@ class NodeLives {
     bool is_upgraded = false;
     int rests = 0, restarts = 0;
     bool runs_ready = false;
+    std::optional<Time> failed_at;  // as failed_at_
     Steadiness steadiness;
     Time loaded_at;  // see needs_load()
     const std::vector<SystemCommand>* commands = nullptr;

@@ -321,12 +321,14 @@ void OwnChecks::await_recovery() {
   begin_last_checks();
 }
 
-// They are repeated while nodes fail under them, which have `recover_within_ms` to stop that.
+// They are repeated while nodes fail under them, which have `recover_within_ms` to stop that. Each
+// node may fail once, since the checks may not have reached it before.
 void OwnChecks::begin_last_checks() {
   first_last_check_at_ = std::min(first_last_check_at_, now());
-  if (now() >= std::max(first_last_check_at_, aftermath_.faults_over_at) + recover_within_)
+  const Time since = std::max(first_last_check_at_, aftermath_.faults_over_at);
+  if (now() >= since + recover_within_)
     for (const NodeId node : EachOf{run_.status.healthy_nodes()})
-      run_.status.set_overdue(node, true);
+      if (lives_.has_failed_since(node, since)) run_.status.set_overdue(node, true);
   if (!system_.finally) {
     agreement_.begin();
     return enter(Stage::agree);

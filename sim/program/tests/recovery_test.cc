@@ -64,6 +64,42 @@ time.sleep(9999)
   CHECK(says("after SIGTERM"));
 }
 
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a segfault counts until its handler is left for the program") {
+  write("node.c", R"(#include <setjmp.h>
+      #include <signal.h>
+      #include <sys/stat.h>
+      #include <unistd.h>
+      sigjmp_buf back;
+      char** words;
+      void handle(int signal) { *words[1] == 'j' ? siglongjmp(back, 1) : execv(*words, words); }
+      void leave(void) { volatile char untouched[65536]; _exit(1 + 0 * *untouched); }
+      int main(int count, char** all) {
+        words = all, signal(SIGSEGV, handle), sleep(1);
+        if (mkdir("once", 0700)) pause();
+        if (!sigsetjmp(back, 1)) *(volatile int*)0 = 0;
+        sleep(1), leave();
+      })");
+  compile("node", "node.c");
+  for (const auto& [way, code] : {std::pair{"jumps", 0}, {"executes", 1}})
+    CHECK_MESSAGE(replay(R"({"nodes": 1, "restarts": true, "finally": "sleep 3", "run": "./node )" +
+                             std::string(way) + "\"}",
+                         "") == code,
+                  out, err);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: each node may fail once under `finally`, however late") {
+  make_server(R"(sleep(3);)", R"(if (mkdir("asked", 0700) == 0) exit(1))");
+  write("ask", R"(for node in ${1//,/ }; do
+      until exec 3<>/dev/tcp/$node/6379; do sleep 1; done; echo >&3; read -r -u 3 || exit 1; done)");
+  CHECK_MESSAGE(
+      replay(
+          R"({"nodes": 5, "run": "sh -c 'echo >>n; [ $(wc -l <n) -gt 5 ] && exec {here}/node; exit 1'",
+      "restarts": true, "finally": "bash {here}/ask {addresses}"})",
+          "") == 0,
+      out, err);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: long lives do not hide that each ends with an error") {
   CHECK(
       replay(
