@@ -112,7 +112,7 @@ TEST_CASE("clients: after an error of its disk a node may end on purpose, but no
         {"abort()", 0},
         {R"(puts("panic: can't sync\nmain.go:7"), exit(2))", 0},
         {"*(volatile char*)8 = 0", 1},
-        {"exit(139)", 1},
+        {"exit(139)", 0},
         {R"(puts("panic: runtime error: nil\nmain.go:7"), exit(2))", 1}}) {
     const std::string how = ends;
     INFO(how);
