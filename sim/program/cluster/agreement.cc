@@ -74,6 +74,7 @@ void Agreement::look(Party machine) {
 bool Agreement::take(Party machine, const Exit& exit) {
   if (exit.command.kind != CommandKind::agree) return false;
   if (exit.command.number != round_ || !statements_.contains(machine)) return true;
+  look(machine);  // with real processes, its exit may come in the turn of another machine
   Statement& statement = statements_.at(machine);
   run_.machines.note(
       machine,
