@@ -33,7 +33,7 @@ Process& copy_process(Call& call, int pid, std::uint64_t flags) {
   ++copy.cost->starts;
   copy.pid = pid;
   copy.parent = call.process.pid;
-  copy.is_main = copy.is_heir = false;
+  copy.is_main = copy.is_heir = copy.is_dismissed = false;
   copy.exit_signal = static_cast<int>(flags & CSIGNAL);
   copy.parent_death_signal = 0;
   copy.holds_parent = (flags & CLONE_VFORK) != 0;

@@ -38,7 +38,7 @@ bool has_ended(const Machine& machine, const ProcessHandle& handle) {
 
 // Tells the main process of its command, if it has failed.
 void note_orphan(Machine& machine, const Process& orphan) {
-  if (orphan.status.value_or(0) == 0) return;
+  if (orphan.status.value_or(0) == 0 || orphan.is_dismissed) return;
   for (auto& [pid, process] : machine.processes)
     if (process.is_main && process.command == orphan.command)
       process.status_of_orphan = *orphan.status;
@@ -404,7 +404,8 @@ void Kernel::tell_parent(Machine& machine, Process& process) {
 void Kernel::end_command(Machine& machine, const Process& process) {
   for (auto& [pid, other] : machine.processes) {
     if (!settings.follows_daemons || !process.command.may_be_daemon() || *process.status != 0 ||
-        process.crash.signal != 0 || other.status || other.command != process.command)
+        process.crash.signal != 0 || other.status || other.is_dismissed ||
+        other.command != process.command)
       continue;
     other.is_main = other.is_heir = true;
     return;

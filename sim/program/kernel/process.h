@@ -155,6 +155,7 @@ struct Process {
   CommandId command;          // among those of its machine: the one that it descends from
   bool is_main = false;       // its end is the end of that command
   bool is_heir = false;       // it has become that as a daemon, when its parent had exited
+  bool is_dismissed = false;  // the main process of its command has told it to end
   bool has_listened = false;  // on a socket; or an ancestor had, before the fork
   std::optional<int> status;  // as wait() gives it, once it has ended
   Stack crash, crash_of_child;

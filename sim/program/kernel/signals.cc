@@ -116,6 +116,14 @@ void stop_or_continue(Kernel& kernel, Machine& machine, Process& process, int si
                 signal_of_child(process.pid, *process.change, SIGCHLD));
 }
 
+bool is_dismissal(const Machine& machine, const Process& process, const Signal& signal) {
+  if (signal.code != SI_USER || (signal.number != SIGTERM && signal.number != SIGKILL))
+    return false;
+  const auto sender = machine.processes.find(signal.sender);
+  return sender != machine.processes.end() && sender->second.is_main && !process.is_main &&
+         sender->second.command == process.command;
+}
+
 bool are_on_one_stack(const Space& space, const Thread& thread, Address one, Address other) {
   return space.region_at(one) == space.region_at(other) &&
          is_on_signal_stack(thread, one) == is_on_signal_stack(thread, other);
@@ -131,6 +139,7 @@ bool is_ignored(const Process& process, int signal) {
 void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signal& signal,
                  Thread* thread) {
   if (process.status) return;
+  if (is_dismissal(machine, process, signal)) process.is_dismissed = true;
   if (signal.number == SIGKILL) return kernel.end_process(machine, process, SIGKILL);
   if (signal.number == SIGCONT) stop_or_continue(kernel, machine, process, SIGCONT);
   Thread* taker = nullptr;

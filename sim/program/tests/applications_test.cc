@@ -202,12 +202,11 @@ TEST_CASE_FIXTURE(Application, "applications: faults of links fall on those that
 
 TEST_CASE_FIXTURE(Application, "applications: a seesaw is drawn only for three nodes or more") {
   for (const std::string nodes : {"2", "3"}) {
-    CHECK(
-        replay(
-            R"("finally": "true", "run": "sleep 999", "roles": {"db": {}, "web": {"nodes": )" +
-                nodes + "}}",
-            R"(, "random_faults": {"seesaw": {"chance_percent": 100, "for_ms": 100, "by_us": 50000}})",
-            "--trace") == 0);
+    CHECK(replay(R"("finally": "true", "run": "sleep 999", "roles": {"db": {}, "web": {"nodes": )" +
+                     nodes + "}}",
+                 R"(, "random_faults":
+                {"seesaw": {"chance_percent": 100, "for_ms": 100, "by_us": 50000}})",
+                 "--trace") == 0);
     CHECK(lacks("two majorities take turns") == (nodes == "2"));
   }
 }

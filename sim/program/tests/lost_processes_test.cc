@@ -47,7 +47,8 @@ TEST_CASE_FIXTURE(LostProcess,
   compile_main(R"(const int log = creat("log", 0600);
       if (fork() == 0) usleep(9000), write(log, (char[20000]){0}, 20000), pause();
       wait(0);
-      dprintf(1, "the offset is %s\n", lseek(log, 0, SEEK_CUR) == lseek(log, 0, SEEK_END) ? "right" : "wrong");
+      dprintf(1, "the offset is %s\n",
+              lseek(log, 0, SEEK_CUR) == lseek(log, 0, SEEK_END) ? "right" : "wrong");
       pause();)");
   write("system.json", R"({"nodes": 1, "finally": "true", "run": "./node"})");
   write("s.json", R"({"about": "A test.", "faults": [{"fault": "kill_process", "node": "node-1",

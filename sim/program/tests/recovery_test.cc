@@ -35,9 +35,11 @@ TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not excuse a command that
     CHECK(says("eventually_up"));
     CHECK(says("node-1 keeps ending"));
   }
-  // A periodic job, one that fails once, and a command that fails twelve times and then stays up.
-  for (const char* again : {"exit 0", "echo >>n; [ $(wc -l <n) != 3 ]; exit",
-                            "echo >>n; [ $(wc -l <n) -gt 12 ] || exit 1"})
+  // Periodic jobs, of which one fails once, and a command that fails twelve times and then stays
+  // up.
+  for (const char* again :
+       {"exit 0", "sleep 99 & sleep 0.1; kill $!; exit 0", "sleep 99 & kill -9 $!; exit 0",
+        "echo >>n; [ $(wc -l <n) != 3 ]; exit", "echo >>n; [ $(wc -l <n) -gt 12 ] || exit 1"})
     CHECK_MESSAGE(replay(node_that(again, keys), kCrash) == 0, again, out);
 }
 
@@ -91,23 +93,21 @@ TEST_CASE_FIXTURE(Recovery,
 TEST_CASE_FIXTURE(Recovery, "recovery: each node may fail once under `finally`, however late") {
   make_server(R"(sleep(3);)", R"(if (mkdir("asked", 0700) == 0) exit(1))");
   write("ask", R"(for node in ${1//,/ }; do
-      until exec 3<>/dev/tcp/$node/6379; do sleep 1; done; echo >&3; read -r -u 3 || exit 1; done)");
-  CHECK_MESSAGE(
-      replay(
-          R"({"nodes": 5, "run": "sh -c 'echo >>n; [ $(wc -l <n) -gt 5 ] && exec {here}/node; exit 1'",
+      until exec 3<>/dev/tcp/$node/6379; do sleep 1; done
+      echo >&3; read -r -u 3 || exit 1; done)");
+  CHECK_MESSAGE(replay(
+                    R"({"nodes": 5,
+      "run": "sh -c 'echo >>n; [ $(wc -l <n) -gt 5 ] && exec {here}/node; exit 1'",
       "restarts": true, "finally": "bash {here}/ask {addresses}"})",
-          "") == 0,
-      out, err);
+                    "") == 0,
+                out, err);
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: long lives do not hide that each ends with an error") {
-  CHECK(
-      replay(
-          node_that("sleep 6; exit 1", R"("restarts": true, "finally": "true")"),
-          kCrash +
-              std::string(
-                  R"(, {"at_ms": 13000, "fault": "slow_disk", "node": "node-1", "for_ms": 1, "by_us": 1})")) ==
-      1);
+  CHECK(replay(node_that("sleep 6; exit 1", R"("restarts": true, "finally": "true")"),
+               kCrash + std::string(
+                            R"(, {"at_ms": 13000, "fault": "slow_disk",
+        "node": "node-1", "for_ms": 1, "by_us": 1})")) == 1);
   CHECK(says("node-1 keeps ending"));
 }
 

@@ -114,7 +114,8 @@ TEST_CASE_FIXTURE(Programs,
   make_server(
       R"(static char pages[2][4096];
       const int table = open("table", O_RDWR | O_CREAT, 0600);
-      if (read(table, pages, 8192) == 8192 && pages[0][0] && pages[1][0] && pages[0][0] != pages[1][0])
+      if (read(table, pages, 8192) == 8192 && pages[0][0] && pages[1][0] &&
+          pages[0][0] != pages[1][0])
         abort();)",
       R"(for (char name[] = "a"; *name < 'u'; ++*name) {
         const int file = open(name, O_WRONLY | O_CREAT | O_APPEND, 0600);
