@@ -171,7 +171,7 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
   const std::string crashed = process.name;
   load(call.kernel, call.machine, process, call.thread,
        {call.text(path), get_words(call, words), get_words(call, environment)});
-  // A handler that starts the program anew has not undone the crash.
+  // A crash still counts if its handler restarts the program.
   if (crash.signal != 0)
     call.kernel.hooks().child_failed(call.machine.party,
                                      {process.command, crash.signal, crashed, crash, true});

@@ -120,7 +120,7 @@ std::vector<FrameEntry> entries_of(const Space& space, const Object& object) {
   return all;
 }
 
-// To scan the entries anew for each address took an eighth of a short sweep of Node.js.
+// Keeps an index for each file. Without it, this took an eighth of a short sweep of Node.js.
 Address entry_for(const Space& space, const Object& object, Address code) {
   static std::map<std::string, std::vector<FrameEntry>> by_file;
   if (!by_file.contains(object.path)) by_file.emplace(object.path, entries_of(space, object));
