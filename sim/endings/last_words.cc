@@ -162,6 +162,8 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   words.quote =
       final_lines.message(words.failed_checks.empty() ? 0 : words.failed_checks.back().end);
   if (end.signal == 0 ? end.exit_code != 0 : is_abort(end.signal)) words.message = words.quote;
+  if (is_abort(end.signal) && crashes.empty() && is_fatal(final_lines.last_line()))
+    words.reason_of_abort = final_lines.last_line();
   if (words.cause && !has_any(words.quote, {words.cause->headline}))
     words.quote += (words.quote.empty() ? "" : "; before that: ") + words.cause->headline;
   if (words.quote.empty()) words.quote = final_lines.last_line();
@@ -172,7 +174,9 @@ std::string group_of_end(const LastWords& words, Termination end,
                          const std::vector<CodeAddress>& frames) {
   if (words.cause && words.is_certain)
     return group_of(*words.cause, end.signal != 0 ? frames : std::vector<CodeAddress>());
-  if (end.signal != 0) return ::strsignal(end.signal) + in_functions(frames, kFunctionsOfGroup);
+  if (end.signal != 0)
+    return ::strsignal(end.signal) + in_functions(frames, kFunctionsOfGroup) +
+           (words.reason_of_abort.empty() ? "" : ": " + without_numbers(words.reason_of_abort));
   const std::string code = "exit code " + std::to_string(end.exit_code);
   if (!words.message.empty()) return code + ": " + without_numbers(words.message);
   // An address would change with each build.

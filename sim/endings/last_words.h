@@ -38,7 +38,11 @@ struct LastWords {
   // Without a certain cause: the message with which the process has given up. Empty if no line can
   // be trusted to be that.
   std::string message = {};
-  // For a person: one of those two, or else the line that seems to say most. Empty without output.
+  // Its very last line, if that announces the abort which has followed. It tells apart the callers
+  // of a function like die().
+  std::string reason_of_abort = {};
+  // For a person: the cause or the message, or else the line that seems to say most. Empty without
+  // output.
   std::string quote = {};
   // Each once, in the order of the output.
   Causes failed_checks = {};

@@ -32,6 +32,9 @@ TEST_CASE("last words: a signal outranks any text that does not explain it") {
   }
   CHECK(group(kTraceback, kAbort) == "Aborted");
   CHECK(group("panic: all is well\n", kAbort) == "Aborted");
+  CHECK(group("error: connection reset\n", kAbort) == "Aborted");
+  CHECK(group("fatal: no log\nready\n", kAbort) == "Aborted");
+  CHECK(group("fatal: entry 7 is gone\n", kAbort) == "Aborted: fatal: entry * is gone");
   CHECK(group("a: a.c:3: f: Assertion `x' failed.\n", kAbort) == "a.c:3: Assertion `x' failed.");
   CHECK(group("panic: runtime error: nil\n\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:4\n",
               {SIGSEGV, 2}) == "panic: runtime error: nil, in main.f");

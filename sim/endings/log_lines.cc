@@ -104,6 +104,14 @@ bool is_mere_negation(std::string_view line) {
          });
 }
 
+bool is_fatal(std::string_view line) {
+  const std::vector<LogWord> words = log_words(line);
+  return !goes_on(log_level(line, words), words) &&
+         std::ranges::any_of(words, [](const LogWord& word) {
+           return word.is_set_off && is_one_of(word, {"abort", "bug", "fatal", "ftl", "panic"});
+         });
+}
+
 bool is_farewell(std::string_view line) {
   constexpr std::size_t kLongestFarewell = 4;  // words
   for (const Format& format : formats())

@@ -16,6 +16,8 @@ bool is_routine(std::string_view line);
 bool tells_of_error(std::string_view line);
 // It tells of an error only by "no" or "not", as many a harmless line does.
 bool is_mere_negation(std::string_view line);
+// It says that the program can't go on, as the line before a call of abort() does.
+bool is_fatal(std::string_view line);
 // It only says that the program ends: "Exiting JVM with code 1".
 bool is_farewell(std::string_view line);
 // A story should show it.
