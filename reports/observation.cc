@@ -15,10 +15,15 @@ struct KindRow {
   std::string_view probe_prefix;
 };
 constexpr KindRow kKindRows[] = {  // by Observation::Kind
-    {"missing_call", "missing: "}, {"known_limit", "limited: "},
-    {"remark", "remark: "},        {"client_failure", "a client has failed: "},
-    {"assertion", "assertion: "},  {"failover", "a failover of about "},
-    {"excused_end", ""},           {"site", ""}};
+    {"missing_call", "missing: "},
+    {"known_limit", "limited: "},
+    {"remark", "remark: "},
+    {"client_failure", "a client has failed: "},
+    {"assertion", "assertion: "},
+    {"failover", "a failover of about "},
+    {"excused_end", ""},
+    {"site", ""},
+    {"caveat", ""}};
 
 std::string most_frequent(const Observations& all, Observation::Kind kind, const std::string& title,
                           std::size_t most_lines) {

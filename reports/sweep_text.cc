@@ -141,8 +141,10 @@ class SweepText {
 
   std::string with_caveats(std::string line) const {
     const char* joint = ", but ";
-    for (const std::string& caveat :
-         {missed_drills_text(sweep_), excused_aborts_text(sweep_.observations)})
+    std::vector<std::string> caveats{missed_drills_text(sweep_),
+                                     excused_aborts_text(sweep_.observations)};
+    for (const std::string& text : observed(Kind::caveat)) caveats.push_back(printable(text));
+    for (const std::string& caveat : caveats)
       if (!caveat.empty()) line.insert(line.size() - 1, std::exchange(joint, "; and ") + caveat);
     return line;
   }

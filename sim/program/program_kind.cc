@@ -115,9 +115,16 @@ const ValueSizes& ProgramKind::value_sizes() const {
   ValueSizes all{INT64_MAX};
   for (const Scenario& scenario : are_open ? with_each_choice(calm()) : std::vector<Scenario>()) {
     const ValueSizes own = try_value_sizes(*this, scenario);
-    all = {std::min(all.longest, own.longest), all.crashing ? all.crashing : own.crashing};
+    all = {std::min(all.longest, own.longest), all.crashing ? all.crashing : own.crashing,
+           all.mangled ? all.mangled : own.mangled};
   }
   return value_sizes_.emplace(all);
+}
+
+std::vector<std::string> ProgramKind::caveats() const {
+  if (!value_sizes_ || !value_sizes_->mangled) return {};
+  return {"values of " + reports::counted(*value_sizes_->mangled, "byte") +
+          " get wrong answers even without faults (see max_value_bytes)"};
 }
 
 bool ProgramKind::adds_to_default(const std::string& scenario) const {

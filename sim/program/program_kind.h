@@ -71,6 +71,7 @@ class ProgramKind final : public NodeKind {
   std::vector<ScenarioChange> simplifications() const override;
   std::span<const About> checks() const override { return checks_; }
   std::vector<PlannedDrill> drills() const override { return drills_; }
+  std::vector<std::string> caveats() const override;
 
  private:
   struct Size;

@@ -152,6 +152,9 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
       const RunResult plain = run_with(1);
       if ((has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain))
         return {kLargeValueBytes, kMargin * bytes};
+      if (run.has_ended_by_failure() && !plain.has_ended_by_failure() &&
+          !run.violated->check.starts_with("eventually_"))
+        sizes.mangled = kMargin * bytes;
       break;
     }
   } catch (const CannotRun&) {

@@ -15,10 +15,11 @@ inline constexpr std::string_view kTrialOfValues = "a trial of large values";  /
 struct ValueSizes {
   std::int64_t longest = 16;                  // that the swarms may draw; at most kLargeValueBytes
   std::optional<std::int64_t> crashing = {};  // a size that has crashed a program
+  std::optional<std::int64_t> mangled = {};   // a size that was not refused, but read wrongly
 };
 
 // From runs of `calm` with much longer values. A program that was never meant for those may refuse
-// or mangle them, and is not blamed for it. But a crash is a bug, and no limit.
+// or mangle them, which is no violation. But a crash is a bug, and no limit.
 ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm);
 
 }  // namespace quorate::sim::program

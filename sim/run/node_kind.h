@@ -175,6 +175,8 @@ class NodeKind {
     return {};
   }
   virtual std::vector<PlannedDrill> drills() const { return {}; }
+  // What fit() has found out, and the last line of a sweep must say if that passes.
+  virtual std::vector<std::string> caveats() const { return {}; }
   // Whether `quorate check` can read the history of its clients.
   virtual bool has_known_history() const { return true; }
 

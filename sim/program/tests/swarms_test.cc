@@ -281,6 +281,24 @@ TEST_CASE(
   CHECK(sweep(R"(, "max_value_bytes": 500)") == 1);
 }
 
+TEST_CASE(
+    "swarms: the last line says that long values are cut short, but not that they are refused") {
+  Programs programs;
+  const auto last_line = [&](const std::string& of_long_value) {
+    programs.write("store.c", R"(#include <string.h>
+        #define strcpy(to, from) if (strlen(from) < 50) memcpy(to, from, 50); else )" +
+                                  of_long_value + "\n#define _STRING_H\n" + Programs::kStore +
+                                  "int main(void) { serve(); }");
+    programs.compile("store", "store.c");
+    programs.write("system.json", R"({"run": "./store", "client": "resp://{address}:6379",
+        "nodes": 1, "without": "crash"})");
+    CHECK(programs.run("$Q sweep system.json calm late_threads --seeds 4") == 0);
+    return programs.out.substr(programs.out.rfind("passed"));
+  };
+  CHECK(last_line("memcpy(to, from, 50)").ends_with("(see max_value_bytes)\n"));
+  CHECK(last_line("break").ends_with("no violation\n"));
+}
+
 TEST_CASE("swarms: a server that recovers without a sync loses what it has shown") {
   Programs programs;
   programs.make_server(R"(const int file = open("values", O_RDWR | O_CREAT, 0600);
