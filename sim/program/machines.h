@@ -163,8 +163,9 @@ class Machines {
 
   // Whether its programs have changed its disk since the set-up.
   virtual bool has_written(NodeId node) const = 0;
-  // Whether it has listened on a socket once, but not since its last start. False if unknown.
-  virtual bool has_given_up_listening(NodeId /*node*/) const { return false; }
+  // Whether it has listened on a socket once, but not since its last start; or likewise accepted a
+  // connection, unless it `has_waited` for one. False if unknown.
+  virtual bool has_given_up_serving(NodeId /*node*/, bool /*has_waited*/) const { return false; }
   // The arguments are those of Servers::loses_power().
   virtual void power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
                          std::uint64_t noise) = 0;

@@ -69,12 +69,16 @@ long sys_bind(Call& call, int descriptor, Address at, unsigned size) {
   return 0;
 }
 
+void note_serving(Call& call, Serving serving) {
+  if (call.process.command.is_of_node())
+    call.machine.serving = std::max(call.machine.serving, serving);
+}
+
 long sys_listen(Call& call, int descriptor, int backlog) {
   Socket& socket = socket_of(call, descriptor);
   call.kernel.network.listen(socket, backlog);
   call.process.has_listened = true;
-  if (call.process.command.is_of_node())
-    call.machine.has_listened = call.machine.has_listened_since_start = true;
+  note_serving(call, Serving::listens);
   socket.pid = call.process.pid;
   return 0;
 }
@@ -112,6 +116,7 @@ long sys_accept4(Call& call, int descriptor, Address to, Address size_at, int fl
   Socket& listener = socket_of(call, descriptor);
   const Socket* const accepted = call.kernel.network.accept(listener);
   if (accepted == nullptr) return wait_on(call, call.file(descriptor), listener, 0, SO_RCVTIMEO);
+  note_serving(call, Serving::accepts);
   const int installed = call.install(SocketEnd{accepted->number}, O_RDWR | flags);
   put_sized(call, to, size_at, bytes_of_endpoint(*accepted, accepted->remote));
   return installed;

@@ -20,6 +20,7 @@ class Drill {
   // Whether further copies of `test` must start, so that some run before it and some after it.
   bool needs_copies() const;
   bool has_struck_last() const { return is_last_ && fate_ == DrillFate::struck; }
+  bool has_cut_off() const { return kind_ == DrillKind::cut_off && fate_ == DrillFate::struck; }
   // 0 if it has not.
   Time struck_at() const { return struck_at_; }
   DrillFate fate() const { return fate_; }

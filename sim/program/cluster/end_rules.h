@@ -34,7 +34,7 @@ struct Circumstances {
   bool restarts = false;
   // It has not stayed up within `recover_within_ms` after the faults. This is no excuse.
   bool is_overdue = false;
-  // It has listened on a socket, but not since its last start. So it is no periodic job.
+  // It has served on a socket, but not since its last start. So it is no periodic job.
   bool is_failed_server = false;
   // A program was refused what the simulator lacks. For io_uring, until the system has shown that
   // it does without; for an option of sockets, until the next millisecond.

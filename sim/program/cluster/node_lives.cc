@@ -174,14 +174,20 @@ void NodeLives::look() {
   }
 }
 
+// A server may end because nobody has asked it for a while.
+bool NodeLives::is_failed_server(NodeId node) const {
+  constexpr Duration kShortestIdleTimeout = milliseconds(100);
+  return run_.machines.has_given_up_serving(
+      node, run_.world.now() >= run_.status.started_at(node) + kShortestIdleTimeout);
+}
+
 Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput& output) {
   const ProcessEnd end = output.process_end(machine, exit);
   // The failure of a test has a check of its own.
   if (end.owner == Owner::test && end.ending != Ending::memory_fault) return Judgement::ordinary;
   Circumstances now = run_.status.circumstances(machine);
   now.may_need_more = now.may_need_more || run_.machines.has_just_refused_option(machine);
-  now.is_failed_server =
-      end.owner == Owner::node && run_.machines.has_given_up_listening(NodeId(machine));
+  now.is_failed_server = end.owner == Owner::node && is_failed_server(NodeId(machine));
   const Judgement judgement = judge_end(end, now);
   if (judgement == Judgement::no_verdict)
     throw CannotRun(output.words_of(machine, exit) + run_.machines.caveat());
@@ -202,9 +208,8 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
 }
 
 void NodeLives::judge_exit(Party machine, Exit exit) {
-  // Whether a daemon fails just before or just after its parent exits is a matter of scheduling.
   if (owner_of(exit) == Owner::node && exit.status == 0 && is(NodeId(machine), NodeState::up))
-    exit.status = exit.status_of_orphan;
+    exit.status = exit.hidden_status;
   const Judgement judgement = judge(machine, exit, run_.output);
   const NodeId node(machine);
   if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
@@ -260,7 +265,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
     run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
     return run_.machines.arm();
   }
-  const bool has_succeeded = exit.status == 0 && !run_.machines.has_given_up_listening(node);
+  const bool has_succeeded = exit.status == 0 && !is_failed_server(node);
   if (judgement == Judgement::restarts && !has_succeeded)
     life.failed_at = failed_at_ = run_.world.now();
   if (judgement == Judgement::restarts || judgement == Judgement::newcomer)

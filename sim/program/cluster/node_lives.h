@@ -87,6 +87,7 @@ class NodeLives {
   void clear_for_next_life(NodeId node);
   void await_replacement(NodeId node);
   void enter(NodeId node, NodeState state, Duration lasts);
+  bool is_failed_server(NodeId node) const;
   void end_life(NodeId node, Judgement judgement, const Exit& exit);
   void halt(NodeId node, const std::string& why);
 

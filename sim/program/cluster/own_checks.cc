@@ -74,7 +74,7 @@ void OwnChecks::wake() {
     if ((stage_ != Stage::faults && stage_ != Stage::serving) || copy.starts_at > now()) continue;
     copy = {.id = ++last_id_};
     copy.command = draw_command();
-    start(machine, system_.tests[copy.command], copy.id);
+    start(machine, system_.tests[copy.command], id_of_test(copy.command), copy.id);
   }
 }
 
@@ -84,8 +84,9 @@ std::size_t OwnChecks::draw_command() {
   return last_id_ <= count || count == 1 ? (run_.plan.world.seed + last_id_) % count : draw(count);
 }
 
-void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t id) {
-  const bool is_copy = stage_ != Stage::finally, has_faults = stage_ == Stage::faults;
+void OwnChecks::start(Party machine, const SystemCommand& command, CommandId which,
+                      std::uint64_t id) {
+  const bool is_copy = which != kFinally, has_faults = stage_ == Stage::faults;
   const NodeSet asked = system_.asked_role().nodes;
   const NodeSet healthy = has_faults ? 0 : asked & run_.status.healthy_nodes();
   std::uint64_t nth = draw(count_of(asked));
@@ -100,7 +101,7 @@ void OwnChecks::start(Party machine, const SystemCommand& command, std::uint64_t
   run_.machines.start(machine,
                       filled_late(filled_late(command, "id", std::to_string(id)), "node",
                                   to_text(address_of(node))),
-                      is_copy ? CommandId{CommandKind::test} : kFinally);
+                      which);
   run_.machines.arm();
 }
 
@@ -163,7 +164,10 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
     return true;
   }
   Copy& copy = copies_.at(machine);
-  const Failure failure = failure_of(machine, exit, "copy " + std::to_string(copy.id) + ": ");
+  const std::string which =
+      system_.tests.size() > 1 ? " (command " + std::to_string(copy.command + 1) + ')' : "";
+  const Failure failure =
+      failure_of(machine, exit, "copy " + std::to_string(copy.id) + which + ": ");
   if (judge_end(end, {}) == Judgement::violation)
     run_.violate(kTestPasses, failure.after("the test fails: "));
   count_copy(machine, true);
@@ -210,8 +214,9 @@ void OwnChecks::plan_extra_requests(NodeSet nodes) {
 // A round of requests, twice in a failover.
 ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   using enum ExtraLoad::Next;
-  // Further writes could bring back what a drill has just taken.
-  if (!system_.has_client || drill_.has_struck_last()) return {};
+  // Further writes could bring back what a drill has just taken. And a node that fails because of a
+  // cut must not end the run before the client has had its turn to notice that.
+  if (!system_.has_client || drill_.has_struck_last() || drill_.has_cut_off()) return {};
   if (requests_after_idling_ > 0) return {--requests_after_idling_ > 0 ? read : write};
   const NodeSet nodes = recovery_.nodes_needing_load(faults_over_at);
   if (nodes == 0) return {};
@@ -335,7 +340,7 @@ void OwnChecks::begin_last_checks() {
   }
   audit_.reset();
   enter(Stage::finally);
-  start(run_.world.stranger(), *system_.finally, ++last_id_);
+  start(run_.world.stranger(), *system_.finally, kFinally, ++last_id_);
 }
 
 bool OwnChecks::has_failure_spoiled(const char* check) {

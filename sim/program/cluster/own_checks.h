@@ -82,7 +82,7 @@ class OwnChecks {
   bool has_waited(Duration so_long) const;
   void start_later(Copy& copy, std::int64_t most_us);
   std::size_t draw_command();
-  void start(Party machine, const SystemCommand& command, std::uint64_t id);
+  void start(Party machine, const SystemCommand& command, CommandId which, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
   void count_copy(Party machine, bool has_ended);

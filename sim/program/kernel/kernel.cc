@@ -36,12 +36,22 @@ bool has_ended(const Machine& machine, const ProcessHandle& handle) {
                                           : found->second.status.has_value();
 }
 
-// Tells the main process of its command, if it has failed.
-void note_orphan(Machine& machine, const Process& orphan) {
-  if (orphan.status.value_or(0) == 0 || orphan.is_dismissed) return;
+void tell_main_process(Machine& machine, const Process& ended) {
+  if (ended.is_dismissed) return;
   for (auto& [pid, process] : machine.processes)
-    if (process.is_main && process.command == orphan.command)
-      process.status_of_orphan = *orphan.status;
+    if (process.is_main && process.command == ended.command) process.hidden_status = *ended.status;
+}
+
+void note_orphan(Machine& machine, const Process& orphan) {
+  if (orphan.status.value_or(0) != 0) tell_main_process(machine, orphan);
+}
+
+// Not of a server's own workers, nor of one that a signal has stopped, which Java makes an exit.
+void note_wrapped_server(Machine& machine, const Process& ended) {
+  const auto parent = machine.processes.find(ended.parent);
+  if (ended.has_listened && parent != machine.processes.end() && !parent->second.has_listened &&
+      WIFEXITED(*ended.status) && WEXITSTATUS(*ended.status) < 128)
+    tell_main_process(machine, ended);
 }
 
 bool is_server(const Process& process) {
@@ -380,6 +390,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
       send_signal(*this, machine, child, {child.parent_death_signal, SI_USER, process.pid});
   }
   if (process.parent == Process::kInit && !process.is_main) note_orphan(machine, process);
+  note_wrapped_server(machine, process);
   tell_parent(machine, process);
   if (process.is_main)
     end_command(machine, process);
@@ -411,7 +422,7 @@ void Kernel::end_command(Machine& machine, const Process& process) {
     return;
   }
   hooks_->exited(machine.party, {process.command, *process.status, process.name, process.crash,
-                                 false, process.status_of_orphan});
+                                 false, process.hidden_status});
 }
 
 void Kernel::bury(Machine& machine) {

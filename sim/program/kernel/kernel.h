@@ -45,6 +45,9 @@ struct LastWrite {
   FileNumber advanced = 0;              // the open file whose position it has moved, if any
 };
 
+// The most that the processes of a node have done with a socket of their own.
+enum class Serving : std::uint8_t { nothing, listens, accepts };
+
 struct Machine {
   Party party = 0;
   std::string name;
@@ -61,9 +64,10 @@ struct Machine {
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes
   int last_pid = 0;
-  int starts = 0;                                               // of its node
-  bool has_written = false;                                     // to its disk, since the set-up
-  bool has_listened = false, has_listened_since_start = false;  // a process of its node
+  int starts = 0;                      // of its node
+  bool has_written = false;            // to its disk, since the set-up
+  Serving serving = Serving::nothing;  // since the last start of its node
+  Serving earlier_serving = Serving::nothing;
   std::optional<LastWrite> last_write;
   std::optional<Time> refused_option_at;  // of a socket, as it is not simulated
   std::set<FileNumber> untold_of_disk;    // open files through which syncfs() reports a failed sync

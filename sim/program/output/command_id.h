@@ -3,6 +3,7 @@
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 
 namespace quorate::sim::program {
@@ -32,6 +33,10 @@ struct CommandId {
   friend auto operator<=>(const CommandId&, const CommandId&) = default;
 };
 
-inline constexpr CommandId kFinally{CommandKind::test, 1};
+inline constexpr CommandId kFinally{CommandKind::test, -1};
+// `nth` in the list `test`, from 0.
+constexpr CommandId id_of_test(std::size_t nth) {
+  return {CommandKind::test, static_cast<int>(nth)};
+}
 
 }  // namespace quorate::sim::program

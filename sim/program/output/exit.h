@@ -16,9 +16,9 @@ struct Exit {
   // where it has exited with an error, if the backend knows that.
   Stack crash;
   bool is_child = false;  // otherwise the command has ended with it
-  // Of the last descendant that has failed without a parent to wait for it, as a daemon does that
-  // ends before the command which has started it. 0: there is none.
-  int status_of_orphan = 0;
+  // Of a descendant whose failure an exit with 0 would hide: a daemon that has ended before the
+  // command which has started it, or a server in a pipe or a script. 0: there is none.
+  int hidden_status = 0;
   // Whether `crash` would show a child's signal. If not, only the exit code hints at one.
   bool sees_crashes = true;
 };

@@ -147,6 +147,9 @@ std::string ObservedOutput::group_prefix(Party machine, CommandId command,
   if (command.kind == CommandKind::agree) role = "agree on " + role;
   if (command.kind == CommandKind::step) role = "ready on " + role;
   if (command.kind == CommandKind::action) role = "operator on " + role;
+  // Scripts share the name of their interpreter. The first has no number, as a list may grow.
+  if ((command.is_of_node() || command.kind == CommandKind::test) && command.number > 0)
+    role += ", command " + std::to_string(command.number + 1);
   return reading::shown(program, kLongestProgramName) + " (" + role + "): ";
 }
 

@@ -18,7 +18,8 @@ bool runs_for_node(const Process& process) {
 void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
   hooks_.forget_connections(node);
   hooks_.sites().started(node);
-  at(node.value()).has_listened_since_start = false;
+  Machine& machine = at(node.value());
+  machine.earlier_serving = std::max(machine.earlier_serving, std::exchange(machine.serving, {}));
   hooks_.record({RecordedRun::Change::Kind::start, now(), node.value()});
   bed_.start_node(kernel(), node.value(), commands);
 }

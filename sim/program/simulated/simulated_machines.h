@@ -35,8 +35,10 @@ class SimulatedMachines final : public Machines {
   bool is_trying_network(Party machine) override;
 
   bool has_written(NodeId node) const override { return at(node.value()).has_written; }
-  bool has_given_up_listening(NodeId node) const override {
-    return at(node.value()).has_listened && !at(node.value()).has_listened_since_start;
+  bool has_given_up_serving(NodeId node, bool has_waited) const override {
+    const Machine& machine = at(node.value());
+    return machine.serving < machine.earlier_serving &&
+           (machine.serving == Serving::nothing || !has_waited);
   }
   void power_off(NodeId node, std::int64_t survives_percent, bool is_torn,
                  std::uint64_t noise) override;

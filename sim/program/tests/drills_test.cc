@@ -111,6 +111,14 @@ TEST_CASE_FIXTURE(Drills, "drills: the writes that follow a job's restarts cover
                 "--need-drills") == 0);
 }
 
+TEST_CASE_FIXTURE(Drills,
+                  "drills: a job that fails when it is cut off leaves the client its turn") {
+  CHECK(sweep(R"("clients_ask": "db", "client": "resp://{address}:7000", "roles": {"db": {},
+      "job": {"restarts": true, "drills": [],
+        "run": "sh -c 'sleep 4; timeout 1 {here}/ask {address:db} \"read k\" \"ok.*\"'"}})") == 0);
+  CHECK(says("the system is cut off for good: noticed by eventually_serves"));
+}
+
 TEST_CASE_FIXTURE(Drills, "drills: a store that writes through a mapping has data to lose") {
   compile_main(R"(
       *(char*)mmap(0, 1, PROT_WRITE, MAP_SHARED, open("data", O_RDWR), 0) = 1;

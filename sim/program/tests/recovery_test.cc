@@ -118,6 +118,25 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a server that only exits with 0 is no per
   CHECK(says("node-1 keeps ending"));
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: nor is one that gives up after listen(), or in a pipe") {
+  const auto replay_with = [&](const std::string& command) {
+    return replay(R"({"nodes": 1, "restarts": true, "finally": "true", "run": ")" + command +
+                      R"(", "init": "bash -c 'echo >/dev/tcp/{address}/6379'"})",
+                  kCrash);
+  };
+  compile_main(R"(const int listener = socket(AF_INET, SOCK_STREAM, 0);
+      setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+      bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, 16), listen(listener, 9);
+      if (mkdir("lock", 0700)) return usleep(1000 * atoi(argv[1])), atoi(argv[2]);
+      for (;;) close(accept(listener, 0, 0));)");
+  for (const char* command : {"./node 0 0", "sh -c '{here}/node 200 1 | cat'"}) {
+    CHECK_MESSAGE(replay_with(command) == 1, command);
+    CHECK(says("node-1 keeps ending"));
+  }
+  for (const char* idles : {"./node 200 0", "sh -c '{here}/node 200 0 | cat'"})
+    CHECK_MESSAGE(replay_with(idles) == 0, idles, out);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: the last line has the aborts that `restarts` has excused") {
   REQUIRE(replay(node_that("mkdir once && kill -ABRT $$", R"("restarts": true, )" + kKnocks),
                  kCrash) == 0);
@@ -253,6 +272,19 @@ TEST_CASE_FIXTURE(Recovery,
 TEST_CASE_FIXTURE(Recovery,
                   "recovery: `finally` is over when it exits, whatever it leaves behind") {
   CHECK(replay(R"({"nodes": 1, "run": "sleep 9999", "finally": "sh -c 'sleep 9999 &'"})", "") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a known failure of one script does not hide another's") {
+  const auto sweep = [&](const std::string& first, const std::string& second) {
+    write("a.sh", first);
+    write("b.sh", second);
+    write("system.json", R"({"run": "sleep 9999", "test": ["sh ./a.sh", "sh ./b.sh"]})");
+    return run("$Q sweep calm system.json --seeds 1 --failures kept");
+  };
+  REQUIRE(sweep("exit 1", "exit 0") == 1);
+  run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
+  CHECK(sweep("exit 0", "exit 1") == 1);
+  CHECK(says("copy 1 (command 2): sh on client-1 has exited with code 1"));
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: a known disagreement of one role does not hide another's") {
