@@ -2,7 +2,9 @@
 
 #include <arpa/inet.h>
 
+#include <algorithm>
 #include <cctype>
+#include <cstring>
 
 #include "sim/json/json_text.h"
 #include "sim/program/system/placeholders.h"
@@ -14,16 +16,21 @@ namespace {
 constexpr const char* kJsonType = "application/json";
 constexpr const char* kFormType = "application/x-www-form-urlencoded";
 
-std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF", kUnreserved = "-._~";
+// By whole stretches, since a run may send megabytes.
+std::string percent_encoded(std::string_view view) {
+  constexpr const char* kUnreserved =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  const std::string text(view);
   std::string result;
-  for (const char one : text)
-    if (const auto byte = static_cast<unsigned char>(one);
-        std::isalnum(byte) != 0 || kUnreserved.find(one) != kUnreserved.npos)
-      result += one;
-    else
-      result += {'%', kDigits[byte / 16], kDigits[byte % 16]};
-  return result;
+  for (std::size_t at = 0;; ++at) {
+    const std::size_t plain = std::strspn(text.c_str() + at, kUnreserved);
+    result.append(text, at, plain);
+    at += plain;
+    if (at == text.size()) return result;
+    const auto byte = static_cast<unsigned char>(text[at]);
+    result += {'%', kDigits[byte / 16], kDigits[byte % 16]};
+  }
 }
 
 std::string json_escaped(std::string_view text) {
@@ -103,7 +110,10 @@ std::string HttpRequest::bytes(std::string_view key, std::string_view value) con
   for (const auto& [name, text] : headers)
     head += name + ": " + filled(text, std::identity()) + "\r\n";
   const auto add_default = [&](const std::string& name, const std::string& text) {
-    if (!reading::has_part(head, '\n' + name + ':')) head += name + ": " + text + "\r\n";
+    const auto is_it = [&](const auto& header) {
+      return header.first.size() == name.size() && reading::has_part(header.first, name);
+    };
+    if (std::ranges::none_of(headers, is_it)) head += name + ": " + text + "\r\n";
   };
   add_default("Host", authority);
   add_default("Connection", "close");
