@@ -172,12 +172,17 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
 
 std::string group_of_end(const LastWords& words, Termination end,
                          const std::vector<CodeAddress>& frames) {
-  if (words.cause && words.is_certain)
-    return group_of(*words.cause, end.signal != 0 ? frames : std::vector<CodeAddress>());
+  const std::string code = "exit code " + std::to_string(end.exit_code);
+  if (words.cause && words.is_certain) {
+    if (end.signal != 0) return group_of(*words.cause, frames);
+    // With a code of the program's own choice, it may have handled that exception long ago.
+    const bool is_chosen = words.cause->certainty != Certainty::certain && end.exit_code != 1 &&
+                           !fits(*words.cause, end);
+    return group_of(*words.cause, {}) + (is_chosen ? "; then " + code : "");
+  }
   if (end.signal != 0)
     return ::strsignal(end.signal) + in_functions(frames, kFunctionsOfGroup) +
            (words.reason_of_abort.empty() ? "" : ": " + without_numbers(words.reason_of_abort));
-  const std::string code = "exit code " + std::to_string(end.exit_code);
   if (!words.message.empty()) return code + ": " + without_numbers(words.message);
   // An address would change with each build.
   std::vector<CodeAddress> named = frames;

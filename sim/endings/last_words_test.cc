@@ -47,6 +47,8 @@ TEST_CASE("last words: a report names an exit unless the process has given up fo
   CHECK(group(kPanic + "fatal: disk is gone\n", kExit) == "exit code 1: fatal: disk is gone");
   CHECK(group(kException + "12:00:01 [main] ERROR o.a.z.Utils - Exiting JVM with code 1\n",
               kExit) == "java.io.EOFException, in A.f");
+  CHECK(group(kTraceback + "INFO up\n", {.exit_code = 3}) ==
+        "KeyError: 'k', in f; then exit code 3");
   const LastWords later = said(kTraceback + "error: no quorum\n", kExit);
   CHECK(later.message == "error: no quorum");
   CHECK(later.quote == "error: no quorum; before that: KeyError: 'k'");

@@ -117,8 +117,10 @@ ProcessEnd ObservedOutput::process_end(Party machine, const Exit& exit) const {
   const Owner owner = owner_of(exit);
   // A client may leave its errors to its runtime, as an exit only means an unknown outcome.
   if (owner != Owner::node && owner != Owner::child) return {owner, ending_of(exit, {})};
-  std::optional<endings::Cause> cause = last_words(machine, exit).cause;
-  return {owner, ending_of(exit, cause), std::move(cause)};
+  endings::LastWords said = last_words(machine, exit);
+  const bool is_outlived =
+      said.cause && !said.is_certain && !fits(*said.cause, termination_of(exit));
+  return {owner, ending_of(exit, is_outlived ? std::nullopt : said.cause), std::move(said.cause)};
 }
 
 std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {

@@ -34,6 +34,7 @@ TEST_CASE("endings: what a process has printed counts only if it fits its exit")
         Ending::failed_assertion);
   CHECK(ending(traceback + "AssertionError", with_code(1)) == Ending::failed_assertion);
   CHECK(ending(traceback + "CancelledError", with_code(1)) == Ending::code_one);
+  CHECK(ending(traceback + "AssertionError\nERROR no db", with_code(75)) == Ending::other_code);
   CHECK(ending("java.lang.AssertionError\n\tat A.f(A.java:1)", with_code(143)) == Ending::killed);
   CHECK(ending("", with_code(255)) == Ending::other_code);
   CHECK(ending("", {{}, 0, "kv", {{}, SIGSEGV}}) == Ending::memory_fault);
