@@ -14,7 +14,9 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   if (ending == Ending::memory_fault || ending == Ending::broken_pipe) return Judgement::violation;
   if (node.is_stopping && !is_assertion) return Judgement::sigterm;
   if (node.may_be_removed) return Judgement::removal;
-  if (node.may_need_more && owner == Owner::node && !node.had_disk_error)
+  const bool has_failed = ending != Ending::success || node.is_failed_server;
+  if (node.may_need_more && owner == Owner::node && !node.had_disk_error &&
+      (has_failed || !node.restarts))
     return Judgement::no_verdict;
   // It may give up because nobody knows it yet, but it must not panic.
   const bool may_retry =
@@ -22,7 +24,6 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   if (may_retry && !node.is_overdue) return Judgement::newcomer;
   if (node.had_disk_error) return Judgement::disk_error;
   if (!node.restarts) return may_retry ? Judgement::keeps_ending : Judgement::violation;
-  const bool has_failed = ending != Ending::success || node.is_failed_server;
   return node.is_overdue && has_failed ? Judgement::keeps_ending : Judgement::restarts;
 }
 

@@ -197,6 +197,9 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
       crash.sentence = run_.system.name_of(machine) +
                        " keeps ending, and has not stayed up within " +
                        std::to_string(run_.scenario.recover_within_ms) + " ms: " + crash.sentence;
+    if (judgement == Judgement::keeps_ending && end.ending == Ending::success &&
+        now.is_failed_server)
+      crash.sentence += " (that is an error, as it used to serve on a socket and has not now)";
     if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
     run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash);
   } else if (judgement != Judgement::ordinary) {
