@@ -306,7 +306,8 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   add_drills(tested.kind, options, doing, result);
   if (!arguments.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
-    if (const std::optional<std::int64_t> us = sim::follow_up_us(options); us && !is_reticent)
+    if (const std::optional<std::int64_t> us = sim::follow_up_us(options);
+        us && !is_reticent && result.violations > reports::known_runs(result))
       complain("new failures are now shrunk for at most " + std::to_string(*us / 1'000'000) +
                " s, and then searched near for at most as long (half of --for each)");
     sim::shrink_failures(tested.kind, tested.scenarios, result, options, doing);
