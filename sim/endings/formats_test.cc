@@ -9,6 +9,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "sim/endings/last_words.h"
+
 namespace quorate::sim::endings::formats_test {
 
 struct Sample {
@@ -60,6 +62,14 @@ TEST_CASE("formats: the table finds in each sample what it must, and nothing els
     }
     CHECK_FALSE(of_its_reader.empty());
   }
+}
+
+TEST_CASE("formats: the end of a framework's report is no further error") {
+  for (const Format& format : formats())
+    for (const Sample& sample : samples_of(format.name))
+      CHECK_MESSAGE(
+          last_words(Output(sample.lines), {.exit_code = 1}, Speaker::test).later_error == "",
+          sample.title);
 }
 
 TEST_CASE("formats: a sample may be cut off anywhere, at either end") {

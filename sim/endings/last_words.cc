@@ -39,7 +39,7 @@ class FinalLines {
     const auto is_error = [&](std::size_t at) { return at >= from && tells_of_error(output_[at]); };
     // An exit flushes old lines from the program's buffers, and these may follow its reason.
     auto error = std::ranges::find_if(
-        lines_, [&](std::size_t at) { return is_error(at) && !is_mere_negation(output_[at]); });
+        lines_, [&](std::size_t at) { return is_error(at) && !is_vague(output_[at]); });
     if (error == lines_.end()) error = std::ranges::find_if(lines_, is_error);
     if (error == lines_.end()) return speaker_ == Speaker::test ? label(lines_.front()) : "";
     return label(*error) + (error == lines_.begin() ? "" : "; " + label(lines_.front()));
@@ -94,6 +94,21 @@ Causes distinct_checks(const Causes& causes) {
       checks.push_back(cause);
   }
   return checks;
+}
+
+// Whether a framework, or the tool that has called it, may end its report with such a line.
+bool may_sum_up_tests(std::string_view line) {
+  return line == "FAIL" || line.find_first_of(" \t#[=0123456789") == 0 ||
+         begins_with_any(line, {"FAIL\t", "FAILED (", "assertions:", "exit status", "npm ",
+                                "not ok ", "ok "}) ||
+         has_any(line, {"test", "Test"});
+}
+
+std::string error_after_tests(const Output& output, const Cause& last_check) {
+  std::size_t from = output.size();
+  while (from > last_check.end && !may_sum_up_tests(reports::without_colours(output[from - 1])))
+    --from;
+  return FinalLines(output, from, Speaker::server).message();
 }
 
 // A signal admits only a report that explains this very signal.
@@ -155,6 +170,8 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   const FinalLines final_lines(output, outlived, speaker);
   find_cause(crashes, output, final_lines, end, words);
   words.are_checks_all = summary && end.signal == 0 && end.exit_code != 0 && !words.is_certain;
+  if (words.are_checks_all)
+    words.later_error = error_after_tests(output, words.failed_checks.back());
   if (words.is_certain) {
     words.quote = words.cause->headline;
     return words;

@@ -48,6 +48,8 @@ struct LastWords {
   Causes failed_checks = {};
   // The process has exited because of those checks, so its end is no further failure.
   bool are_checks_all = false;
+  // With that: an error that follows the framework's report, as in a script that checks more.
+  std::string later_error = {};
 };
 
 // Only LastWords::failed_checks, which is much cheaper.

@@ -77,6 +77,8 @@ TEST_CASE("last words: the message before an exit tells two exits apart, whateve
             "exit code 1: two holders");
       CHECK(group(before + after, kExit) == "exit code 1");
     }
+  CHECK(group("log is corrupt\nerror: startup failed\n", kExit) ==
+        "exit code 1: log is corrupt; error: startup failed");
   CHECK(group("bad log: exiting\n", kExit) == "exit code 1: bad log: exiting");
   CHECK(group("1:M 31 Dec 2025 23:59:59.1 # Bad file\n", kExit) == "exit code 1: * # Bad file");
 }

@@ -96,8 +96,13 @@ bool tells_of_error(std::string_view line) {
          (level == LogLevel::error || std::ranges::any_of(words, is_word_of_failure));
 }
 
-bool is_mere_negation(std::string_view line) {
+bool is_vague(std::string_view line) {
   const std::vector<LogWord> words = log_words(line);
+  const auto is_general = [](const LogWord& word) {
+    return is_one_of(word, {"cannot", "could", "error", "failed", "fatal", "init", "initialization",
+                            "not", "server", "start", "startup", "the", "to", "unable", "up"});
+  };
+  if (std::ranges::all_of(words, is_general)) return true;
   return log_level(line, words) != LogLevel::error &&
          std::ranges::all_of(words, [](const LogWord& word) {
            return !is_word_of_failure(word) || is_one_of(word, {"no", "not"});

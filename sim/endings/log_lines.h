@@ -14,8 +14,9 @@ bool is_warning(std::string_view line);
 bool is_routine(std::string_view line);
 // It has the level of an error, or a word such as "cannot", and is not routine.
 bool tells_of_error(std::string_view line);
-// It tells of an error only by "no" or "not", as many a harmless line does.
-bool is_mere_negation(std::string_view line);
+// It tells of an error only by "no" or "not", as many a harmless line does, or only says that the
+// program has failed: "error: startup failed".
+bool is_vague(std::string_view line);
 // It says that the program can't go on, as the line before a call of abort() does.
 bool is_fatal(std::string_view line);
 // It only says that the program ends: "Exiting JVM with code 1".

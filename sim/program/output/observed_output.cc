@@ -165,6 +165,9 @@ ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& ex
   if (has_checks)
     for (const endings::Cause& check : said.failed_checks)
       all.push_back(failure_of_check(check, end));
+  if (has_checks && !said.later_error.empty())
+    all.push_back(
+        failure_of_check({.headline = said.later_error, .message = said.later_error}, end));
   return first_with_others(std::move(all), group_prefix(machine, exit.command, exit.name));
 }
 

@@ -72,6 +72,16 @@ TEST_CASE("groups: a check has one for each of its failures, and a signal or a h
   CHECK(groups_of(output.hang_of(1, kFinally, "no end in 5 ms")) == "no end in * ms | " + both);
 }
 
+TEST_CASE("groups: an error after a framework's report is a further failure of its script") {
+  const auto groups = [](const std::string& rest) {
+    return groups_of(after("not ok 1 - typo\n1..1\n" + rest, kFinally)
+                         .failure_of(1, {kFinally, 1 << 8, "kv", {}}));
+  };
+  CHECK(groups("order 7 is lost") == groups("") + " | kv (finally): order * is lost");
+  CHECK(groups("cleaning up") == groups(""));
+  CHECK(groups("error: test failed, to rerun pass `--lib`") == groups(""));
+}
+
 TEST_CASE("groups: a server's exit is named by its cause, and not by what follows that") {
   const auto group = [](const std::string& text) {
     return after(text).failure_of(1, with_code(1)).group.substr(sizeof "kv (node):");
