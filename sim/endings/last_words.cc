@@ -27,7 +27,7 @@ class FinalLines {
     constexpr std::size_t kFewLines = 5;  // other threads may still log after the reason
     const std::set<std::string> chatter = recurring_lines();
     for (std::size_t at = output.size(), seen = 0; at-- > begin && seen < kFewLines;) {
-      if (is_blank(at) || is_farewell(output[at])) continue;
+      if (is_blank(at) || is_farewell(output[at]) || is_frame_of_ruby(at)) continue;
       ++seen;
       if (!is_routine(output[at]) && !chatter.contains(shape_of(at))) lines_.push_back(at);
     }
@@ -55,6 +55,8 @@ class FinalLines {
   bool is_blank(std::size_t at) const {
     return output_[at].find_first_not_of("=- \t\r") == std::string_view::npos;
   }
+  // Ruby prints a stack of any depth after its message.
+  bool is_frame_of_ruby(std::size_t at) const { return output_[at].starts_with("\tfrom "); }
   std::string label(std::size_t at) const {
     return reports::without_timestamp(reports::log_label(trimmed(output_[at])));
   }

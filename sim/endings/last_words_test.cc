@@ -83,6 +83,15 @@ TEST_CASE("last words: the message before an exit tells two exits apart, whateve
   CHECK(group("1:M 31 Dec 2025 23:59:59.1 # Bad file\n", kExit) == "exit code 1: * # Bad file");
 }
 
+TEST_CASE("last words: a bare assertion is named by its line, and Ruby's error by its message") {
+  CHECK(
+      group("Traceback (most recent call last):\n  File \"/a.py\", line 4, in f\nAssertionError\n",
+            kExit) == "a.py:4: AssertionError, in f");
+  std::string ruby = "w.rb:1:in `g': bad size (ArgumentError)\n";
+  for (int n = 0; n < 9; ++n) ruby += "\tfrom w.rb:2:in `f'\n";
+  CHECK(group(ruby, kExit) == "exit code 1: * `g': bad size (ArgumentError)");
+}
+
 TEST_CASE("last words: a server's last line is only quoted, unless it tells of an error") {
   CHECK(group("compacts the log\n", kExit) == "exit code 1");
   CHECK(said("compacts the log\n\n", kExit).quote == "compacts the log");
