@@ -23,8 +23,8 @@ struct Observation {
     failover,        // see failover_text.h
     excused_end,     // text: why the end of a process is no violation
     site,            // text: its name; counted for each run in which `fault` has struck there
-    // Of a whole sweep.
-    caveat,  // text: a clause that qualifies its "passed"
+    // Its count does not matter.
+    caveat,  // text: a clause that qualifies the "passed" of a sweep
   };
 
   Kind kind = Kind::remark;

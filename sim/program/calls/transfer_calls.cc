@@ -3,6 +3,7 @@
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
+#include <unistd.h>
 
 #include <climits>
 #include <cstring>
@@ -215,10 +216,25 @@ long write_counter(Call& call, const OpenFile& file, EventCounter& counter, cons
   return sizeof amount;
 }
 
+// Not what goes to /dev/null, by which a script says that it expects errors.
+void keep_diverted_errors(Call& call, OpenFile& file, const Buffers& from) {
+  constexpr std::size_t kKept = 8 << 10;  // bytes, at least
+  const DiskFile* const on_disk = file.as<DiskFile>();
+  const bool is_diverted = on_disk != nullptr
+                               ? call.disk.at(on_disk->file.inode).special == Special::none
+                               : file.as<PipeEnd>() != nullptr;
+  if (!is_diverted || call.process.is_main || !call.process.command.is_of_node()) return;
+  std::string& kept = call.process.diverted_errors;
+  const std::size_t count = std::min(from.size(), kKept);
+  kept += from.gather(from.size() - count, count);
+  if (kept.size() > 2 * kKept) kept.erase(0, kept.size() - kKept);
+}
+
 long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, int own_flags = 0) {
   if (is_syncing(call)) return await_sync(call);
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
+  if (descriptor == STDERR_FILENO) keep_diverted_errors(call, file, from);
   if (file.as<DiskFile>() != nullptr) return write_file(call, file, from, offset, own_flags);
   require(!offset, ESPIPE);
   if (file.as<SocketEnd>() != nullptr) return send(call, file, from, 0);

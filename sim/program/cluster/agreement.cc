@@ -111,6 +111,7 @@ bool Agreement::compare(bool is_overdue) {
   } else if (is_overdue && failure.sentence.empty()) {
     of_any_role_.why_none = "a node ends each time before it is over, or is not there for it";
     run_.remark("`agree` was not judged: " + of_any_role_.why_none);
+    run_.observations[{Observation::Kind::caveat, "`agree` could not finish in some runs"}] = 1;
   } else if (is_overdue) {
     has_hung_ = is_running;
     run_.violate(kAgreesAtEnd, failure);

@@ -54,8 +54,8 @@ void note_wrapped_server(Machine& machine, const Process& ended) {
     tell_main_process(machine, ended);
 }
 
-bool is_server(const Process& process) {
-  return process.has_listened || process.session != Process::kInit;
+int likeness_to_server(const Process& process) {
+  return process.has_listened ? 2 : process.session != Process::kInit ? 1 : 0;
 }
 
 // A start script may leave helpers behind, besides its daemon. Which is which shows only later.
@@ -65,10 +65,13 @@ void prefer_server_as_heir(Machine& machine, CommandId command) {
   for (auto& [pid, process] : machine.processes) {
     if (process.status || process.command != command) continue;
     if (process.is_heir) heir = &process;
-    if (server == nullptr && process.parent == Process::kInit && is_server(process))
+    if (process.parent == Process::kInit &&
+        (server == nullptr || likeness_to_server(process) > likeness_to_server(*server)))
       server = &process;
   }
-  if (heir == nullptr || server == nullptr || is_server(*heir)) return;
+  if (heir == nullptr || server == nullptr ||
+      likeness_to_server(*heir) >= likeness_to_server(*server))
+    return;
   heir->is_main = heir->is_heir = false;
   server->is_main = server->is_heir = true;
 }
@@ -395,8 +398,12 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   if (process.is_main)
     end_command(machine, process);
   else if (process.crash.signal != 0 || WEXITSTATUS(status) != 0)
-    hooks_->child_failed(machine.party,
-                         {process.command, status, process.name, process.crash, true});
+    hooks_->child_failed(machine.party, {.command = process.command,
+                                         .status = status,
+                                         .name = process.name,
+                                         .crash = process.crash,
+                                         .is_child = true,
+                                         .diverted_errors = process.diverted_errors});
   agenda.stir(machine.party);
 }
 

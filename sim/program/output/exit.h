@@ -21,6 +21,9 @@ struct Exit {
   int hidden_status = 0;
   // Whether `crash` would show a child's signal. If not, only the exit code hints at one.
   bool sees_crashes = true;
+  // Of a child of a node: the end of what it has written to a standard error that is a file or a
+  // pipe. A panic shows nowhere else.
+  std::string diverted_errors = {};
 };
 
 }  // namespace quorate::sim::program

@@ -106,6 +106,11 @@ void ObservedOutput::forget_node(Party machine) {
 }
 
 endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit) const {
+  if (!exit.diverted_errors.empty()) {
+    const endings::Lines lines = endings::split_lines(exit.diverted_errors);
+    return endings::last_words(endings::Output(lines), termination_of(exit),
+                               endings::Speaker::server);
+  }
   const auto found = printed_.find({machine, exit.command});
   if (found == printed_.end() || (exit.is_child && found->second.speaker != exit.name)) return {};
   return endings::last_words(

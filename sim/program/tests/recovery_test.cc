@@ -43,6 +43,28 @@ TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not excuse a command that
     CHECK_MESSAGE(replay(node_that(again, keys), kCrash) == 0, again, out);
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: a child's panic counts wherever its text goes") {
+  compile_main(R"(return fputs("panic: no log\n", stderr), 2;)");
+  const auto replay_with = [&](const std::string& way) {
+    return replay(
+        node_that("{here}/node " + way + "; exit 0", R"("restarts": true, "finally": "true")"),
+        kCrash);
+  };
+  for (const char* way : {"2>&1 | cat", "2>>log"}) {
+    CHECK_MESSAGE(replay_with(way) == 1, way);
+    CHECK(says("panic: no log"));
+  }
+  CHECK(replay_with("2>/dev/null") == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a daemon that listens outranks a helper with a session") {
+  compile_main(R"(listen(socket(AF_INET, SOCK_STREAM, 0), 1);
+      return fork() ? 0 : (usleep(50000), 1);)");
+  CHECK(
+      replay(R"({"nodes": 1, "run": "sh -c 'setsid sleep 9999 & {here}/node'", "finally": "true"})",
+             "") == 1);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: what only looks like a crash is excused as an exit") {
   for (const std::string end :
        {"exit 139", "exit 141", "bash -c \\\"set -o pipefail; yes | true\\\"; exit",
