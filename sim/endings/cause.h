@@ -31,6 +31,7 @@ struct Cause {
   Certainty certainty = Certainty::likely;
   std::string headline = {};
   std::vector<CodeAddress> frames = {};  // as printed with it; the innermost first
+  std::string origin = {};  // the type of the first exception of its chain, if that is another
 
   // Of failed checks and assertions.
   std::string source = {};   // "src/log.cc:12"; a failed check's headline begins with it

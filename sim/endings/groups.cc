@@ -32,15 +32,20 @@ bool is_part_of_date(std::string_view word) {
 }  // namespace
 
 std::string without_numbers(std::string_view text) {
-  constexpr std::size_t kLongest = 120;
+  constexpr std::size_t kHead = 120, kTail = 80;  // a chain of errors has its cause at the end
   std::string group;
-  while (group.size() < kLongest && !(text = trimmed(text)).empty()) {
+  while (!(text = trimmed(text)).empty()) {
     std::string_view word = text.substr(0, text.find_first_of(" \t\r"));
     text.remove_prefix(word.size());
     if (word.find_first_of("0123456789") != word.npos || is_part_of_date(word)) word = "*";
     if (word != "*" || !group.ends_with('*')) group.append(group.empty() ? "" : " ").append(word);
   }
-  return group;
+  if (group.size() <= kHead + kTail) return group;
+  const std::size_t head_end = group.find(' ', kHead),
+                    tail = group.rfind(' ', group.size() - kTail);
+  return head_end < tail && tail != group.npos
+             ? group.erase(head_end, tail - head_end).insert(head_end, " *")
+             : group;
 }
 
 std::string in_functions(const std::vector<CodeAddress>& frames, std::size_t count) {
@@ -65,7 +70,8 @@ std::string group_of(const Cause& cause, const std::vector<CodeAddress>& frames)
   const auto own = std::ranges::find_if(cause.frames, is_own_frame);
   const bool is_bare = cause.headline.ends_with("AssertionError") && own != cause.frames.end();
   return (is_bare ? without_folder(own->place) + ": " : "") + text +
-         in_functions(cause.frames.empty() ? frames : cause.frames, 1);
+         in_functions(cause.frames.empty() ? frames : cause.frames, 1) +
+         (cause.origin.empty() ? "" : "; from " + cause.origin);
 }
 
 }  // namespace quorate::sim::endings

@@ -8,6 +8,10 @@ TEST_CASE("groups: a text loses its numbers and dates") {
   CHECK(without_numbers("index [17] 0xc0 out of  range for node-2") ==
         "index * out of range for *");
   CHECK(without_numbers("[Wed Dec 31 23:59:59] bad") == without_numbers("[Thu Jan 1 0:0:0] bad"));
+  std::string chain;
+  for (int n = 0; n < 40; ++n) chain += "failed to open: ";
+  CHECK(without_numbers(chain + "it is locked").ends_with("failed to open: it is locked"));
+  CHECK(without_numbers(chain).size() < chain.size() / 2);
 }
 
 TEST_CASE("groups: only the program's own functions count") {

@@ -83,6 +83,14 @@ TEST_CASE("last words: the message before an exit tells two exits apart, whateve
   CHECK(group("1:M 31 Dec 2025 23:59:59.1 # Bad file\n", kExit) == "exit code 1: * # Bad file");
 }
 
+TEST_CASE("last words: an exception that wraps another is named by both") {
+  CHECK(group(kTraceback +
+                  "\nThe above exception was the direct cause of the following exception:\n\n"
+                  "Traceback (most recent call last):\n  File \"a.py\", line 2, in g\nOSError: no "
+                  "start\n",
+              kExit) == "OSError: no start, in g; from KeyError");
+}
+
 TEST_CASE("last words: a bare assertion is named by its line, and Ruby's error by its message") {
   CHECK(
       group("Traceback (most recent call last):\n  File \"/a.py\", line 4, in f\nAssertionError\n",

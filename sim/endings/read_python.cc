@@ -118,10 +118,16 @@ Cause pytest_failure(const Output& output, std::size_t heading, PytestIds& ids) 
 }  // namespace
 
 void read_tracebacks(const Output& output, Causes& found) {
-  for (std::size_t at = 0; at < output.size(); ++at)
-    if (is_traceback(output[at]))
-      if (Cause raised = traceback(output, at); !raised.headline.empty())
-        found.push_back(std::move(raised));
+  std::string origin;
+  for (std::size_t at = 0; at < output.size(); ++at) {
+    if (!is_traceback(output[at])) continue;
+    Cause raised = traceback(output, at);
+    if (has_any(output[at - 2], {"The above exception was", "of the above exception,"}))
+      raised.origin = origin;
+    else
+      origin = raised.headline.substr(0, raised.headline.find(':'));
+    if (!raised.headline.empty()) found.push_back(std::move(raised));
+  }
 }
 
 // A rule of "=", "FAIL: test_sum (a.B.test_sum) (i=1)", a rule of "-", and tracebacks.
