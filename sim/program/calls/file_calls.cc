@@ -159,6 +159,18 @@ std::uint64_t number_of(const FileSystem& disk, FileRef file) {
   return disk.at(file.inode).number + (std::uint64_t{1} << 32) * file.pid;
 }
 
+// Linux's numbers. daemon() gives up if /dev/null has another.
+dev_t device_of(const FileSystem& disk, InodeId file) {
+  switch (disk.at(file).special) {
+    case Special::null: return makedev(1, 3);
+    case Special::zero: return makedev(1, 5);
+    case Special::full: return makedev(1, 7);
+    case Special::random: return makedev(1, disk.path_of(file) == "/dev/random" ? 8 : 9);
+    case Special::assertions: return kTerminal;
+    default: return 0;
+  }
+}
+
 struct stat status_of(const Call& call, FileRef file) {
   struct stat status {};
   status.st_ino = number_of(call.disk, file);
@@ -179,7 +191,7 @@ struct stat status_of(const Call& call, FileRef file) {
   } else {
     const Inode& inode = call.disk.at(file.inode);
     status.st_dev = FileSystem::is_shared(file.inode) ? 5 : inode.is_in_memory ? 4 : 2;
-    if (inode.special == Special::assertions) status.st_rdev = kTerminal;
+    status.st_rdev = device_of(call.disk, file.inode);
     if (S_ISREG(inode.mode) && !inode.mirror)
       status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
     status.st_nlink = inode.links;

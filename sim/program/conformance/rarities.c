@@ -1,5 +1,5 @@
 // What few programs need, but the tests of runtimes try: sizes of pipes, notices of directories,
-// urgent data, timers of processor time, and large arguments.
+// urgent data, timers of processor time, numbers of devices, and large arguments.
 #include "see.c"
 
 #include <arpa/inet.h>
@@ -111,6 +111,14 @@ static void policies(void) {
   SEE(sched_get_priority_min(-23));
 }
 
+static void devices(void) {
+  const char* const paths[] = {"/dev/null", "/dev/zero", "/dev/full", "/dev/random",
+                               "/dev/urandom"};
+  struct stat status;
+  for (size_t nth = 0; nth < sizeof paths / sizeof *paths; ++nth)
+    SEE(stat(paths[nth], &status) == 0 ? (long)status.st_rdev : -1);
+}
+
 static void large_sizes(void) {
   static char bytes[4 << 20], *words[100000] = {"true"};
   int ends[2];
@@ -132,5 +140,6 @@ int main(void) {
   processor_time(ITIMER_PROF, SIGPROF);
   processor_time(ITIMER_VIRTUAL, SIGVTALRM);
   policies();
+  devices();
   large_sizes();
 }

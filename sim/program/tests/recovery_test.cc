@@ -57,6 +57,11 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a child's panic counts wherever its text 
   CHECK(replay_with("2>/dev/null") == 0);
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: a node may call daemon()") {
+  compile_main("return daemon(0, 0) || pause();");
+  CHECK(replay(R"({"nodes": 1, "run": "./node", "finally": "true"})", kCrash) == 0);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a daemon that listens outranks a helper with a session") {
   compile_main(R"(listen(socket(AF_INET, SOCK_STREAM, 0), 1);
       return fork() ? 0 : (usleep(50000), 1);)");
