@@ -83,7 +83,7 @@ class FirstStart : public ProgramEvents {
   Time advance(Stage& stage);
   Time end_of_wait(const Stage& stage, Time began_at) const;
   void start(Party node);
-  void take_exit(Party node, const Exit& exit);
+  void take_exit(Party node, Exit exit);
   void end_try(Stage& stage, const Exit& exit);
   [[noreturn]] void complain(Party node, const std::string& problem);
 

@@ -404,9 +404,9 @@ class SystemReader {
     }
     placeholders_.late.clear();
     if (system_.has_jobs()) return;
-    system_.hints.insert(
+    system_.hint_on_reads =
         R"(A read must get 404 for a missing key, or a status that the client lists in "missing". )"
-        R"(For a value within JSON, give the client a path such as "value": "/node/value".)");
+        R"(For a value within JSON, give the client a path such as "value": "/node/value".)";
   }
 
   void read_client() {

@@ -118,6 +118,7 @@ struct System {
   bool starts_early = false;  // before time 0: it has roles, an image, a warm-up, `init` or `ready`
   std::set<std::string> warnings;  // for its author, a sentence each
   std::set<std::string> hints;     // likewise, but only if the system does not work
+  std::string hint_on_reads;       // likewise, but only once a write has been confirmed
 
   // `values`: of `choose`; a name that it lacks gets its first one.
   System resized(std::int64_t founders, std::int64_t with_spares,
