@@ -78,9 +78,24 @@ void OwnChecks::wake() {
   }
 }
 
+// " (command 2)", or nothing if `test` is only one.
+std::string OwnChecks::name_of(std::size_t command) const {
+  return system_.tests.size() > 1 ? " (command " + std::to_string(command + 1) + ')' : "";
+}
+
+// The commands of `test` that a node has answered, but not since the faults.
+std::vector<std::size_t> OwnChecks::unanswered() const {
+  std::vector<std::size_t> commands;
+  for (const auto& [command, at] : answered_at_)
+    if (at < aftermath_.faults_over_at) commands.push_back(command);
+  return commands;
+}
+
 // The first copies take the commands in turn, so that a few runs have evidence for each.
 std::size_t OwnChecks::draw_command() {
   const std::size_t count = system_.tests.size();
+  if (const auto open = unanswered(); stage_ == Stage::serving && !open.empty())
+    return open[last_id_ % open.size()];
   return last_id_ <= count || count == 1 ? (run_.plan.world.seed + last_id_) % count : draw(count);
 }
 
@@ -146,7 +161,9 @@ void OwnChecks::answered(Party machine) {
   const auto copy = copies_.find(machine);
   if (copy == copies_.end()) return;
   copy->second.was_answered = true;
-  answered_at_ = now();
+  // Its tries so far show nothing about any other command.
+  if (std::ranges::count(unanswered(), copy->second.command) > 0) late_try_at_ = Time::never();
+  answered_at_[copy->second.command] = now();
 }
 
 bool OwnChecks::look(Party machine) {
@@ -164,10 +181,8 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
     return true;
   }
   Copy& copy = copies_.at(machine);
-  const std::string which =
-      system_.tests.size() > 1 ? " (command " + std::to_string(copy.command + 1) + ')' : "";
   const Failure failure =
-      failure_of(machine, exit, "copy " + std::to_string(copy.id) + which + ": ");
+      failure_of(machine, exit, "copy " + std::to_string(copy.id) + name_of(copy.command) + ": ");
   if (judge_end(end, {}) == Judgement::violation)
     run_.violate(kTestPasses, failure.after("the test fails: "));
   count_copy(machine, true);
@@ -265,8 +280,7 @@ void OwnChecks::end_copies() {
   if (system_.has_test() && aftermath_.can_recover && !drill_.has_struck_last()) {
     if (recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0)
       return start_more(Stage::faults);
-    if (answered_at_.value_or(Time::never()) < aftermath_.faults_over_at)
-      return start_more(Stage::serving);
+    if (!unanswered().empty()) return start_more(Stage::serving);
   }
   drill_.strike_at_last();
   judged_after_ = aftermath_.faults_over_at =
@@ -276,7 +290,10 @@ void OwnChecks::end_copies() {
 }
 
 void OwnChecks::watch_tries(Party machine) {
-  if (copies_.at(machine).id == 0 || !run_.machines.is_trying_network(machine)) return;
+  const Copy& copy = copies_.at(machine);
+  if (copy.id == 0 || !run_.machines.is_trying_network(machine) ||
+      std::ranges::count(unanswered(), copy.command) == 0)
+    return;
   has_tried_again_ = true;
   if (has_waited(microseconds(recover_within_.us() / 2)))
     late_try_at_ = std::min(late_try_at_, now());
@@ -289,7 +306,7 @@ void OwnChecks::judge_serving() {
   constexpr std::int64_t kMostPeriods = 4;
   if (aftermath_.faults_over_at > stage_began_at_)
     return enter(Stage::last_copies);  // a late fault
-  if (aftermath_.can_recover && answered_at_ < aftermath_.faults_over_at) {
+  if (aftermath_.can_recover && !unanswered().empty()) {
     for (const auto& [machine, copy] : copies_) watch_tries(machine);
     if (!has_waited(recover_within_)) return;
     if (late_try_at_ == Time::never()) {
@@ -300,11 +317,11 @@ void OwnChecks::judge_serving() {
     } else {
       if (now() < late_try_at_ + microseconds(recover_within_.us() / 4)) return;
       run_.checker.violate(EventuallyServes::kAbout,
-                           "no node answers the test for " +
+                           "no node answers the test" + name_of(unanswered().front()) + " for " +
                                std::to_string(run_.scenario.recover_within_ms) +
                                " ms after the last fault");
     }
-    answered_at_.reset();
+    for (const std::size_t command : unanswered()) answered_at_.erase(command);
   }
   enter(Stage::last_copies);
 }
@@ -416,10 +433,10 @@ void OwnChecks::idle() {
 void OwnChecks::add_coverage(Coverage& to) const {
   if (system_.has_test()) to.evidence["test"] = tested_;
   for (std::size_t nth = 0; system_.tests.size() > 1 && nth < system_.tests.size(); ++nth)
-    to.evidence["test (command " + std::to_string(nth + 1) + ')'] = tested_by_command_[nth];
+    to.evidence["test" + name_of(nth)] = tested_by_command_[nth];
   if (system_.finally) to.evidence["finally"] = audited_;
   if (system_.has_agree()) agreement_.add_evidence(to.evidence);
-  if (system_.has_test() && !answered_at_)
+  if (system_.has_test() && answered_at_.empty())
     to.not_looked_at.emplace_back("what the test asks: no node has sent it a byte");
   if (system_.has_test() && !system_.finally)
     to.not_looked_at.emplace_back(

@@ -81,6 +81,8 @@ class OwnChecks {
   void tick();
   bool has_waited(Duration so_long) const;
   void start_later(Copy& copy, std::int64_t most_us);
+  std::string name_of(std::size_t command) const;
+  std::vector<std::size_t> unanswered() const;
   std::size_t draw_command();
   void start(Party machine, const SystemCommand& command, CommandId which, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
@@ -118,8 +120,8 @@ class OwnChecks {
   Time stage_began_at_, ticks_at_, loads_at_, writes_again_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;
-  std::deque<ExtraLoad> extra_requests_;  // of the present round
-  std::optional<Time> answered_at_;       // when a node last sent something to a copy
+  std::deque<ExtraLoad> extra_requests_;     // of the present round
+  std::map<std::size_t, Time> answered_at_;  // by command: when a node has last sent a copy a byte
   // In Stage::serving: whether a copy has tried the network, and when one first did so in the
   // second half of `recover_within_ms`, or later.
   bool has_tried_again_ = false;

@@ -74,7 +74,12 @@ bool Recovery::take(Party machine, const Exit& exit) {
   Readiness& own = readiness_[machine];
   own.has_succeeded = own.has_succeeded || exit.status == 0;
   if (exit.status != 0) own.failure = run_.output.failure_of(machine, exit, "");
-  own.tries_at = run_.world.now() + run_.pause_of_wait(began_at_);
+  // A life may be short, and its first try comes before it can answer.
+  constexpr Duration kShortestPause = milliseconds(20);
+  const Duration age = run_.world.now() - run_.status.started_at(NodeId(machine));
+  own.tries_at =
+      run_.world.now() + std::min(run_.pause_of_wait(began_at_), std::max(age, kShortestPause));
+  run_.world.set_alarm(own.tries_at, World::kBackendAlarm);
   return true;
 }
 

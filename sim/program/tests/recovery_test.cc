@@ -57,6 +57,26 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a child's panic counts wherever its text 
   CHECK(replay_with("2>/dev/null") == 0);
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: `ready` is tried again within a short life") {
+  CHECK(replay(R"({"nodes": 1, "restarts": true, "finally": "true", "ready": "test -e up",
+      "run": "sh -c 'sleep 0.01; touch up; sleep 0.1; rm up'"})",
+               kCrash) == 0);
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: each command of `test` must be answered again") {
+  make_server(R"(const int is_again = mkdir("once", 0700) && argc > 1;)",
+              R"(if (is_again && *in == 'b') break)");
+  write("ask", "exec 3<>/dev/tcp/$1/6379 && echo $2 >&3 && read -t 1 <&3; exit 0");
+  const auto replay_with = [&](const std::string& command) {
+    return replay(R"({"nodes": 1, "warm_up_ms": 10, "run": ")" + command + R"(",
+        "test": ["bash ./ask {node} a", "bash ./ask {node} b"]})",
+                  kCrash);
+  };
+  CHECK(replay_with("./node") == 0);
+  CHECK(replay_with("./node ignores_b") == 1);
+  CHECK(says("no node answers the test (command 2)"));
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a node may call daemon()") {
   compile_main("return daemon(0, 0) || pause();");
   CHECK(replay(R"({"nodes": 1, "run": "./node", "finally": "true"})", kCrash) == 0);
