@@ -100,10 +100,14 @@ Causes distinct_checks(const Causes& causes) {
 
 // Whether a framework, or the tool that has called it, may end its report with such a line.
 bool may_sum_up_tests(std::string_view line) {
-  return line == "FAIL" || line.find_first_of(" \t#[=0123456789") == 0 ||
-         begins_with_any(line, {"FAIL\t", "FAILED (", "assertions:", "exit status", "npm ",
-                                "not ok ", "ok "}) ||
-         has_any(line, {"test", "Test"});
+  const bool is_of_pytest =
+      has_any(line, {" failed in ", " failed, ", " error in ", " errors in "}) &&
+      line.find_first_of("0123456789") == 0;
+  return line == "FAIL" || is_of_pytest ||
+         begins_with_any(line, {" ", "\t", "#", "=", "[ ", "[=", "[doctest]", "FAIL\t", "FAILED (",
+                                "assertions:", "exit status", "npm ", "not ok ", "ok ",
+                                "test cases:", "test result:", "Tests run:"}) ||
+         has_any(line, {" test", " Test", " CTest"});
 }
 
 std::string error_after_tests(const Output& output, const Cause& last_check) {
