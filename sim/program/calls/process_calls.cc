@@ -41,7 +41,7 @@ Process& copy_process(Call& call, int pid, std::uint64_t flags) {
   copy.pending.clear();
   copy.timers.clear();
   copy.aio.clear();
-  copy.diverted_errors.clear();
+  copy.own_words.clear();
   for (const Descriptor& descriptor : copy.descriptors)
     if (descriptor.file != 0) ++call.machine.files.at(descriptor.file).descriptors;
   return call.machine.processes[pid] = std::move(copy);

@@ -217,14 +217,17 @@ long write_counter(Call& call, const OpenFile& file, EventCounter& counter, cons
 }
 
 // Not what goes to /dev/null, by which a script says that it expects errors.
-void keep_diverted_errors(Call& call, OpenFile& file, const Buffers& from) {
+void keep_words_of_child(Call& call, int descriptor, OpenFile& file, const Buffers& from) {
   constexpr std::size_t kKept = 8 << 10;  // bytes, at least
+  if (call.process.is_main || !call.process.command.is_of_node()) return;
   const DiskFile* const on_disk = file.as<DiskFile>();
-  const bool is_diverted = on_disk != nullptr
-                               ? call.disk.at(on_disk->file.inode).special == Special::none
-                               : file.as<PipeEnd>() != nullptr;
-  if (!is_diverted || call.process.is_main || !call.process.command.is_of_node()) return;
-  std::string& kept = call.process.diverted_errors;
+  const bool is_kept =
+      file.as<Log>() != nullptr ||
+      (descriptor == STDERR_FILENO &&
+       (on_disk != nullptr ? call.disk.at(on_disk->file.inode).special == Special::none
+                           : file.as<PipeEnd>() != nullptr));
+  if (!is_kept) return;
+  std::string& kept = call.process.own_words;
   const std::size_t count = std::min(from.size(), kKept);
   kept += from.gather(from.size() - count, count);
   if (kept.size() > 2 * kKept) kept.erase(0, kept.size() - kKept);
@@ -234,7 +237,7 @@ long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, in
   if (is_syncing(call)) return await_sync(call);
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
-  if (descriptor == STDERR_FILENO) keep_diverted_errors(call, file, from);
+  keep_words_of_child(call, descriptor, file, from);
   if (file.as<DiskFile>() != nullptr) return write_file(call, file, from, offset, own_flags);
   require(!offset, ESPIPE);
   if (file.as<SocketEnd>() != nullptr) return send(call, file, from, 0);

@@ -403,7 +403,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
                                          .name = process.name,
                                          .crash = process.crash,
                                          .is_child = true,
-                                         .diverted_errors = process.diverted_errors});
+                                         .own_words = process.own_words});
   agenda.stir(machine.party);
 }
 

@@ -159,7 +159,7 @@ struct Process {
   bool has_listened = false;  // on a socket; or an ancestor had, before the fork
   std::optional<int> status;  // as wait() gives it, once it has ended
   Stack crash, crash_of_child;
-  std::string diverted_errors;                      // as in Exit
+  std::string own_words;                            // as in Exit
   int hidden_status = 0;                            // of a main process, for its Exit
   std::vector<std::pair<int, Time>> ended_threads;  // only in a run that is traced
   int exit_signal = 0;

@@ -21,9 +21,9 @@ struct Exit {
   int hidden_status = 0;
   // Whether `crash` would show a child's signal. If not, only the exit code hints at one.
   bool sees_crashes = true;
-  // Of a child of a node: the end of what it has written to a standard error that is a file or a
-  // pipe. A panic shows nowhere else.
-  std::string diverted_errors = {};
+  // Of a child of a node: the end of what this very process has printed, also to a standard error
+  // that is a file or a pipe.
+  std::string own_words = {};
 };
 
 }  // namespace quorate::sim::program

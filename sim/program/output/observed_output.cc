@@ -106,8 +106,8 @@ void ObservedOutput::forget_node(Party machine) {
 }
 
 endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit) const {
-  if (!exit.diverted_errors.empty()) {
-    const endings::Lines lines = endings::split_lines(exit.diverted_errors);
+  if (owner_of(exit) == Owner::child) {
+    const endings::Lines lines = endings::split_lines(exit.own_words);
     return endings::last_words(endings::Output(lines), termination_of(exit),
                                endings::Speaker::server);
   }

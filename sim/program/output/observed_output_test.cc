@@ -38,8 +38,10 @@ TEST_CASE("endings: what a process has printed counts only if it fits its exit")
   CHECK(ending("java.lang.AssertionError\n\tat A.f(A.java:1)", with_code(143)) == Ending::killed);
   CHECK(ending("", with_code(255)) == Ending::other_code);
   CHECK(ending("", {{}, 0, "kv", {{}, SIGSEGV}}) == Ending::memory_fault);
-  CHECK(ending("panic: no log", {{}, 2 << 8, "kv", {}, true}) == Ending::failed_assertion);
-  CHECK(ending("panic: no log", {{}, 2 << 8, "ls", {}, true}) == Ending::other_code);
+  Exit child{{}, 2 << 8, "kv", {}, true};
+  CHECK(ending("panic: of its parent", child) == Ending::other_code);
+  child.own_words = "panic: no log\n";
+  CHECK(ending("INFO of a neighbour", child) == Ending::failed_assertion);
 }
 
 std::string groups_of(const ObservedOutput::Failure& failure) {
@@ -78,6 +80,9 @@ TEST_CASE("groups: an error after a framework's report is a further failure of i
                          .failure_of(1, {kFinally, 1 << 8, "kv", {}}));
   };
   CHECK(groups("order 7 is lost") == groups("") + " | kv (finally): order * is lost");
+  for (const char* error :
+       {"[ERROR] no order", "the latest order is lost", "12:00:01 ERROR no order"})
+    CHECK_MESSAGE(groups(error) != groups(""), error);
   CHECK(groups("cleaning up") == groups(""));
   CHECK(groups("error: test failed, to rerun pass `--lib`") == groups(""));
 }

@@ -41,9 +41,11 @@ void SimulatedMachines::ask_to_stop(NodeId node) {
   const Container* const container = bed_.system.container_of(node.value());
   const int number = container == nullptr ? SIGTERM : container->image->stop_signal;
   Machine& machine = at(node.value());
-  for (auto& [pid, process] : machine.processes)
+  for (auto& [pid, process] : machine.processes) {
+    process.own_words.clear();  // it has outlived all that it has reported
     if (runs_for_node(process) && (container == nullptr || process.is_main))
       send_signal(kernel(), machine, process, {number, SI_USER, Process::kInit});
+  }
   wake(node.value());
   if (RunRecorder* const run_recorder = hooks_.run_recorder())
     run_recorder->asked_to_stop(node.value());
