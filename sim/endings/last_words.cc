@@ -117,6 +117,19 @@ std::string error_after_tests(const Output& output, const Cause& last_check) {
   return FinalLines(output, from, Speaker::server).message();
 }
 
+// A report that comes again and again, each time with ordinary lines after it, is of a handler that
+// logs and recovers.
+void drop_recovered(const Output& output, Causes& crashes) {
+  if (crashes.size() < 2) return;
+  std::size_t last_routine = output.size() - 1;
+  while (last_routine > 0 && !is_routine(output[last_routine])) --last_routine;
+  std::map<std::string, int> counts;
+  for (const Cause& crash : crashes) ++counts[without_numbers(crash.headline)];
+  std::erase_if(crashes, [&](const Cause& crash) {
+    return crash.end <= last_routine && counts[without_numbers(crash.headline)] > 1;
+  });
+}
+
 // A signal admits only a report that explains this very signal.
 bool is_admitted(const Cause& cause, Termination end) {
   if (is_wild(end.signal))
@@ -173,6 +186,7 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   std::size_t outlived = 0;  // the end of the last exception that was logged as a warning
   for (const Cause& crash : crashes)
     if (crash.certainty == Certainty::possible && !crash.frames.empty()) outlived = crash.end;
+  drop_recovered(output, crashes);
   const FinalLines final_lines(output, outlived, speaker);
   find_cause(crashes, output, final_lines, end, words);
   words.are_checks_all = summary && end.signal == 0 && end.exit_code != 0 && !words.is_certain;

@@ -91,6 +91,12 @@ TEST_CASE("last words: an exception that wraps another is named by both") {
               kExit) == "OSError: no start, in g; from KeyError");
 }
 
+TEST_CASE("last words: a report that the program has outlived more than once names no end") {
+  const std::string recovered = kPanic + "INFO recovered\n";
+  CHECK(group(recovered + recovered, kAbort) == "Aborted");
+  CHECK(group(recovered + recovered + kPanic, {.exit_code = 2}) == "panic: no log, in main.f");
+}
+
 TEST_CASE("last words: a bare assertion is named by its line, and Ruby's error by its message") {
   CHECK(
       group("Traceback (most recent call last):\n  File \"/a.py\", line 4, in f\nAssertionError\n",
