@@ -115,7 +115,7 @@ TEST_CASE_FIXTURE(Drills,
                   "drills: a job that fails when it is cut off leaves the client its turn") {
   CHECK(sweep(R"("clients_ask": "db", "client": "resp://{address}:7000", "roles": {"db": {},
       "job": {"restarts": true, "drills": [],
-        "run": "sh -c 'sleep 4; timeout 1 {here}/ask {address:db} \"read k\" \"ok.*\"'"}})") == 0);
+        "run": "sh -c 'sleep 4; timeout .2 {here}/ask {address:db} \"read k\" \"ok.*\"'"}})") == 0);
   CHECK(says("the system is cut off for good: noticed by eventually_serves"));
 }
 
