@@ -48,6 +48,8 @@ struct Cause {
   std::size_t end = 0;                      // the first one after the report
   std::optional<std::size_t> summary = {};  // where a failed check's framework sums up its tests
 
+  // It has a stack, but looks like a part of the log of a program that still runs.
+  bool is_logged() const { return certainty == Certainty::possible && !frames.empty(); }
   // The source without its folder: "log.cc:12".
   std::string place() const { return source.substr(source.rfind('/') + 1); }
 };

@@ -26,7 +26,10 @@ std::span<const Format> formats() {
       // Languages and their runtimes.
       {"c", read_libc, {"_", "abort", "raise", "gsignal", "pthread_kill"}, {"make: *** ", "make["}},
       {"cpp", read_cpp_exceptions, {"std::"}},
-      {"go", read_go_panics, {"log.", "os.Exit", "go.uber.org/zap"}, {"exit status "}},
+      {"go",
+       read_go_panics,
+       {"log.", "os.Exit", "go.uber.org/zap", "runtime/debug."},
+       {"exit status "}},
       {"jvm", read_jvm, {"java.", "jdk.", "sun."}, {"Unexpected exception, exiting abnormally"}},
       {"node", read_node},
       {"python", read_tracebacks},

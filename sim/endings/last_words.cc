@@ -185,7 +185,7 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   });
   std::size_t outlived = 0;  // the end of the last exception that was logged as a warning
   for (const Cause& crash : crashes)
-    if (crash.certainty == Certainty::possible && !crash.frames.empty()) outlived = crash.end;
+    if (crash.is_logged()) outlived = crash.end;
   drop_recovered(output, crashes);
   const FinalLines final_lines(output, outlived, speaker);
   find_cause(crashes, output, final_lines, end, words);

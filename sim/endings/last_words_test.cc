@@ -106,6 +106,16 @@ TEST_CASE("last words: a bare assertion is named by its line, and Ruby's error b
   CHECK(group(ruby, kExit) == "exit code 1: * `g': bad size (ArgumentError)");
 }
 
+TEST_CASE("last words: a panic of Go that the log outlasts names no signal") {
+  const std::string fault =
+      "panic: runtime error: nil\n\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:4\nINFO recovered\n";
+  CHECK(group(fault, kAbort) == "Aborted");
+  CHECK(group(fault, kFault) == "Segmentation fault");
+  CHECK(group(fault + "error: disk full\n", {.exit_code = 2}) == "exit code 2: error: disk full");
+  // That line may also be of another process.
+  CHECK(group(fault, {.exit_code = 2}) == "panic: runtime error: nil, in main.f");
+}
+
 TEST_CASE("last words: a server's last line is only quoted, unless it tells of an error") {
   CHECK(group("compacts the log\n", kExit) == "exit code 1");
   CHECK(said("compacts the log\n\n", kExit).quote == "compacts the log");

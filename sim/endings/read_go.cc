@@ -36,6 +36,16 @@ std::size_t end_of_dump(const Output& output, std::size_t at) {
   return at;
 }
 
+// Go's runtime stops all goroutines before its own dump, so the log does not continue. A handler
+// that has recovered prints a stack which it has taken itself.
+Certainty certainty_of_panic(const Output& output, const Cause& panic) {
+  constexpr std::size_t kFollowingLines = 20;
+  for (std::size_t at = panic.end; at < panic.end + kFollowingLines; ++at)
+    if (is_routine(output[at])) return Certainty::possible;
+  const bool is_taken = !panic.frames.empty() && panic.frames[0].function == "runtime/debug.Stack";
+  return is_taken ? Certainty::likely : Certainty::certain;
+}
+
 // What a test has printed through its `t`.
 struct GoMessage {
   Cause check;
@@ -128,10 +138,10 @@ void read_go_panics(const Output& output, Causes& found) {
            !output[stack].starts_with("panic: "))
       ++stack;
     if (is_goroutine(output[stack])) {
-      panic.certainty = Certainty::certain;
-      panic.may_abort = true;  // with GOTRACEBACK=crash
       panic.frames = go_frames(output, stack + 1);
       panic.end = end_of_dump(output, stack);
+      panic.certainty = certainty_of_panic(output, panic);
+      panic.may_abort = panic.certainty == Certainty::certain;  // with GOTRACEBACK=crash
     }
     found.push_back(std::move(panic));
   }

@@ -123,8 +123,8 @@ ProcessEnd ObservedOutput::process_end(Party machine, const Exit& exit) const {
   // A client may leave its errors to its runtime, as an exit only means an unknown outcome.
   if (owner != Owner::node && owner != Owner::child) return {owner, ending_of(exit, {})};
   endings::LastWords said = last_words(machine, exit);
-  const bool is_outlived =
-      said.cause && !said.is_certain && !fits(*said.cause, termination_of(exit));
+  const bool is_outlived = said.cause && !said.is_certain &&
+                           (said.cause->is_logged() || !fits(*said.cause, termination_of(exit)));
   return {owner, ending_of(exit, is_outlived ? std::nullopt : said.cause), std::move(said.cause)};
 }
 
