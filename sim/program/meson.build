@@ -28,9 +28,8 @@ program_effort = level == '1' ? warm : cold
 program_dep = declare_dependency(dependencies: harness_dep, link_with: [
   static_library('linux_hot', cpu_hot_sources, kernel_hot_sources, calls_hot_sources,
     simulated_hot_sources, kwargs: hot, cpp_args: program_args, dependencies: base_dep),
-  static_library('image', host_sources, image_sources, kwargs: cold, cpp_args: program_args,
-    dependencies: [base_dep, image_deps]),
-  static_library('program', system_sources, output_sources, clients_sources, cluster_sources,
-    recorded_sources, cpu_sources, kernel_sources, calls_sources, simulated_sources,
-    program_sources, frameworks_sources, suite_sources, real_machines_sources, report_sources,
-    kwargs: program_effort, cpp_args: program_args + version_arg, dependencies: base_dep)])
+  static_library('program', host_sources, image_sources, system_sources, output_sources,
+    clients_sources, cluster_sources, recorded_sources, cpu_sources, kernel_sources, calls_sources,
+    simulated_sources, program_sources, frameworks_sources, suite_sources, real_machines_sources,
+    report_sources, kwargs: program_effort, cpp_args: program_args + version_arg,
+    dependencies: [base_dep, image_deps])])
