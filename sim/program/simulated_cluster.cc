@@ -25,6 +25,9 @@ constexpr int kSearchesPerNode = 8;
 
 // To parse, sum and copy this many bytes of a message costs a program about as much as one call.
 constexpr std::uint64_t kBytesPerCall = 256;
+// And so does compiling this many of a script. It is fitted to runs of Node.js, whose starts make
+// few calls for their time.
+constexpr std::uint64_t kInstalledBytesPerCall = 800;
 
 // Why a client is refused at that address. Empty if the cause is not known.
 std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
@@ -170,7 +173,9 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   if (hooks_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();
-  to.work = hooks_->kernel().calls + hooks_->bytes_sent() / kBytesPerCall;
+  const Kernel& kernel = hooks_->kernel();
+  to.work = kernel.calls + hooks_->bytes_sent() / kBytesPerCall +
+            kernel.installed_bytes_read / kInstalledBytesPerCall;
   add_sites(to);
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(hooks_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;

@@ -118,6 +118,7 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
             EIO);
     if ((file.flags & O_DIRECT) != 0 && inode != 0) call.disk.show_disk(inode, at, bytes);
     to.scatter(0, bytes);
+    if (inode == 0) call.kernel.installed_bytes_read += bytes.size();
     if (call.machine.has_watches) notify_of_file(call.kernel, call.machine, inode, IN_ACCESS);
     if (!offset) on_disk->position += bytes.size();
     return std::ssize(bytes);

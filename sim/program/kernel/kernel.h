@@ -189,6 +189,7 @@ class Kernel {
   Mechanics mechanics;
   MachineSettings settings;
   std::uint64_t calls = 0;
+  std::uint64_t installed_bytes_read = 0;           // such as scripts and classes
   std::uint64_t slices = 0;                         // the times that a thread has run
   std::map<std::uint64_t, Address> counting_loops;  // by the slice that gets into each
   std::uint64_t counted_passes = 0;                 // of those

@@ -131,7 +131,7 @@ Kernel Testbed::make_warm_kernel() {
       Kernel kernel;
       kernel.counting_loops = loops;
       set_up(kernel);
-      kernel.calls = kernel.counted_passes = 0;
+      kernel.calls = kernel.installed_bytes_read = kernel.counted_passes = 0;
       return kernel;
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;

@@ -3,8 +3,11 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/json/json_text.h"
+#include "sim/program/program_kind.h"
 #include "sim/program/tests/programs_fixture.h"
 #include "sim/run/cannot_run.h"
+#include "sim/run/runs.h"
+#include "sim/scenario/scenario_json.h"
 
 TEST_CASE("bench: a write to a program costs its calls, and one that fails is no figure") {
   using namespace quorate::sim;
@@ -19,6 +22,24 @@ TEST_CASE("bench: a write to a program costs its calls, and one that fails is no
   CHECK(plain.floor_us > 0);
   CHECK(static_cast<int>(cost("getppid()").calls) == 3);
   CHECK_THROWS_AS(cost("abort()"), CannotRun);
+}
+
+TEST_CASE("the work of a run counts the installed files that it reads, however few its calls") {
+  using namespace quorate::sim;
+  Programs programs;
+  programs.write("script", std::string(800'000, 'x'));
+  programs.write_scenario("");
+  const auto work = [&](const std::string& bytes) {
+    programs.make_server("static char text[800000]; const int script = open(argv[1], O_RDONLY);",
+                         "pread(script, text, " + bytes + ", 0)");
+    const auto keys = reading::parse_json(
+        R"({"nodes": 1, "run": "./node {here}/script", "client": "resp://{address}:6379"})", "s");
+    program::ProgramKind kind("quorate");
+    kind.load(program::read_system(keys, "s", programs.path()), {});
+    const Scenario scenario = read_scenario(kind.format(), programs.text_of("s.json"), "s.json");
+    return run_one(kind, scenario, 1, {.checks_repeats = false}).coverage.work;
+  };
+  CHECK(work("800000") >= work("1") + 5000);
 }
 
 TEST_CASE("bench: of a system, counts its calls and its readings of the clock") {
