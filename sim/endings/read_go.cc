@@ -124,12 +124,15 @@ std::optional<Certainty> certainty_of(const GoMessage& printed, const std::strin
 void read_go_panics(const Output& output, Causes& found) {
   constexpr std::size_t kLongestMessage = 40;  // lines, with the runtime's own stack
   for (std::size_t at = 0; at < output.size(); ++at) {
-    if (!begins_with_any(output[at], {"panic: ", "fatal error: "})) continue;
-    const bool is_fault = begins_with_any(output[at], {"panic: runtime error", "fatal error: fault",
-                                                       "fatal error: unexpected signal"});
+    const std::size_t column =
+        std::min(output[at].find("panic: "), output[at].find("fatal error: "));
+    if (column == std::string_view::npos || output.is_indented(at)) continue;
+    const std::string_view line = output[at].substr(column);
+    const bool is_fault = begins_with_any(
+        line, {"panic: runtime error", "fatal error: fault", "fatal error: unexpected signal"});
     Cause panic{.kind = is_fault ? Cause::Kind::memory_fault : Cause::Kind::assertion,
                 .certainty = Certainty::possible,
-                .headline = output.text(at),
+                .headline = std::string(trimmed(line)),
                 .exit_code = 2,
                 .line = at,
                 .end = at + 1};
@@ -137,10 +140,16 @@ void read_go_panics(const Output& output, Causes& found) {
     while (stack < at + kLongestMessage && !is_goroutine(output[stack]) &&
            !output[stack].starts_with("panic: "))
       ++stack;
+    // It may follow an unfinished line. But only the runtime's own layout tells that from a log.
+    const bool has_signal = output[at + 1].starts_with("[signal ");
+    if (column > 0 && (stack != at + (has_signal ? 3 : 2) || !output[stack - 1].empty() ||
+                       !is_goroutine(output[stack])))
+      continue;
     if (is_goroutine(output[stack])) {
       panic.frames = go_frames(output, stack + 1);
       panic.end = end_of_dump(output, stack);
-      panic.certainty = certainty_of_panic(output, panic);
+      panic.certainty = std::min(certainty_of_panic(output, panic),
+                                 column > 0 ? Certainty::likely : Certainty::certain);
       panic.may_abort = panic.certainty == Certainty::certain;  // with GOTRACEBACK=crash
     }
     found.push_back(std::move(panic));

@@ -8,13 +8,17 @@ namespace quorate::sim::endings {
 
 namespace {
 
-bool is_traceback(std::string_view line) {
-  return line.starts_with("Traceback (most recent call last)");
+// It may follow an unfinished line.
+bool is_traceback(const Output& output, std::size_t at) {
+  return output[at].starts_with("Traceback (most recent call last)") ||
+         (output[at].ends_with("Traceback (most recent call last):") &&
+          output[at + 1].starts_with("  File \""));
 }
 
 // `File "a.py", line 3, in f`, the outermost first, and then the exception.
 Cause traceback(const Output& output, std::size_t at) {
-  Cause raised{.certainty = is_warning(output[at - 1]) ? Certainty::possible : Certainty::likely,
+  const bool is_logged = is_warning(output[at - 1]) || is_warning(output[at]);
+  Cause raised{.certainty = is_logged ? Certainty::possible : Certainty::likely,
                .is_of_thread = output[at - 1].starts_with("Exception in thread ")};
   while (output.is_indented(++at)) {
     const std::string_view call = output[at];
@@ -120,7 +124,7 @@ Cause pytest_failure(const Output& output, std::size_t heading, PytestIds& ids) 
 void read_tracebacks(const Output& output, Causes& found) {
   std::string origin;
   for (std::size_t at = 0; at < output.size(); ++at) {
-    if (!is_traceback(output[at])) continue;
+    if (!is_traceback(output, at)) continue;
     Cause raised = traceback(output, at);
     if (has_any(output[at - 2], {"The above exception was", "of the above exception,"}))
       raised.origin = origin;
@@ -138,7 +142,7 @@ void read_unittest(const Output& output, Causes& found) {
       continue;
     Cause raised{.headline = output[at].starts_with('U') ? "unexpected success" : ""};
     for (std::size_t more = at; more < output.size() && !output[more].starts_with("====="); ++more)
-      if (is_traceback(output[more])) raised = traceback(output, more);
+      if (is_traceback(output, more)) raised = traceback(output, more);
     found.push_back(failed_check(unittest_name(output[at]),
                                  raised.frames.empty() ? "" : raised.frames.front().place,
                                  raised.headline, at));

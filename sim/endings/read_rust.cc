@@ -17,11 +17,12 @@ std::string_view without_rust_test(std::string_view line) {
 // "thread 'main' panicked at a.rs:1:2:" and the message in the next line; before Rust 1.73
 // "thread 'main' panicked at 'message', a.rs:1:2", where the message may have several lines.
 std::optional<Cause> rust_panic(const Output& output, std::size_t at) {
-  constexpr std::size_t kLongestMessage = 12;  // lines
-  if (!without_rust_test(output[at]).starts_with("thread '") ||
-      !has_any(output[at], {" panicked at "}))
+  constexpr std::size_t kLongestMessage = 12;              // lines
+  const std::size_t column = output[at].find("thread '");  // it may follow an unfinished line
+  if (column == std::string_view::npos || !has_any(output[at].substr(column), {" panicked at "}))
     return {};
-  std::string line(without_rust_test(output[at]));
+  const bool begins_line = without_rust_test(output[at]).starts_with("thread '");
+  std::string line(output[at].substr(column));
   std::size_t last = at;
   if (has_any(line, {" panicked at '"})) {
     while (last < at + kLongestMessage && source_in(between(output[last], "', ")).empty()) ++last;
@@ -30,7 +31,7 @@ std::optional<Cause> rust_panic(const Output& output, std::size_t at) {
   }
   const bool has_own_line = line.ends_with(':'), is_main = line.starts_with("thread 'main'");
   Cause panic{.kind = Cause::Kind::assertion,
-              .certainty = is_main ? Certainty::certain : Certainty::likely,
+              .certainty = is_main && begins_line ? Certainty::certain : Certainty::likely,
               .headline = "panicked at " + between(line, " panicked at "),
               .source = source_in(line.substr(line.rfind(' ') + 1)),
               .message = has_own_line ? output.text(at + 1)
