@@ -41,9 +41,9 @@ bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
   const bool has_same_alarm = std::ranges::any_of(
       real.logs, [&alarms](const auto& one) { return has_alarm(one.second, alarms); });
   if (is_outage(*wanted)) return alarms.empty() || has_same_alarm;
-  if (fatal_end_of(simulated) != nullptr) {
+  if (const RecordedRun::End* const end = fatal_end_of(simulated)) {
     if (way_of_ending(seen->sentence) != way_of_ending(wanted->sentence)) return false;
-    if (has_same_alarm) return true;
+    if (has_same_alarm || (end->has_hidden_words && alarms.empty())) return true;
   }
   return edges_of(seen->cycle) == edges_of(wanted->cycle) &&
          (failure_place(*wanted, simulated.scenario) + ',')

@@ -174,7 +174,7 @@ void FirstStart::pass_time(Time end) {
 
 void FirstStart::take_exit(Party node, Exit exit) {
   if (exit.command.is_of_node()) {
-    if (exit.status == 0) exit.status = exit.hidden_status;
+    exit.uncover();
     if (!system_.settings_of(NodeId(node)).restarts) {
       const bool is_in_init =
           !stages_.empty() && !system_.has_roles && !system_.nodes[node - 1].ready;

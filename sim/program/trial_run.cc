@@ -45,6 +45,9 @@ class TrialRun {
       throw CannotRun(why.what() + hints(why.what()));  // in the set-up
     }
     remarks_ = texts_of(run.coverage.observations, Observation::Kind::remark);
+    if (!never_stays_up(run))
+      for (const std::string& end : run.coverage.excused_errors)
+        remarks_.push_back("Meanwhile " + end);
     if (run.is_bad_input) throw BadInput(explained(run.cannot_run));
     if (works(run) || Supervisor::calls_off()) return;
     if (!run.cannot_run.empty())

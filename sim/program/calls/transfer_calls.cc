@@ -104,6 +104,13 @@ long read_events(Call& call, const OpenFile& file, Watcher& watcher, const Buffe
   return std::ssize(bytes);
 }
 
+// A fault may make it fail.
+void read_from_drive(Call& call, InodeId inode) {
+  require(inode == 0 || !call.disk.at(inode).is_stored() ||
+              !call.kernel.hooks().fails_read(call.machine.party),
+          EIO);
+}
+
 long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_WRONLY && (file.flags & O_PATH) == 0, EBADF);
@@ -113,9 +120,7 @@ long read_from(Call& call, int descriptor, const Buffers& to, Offset offset) {
     if (bytes.empty()) return 0;
     require_aligned(file, at, to.size());
     const InodeId inode = on_disk->file.inode;
-    require(inode == 0 || !call.disk.at(inode).is_stored() ||
-                !call.kernel.hooks().fails_read(call.machine.party),
-            EIO);
+    read_from_drive(call, inode);
     if ((file.flags & O_DIRECT) != 0 && inode != 0) call.disk.show_disk(inode, at, bytes);
     to.scatter(0, bytes);
     if (inode == 0) call.kernel.installed_bytes_read += bytes.size();
@@ -218,17 +223,17 @@ long write_counter(Call& call, const OpenFile& file, EventCounter& counter, cons
 }
 
 // Not what goes to /dev/null, by which a script says that it expects errors.
-void keep_words_of_child(Call& call, int descriptor, OpenFile& file, const Buffers& from) {
+void keep_own_words(Call& call, int descriptor, OpenFile& file, const Buffers& from) {
   constexpr std::size_t kKept = 8 << 10;  // bytes, at least
-  if (call.process.is_main || !call.process.command.is_of_node()) return;
+  if (!call.process.command.is_of_node()) return;
   const DiskFile* const on_disk = file.as<DiskFile>();
+  std::string& kept = call.process.own_words;
   const bool is_kept =
-      file.as<Log>() != nullptr ||
+      (file.as<Log>() != nullptr && (!call.process.is_main || !kept.empty())) ||
       (descriptor == STDERR_FILENO &&
        (on_disk != nullptr ? call.disk.at(on_disk->file.inode).special == Special::none
                            : file.as<PipeEnd>() != nullptr));
   if (!is_kept) return;
-  std::string& kept = call.process.own_words;
   const std::size_t count = std::min(from.size(), kKept);
   kept += from.gather(from.size() - count, count);
   if (kept.size() > 2 * kKept) kept.erase(0, kept.size() - kKept);
@@ -238,7 +243,7 @@ long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, in
   if (is_syncing(call)) return await_sync(call);
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
-  keep_words_of_child(call, descriptor, file, from);
+  keep_own_words(call, descriptor, file, from);
   if (file.as<DiskFile>() != nullptr) return write_file(call, file, from, offset, own_flags);
   require(!offset, ESPIPE);
   if (file.as<SocketEnd>() != nullptr) return send(call, file, from, 0);
@@ -317,6 +322,7 @@ long copy_from_file(Call& call, Side from, Side to, std::size_t size) {
   DiskFile& source = call.file_as<DiskFile>(from.descriptor, EINVAL);
   const std::string bytes =
       bytes_of_file(call, source, from.offset(call).value_or(source.position), size);
+  if (!bytes.empty() && !is_syncing(call)) read_from_drive(call, source.file.inode);
   const long count = write_to(call, to.descriptor, {call, bytes}, to.offset(call));
   if (count <= 0) return count;
   if (from.offset_at == 0) source.position += count;

@@ -211,8 +211,7 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
 }
 
 void NodeLives::judge_exit(Party machine, Exit exit) {
-  if (owner_of(exit) == Owner::node && exit.status == 0 && is(NodeId(machine), NodeState::up))
-    exit.status = exit.hidden_status;
+  if (owner_of(exit) == Owner::node && is(NodeId(machine), NodeState::up)) exit.uncover();
   const Judgement judgement = judge(machine, exit, run_.output);
   const NodeId node(machine);
   if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
@@ -244,7 +243,11 @@ bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at)
   if (life.loaded_at <= since && asked_at > since) life.loaded_at = *asked_at;
   const Duration patience = milliseconds(asked_at ? run_.scenario.recover_within_ms / 4 : 0);
   const Time from = life.loaded_at > since ? life.loaded_at : since + patience;
-  return run_.world.now() < from + microseconds(failovers * failover_.us()) ||
+  // Any command of `test` may be the one that makes it fail. But copies need not end.
+  const bool lacks_command =
+      oldest_test_ < from + failover_ &&
+      run_.world.now() < from + milliseconds(run_.scenario.recover_within_ms / 4);
+  return run_.world.now() < from + microseconds(failovers * failover_.us()) || lacks_command ||
          (life.steadiness.has_failed_repeatedly() && !is_steady(node, faults_over_at));
 }
 

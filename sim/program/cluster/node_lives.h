@@ -56,6 +56,8 @@ class NodeLives {
   bool needs_load(NodeId node, Time load_began_at, Time faults_over_at);
   // After that: whether it has been under load for less than a failover since it last failed.
   bool is_newly_loaded(NodeId node) const;
+  // If `test` is a list: each of its commands has been started at or after that time.
+  void set_oldest_test(Time started_at) { oldest_test_ = started_at; }
   // Whether `restarts` has excused an error or a crash on any node, at or after that time.
   bool has_failed_since(Time time) const { return failed_at_ >= time; }
   bool has_failed_since(NodeId node, Time time) const { return all_[node].failed_at >= time; }
@@ -95,6 +97,7 @@ class NodeLives {
   const Duration failover_;
   PerNode<Life> all_{};
   std::optional<Time> failed_at_;
+  Time oldest_test_ = Time::never();
   bool are_jobs_suspended_ = false;
   std::vector<CodeAddress> crash_stack_;
   std::set<std::string> excused_errors_;  // as summaries

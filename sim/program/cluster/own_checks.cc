@@ -74,6 +74,8 @@ void OwnChecks::wake() {
     if ((stage_ != Stage::faults && stage_ != Stage::serving) || copy.starts_at > now()) continue;
     copy = {.id = ++last_id_};
     copy.command = draw_command();
+    started_at_[copy.command] = now();
+    if (started_at_.size() > 1) lives_.set_oldest_test(std::ranges::min(started_at_));
     start(machine, system_.tests[copy.command], id_of_test(copy.command), copy.id);
   }
 }
@@ -91,11 +93,13 @@ std::vector<std::size_t> OwnChecks::unanswered() const {
   return commands;
 }
 
-// The first copies take the commands in turn, so that a few runs have evidence for each.
+// The first copies take the commands in turn, so that a few runs have evidence for each. So do
+// those that load a node which has failed.
 std::size_t OwnChecks::draw_command() {
   const std::size_t count = system_.tests.size();
   if (const auto open = unanswered(); stage_ == Stage::serving && !open.empty())
     return open[last_id_ % open.size()];
+  if (recovery_.is_loading()) return std::ranges::min_element(started_at_) - started_at_.begin();
   return last_id_ <= count || count == 1 ? (run_.plan.world.seed + last_id_) % count : draw(count);
 }
 

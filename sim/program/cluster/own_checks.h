@@ -122,6 +122,7 @@ class OwnChecks {
   std::uint64_t last_id_ = 0, draws_ = 0;
   std::deque<ExtraLoad> extra_requests_;     // of the present round
   std::map<std::size_t, Time> answered_at_;  // by command: when a node has last sent a copy a byte
+  std::vector<Time> started_at_ = std::vector<Time>(system_.tests.size());  // and its last copy
   // In Stage::serving: whether a copy has tried the network, and when one first did so in the
   // second half of `recover_within_ms`, or later.
   bool has_tried_again_ = false;

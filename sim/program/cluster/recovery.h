@@ -21,6 +21,7 @@ class Recovery {
   // Before begin(). The nodes for which requests or copies of `test` must go on: a node that has
   // failed may do so only under load, and would seem to recover without it.
   NodeSet nodes_needing_load(Time faults_over_at);
+  bool is_loading() const { return loaded_ != 0; }
   // False: it is not the exit of `ready`.
   bool take(Party machine, const Exit& exit);
   // Whether `ready` has failed the run by not ending.

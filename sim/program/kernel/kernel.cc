@@ -39,7 +39,8 @@ bool has_ended(const Machine& machine, const ProcessHandle& handle) {
 void tell_main_process(Machine& machine, const Process& ended) {
   if (ended.is_dismissed) return;
   for (auto& [pid, process] : machine.processes)
-    if (process.is_main && process.command == ended.command) process.hidden_status = *ended.status;
+    if (process.is_main && process.command == ended.command)
+      process.hidden = {*ended.status, ended.name};
 }
 
 void note_orphan(Machine& machine, const Process& orphan) {
@@ -49,9 +50,17 @@ void note_orphan(Machine& machine, const Process& orphan) {
 // Not of a server's own workers, nor of one that a signal has stopped, which Java makes an exit.
 void note_wrapped_server(Machine& machine, const Process& ended) {
   const auto parent = machine.processes.find(ended.parent);
+  const int passed_on = WEXITSTATUS(*ended.status) - 128;
   if (ended.has_listened && parent != machine.processes.end() && !parent->second.has_listened &&
-      WIFEXITED(*ended.status) && WEXITSTATUS(*ended.status) < 128)
+      WIFEXITED(*ended.status) && (passed_on <= 0 || passed_on > SIGTERM))
     tell_main_process(machine, ended);
+}
+
+Exit exit_of(const Process& ended) {
+  Exit exit{ended.command, *ended.status, ended.name, ended.crash, !ended.is_main};
+  if (ended.is_main) exit.hidden = ended.hidden;
+  exit.own_words = ended.own_words;
+  return exit;
 }
 
 int likeness_to_server(const Process& process) {
@@ -398,12 +407,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   if (process.is_main)
     end_command(machine, process);
   else if (process.crash.signal != 0 || WEXITSTATUS(status) != 0)
-    hooks_->child_failed(machine.party, {.command = process.command,
-                                         .status = status,
-                                         .name = process.name,
-                                         .crash = process.crash,
-                                         .is_child = true,
-                                         .own_words = process.own_words});
+    hooks_->child_failed(machine.party, exit_of(process));
   agenda.stir(machine.party);
 }
 
@@ -428,8 +432,7 @@ void Kernel::end_command(Machine& machine, const Process& process) {
     other.is_main = other.is_heir = true;
     return;
   }
-  hooks_->exited(machine.party, {process.command, *process.status, process.name, process.crash,
-                                 false, process.hidden_status});
+  hooks_->exited(machine.party, exit_of(process));
 }
 
 void Kernel::bury(Machine& machine) {

@@ -160,7 +160,7 @@ struct Process {
   std::optional<int> status;  // as wait() gives it, once it has ended
   Stack crash, crash_of_child;
   std::string own_words;                            // as in Exit
-  int hidden_status = 0;                            // of a main process, for its Exit
+  Exit::Hidden hidden;                              // of a main process, for its Exit
   std::vector<std::pair<int, Time>> ended_threads;  // only in a run that is traced
   int exit_signal = 0;
   int parent_death_signal = 0;

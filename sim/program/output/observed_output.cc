@@ -106,10 +106,12 @@ void ObservedOutput::forget_node(Party machine) {
 }
 
 endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit) const {
-  if (owner_of(exit) == Owner::child) {
+  const bool is_child = owner_of(exit) == Owner::child;
+  if (is_child || !exit.own_words.empty()) {
     const endings::Lines lines = endings::split_lines(exit.own_words);
-    return endings::last_words(endings::Output(lines), termination_of(exit),
-                               endings::Speaker::server);
+    endings::LastWords own =
+        endings::last_words(endings::Output(lines), termination_of(exit), endings::Speaker::server);
+    if (is_child || own.is_certain || !own.message.empty()) return own;
   }
   const auto found = printed_.find({machine, exit.command});
   if (found == printed_.end() || (exit.is_child && found->second.speaker != exit.name)) return {};

@@ -117,12 +117,15 @@ void RunRecorder::printed(Party machine, CommandId command, std::string_view pro
 }
 
 void RunRecorder::exited(Time at, Party machine, const Exit& exit) {
+  Exit visible = exit;
+  if (!exit.is_child) visible.own_words.clear();
   // Of several lines in a quote, the first is the cause.
-  const std::string quote = output_.quote_of(machine, exit);
+  const std::string quote = output_.quote_of(machine, visible);
   const auto end_with = [&](const LogLines& log) {
     const std::string first = steady_part(quote.substr(0, quote.find("; ")), log);
     return RecordedRun::End{at, exit.status, exit.is_child,
-                            first.empty() ? steady_part(quote, log) : first};
+                            first.empty() ? steady_part(quote, log) : first,
+                            quote != output_.quote_of(machine, exit)};
   };
   if (RecordedRun::Life* const life = exit.command.is_of_node() ? life_of(machine) : nullptr)
     life->exit = end_with(life->log);

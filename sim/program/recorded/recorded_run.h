@@ -52,6 +52,8 @@ struct RecordedEnd {
   int status = 0;  // as wait() gives it
   bool is_of_child = false;
   std::string words = {};  // the steady_part() of its last ones
+  // Its own have gone to a file or a pipe, where a real run does not see them.
+  bool has_hidden_words = false;
 };
 
 struct RecordedRun {

@@ -65,6 +65,18 @@ TEST_CASE("damage: a node of the minority finds its file damaged, and may then e
   CHECK((programs.says("starts with `join`") && programs.says("was ended by signal 11")));
 }
 
+TEST_CASE("damage: sendfile() gets EIO like any read") {
+  Programs programs;
+  make_system(programs, R"(
+      const int file = open("file", O_RDWR | O_CREAT, 0644), null = open("/dev/null", O_WRONLY);
+      write(file, "x", 1);
+      for (int i = 0; i < 50; ++i, usleep(1000))
+        if (sendfile(null, file, &(off_t){0}, 1L) < 0) perror("file"))",
+              R"(, "promises": "survives_damage")");
+  CHECK(replay(programs, R"({"at_ms": 5, "node": "node-2", "fault": "fail_read"})") == 0);
+  CHECK(programs.says("file: Input/output error"));
+}
+
 TEST_CASE("damage: a read and a write get EIO") {
   Programs programs;
   make_system(programs, R"(

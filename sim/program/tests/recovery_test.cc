@@ -57,6 +57,37 @@ TEST_CASE_FIXTURE(Recovery, "recovery: a child's panic counts wherever its text 
   CHECK(replay_with("2>/dev/null") == 0);
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: so does a runtime error of the command itself") {
+  compile_main(R"(fputs("loading... ", stderr);
+      fputs("panic: runtime error: nil\n\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:4\n", stderr);
+      return 2;)");
+  for (const std::string way : {"", "2>>log"}) {
+    CHECK(replay(node_that("mkdir once && exec {here}/node " + way,
+                           R"("restarts": true, "finally": "true")"),
+                 kCrash) == 1);
+    CHECK(says("panic: runtime error: nil (node on node-1"));
+  }
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a node that has failed gets each command of `test`") {
+  make_server("", "if (*in == 'b') send(client, answer, 5, 0), exit(1)");
+  write("ask", "exec 3<>/dev/tcp/$1/6379 && echo $2 >&3 && read -t 1 <&3; exit 0");
+  std::string tests = R"("true", "true", "bash ./ask {node} b")";  // the third begins
+  for (int n = 0; n < 9; ++n) tests += R"(, "bash ./ask {node} a")";
+  write("system.json", R"({"nodes": 1, "restarts": true, "warm_up_ms": 10, "max_clients": 2,
+      "recover_within_ms": 8000, "run": "./node", "test": [)" +
+                           tests + "]}");
+  CHECK(run("$Q replay calm --system system.json") == 1);
+  CHECK(says("node-1 keeps ending"));
+}
+
+TEST_CASE_FIXTURE(Recovery, "recovery: a trial that fails names the ends that were excused") {
+  write("system.json", R"({"nodes": 1, "restarts": true, "client": "resp://{address}:6379",
+      "run": "sh -c 'exec /opt/absent'"})");
+  CHECK(run("$Q sweep --system system.json") == 2);
+  CHECK(says("/opt/absent: not found"));
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: `ready` is tried again within a short life") {
   CHECK(replay(R"({"nodes": 1, "restarts": true, "finally": "true", "ready": "test -e up",
       "run": "sh -c 'sleep 0.01; touch up; sleep 0.1; rm up'"})",
@@ -176,9 +207,11 @@ TEST_CASE_FIXTURE(Recovery, "recovery: nor is one that gives up after listen(), 
       bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, 16), listen(listener, 9);
       if (mkdir("lock", 0700)) return usleep(1000 * atoi(argv[1])), atoi(argv[2]);
       for (;;) close(accept(listener, 0, 0));)");
-  for (const char* command : {"./node 0 0", "sh -c '{here}/node 200 1 | cat'"}) {
+  for (const char* command :
+       {"./node 0 0", "sh -c '{here}/node 200 1 | cat'", "sh -c '{here}/node 200 255 | cat'"}) {
     CHECK_MESSAGE(replay_with(command) == 1, command);
     CHECK(says("node-1 keeps ending"));
+    CHECK(says("node on node-1 has exited"));
   }
   for (const char* idles : {"./node 200 0", "sh -c '{here}/node 200 0 | cat'"})
     CHECK_MESSAGE(replay_with(idles) == 0, idles, out);
