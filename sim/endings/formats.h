@@ -21,6 +21,9 @@ struct Format {
   std::vector<std::string_view> reporters = {};
   // The beginnings of the lines that follow any failure, and so say nothing about it.
   std::vector<std::string_view> farewells = {};
+  // The beginnings of the lines with which a framework may end its report. A whole one has its
+  // "\n".
+  std::vector<std::string_view> summaries = {};
   // The level of a line, if its logger has no word for that.
   LogLevel (*level_of)(std::string_view line) = nullptr;
 };

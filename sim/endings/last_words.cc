@@ -98,23 +98,44 @@ Causes distinct_checks(const Causes& causes) {
   return checks;
 }
 
-// Whether a framework, or the tool that has called it, may end its report with such a line.
-bool may_sum_up_tests(std::string_view line) {
-  const bool is_of_pytest =
-      has_any(line, {" failed in ", " failed, ", " error in ", " errors in "}) &&
-      line.find_first_of("0123456789") == 0;
-  return line == "FAIL" || is_of_pytest ||
-         begins_with_any(line, {" ", "\t", "#", "=", "[ ", "[=", "[doctest]", "FAIL\t", "FAILED (",
-                                "assertions:", "exit status", "npm ", "not ok ", "ok ",
-                                "test cases:", "test result:", "Tests run:"}) ||
-         has_any(line, {" test", " Test", " CTest"});
+bool sums_up_tests(std::string_view line) {
+  return std::ranges::any_of(formats(), [&](const Format& format) {
+    return std::ranges::any_of(format.summaries, [&](std::string_view summary) {
+      return summary.ends_with('\n') ? line == summary.substr(0, summary.size() - 1)
+                                     : line.starts_with(summary);
+    });
+  });
 }
 
+// An error in what follows the last report of a framework. The tool that has called the framework
+// may add lines about the tests, too.
 std::string error_after_tests(const Output& output, const Cause& last_check) {
-  std::size_t from = output.size();
-  while (from > last_check.end && !may_sum_up_tests(reports::without_colours(output[from - 1])))
-    --from;
-  return FinalLines(output, from, Speaker::server).message();
+  Lines rest;
+  for (std::size_t at = output.size(); at-- > last_check.end;) {
+    const std::string line = reports::without_colours(output[at]);
+    const bool is_of_pytest =
+        has_any(line, {" failed in ", " failed, ", " error in ", " errors in "}) &&
+        line.find_first_of("0123456789") == 0;
+    if (is_of_pytest || sums_up_tests(line)) break;
+    if (!begins_with_any(line, {" ", "\t", "#", "npm "}) &&
+        !has_any(line, {" test", " Test", " CTest"}))
+      rest.push_front(line);
+  }
+  return FinalLines(Output(rest), 0, Speaker::server).message();
+}
+
+// A script may print such a line for each check that fails, and exit only at its end.
+std::vector<std::string> earlier_verdicts(const Output& output, const std::string& message) {
+  constexpr std::size_t kMost = 20;
+  std::vector<std::string> verdicts;
+  std::set<std::string> seen;
+  for (std::size_t at = 0; at < output.size() && verdicts.size() < kMost; ++at) {
+    const std::string line = reports::without_timestamp(reports::log_label(trimmed(output[at])));
+    if (begins_with_any(line, {"FAIL:", "FAIL ", "FAILED:", "FAILED ", "[FAIL"}) &&
+        !is_routine(line) && !has_any(message, {line}) && seen.insert(without_numbers(line)).second)
+      verdicts.push_back(line);
+  }
+  return verdicts;
 }
 
 // A report that comes again and again, each time with ordinary lines after it, is of a handler that
@@ -199,6 +220,11 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   words.quote =
       final_lines.message(words.failed_checks.empty() ? 0 : words.failed_checks.back().end);
   if (end.signal == 0 ? end.exit_code != 0 : is_abort(end.signal)) words.message = words.quote;
+  if (speaker == Speaker::test && words.failed_checks.empty() && !words.message.empty()) {
+    words.earlier_errors = earlier_verdicts(output, words.message);
+    words.is_last_error = words.cause && !words.cause->is_logged() &&
+                          FinalLines(output, words.cause->end, Speaker::server).message().empty();
+  }
   if (is_abort(end.signal) && crashes.empty() && is_fatal(final_lines.last_line()))
     words.reason_of_abort = final_lines.last_line();
   if (words.cause && !has_any(words.quote, {words.cause->headline}))
@@ -220,7 +246,9 @@ std::string group_of_end(const LastWords& words, Termination end,
   if (end.signal != 0)
     return ::strsignal(end.signal) + in_functions(frames, kFunctionsOfGroup) +
            (words.reason_of_abort.empty() ? "" : ": " + without_numbers(words.reason_of_abort));
-  if (!words.message.empty()) return code + ": " + without_numbers(words.message);
+  if (!words.message.empty())
+    return code + ": " + without_numbers(words.message) +
+           (words.is_last_error ? "; after " + group_of(*words.cause, {}) : "");
   // An address would change with each build.
   std::vector<CodeAddress> named = frames;
   std::erase_if(named, [](const CodeAddress& frame) { return frame.function.empty(); });

@@ -1,8 +1,10 @@
 // Go: panics, dumps of goroutines, and `go test`.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "sim/endings/formats.h"
+#include "sim/endings/groups.h"
 #include "sim/endings/log_lines.h"
 #include "sim/endings/readers.h"
 
@@ -119,6 +121,19 @@ std::optional<Certainty> certainty_of(const GoMessage& printed, const std::strin
   return is_check ? Certainty::likely : Certainty::possible;
 }
 
+// Any of those messages may be a failure, so each is part of the group. It follows the surer ones.
+Cause for_all_of(Cause last, const std::vector<std::string>& messages, const Cause& very_last) {
+  std::set<std::string> seen;
+  last.message.clear();
+  for (const std::string& message : messages)
+    if (seen.insert(without_numbers(message)).second)
+      last.message += (last.message.empty() ? "" : "; ") + message;
+  last.headline = last.source + ": " + last.message;
+  last.line = very_last.line;
+  last.end = very_last.end;
+  return last;
+}
+
 }  // namespace
 
 void read_go_panics(const Output& output, Causes& found) {
@@ -171,17 +186,22 @@ void read_go_test(const Output& output, Causes& found) {
     if (!test.failed_at) continue;
     const std::size_t first = found.size();
     std::optional<Cause> last_possible;
+    std::vector<std::string> unread;  // the possible ones whose source is not at hand
     for (GoMessage& message : test.messages) {
       const auto [known, is_new] = code.try_emplace(message.check.source);
       if (is_new) known->second = output.code_at(message.check.source);
       const std::optional<Certainty> certainty = certainty_of(message, known->second);
       if (!certainty) continue;
       message.check.certainty = *certainty;
-      if (certainty == Certainty::possible)
-        last_possible = message.check;
-      else
+      if (certainty != Certainty::possible) {
         found.push_back(message.check);
+        continue;
+      }
+      last_possible = message.check;
+      if (known->second.empty()) unread.push_back(message.check.message);
     }
+    if (!unread.empty() && !test.is_explained)
+      found.push_back(for_all_of(*last_possible, unread, test.messages.back().check));
     if (found.size() == first && !test.is_explained)
       found.push_back(last_possible.value_or(failed_check(name, "", "", *test.failed_at)));
     for (std::size_t nth = first; nth < found.size(); ++nth) found[nth].summary = test.failed_at;

@@ -1,5 +1,6 @@
 // The two reporters of Node's test runner: spec, and the Test Anything Protocol, which others
 // print as well.
+#include <charconv>
 #include <map>
 
 #include "sim/endings/readers.h"
@@ -90,9 +91,22 @@ Cause spec_check(const Output& output, std::size_t result, const std::string& te
   return node_check(test, error, calls, result);
 }
 
+// Whether a plan such as "1..3" has announced more results than follow it.
+bool has_unfinished_plan(const Output& output) {
+  std::size_t planned = 0, results = 0;
+  for (std::size_t at = 0; at < output.size(); ++at) {
+    const std::string_view line = output[at];
+    if (line == "ok" || begins_with_any(line, {"ok ", "not ok"})) ++results;
+    if (line.starts_with("1..") && results == 0)
+      std::from_chars(line.data() + 3, line.data() + line.size(), planned);
+  }
+  return results < planned;
+}
+
 }  // namespace
 
 void read_tap(const Output& output, Causes& found) {
+  const std::size_t first = found.size();
   OpenTests tests;
   for (std::size_t at = 0; at < output.size(); ++at) {
     std::string_view name = trimmed(output[at]);
@@ -112,6 +126,9 @@ void read_tap(const Output& output, Causes& found) {
     found.push_back(node_check(tests.whole_name(output[at], tap_name(name)), error, calls, at));
     found.back().summary = at;
   }
+  // Without a summary the exit is a failure of its own.
+  if (found.size() > first && has_unfinished_plan(output))
+    for (std::size_t nth = first; nth < found.size(); ++nth) found[nth].summary.reset();
 }
 
 // It shows each result within its suite. At its end it lists the failures again, without their

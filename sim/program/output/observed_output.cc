@@ -175,6 +175,9 @@ ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& ex
   if (has_checks && !said.later_error.empty())
     all.push_back(
         failure_of_check({.headline = said.later_error, .message = said.later_error}, end));
+  if (has_checks)
+    for (const std::string& error : said.earlier_errors)
+      all.push_back(failure_of_end({.message = error, .quote = error}, exit, end));
   return first_with_others(std::move(all), group_prefix(machine, exit.command, exit.name));
 }
 

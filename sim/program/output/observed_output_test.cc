@@ -84,7 +84,25 @@ TEST_CASE("groups: an error after a framework's report is a further failure of i
        {"[ERROR] no order", "the latest order is lost", "12:00:01 ERROR no order"})
     CHECK_MESSAGE(groups(error) != groups(""), error);
   CHECK(groups("cleaning up") == groups(""));
+  CHECK(groups("order 7 is lost\nremoving test data") == groups("order 7 is lost"));
   CHECK(groups("error: test failed, to rerun pass `--lib`") == groups(""));
+}
+
+TEST_CASE("groups: no failure of a script hides behind another") {
+  const auto groups = [](const std::string& text) {
+    return groups_of(after(text, kFinally).failure_of(1, {kFinally, 1 << 8, "kv", {}}));
+  };
+  CHECK(groups("FAIL: no orders\nok\nFAIL: no stats") ==
+        groups("FAIL: no stats") + " | " + groups("FAIL: no orders"));
+  CHECK(groups("1..2\nnot ok 1 - a\nok 2") == groups("not ok 1 - a"));
+  CHECK(groups("1..2\nnot ok 1 - a") == "kv (finally): exit code 1 | " + groups("not ok 1 - a"));
+  const auto raised_in = [&](const std::string& function) {
+    return groups("Traceback (most recent call last):\n  File \"a.py\", line 1, in " + function +
+                  "\nAssertionError\ncleaning up");
+  };
+  CHECK(raised_in("orders") != raised_in("stats"));
+  const std::string go = "--- FAIL: TestA (0.00s)\n", known = "    a_test.go:5: stats are gone\n";
+  CHECK(groups(go + "    a_test.go:4: orders are gone\n" + known) != groups(go + known));
 }
 
 TEST_CASE("groups: a server's exit is named by its cause, and not by what follows that") {
