@@ -48,6 +48,8 @@ class TrialRun {
     if (!never_stays_up(run))
       for (const std::string& end : run.coverage.excused_errors)
         remarks_.push_back("Meanwhile " + end);
+    has_node_failed_ =
+        never_stays_up(run) || (run.violated && run.violated->check == AlwaysAlive::kAbout.name);
     if (run.is_bad_input) throw BadInput(explained(run.cannot_run));
     if (works(run) || Supervisor::calls_off()) return;
     if (!run.cannot_run.empty())
@@ -101,7 +103,7 @@ class TrialRun {
               ". The system file can set another, such as the day after it was made: "
               R"("date": "YYYY-MM-DD".)";
     for (const std::string& remark : remarks_) text += "\n\n" + remark + '.';
-    if (system_.has_test() && !is_answered_ && !last_lines_.empty())
+    if (system_.has_test() && !is_answered_ && !last_lines_.empty() && !has_node_failed_)
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
     for (const std::string& hint : system_.hints) text += "\n\n" + hint;
     if (is_confirmed_ && !system_.hint_on_reads.empty()) text += "\n\n" + system_.hint_on_reads;
@@ -120,7 +122,7 @@ class TrialRun {
   const Scenario& calm_;
   std::deque<std::string> last_lines_;
   std::vector<std::string> remarks_;
-  bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false;
+  bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false, has_node_failed_ = false;
 };
 
 // A crash is no limit on the size of values, even if `restarts` excuses it.
