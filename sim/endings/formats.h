@@ -33,6 +33,9 @@ std::span<const Format> formats();
 // What all formats find, in the order of the lines.
 Causes causes_in(const Output& output);
 
+// How the write begins with which a sanitizer ends its report. `log_path` sends that to any file.
+inline constexpr std::string_view kSummaryOfSanitizer = "SUMMARY: ";
+
 // Those that a Go program has dumped. The headline of each is its state: "chan receive".
 Causes goroutines_in(const Output& output);
 

@@ -14,6 +14,7 @@ namespace {
 bool is_own_frame(const CodeAddress& frame) {
   // Nor does a call count that Go has inlined, as none does in native code.
   if (frame.file.empty() && frame.address != 0) return false;
+  if (frame.function == "<module>") return true;  // of Python, unlike Rust's "<T as Drop>::drop"
   for (const Format& format : formats())
     for (const std::string_view reporter : format.reporters)
       if (frame.function.starts_with(reporter)) return false;

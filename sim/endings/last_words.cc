@@ -125,14 +125,14 @@ std::string error_after_tests(const Output& output, const Cause& last_check) {
 }
 
 // A script may print such a line for each check that fails, and exit only at its end.
-std::vector<std::string> earlier_verdicts(const Output& output, const std::string& message) {
+std::vector<std::string> verdicts_of_script(const Output& output) {
   constexpr std::size_t kMost = 20;
   std::vector<std::string> verdicts;
   std::set<std::string> seen;
   for (std::size_t at = 0; at < output.size() && verdicts.size() < kMost; ++at) {
     const std::string line = reports::without_timestamp(reports::log_label(trimmed(output[at])));
     if (begins_with_any(line, {"FAIL:", "FAIL ", "FAILED:", "FAILED ", "[FAIL"}) &&
-        !is_routine(line) && !has_any(message, {line}) && seen.insert(without_numbers(line)).second)
+        seen.insert(without_numbers(line)).second)
       verdicts.push_back(line);
   }
   return verdicts;
@@ -213,18 +213,23 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   words.are_checks_all = summary && end.signal == 0 && end.exit_code != 0 && !words.is_certain;
   if (words.are_checks_all)
     words.later_error = error_after_tests(output, words.failed_checks.back());
+  if (speaker == Speaker::test && words.failed_checks.empty())
+    words.earlier_errors = verdicts_of_script(output);
   if (words.is_certain) {
     words.quote = words.cause->headline;
     return words;
   }
   words.quote =
       final_lines.message(words.failed_checks.empty() ? 0 : words.failed_checks.back().end);
+  if (words.quote.empty() && !words.earlier_errors.empty())
+    words.quote = words.earlier_errors.back();
   if (end.signal == 0 ? end.exit_code != 0 : is_abort(end.signal)) words.message = words.quote;
-  if (speaker == Speaker::test && words.failed_checks.empty() && !words.message.empty()) {
-    words.earlier_errors = earlier_verdicts(output, words.message);
-    words.is_last_error = words.cause && !words.cause->is_logged() &&
-                          FinalLines(output, words.cause->end, Speaker::server).message().empty();
-  }
+  std::erase_if(words.earlier_errors, [&](const std::string& error) {
+    return end.signal == 0 && has_any(without_numbers(words.message), {without_numbers(error)});
+  });
+  if (speaker == Speaker::test && words.failed_checks.empty() && words.cause &&
+      !words.cause->is_logged())
+    words.is_last_error = FinalLines(output, words.cause->end, Speaker::server).message().empty();
   if (is_abort(end.signal) && crashes.empty() && is_fatal(final_lines.last_line()))
     words.reason_of_abort = final_lines.last_line();
   if (words.cause && !has_any(words.quote, {words.cause->headline}))
@@ -248,7 +253,7 @@ std::string group_of_end(const LastWords& words, Termination end,
            (words.reason_of_abort.empty() ? "" : ": " + without_numbers(words.reason_of_abort));
   if (!words.message.empty())
     return code + ": " + without_numbers(words.message) +
-           (words.is_last_error ? "; after " + group_of(*words.cause, {}) : "");
+           (words.cause && words.is_last_error ? "; after " + group_of(*words.cause, {}) : "");
   // An address would change with each build.
   std::vector<CodeAddress> named = frames;
   std::erase_if(named, [](const CodeAddress& frame) { return frame.function.empty(); });

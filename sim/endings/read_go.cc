@@ -38,14 +38,12 @@ std::size_t end_of_dump(const Output& output, std::size_t at) {
   return at;
 }
 
-// Go's runtime stops all goroutines before its own dump, so the log does not continue. A handler
-// that has recovered prints a stack which it has taken itself.
+// Go's runtime stops all goroutines before its own dump, so the log does not continue.
 Certainty certainty_of_panic(const Output& output, const Cause& panic) {
   constexpr std::size_t kFollowingLines = 20;
   for (std::size_t at = panic.end; at < panic.end + kFollowingLines; ++at)
     if (is_routine(output[at])) return Certainty::possible;
-  const bool is_taken = !panic.frames.empty() && panic.frames[0].function == "runtime/debug.Stack";
-  return is_taken ? Certainty::likely : Certainty::certain;
+  return panic.exit_code == kAnyExitCode ? Certainty::likely : Certainty::certain;
 }
 
 // What a test has printed through its `t`.
@@ -155,10 +153,15 @@ void read_go_panics(const Output& output, Causes& found) {
     while (stack < at + kLongestMessage && !is_goroutine(output[stack]) &&
            !output[stack].starts_with("panic: "))
       ++stack;
+    // A handler that has recovered prints a stack which it has taken itself, and may exit as it
+    // likes.
+    const bool is_of_handler = output[stack + 1].starts_with("runtime/debug.Stack(");
+    if (is_of_handler) panic.exit_code = kAnyExitCode;
     // It may follow an unfinished line. But only the runtime's own layout tells that from a log.
     const bool has_signal = output[at + 1].starts_with("[signal ");
-    if (column > 0 && (stack != at + (has_signal ? 3 : 2) || !output[stack - 1].empty() ||
-                       !is_goroutine(output[stack])))
+    if (column > 0 && !is_of_handler &&
+        (stack != at + (has_signal ? 3 : 2) || !output[stack - 1].empty() ||
+         !is_goroutine(output[stack])))
       continue;
     if (is_goroutine(output[stack])) {
       panic.frames = go_frames(output, stack + 1);

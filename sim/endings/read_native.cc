@@ -1,4 +1,5 @@
 // C and C++: what their libraries and the sanitizers print.
+#include "sim/endings/formats.h"
 #include "sim/endings/readers.h"
 
 namespace quorate::sim::endings {
@@ -76,7 +77,8 @@ void read_sanitizers(const Output& output, Causes& found) {
     if (has_any(line, {": runtime error: "})) read_undefined_behaviour(output, at, found);
     if (!has_any(line, {"Sanitizer: "})) continue;
     has_report = has_report || has_any(line, {"==ERROR: ", "WARNING: "});
-    if (!line.starts_with("SUMMARY: ") || has_any(line, {": undefined-behavior "})) continue;
+    if (!line.starts_with(kSummaryOfSanitizer) || has_any(line, {": undefined-behavior "}))
+      continue;
     found.push_back({.kind = Cause::Kind::memory_fault,
                      .certainty = has_report ? Certainty::certain : Certainty::likely,
                      .headline = between(line, "SUMMARY: "),

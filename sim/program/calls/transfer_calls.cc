@@ -8,6 +8,7 @@
 #include <climits>
 #include <cstring>
 
+#include "sim/endings/formats.h"
 #include "sim/program/calls/disk_changes.h"
 #include "sim/program/calls/table.h"
 #include "sim/program/calls/transfer.h"
@@ -159,6 +160,14 @@ bool can_be_torn(const Call& call, OpenFile& file, std::uint64_t at, std::size_t
 }
 
 // `own_flags`: RWF_...
+constexpr std::size_t kKeptWords = 8 << 10;  // bytes, at least
+
+void add_words(Process& process, std::string_view bytes) {
+  std::string& kept = process.own_words;
+  kept += bytes;
+  if (kept.size() > 2 * kKeptWords) kept.erase(0, kept.size() - kKeptWords);
+}
+
 long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, int own_flags) {
   DiskFile& on_disk = *file.as<DiskFile>();
   const InodeId inode = on_disk.file.inode;
@@ -176,7 +185,10 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
   const bool may_tear =
       call.kernel.hooks().may_tear_writes && can_be_torn(call, file, at, from.size());
   Contents before = may_tear ? call.disk.at(inode).data : Contents();
-  const long size = write_to_disk(call, inode, at, from.gather(0, from.size()));
+  std::string bytes = from.gather(0, from.size());
+  if (bytes.starts_with(endings::kSummaryOfSanitizer) && call.process.command.is_of_node())
+    add_words(call.process, bytes);
+  const long size = write_to_disk(call, inode, at, std::move(bytes));
   if (may_tear && std::cmp_equal(size, from.size()) && (own_flags & (RWF_DSYNC | RWF_SYNC)) == 0)
     call.machine.last_write = {call.process.pid,
                                inode,
@@ -224,19 +236,16 @@ long write_counter(Call& call, const OpenFile& file, EventCounter& counter, cons
 
 // Not what goes to /dev/null, by which a script says that it expects errors.
 void keep_own_words(Call& call, int descriptor, OpenFile& file, const Buffers& from) {
-  constexpr std::size_t kKept = 8 << 10;  // bytes, at least
   if (!call.process.command.is_of_node()) return;
   const DiskFile* const on_disk = file.as<DiskFile>();
-  std::string& kept = call.process.own_words;
   const bool is_kept =
-      (file.as<Log>() != nullptr && (!call.process.is_main || !kept.empty())) ||
+      (file.as<Log>() != nullptr && (!call.process.is_main || !call.process.own_words.empty())) ||
       (descriptor == STDERR_FILENO &&
        (on_disk != nullptr ? call.disk.at(on_disk->file.inode).special == Special::none
                            : file.as<PipeEnd>() != nullptr));
   if (!is_kept) return;
-  const std::size_t count = std::min(from.size(), kKept);
-  kept += from.gather(from.size() - count, count);
-  if (kept.size() > 2 * kKept) kept.erase(0, kept.size() - kKept);
+  const std::size_t count = std::min(from.size(), kKeptWords);
+  add_words(call.process, from.gather(from.size() - count, count));
 }
 
 long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, int own_flags = 0) {

@@ -177,7 +177,9 @@ ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& ex
         failure_of_check({.headline = said.later_error, .message = said.later_error}, end));
   if (has_checks)
     for (const std::string& error : said.earlier_errors)
-      all.push_back(failure_of_end({.message = error, .quote = error}, exit, end));
+      all.push_back(termination_of(exit).signal == 0
+                        ? failure_of_end({.message = error, .quote = error}, exit, end)
+                        : failure_of_check({.headline = error, .message = error}, end));
   return first_with_others(std::move(all), group_prefix(machine, exit.command, exit.name));
 }
 

@@ -28,6 +28,9 @@ TEST_CASE("endings: what a process has printed counts only if it fits its exit")
   CHECK(ending("corrupted log, giving up", with_code(1)) == Ending::code_one);
   CHECK(ending("corrupted size vs. prev_size", {{}, SIGABRT, "kv", {}}) == Ending::memory_fault);
   CHECK(ending("panic: runtime error: nil", with_code(2)) == Ending::memory_fault);
+  CHECK(ending("00:00:01 panic: runtime error: nil\ngoroutine 1 "
+               "[running]:\nruntime/debug.Stack()\n\ta.go:1",
+               with_code(1)) == Ending::memory_fault);
   CHECK(ending("panic: runtime error: nil", with_code(1)) == Ending::code_one);
   CHECK(ending("panic: no log", with_code(2)) == Ending::failed_assertion);
   CHECK(ending("thread 'main' panicked at a.rs:1:2:\nno", with_code(101)) ==
@@ -101,6 +104,15 @@ TEST_CASE("groups: no failure of a script hides behind another") {
                   "\nAssertionError\ncleaning up");
   };
   CHECK(raised_in("orders") != raised_in("stats"));
+  const auto asserted_in = [](const std::string& line) {
+    return "Traceback (most recent call last):\n  File \"a.py\", line " + line +
+           ", in <module>\nAssertionError\n";
+  };
+  CHECK(groups(asserted_in("4")) != groups(asserted_in("5")));
+  for (const std::string& end :
+       {asserted_in("4"), std::string("INFO a\nINFO b\nINFO c\nINFO d\nINFO e")})
+    CHECK(groups("FAIL: no orders after reconnecting\nFAIL: no stats\n" + end) !=
+          groups("FAIL: no stats\n" + end));
   const std::string go = "--- FAIL: TestA (0.00s)\n", known = "    a_test.go:5: stats are gone\n";
   CHECK(groups(go + "    a_test.go:4: orders are gone\n" + known) != groups(go + known));
 }

@@ -69,6 +69,14 @@ TEST_CASE_FIXTURE(Recovery, "recovery: so does a runtime error of the command it
   }
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: and the report of a sanitizer in a file of its own") {
+  compile_main(R"(dprintf(creat("asan.1", 0600), "SUMMARY: AddressSanitizer: SEGV\n"); return 1;)");
+  CHECK(
+      replay(node_that("mkdir once && exec {here}/node", R"("restarts": true, "finally": "true")"),
+             kCrash) == 1);
+  CHECK(says("AddressSanitizer: SEGV"));
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a node that has failed gets each command of `test`") {
   make_server("", "if (*in == 'b') send(client, answer, 5, 0), exit(1)");
   write("ask", "exec 3<>/dev/tcp/$1/6379 && echo $2 >&3 && read -t 1 <&3; exit 0");
