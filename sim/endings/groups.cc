@@ -67,9 +67,10 @@ std::string group_of(const Cause& cause, const std::vector<CodeAddress>& frames)
   if (!cause.source.empty()) return cause.place() + ": " + without_numbers(cause.message);
   const std::string source = source_in(cause.headline), text = without_numbers(cause.headline);
   if (!source.empty()) return without_folder(source) + ": " + text;
-  // A bare `assert` of Python or Java has only its line to tell it from the next one.
+  // An `assert` of Python or Java without words has only its line to tell it from the next one.
   const auto own = std::ranges::find_if(cause.frames, is_own_frame);
-  const bool is_bare = cause.headline.ends_with("AssertionError") && own != cause.frames.end();
+  const bool is_bare = (text.ends_with("AssertionError") || text.ends_with("AssertionError: *")) &&
+                       own != cause.frames.end();
   return (is_bare ? without_folder(own->place) + ": " : "") + text +
          in_functions(cause.frames.empty() ? frames : cause.frames, 1) +
          (cause.origin.empty() ? "" : "; from " + cause.origin);

@@ -124,18 +124,29 @@ std::string error_after_tests(const Output& output, const Cause& last_check) {
   return FinalLines(Output(rest), 0, Speaker::server).message();
 }
 
-// A script may print such a line for each check that fails, and exit only at its end.
-std::vector<std::string> verdicts_of_script(const Output& output) {
+// A script may print such a line for each check that fails, and exit only at its end. Frameworks
+// use most of these words, too; unittest even the first, below a rule.
+std::vector<std::string> verdicts_of_script(const Output& output, bool has_framework) {
   constexpr std::size_t kMost = 20;
   std::vector<std::string> verdicts;
   std::set<std::string> seen;
   for (std::size_t at = 0; at < output.size() && verdicts.size() < kMost; ++at) {
     const std::string line = reports::without_timestamp(reports::log_label(trimmed(output[at])));
-    if (begins_with_any(line, {"FAIL:", "FAIL ", "FAILED:", "FAILED ", "[FAIL"}) &&
-        seen.insert(without_numbers(line)).second)
-      verdicts.push_back(line);
+    const bool is_verdict =
+        has_framework ? line.starts_with("FAIL:") && !has_any(output[at - 1], {"====="})
+                      : begins_with_any(line, {"FAIL:", "FAIL ", "FAILED:", "FAILED ", "[FAIL"});
+    if (is_verdict && seen.insert(without_numbers(line)).second) verdicts.push_back(line);
   }
   return verdicts;
+}
+
+// A handler may log an exception, and then give up with one line that is the same for all of them.
+// A test may print anything after it but another error.
+bool leads_to_message(const Cause& cause, const Output& output, Speaker speaker) {
+  if (cause.is_logged() || cause.frames.empty() || cause.exit_code) return false;
+  return cause.end + 1 == output.size() ||
+         (speaker == Speaker::test &&
+          FinalLines(output, cause.end, Speaker::server).message().empty());
 }
 
 // A report that comes again and again, each time with ordinary lines after it, is of a handler that
@@ -213,23 +224,24 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   words.are_checks_all = summary && end.signal == 0 && end.exit_code != 0 && !words.is_certain;
   if (words.are_checks_all)
     words.later_error = error_after_tests(output, words.failed_checks.back());
-  if (speaker == Speaker::test && words.failed_checks.empty())
-    words.earlier_errors = verdicts_of_script(output);
+  if (speaker == Speaker::test)
+    words.earlier_errors = verdicts_of_script(output, !words.failed_checks.empty());
   if (words.is_certain) {
     words.quote = words.cause->headline;
     return words;
   }
   words.quote =
       final_lines.message(words.failed_checks.empty() ? 0 : words.failed_checks.back().end);
-  if (words.quote.empty() && !words.earlier_errors.empty())
+  if (words.quote.empty() && words.failed_checks.empty() && !words.earlier_errors.empty())
     words.quote = words.earlier_errors.back();
   if (end.signal == 0 ? end.exit_code != 0 : is_abort(end.signal)) words.message = words.quote;
+  const std::string told =
+      without_numbers(words.are_checks_all ? words.later_error : words.message);
   std::erase_if(words.earlier_errors, [&](const std::string& error) {
-    return end.signal == 0 && has_any(without_numbers(words.message), {without_numbers(error)});
+    return end.signal == 0 && has_any(told, {without_numbers(error)});
   });
-  if (speaker == Speaker::test && words.failed_checks.empty() && words.cause &&
-      !words.cause->is_logged())
-    words.is_last_error = FinalLines(output, words.cause->end, Speaker::server).message().empty();
+  words.shares_group =
+      words.cause && words.failed_checks.empty() && leads_to_message(*words.cause, output, speaker);
   if (is_abort(end.signal) && crashes.empty() && is_fatal(final_lines.last_line()))
     words.reason_of_abort = final_lines.last_line();
   if (words.cause && !has_any(words.quote, {words.cause->headline}))
@@ -253,7 +265,7 @@ std::string group_of_end(const LastWords& words, Termination end,
            (words.reason_of_abort.empty() ? "" : ": " + without_numbers(words.reason_of_abort));
   if (!words.message.empty())
     return code + ": " + without_numbers(words.message) +
-           (words.cause && words.is_last_error ? "; after " + group_of(*words.cause, {}) : "");
+           (words.cause && words.shares_group ? "; after " + group_of(*words.cause, {}) : "");
   // An address would change with each build.
   std::vector<CodeAddress> named = frames;
   std::erase_if(named, [](const CodeAddress& frame) { return frame.function.empty(); });

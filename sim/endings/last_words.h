@@ -35,8 +35,8 @@ struct LastWords {
   // The report that may have ended the process. It names the failure only if `is_certain`.
   std::optional<Cause> cause = {};
   bool is_certain = false;
-  // Of a test: it is not certain, but no error follows it. So it shares the group with the message.
-  bool is_last_error = false;
+  // It is not certain, but can't be ruled out. So it is a part of the group, beside the message.
+  bool shares_group = false;
   // Without a certain cause: the message with which the process has given up. Empty if no line can
   // be trusted to be that.
   std::string message = {};
@@ -52,7 +52,7 @@ struct LastWords {
   bool are_checks_all = false;
   // With that: an error that follows the framework's report, as in a script that checks more.
   std::string later_error = {};
-  // Of a test without a framework: its other lines that begin with "FAIL".
+  // Of a test: its other lines that begin with "FAIL".
   std::vector<std::string> earlier_errors = {};
 };
 

@@ -124,6 +124,13 @@ TEST_CASE("last words: a server's last line is only quoted, unless it tells of a
         "exit code 1: error: no lock; two leaders");
 }
 
+TEST_CASE("last words: a line that is the same for each exception does not merge them") {
+  CHECK(group(kTraceback + "CRITICAL see above\n", kExit) ==
+        "exit code 1: CRITICAL see above; after KeyError: 'k', in f");
+  CHECK(group("stale pid file at a.pl line 3.\n", kExit) !=
+        group("odd sum at a.pl line 4.\n", kExit));
+}
+
 TEST_CASE("last words: failed checks explain an exit only after their framework's summary") {
   const std::string check = "[ RUN      ] A.b\na.cc:3: Failure\nValue of: x\n";
   const std::string whole = check + check + "[  FAILED  ] A.b (0 ms)\n\n 1 FAILED TEST\n";

@@ -92,8 +92,12 @@ bool is_routine(std::string_view line) {
 bool tells_of_error(std::string_view line) {
   const std::vector<LogWord> words = log_words(line);
   const LogLevel level = log_level(line, words);
+  // Perl's `die` adds "at a.pl line 3."
+  const std::string line_of_perl = between(between(line, " at "), " line ");
+  const bool has_died = line_of_perl.ends_with('.') &&
+                        line_of_perl.find_first_not_of("0123456789") == line_of_perl.size() - 1;
   return !goes_on(level, words) &&
-         (level == LogLevel::error || std::ranges::any_of(words, is_word_of_failure));
+         (level == LogLevel::error || has_died || std::ranges::any_of(words, is_word_of_failure));
 }
 
 bool is_vague(std::string_view line) {

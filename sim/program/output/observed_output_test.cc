@@ -109,6 +109,9 @@ TEST_CASE("groups: no failure of a script hides behind another") {
            ", in <module>\nAssertionError\n";
   };
   CHECK(groups(asserted_in("4")) != groups(asserted_in("5")));
+  const auto with_value = [](std::string text) { return text.insert(text.size() - 1, ": 7"); };
+  CHECK(groups(with_value(asserted_in("4"))) != groups(with_value(asserted_in("5"))));
+  CHECK(groups("FAIL: no orders\nnot ok 1 - a") != groups("not ok 1 - a"));
   for (const std::string& end :
        {asserted_in("4"), std::string("INFO a\nINFO b\nINFO c\nINFO d\nINFO e")})
     CHECK(groups("FAIL: no orders after reconnecting\nFAIL: no stats\n" + end) !=
