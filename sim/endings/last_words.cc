@@ -6,10 +6,11 @@
 #include <map>
 #include <set>
 
-#include "reports/labels.h"
+#include "sim/endings/final_lines.h"
 #include "sim/endings/formats.h"
 #include "sim/endings/groups.h"
 #include "sim/endings/log_lines.h"
+#include "sim/endings/script_verdicts.h"
 
 namespace quorate::sim::endings {
 
@@ -17,72 +18,6 @@ namespace {
 
 // A process that has printed more lines than that after a report has survived it.
 constexpr std::size_t kLongestShutdown = 12;
-
-// The last lines that may be a reason to end, as opposed to the chatter of a running program.
-class FinalLines {
- public:
-  // The program has outlived all lines before `begin`.
-  FinalLines(const Output& output, std::size_t begin, Speaker speaker)
-      : output_(output), speaker_(speaker) {
-    constexpr std::size_t kFewLines = 5;  // other threads may still log after the reason
-    const std::set<std::string> chatter = recurring_lines();
-    for (std::size_t at = output.size(), seen = 0; at-- > begin && seen < kFewLines;) {
-      if (is_blank(at) || is_farewell(output[at]) || is_frame_of_ruby(at)) continue;
-      ++seen;
-      if (!is_routine(output[at]) && !chatter.contains(shape_of(at))) lines_.push_back(at);
-    }
-  }
-
-  // Among the lines from that one on: the last, after the error that it may only conclude.
-  std::string message(std::size_t from = 0) const {
-    if (lines_.empty() || lines_.front() < from) return {};
-    const auto is_error = [&](std::size_t at) { return at >= from && tells_of_error(output_[at]); };
-    // An exit flushes old lines from the program's buffers, and these may follow its reason.
-    auto error = std::ranges::find_if(
-        lines_, [&](std::size_t at) { return is_error(at) && !is_vague(output_[at]); });
-    if (error == lines_.end()) error = std::ranges::find_if(lines_, is_error);
-    if (error == lines_.end()) return speaker_ == Speaker::test ? label(lines_.front()) : "";
-    return label(*error) + (error == lines_.begin() ? "" : "; " + label(lines_.front()));
-  }
-
-  std::string last_line() const {
-    for (std::size_t at = output_.size(); at-- > 0;)
-      if (!is_blank(at)) return label(at);
-    return {};
-  }
-
- private:
-  bool is_blank(std::size_t at) const {
-    return output_[at].find_first_not_of("=- \t\r") == std::string_view::npos;
-  }
-  // Ruby prints a stack of any depth after its message.
-  bool is_frame_of_ruby(std::size_t at) const { return output_[at].starts_with("\tfrom "); }
-  std::string label(std::size_t at) const {
-    return reports::without_timestamp(reports::log_label(trimmed(output_[at])));
-  }
-  std::string shape_of(std::size_t at) const {
-    return without_numbers(reports::log_label(output_[at]));
-  }
-
-  // Those that have come again after other lines: the program has outlived them before.
-  std::set<std::string> recurring_lines() const {
-    constexpr std::size_t kRemembered = 200;  // lines
-    std::set<std::string> seen, recurring;
-    std::string previous;
-    for (std::size_t at = output_.size() - std::min(output_.size(), kRemembered);
-         at < output_.size(); ++at) {
-      if (is_blank(at)) continue;
-      std::string shape = shape_of(at);
-      if (shape != previous && !seen.insert(shape).second) recurring.insert(shape);
-      previous = std::move(shape);
-    }
-    return recurring;
-  }
-
-  const Output& output_;
-  Speaker speaker_;
-  std::vector<std::size_t> lines_;  // the last first
-};
 
 Causes distinct_checks(const Causes& causes) {
   // A loop may fail a check a million times, each time with other words.
@@ -96,48 +31,6 @@ Causes distinct_checks(const Causes& causes) {
       checks.push_back(cause);
   }
   return checks;
-}
-
-bool sums_up_tests(std::string_view line) {
-  return std::ranges::any_of(formats(), [&](const Format& format) {
-    return std::ranges::any_of(format.summaries, [&](std::string_view summary) {
-      return summary.ends_with('\n') ? line == summary.substr(0, summary.size() - 1)
-                                     : line.starts_with(summary);
-    });
-  });
-}
-
-// An error in what follows the last report of a framework. The tool that has called the framework
-// may add lines about the tests, too.
-std::string error_after_tests(const Output& output, const Cause& last_check) {
-  Lines rest;
-  for (std::size_t at = output.size(); at-- > last_check.end;) {
-    const std::string line = reports::without_colours(output[at]);
-    const bool is_of_pytest =
-        has_any(line, {" failed in ", " failed, ", " error in ", " errors in "}) &&
-        line.find_first_of("0123456789") == 0;
-    if (is_of_pytest || sums_up_tests(line)) break;
-    if (!begins_with_any(line, {" ", "\t", "#", "npm "}) &&
-        !has_any(line, {" test", " Test", " CTest"}))
-      rest.push_front(line);
-  }
-  return FinalLines(Output(rest), 0, Speaker::server).message();
-}
-
-// A script may print such a line for each check that fails, and exit only at its end. Frameworks
-// use most of these words, too; unittest even the first, below a rule.
-std::vector<std::string> verdicts_of_script(const Output& output, bool has_framework) {
-  constexpr std::size_t kMost = 20;
-  std::vector<std::string> verdicts;
-  std::set<std::string> seen;
-  for (std::size_t at = 0; at < output.size() && verdicts.size() < kMost; ++at) {
-    const std::string line = reports::without_timestamp(reports::log_label(trimmed(output[at])));
-    const bool is_verdict =
-        has_framework ? line.starts_with("FAIL:") && !has_any(output[at - 1], {"====="})
-                      : begins_with_any(line, {"FAIL:", "FAIL ", "FAILED:", "FAILED ", "[FAIL"});
-    if (is_verdict && seen.insert(without_numbers(line)).second) verdicts.push_back(line);
-  }
-  return verdicts;
 }
 
 // A handler may log an exception, and then give up with one line that is the same for all of them.

@@ -4,11 +4,11 @@
 // any other text may be quoted. No text excuses an end.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 
 #include "sim/endings/cause.h"
+#include "sim/endings/final_lines.h"
 #include "sim/endings/output.h"
 
 namespace quorate::sim::endings {
@@ -25,11 +25,6 @@ bool is_wild(int signal);
 bool is_abort(int signal);
 // Whether the runtime that has printed the cause would then end its process in that way.
 bool fits(const Cause& cause, Termination end);
-
-enum class Speaker : std::uint8_t {
-  server,  // it logs all the time, so only a line that tells of an error can be its reason to end
-  test,    // its last line is its result
-};
 
 struct LastWords {
   // The report that may have ended the process. It names the failure only if `is_certain`.
