@@ -13,6 +13,7 @@ namespace {
 // one for each combination of its settings, and a cheap one a few more.
 constexpr std::uint64_t kMostTours = 4;
 constexpr std::uint64_t kEnoughWork = 100'000;  // as in Coverage
+constexpr std::uint64_t kEnoughWorkWithoutNews = 40'000;  // if the last tour has met no new site
 
 void add_site(Site& sum, const Site& part) {
   sum.name = part.name;
@@ -34,12 +35,14 @@ LearnedSites learn_sites(const NodeKind& kind, const std::vector<Scenario>& tour
   options.finds_cause_of_loss = false;
   options.lists_sites = true;
   try {
-    for (std::uint64_t seed = 0, work = 0;
-         seed < tours.size() || (seed < kMostTours && work < kEnoughWork); ++seed) {
+    for (std::uint64_t seed = 0, work = 0, enough = kEnoughWork;
+         seed < tours.size() || (seed < kMostTours && work < enough); ++seed) {
       const RunResult run = run_one(kind, tours[seed % tours.size()], seed, options);
       work += run.is_given_up() ? kEnoughWork : run.coverage.work;
       learned.has_failed = learned.has_failed || run.violated;
+      const std::size_t sites_before = by_name.size();
       for (const Site& site : run.coverage.sites) add_site(by_name[site.name], site);
+      enough = by_name.size() > sites_before ? kEnoughWork : kEnoughWorkWithoutNews;
     }
   } catch (const CannotRun&) {
     return {};  // the next run says why

@@ -77,7 +77,10 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailure
     std::vector<std::size_t> impatient;
     const auto order = [&](std::size_t i) -> RunOrder {
       const Scenario& scenario = scenarios[round[i]];
-      return {scenario, scenario.seed + nth, {.checks_repeats = false}};
+      RunOptions options{.checks_repeats = false};
+      // That takes a second run, and only tells a new loss from a known one.
+      options.finds_cause_of_loss = !known.files().empty();
+      return {scenario, scenario.seed + nth, options};
     };
     run_all(kind, round.size(), order, jobs, [&](std::size_t i, RunResult& run) {
       const RunOrder made = order(i);
