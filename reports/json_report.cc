@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "reports/json_parts.h"
+#include "reports/new_symptoms.h"
 #include "reports/test_outcome.h"
 #include "reports/violation_text.h"
 #include "sim/json/json_mapping.h"
@@ -260,6 +261,12 @@ void map_broken(const JsonMapping& json, BrokenSeeds& broken, const SweepResult&
   seeds.require(!broken.seeds.empty(), "the list is empty");
 }
 
+void map_symptom(const JsonMapping& json, Symptom& symptom, const SweepResult& sweep) {
+  json["text"].text(symptom.text);
+  json["scenario"].count(symptom.scenario, 0, sweep.scenarios.size() - 1);
+  json["seed"].count(symptom.seed);
+}
+
 void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& sweep) {
   json.derived("id", failure_id(failure.check, failure.place));
   json["check"].text(failure.check);
@@ -282,6 +289,8 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   if (json.has("shrunk_digest", !failure.shrunk.empty()))
     json["shrunk_digest"].digest(failure.shrunk_digest);
   if (json.has("rare")) json["rare"].flag(failure.is_rare);
+  if (json.has("symptoms", !failure.symptoms.empty()))
+    json["symptoms"].list(failure.symptoms, map_symptom, sweep);
 }
 
 void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& sweep) {
@@ -309,6 +318,13 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("cut_short", kept.is_cut_short)) json["cut_short"].flag(kept.is_cut_short);
   map_rates(json, kept.rates);
   if (kept.is_known && jump_of(kept, sweep)) json.derived("jumped", true);
+  if (json.has("symptoms", !kept.symptoms.empty())) json["symptoms"].texts(kept.symptoms);
+  if (auto& known = kept.known_symptoms; json.has("known_symptoms", known.has_value()))
+    json["known_symptoms"].texts(known ? *known : known.emplace());
+  std::vector<std::string> news;
+  if (!json.reads())
+    for (const NewSymptom& one : new_symptoms(kept, sweep)) news.push_back(one.text);
+  if (!news.empty()) json["new_symptoms"].texts(news);
 }
 
 void map_joint(const JsonMapping& json, JointFailures& joint, const SweepResult& sweep) {

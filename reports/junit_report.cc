@@ -8,6 +8,7 @@
 
 #include "reports/drill_text.h"
 #include "reports/failure_text.h"
+#include "reports/new_symptoms.h"
 #include "reports/tests_text.h"
 #include "reports/violation_text.h"
 #include "reports/words.h"
@@ -176,6 +177,10 @@ TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
   if (kept.is_known && !kept.shows_another) {
     test.outcome = "skipped";
     test.message = kept.place + ": " + known_text(kept, sweep);
+    if (const std::string news = new_symptoms_text(kept, sweep); !news.empty()) {
+      test.message += "; it may hide another failure";
+      test.output += '\n' + news;
+    }
   } else if (kept.story) {
     test.fail_with(*kept.story);
   } else if (const Failure* failure = failure_of(kept, sweep)) {

@@ -165,4 +165,11 @@ std::string without_timestamp(std::string line) {
   return line.replace(begin, rest - begin, begin == 0 || line[begin - 1] == ' ' ? "" : " ");
 }
 
+bool is_part_of_date(std::string_view word) {
+  constexpr std::string_view kNames =
+      " Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun ";
+  if (word.starts_with('[')) word.remove_prefix(1);
+  return word.size() == 3 && kNames.find(' ' + std::string(word) + ' ') != kNames.npos;
+}
+
 }  // namespace quorate::reports

@@ -23,4 +23,8 @@ std::string without_colours(std::string_view line);
 // Without a time at its beginning, or a date and time near it.
 std::string without_timestamp(std::string line);
 
+// It names a month or a weekday. A real run has another date than a simulated one, and so has a
+// clock that was set back.
+bool is_part_of_date(std::string_view word);
+
 }  // namespace quorate::reports

@@ -2,10 +2,10 @@
 reports_sources = files(
   'abbreviation.cc', 'confirmation.cc', 'cost_text.cc', 'cycle.cc', 'diagram.cc', 'drill_text.cc',
   'failover_text.cc', 'failure_rate.cc', 'failure_text.cc', 'history_lines.cc', 'json_report.cc',
-  'junit_report.cc', 'labels.cc', 'mistakes_json.cc', 'mistakes_text.cc', 'observation.cc',
-  'other_run.cc', 'page.cc', 'progress.cc', 'sarif_report.cc', 'source_line.cc', 'sweep_result.cc',
-  'sweep_text.cc', 'table.cc', 'test_outcome.cc', 'tests_text.cc', 'text_report.cc',
-  'untested_text.cc', 'utf8.cc', 'violation_text.cc', 'words.cc', 'xml.cc')
+  'junit_report.cc', 'labels.cc', 'mistakes_json.cc', 'mistakes_text.cc', 'new_symptoms.cc',
+  'observation.cc', 'other_run.cc', 'page.cc', 'progress.cc', 'sarif_report.cc', 'source_line.cc',
+  'sweep_result.cc', 'sweep_text.cc', 'symptom.cc', 'table.cc', 'test_outcome.cc', 'tests_text.cc',
+  'text_report.cc', 'untested_text.cc', 'utf8.cc', 'violation_text.cc', 'words.cc', 'xml.cc')
 
 # The page's files are compiled in. Each script stands on those before it.
 page_scripts = []
@@ -23,5 +23,5 @@ cli_reports_sources = files(
 tests += {'reports': ['store', [
   'abbreviation', 'check_report', 'cycle', 'diagram', 'failure_rate', 'history_lines',
   'json_report', 'junit_report', 'labels', 'mistakes_text', 'progress', 'real_text',
-  'scenarios_report', 'sweep_reports', 'table', 'text_report', 'untested_text', 'utf8',
+  'scenarios_report', 'sweep_reports', 'symptom', 'table', 'text_report', 'untested_text', 'utf8',
   'violation_text', 'words']]}

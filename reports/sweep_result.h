@@ -15,6 +15,7 @@
 #include "reports/failure_rate.h"
 #include "reports/result.h"
 #include "reports/source_line.h"
+#include "reports/symptom.h"
 #include "reports/system_id.h"
 
 namespace quorate::reports {
@@ -96,6 +97,7 @@ struct Failure {
   std::string message = {};        // its sentence in the shrunk run, or else in the quickest
   std::uint64_t shrunk_digest = 0;
   std::string test = {};  // of `quorate test`, which may have run among others; none up to 0.4.0
+  std::vector<Symptom> symptoms = {};  // only of the processes of a system; none up to 0.4.0
 };
 
 // The runs of one scenario that had just these failures, two or more.
@@ -134,6 +136,9 @@ struct KeptFailure {
   Rates rates = {};               // of earlier sweeps
   bool is_cut_short = false;      // the time was up before the runs near it could show a fix
   std::string message = {};       // of its failure, if a run has shown that at its place
+  std::vector<std::string> symptoms = {};  // of that run
+  // Those that its file lists. Nothing: it has no such list.
+  std::optional<std::vector<std::string>> known_symptoms = {};
 
   bool fails_sweep() const { return story && (!is_known || shows_another); }
 };

@@ -10,6 +10,7 @@
 #include "reports/drill_text.h"
 #include "reports/failover_text.h"
 #include "reports/failure_text.h"
+#include "reports/new_symptoms.h"
 #include "reports/table.h"
 #include "reports/test_outcome.h"
 #include "reports/tests_text.h"
@@ -141,9 +142,11 @@ class SweepText {
 
   std::string with_caveats(std::string line) const {
     const char* joint = ", but ";
-    std::vector<std::string> caveats{missed_drills_text(sweep_),
+    std::vector<std::string> caveats{new_symptoms_caveat(sweep_), missed_drills_text(sweep_),
                                      excused_aborts_text(sweep_.observations)};
     for (const std::string& text : observed(Kind::caveat)) caveats.push_back(printable(text));
+    if (!sweep_.system.fingerprint.empty() && sweep_.shards.included.size() < sweep_.shards.count)
+      caveats.emplace_back("only `merge` checks the drills and the evidence of all shards");
     for (const std::string& caveat : caveats)
       if (!caveat.empty()) line.insert(line.size() - 1, std::exchange(joint, "; and ") + caveat);
     return line;
@@ -166,7 +169,8 @@ class SweepText {
     const std::string passed = painted("passed", Paint::good, options_.colour);
     switch (verdict_of(sweep_)) {
       case SweepVerdict::passed: return passed + ": " + with_caveats(runs);
-      case SweepVerdict::interrupted: return passed + " so far: " + runs;
+      case SweepVerdict::interrupted: return passed + " so far: " + with_caveats(runs);
+      case SweepVerdict::drills_missed: return alarm("DRILLS MISSED") + with_caveats(runs);
       case SweepVerdict::violated: return alarm("VIOLATED") + "by a kept failure; in " + runs;
       default: return alarm(word_for(verdict_of(sweep_))) + runs;
     }
@@ -348,7 +352,7 @@ class SweepText {
       const std::string known = known_text(one, sweep_);
       table.note(
           wrapped(known.empty() ? "" : printable(one.place) + ": " + known, 4, options_.columns) +
-          wrapped(nearby_text(one, sweep_), 4, options_.columns));
+          wrapped(nearby_text(one, sweep_), 4, options_.columns) + new_symptoms_text(one, sweep_));
     }
     if (still_mended > 0)
       table.row({{"still fixed", Paint::good}, {counted(still_mended, "file")}});

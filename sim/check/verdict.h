@@ -44,6 +44,7 @@ struct Violated {
   std::string cause_of_loss = {};         // "not synced"; sweeps group by it, too. Empty: not known
   std::string test = {};  // the user's test that has failed, which may have run among others
   Duration waited = {};   // in vain, for `missed_value` or for a user's check to end
+  std::vector<std::string> symptoms = {};  // see reports/symptom.h
 };
 
 class Verdict {

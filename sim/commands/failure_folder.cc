@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "reports/new_symptoms.h"
 #include "sim/commands/cli.h"
 #include "sim/commands/out_file.h"
 #include "sim/search/kept_runs.h"
@@ -78,6 +79,14 @@ void set_known_assertions(FailureFile& file, const reports::SweepResult& result)
   std::erase(file.known_assertions, file.place);
 }
 
+// Not a stack, as it would no longer fit after an edit.
+std::optional<std::vector<std::string>> symptoms_to_keep(const reports::Failure& failure) {
+  if (failure.symptoms.empty()) return {};
+  std::vector<std::string> texts = reports::first_symptoms(failure);
+  std::erase_if(texts, [](auto& text) { return text.starts_with(reports::kStackSymptom); });
+  return texts;
+}
+
 FailureFile file_of(const reports::Failure& failure, const reports::SweepResult& result) {
   FailureFile file{
       .check = failure.check,
@@ -95,6 +104,7 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
   set_place(file, failure.place, failure.message, result);
   set_known_assertions(file, result);
   file.rates = rates_to_keep(file, result);
+  file.symptoms = symptoms_to_keep(failure);
   return file;
 }
 
@@ -121,6 +131,7 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     if (renewed.shrunk.empty()) renewed.shrunk = file.shrunk;
     renewed.is_known = file.is_known;
     renewed.reason = file.reason;
+    if (file.is_known && file.symptoms) renewed.symptoms = file.symptoms;
     renewed.other_keys = file.other_keys;
     renewed.rates = updated_rates(renewed, kept, result);
     return renewed;
@@ -175,6 +186,7 @@ bool FailureFolder::record(reports::SweepResult& result) {
     if (before == files_.end()) continue;
     kept.is_known = before->second.is_known;
     kept.known_reason = before->second.reason;
+    kept.known_symptoms = before->second.symptoms;
     kept.rates = rates_in(before->second);
     is_written = write(kept.file, updated(before->second, kept, result)) && is_written;
   }

@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/labels.h"
 #include "reports/words.h"
 #include "sim/endings/formats.h"
 
 namespace quorate::sim::endings {
 
-namespace {
-
-// False for a frame that only reports the crash, such as that of abort().
 bool is_own_frame(const CodeAddress& frame) {
   // Nor does a call count that Go has inlined, as none does in native code.
   if (frame.file.empty() && frame.address != 0) return false;
@@ -22,23 +20,13 @@ bool is_own_frame(const CodeAddress& frame) {
          !has_any(frame.function, {"Panic", "panic", "Fatal"});
 }
 
-// A real run has another date than a simulated one, and so has a clock that was set back.
-bool is_part_of_date(std::string_view word) {
-  constexpr std::string_view kNames =
-      " Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun ";
-  if (word.starts_with('[')) word.remove_prefix(1);
-  return word.size() == 3 && has_any(kNames, {' ' + std::string(word) + ' '});
-}
-
-}  // namespace
-
 std::string without_numbers(std::string_view text) {
   constexpr std::size_t kHead = 120, kTail = 80;  // a chain of errors has its cause at the end
   std::string group;
   while (!(text = trimmed(text)).empty()) {
     std::string_view word = text.substr(0, text.find_first_of(" \t\r"));
     text.remove_prefix(word.size());
-    if (word.find_first_of("0123456789") != word.npos || is_part_of_date(word)) word = "*";
+    if (word.find_first_of("0123456789") != word.npos || reports::is_part_of_date(word)) word = "*";
     if (word != "*" || !group.ends_with('*')) group.append(group.empty() ? "" : " ").append(word);
   }
   if (group.size() <= kHead + kTail) return group;

@@ -12,6 +12,9 @@ namespace quorate::sim::endings {
 // The beginning of the text, with a * for each word that has a digit, and for months and weekdays.
 std::string without_numbers(std::string_view text);
 
+// False for a frame that only reports the crash, such as that of abort().
+bool is_own_frame(const CodeAddress& frame);
+
 // The innermost function alone may be a helper that all failures share.
 inline constexpr std::size_t kFunctionsOfGroup = 2;
 

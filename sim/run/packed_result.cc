@@ -31,7 +31,7 @@ void members(Packing& each, FurtherFailure& of) { each(of.anomaly, of.sentence, 
 void members(Packing& each, Violated& of) {
   each(of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly, of.missed_value,
        of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss, of.cause_of_loss, of.test,
-       of.waited);
+       of.waited, of.symptoms);
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }

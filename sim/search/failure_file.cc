@@ -23,7 +23,7 @@ constexpr std::string_view kFailureKeys[] = {
     "check",  "place",   "message", "grouping", "scenario",
     "seed",   "mistake", "commit",  "version",  "build_ids",
     "mended", "known",   "reason",  "rates",    "known_assertions",
-    "rare",   "real",    "shrunk",  "digest"};
+    "rare",   "real",    "shrunk",  "digest",   "symptoms"};
 
 void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["check"].text(file.check);
@@ -40,6 +40,8 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("mended")) json["mended"].flag(file.is_mended);
   if (json.has("known")) json["known"].flag(file.is_known);
   if (json.has("reason")) json["reason"].text(file.reason);
+  if (json.has("symptoms", file.symptoms.has_value()))
+    json["symptoms"].texts(file.symptoms ? *file.symptoms : file.symptoms.emplace());
   reports::map_rates(json, file.rates);
   if (json.has("known_assertions", !file.known_assertions.empty()))
     json["known_assertions"].texts(file.known_assertions);

@@ -112,6 +112,7 @@ class KeptRuns {
     kept_.is_given_up = false;
     kept_.reason.clear();
     kept_.shows_another = other.has_value();
+    if (own_) kept_.symptoms = own_->failure.symptoms;
     if (other)
       tell(*other);
     else if (!shrink_own())
@@ -258,7 +259,8 @@ reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file
           .is_rare = file.is_rare,
           .is_known = file.is_known,
           .known_reason = file.reason,
-          .rates = rates_in(file)};
+          .rates = rates_in(file),
+          .known_symptoms = file.symptoms};
 }
 
 std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder) {

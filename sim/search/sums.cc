@@ -34,6 +34,7 @@ auto first_run_of(const reports::Failure& failure) {
 void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   if (first_run_of(part) < first_run_of(sum)) sum.first = part.first;
   sum.extreme_runs += part.extreme_runs;
+  add_symptoms(sum.symptoms, part.symptoms);
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;

@@ -96,14 +96,16 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   std::set<std::string> places;
   bool is_news = false;
   for (const Violated& one : failures_in(*result.violated)) {
-    const reports::Failure part{.check = one.check,
-                                .place = failure_place(one, scenarios_[run.scenario]),
-                                .broken = {{run.scenario, 1, {run.seed}}},
-                                .quickest = {result.happenings, run.scenario, run.seed},
-                                .extreme_runs = one.is_at_extreme_speed ? 1U : 0U,
-                                .message = one.sentence,
-                                .test = one.test};
+    reports::Failure part{.check = one.check,
+                          .place = failure_place(one, scenarios_[run.scenario]),
+                          .broken = {{run.scenario, 1, {run.seed}}},
+                          .quickest = {result.happenings, run.scenario, run.seed},
+                          .extreme_runs = one.is_at_extreme_speed ? 1U : 0U,
+                          .message = one.sentence,
+                          .test = one.test};
     if (!places.insert(part.place).second) continue;
+    for (const std::string& text : one.symptoms)
+      reports::add_symptoms(part.symptoms, {{run.scenario, run.seed, text}});
     const reports::Failure& failure = add_failure(result_, part);
     for (const reports::BrokenSeeds& broken : failure.broken)
       if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)

@@ -49,7 +49,8 @@ struct ProgramRun {
                                .at = world.now(),
                                .anomaly = failure.group,
                                .also = failure.also,
-                               .waited = waited});
+                               .waited = waited,
+                               .symptoms = failure.symptoms});
   }
 };
 

@@ -4,6 +4,7 @@
 
 #include <cstring>
 
+#include "sim/endings/end_symptoms.h"
 #include "sim/endings/formats.h"
 #include "sim/endings/groups.h"
 #include "sim/json/wording.h"
@@ -105,19 +106,26 @@ void ObservedOutput::forget_node(Party machine) {
   });
 }
 
-endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit) const {
+endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit,
+                                              std::vector<std::string>* symptoms) const {
+  const auto read = [&](const endings::Lines& lines, endings::Speaker speaker) {
+    const endings::Output output(lines);
+    const endings::Termination end = termination_of(exit);
+    endings::LastWords words = endings::last_words(output, end, speaker);
+    if (symptoms != nullptr)
+      *symptoms = endings::symptoms_of(output, words, end, speaker, exit.crash.frames);
+    return words;
+  };
   const bool is_child = owner_of(exit) == Owner::child;
   if (is_child || !exit.own_words.empty()) {
-    const endings::Lines lines = endings::split_lines(exit.own_words);
-    endings::LastWords own =
-        endings::last_words(endings::Output(lines), termination_of(exit), endings::Speaker::server);
+    endings::LastWords own = read(endings::split_lines(exit.own_words), endings::Speaker::server);
     if (is_child || own.is_certain || !own.message.empty()) return own;
   }
   const auto found = printed_.find({machine, exit.command});
-  if (found == printed_.end() || (exit.is_child && found->second.speaker != exit.name)) return {};
-  return endings::last_words(
-      endings::Output(found->second.lines), termination_of(exit),
-      exit.command.is_of_node() ? endings::Speaker::server : endings::Speaker::test);
+  if (found == printed_.end() || (exit.is_child && found->second.speaker != exit.name))
+    return read({}, endings::Speaker::server);
+  return read(found->second.lines,
+              exit.command.is_of_node() ? endings::Speaker::server : endings::Speaker::test);
 }
 
 ProcessEnd ObservedOutput::process_end(Party machine, const Exit& exit) const {
@@ -164,7 +172,8 @@ std::string ObservedOutput::group_prefix(Party machine, CommandId command,
 
 ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& exit,
                                                    const std::string& whose) const {
-  const endings::LastWords said = last_words(machine, exit);
+  std::vector<std::string> symptoms;
+  const endings::LastWords said = last_words(machine, exit, &symptoms);
   const std::string end = whose + end_of(machine, exit, roles_);
   const bool has_checks = is_users_check(exit.command);
   std::vector<Failure> all;
@@ -180,6 +189,7 @@ ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& ex
       all.push_back(termination_of(exit).signal == 0
                         ? failure_of_end({.message = error, .quote = error}, exit, end)
                         : failure_of_check({.headline = error, .message = error}, end));
+  all.front().symptoms = std::move(symptoms);
   return first_with_others(std::move(all), group_prefix(machine, exit.command, exit.name));
 }
 
@@ -187,9 +197,11 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
                                                 const std::string& sentence) const {
   const auto found = printed_.find({machine, command});
   const Printed printed = found == printed_.end() ? Printed() : found->second;
-  const endings::LastWords said =
-      endings::last_words(endings::Output(printed.lines), {}, endings::Speaker::test);
-  Failure hang{sentence + what_it_said(said), endings::without_numbers(sentence)};
+  const endings::Output output(printed.lines);
+  const endings::LastWords said = endings::last_words(output, {}, endings::Speaker::test);
+  Failure hang{.sentence = sentence + what_it_said(said),
+               .group = endings::without_numbers(sentence),
+               .symptoms = endings::symptoms_of(output, said, {}, endings::Speaker::test, {})};
   for (const endings::Cause& check : said.failed_checks) {
     const Failure failure = failure_of_check(check, sentence);
     hang.also.push_back(

@@ -20,6 +20,7 @@ class ObservedOutput {
     std::string group;     // begins with the program and its role: "kv (db): Aborted, in merge"
     std::vector<CodeAddress> stack = {};
     std::vector<FurtherFailure> also = {};
+    std::vector<std::string> symptoms = {};  // of all of them
 
     // With those words before each sentence.
     Failure after(const std::string& words) const;
@@ -54,8 +55,9 @@ class ObservedOutput {
     std::string speaker;  // the name of the process that has printed the last words
   };
 
-  // Nothing for a child, if the last words are not its own.
-  endings::LastWords last_words(Party machine, const Exit& exit) const;
+  // Nothing for a child, if the last words are not its own. Fills in `symptoms` unless it is null.
+  endings::LastWords last_words(Party machine, const Exit& exit,
+                                std::vector<std::string>* symptoms = nullptr) const;
   // "kv (db): "
   std::string group_prefix(Party machine, CommandId command, const std::string& program) const;
 

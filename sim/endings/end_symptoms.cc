@@ -1,0 +1,72 @@
+#include "sim/endings/end_symptoms.h"
+
+#include <algorithm>
+
+#include "reports/symptom.h"
+#include "reports/words.h"
+#include "sim/endings/formats.h"
+#include "sim/endings/groups.h"
+#include "sim/endings/log_lines.h"
+
+namespace quorate::sim::endings {
+
+namespace {
+
+// Empty without frames of the program's own.
+std::string stack_symptom(const std::vector<CodeAddress>& frames) {
+  std::string text;
+  std::size_t left = kFunctionsOfGroup + 1;
+  for (const CodeAddress& frame : frames) {
+    if (!is_own_frame(frame)) continue;
+    if (left-- == 0) break;
+    text += text.empty() ? reports::kStackSymptom : ", called by ";
+    if (!frame.function.empty()) text += frame.function + " at ";
+    text += frame.place.empty()
+                ? without_folder(frame.file) + '+' + reports::hex_offset(frame.address)
+                : without_folder(frame.place);
+  }
+  return text;
+}
+
+// A server logs all the time, so of its last lines only errors count, and the very last one.
+std::vector<std::string> lines_of_server(const Output& output, const LastWords& words) {
+  std::vector<std::string> lines;
+  const FinalLines final_lines(output, words.cause ? words.cause->end : 0, Speaker::server);
+  for (const std::size_t at : final_lines.all())
+    if (tells_of_error(output[at])) lines.push_back(plain_line(output[at]));
+  if (!words.is_certain && words.message.empty()) lines.push_back(words.quote);
+  return lines;
+}
+
+// A script may list all that it has found, in any words, and then end with one line for all.
+std::vector<std::string> lines_of_script(const Output& output) {
+  constexpr std::size_t kLongestSearch = 2000;  // lines
+  const Causes causes = causes_in(output);
+  std::vector<std::string> lines;
+  for (std::size_t at = output.size(); at-- > 0 && at + kLongestSearch >= output.size();) {
+    const bool is_in_report = std::ranges::any_of(
+        causes, [at](const Cause& cause) { return cause.line <= at && at < cause.end; });
+    if (!is_in_report && !is_routine(output[at])) lines.push_back(plain_line(output[at]));
+  }
+  for (const Cause& cause : causes) lines.push_back(cause.headline);
+  return lines;
+}
+
+}  // namespace
+
+std::vector<std::string> symptoms_of(const Output& output, const LastWords& words, Termination end,
+                                     Speaker speaker, const std::vector<CodeAddress>& frames) {
+  const bool has_own_stack = words.cause && words.is_certain && !words.cause->frames.empty();
+  std::vector<std::string> lines{stack_symptom(has_own_stack ? words.cause->frames : frames)};
+  if (words.cause && words.is_certain) lines.push_back(words.cause->headline);
+  for (const Cause& check : words.failed_checks) lines.push_back(check.headline);
+  std::vector<std::string> more;
+  if (speaker == Speaker::test)
+    more = words.failed_checks.empty() ? lines_of_script(output) : std::vector{words.later_error};
+  else if (!is_wild(end.signal))  // its words before that are mostly about something else
+    more = lines_of_server(output, words);
+  lines.insert(lines.end(), more.begin(), more.end());
+  return reports::distinct_symptoms(lines);
+}
+
+}  // namespace quorate::sim::endings
