@@ -31,5 +31,5 @@ program_dep = declare_dependency(dependencies: harness_dep, link_with: [
   static_library('program', host_sources, image_sources, system_sources, output_sources,
     clients_sources, cluster_sources, recorded_sources, cpu_sources, kernel_sources, calls_sources,
     simulated_sources, program_sources, frameworks_sources, suite_sources, real_machines_sources,
-    report_sources, kwargs: program_effort, cpp_args: program_args + version_arg,
+    report_sources, kwargs: program_effort, cpp_args: cold_args + program_args + version_arg,
     dependencies: [base_dep, image_deps])])
