@@ -106,7 +106,8 @@ class TrialRun {
     if (system_.has_test() && !is_answered_ && !last_lines_.empty() && !has_node_failed_)
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
     for (const std::string& hint : system_.hints) text += "\n\n" + hint;
-    if (is_confirmed_ && !system_.hint_on_reads.empty()) text += "\n\n" + system_.hint_on_reads;
+    if (is_confirmed_ && !has_node_failed_ && !system_.hint_on_reads.empty())
+      text += "\n\n" + system_.hint_on_reads;
     return text;
   }
 

@@ -151,7 +151,8 @@ void OwnChecks::count_copy(Party machine, bool has_ended) {
     count_survival();
   } else if (has_ended) {
     own.why_none = tested_.why_none =
-        "no node has sent it a byte; is its port right, or do they need a `warm_up_ms`?";
+        "no node has sent it a byte; is its port right, do they need a `warm_up_ms`, or does its "
+        "request end them?";
   }
 }
 

@@ -196,8 +196,20 @@ class SystemReader {
     return command;
   }
 
+  // Only an argument that is a path and nothing else makes its folder visible.
+  void hint_at_hidden_files(const std::string& text) {
+    const std::string visible = (fs::absolute(folder_) / "").lexically_normal().string();
+    for (std::size_t at = 0; (at = text.find("/tmp/", at)) != text.npos; ++at) {
+      const std::string path = text.substr(at, text.find_first_of(" \t\"';:&|)", at) - at);
+      if (host::exists(path) && !(path + '/').starts_with(visible))
+        system_.hints.insert("A node has its own /tmp, which may hide " + in_quotes(path) +
+                             ". Put that beside the system file, and name it with {here}.");
+    }
+  }
+
   // An argument that may not mean what its author thinks, such as --conf=./x or $HOME/x.
   void hint_at(const std::string& word) {
+    hint_at_hidden_files(word);
     const std::string value = word.substr(word.find('=') + 1);
     const fs::path path = fs::path(value.substr(0, value.find(':'))).lexically_normal();
     if ((value.starts_with('$') || value.starts_with("~/")) && value.find(' ') == value.npos)
@@ -213,6 +225,7 @@ class SystemReader {
     for (const auto& [name, value] : *all->object()) {
       // A value without placeholders, such as /opt/node-20/bin, names no node's address.
       const std::string& text = *value.text();
+      hint_at_hidden_files(text);
       to[name] = placeholders_.filled(text, id, at.key(name)) == text
                      ? text
                      : filled(text, id, at.key(name));

@@ -100,4 +100,14 @@ TEST_CASE("system keys: only a node's name or address ends the sharing of 127.0.
   }
 }
 
+TEST_CASE("system keys: a path below /tmp that a node may not see gets a hint") {
+  const auto hints_of = [](const std::string& keys) {
+    const std::string file = R"({"client": "resp://127.0.0.1:1", )" + keys + '}';
+    return read_system(parse_json(file, "s"), "s", "/usr").hints.size();
+  };
+  CHECK(hints_of(R"("run": "sh -c 'ls /tmp/.'")") == 1);
+  CHECK(hints_of(R"("run": "true", "env": {"PATH": "/tmp/.:/bin"})") == 1);
+  CHECK(hints_of(R"("run": "sh -c 'touch /tmp/no/such/file'")") == 0);
+}
+
 }  // namespace quorate::sim::program::system_keys_test
