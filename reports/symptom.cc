@@ -11,7 +11,7 @@ namespace quorate::reports {
 
 namespace {
 
-constexpr std::size_t kMostSymptomsOfRun = 20, kMostSymptoms = 100, kLongestSymptom = 400;
+constexpr std::size_t kMostSymptomsOfRun = 50, kMostSymptoms = 200, kLongestSymptom = 400;
 
 bool is_in_word(char c) {
   const auto byte = static_cast<unsigned char>(c);

@@ -27,12 +27,12 @@ TEST_CASE("symptom: a sum has the first run of each, in any order and beyond its
     const std::string number = std::to_string(seed);
     return {{0, seed, "lost " + number}, {0, seed, "stack: f at a.c:" + number}};
   };
-  for (std::uint64_t seed = 0; seed <= 150; ++seed) {
+  for (std::uint64_t seed = 0; seed <= 250; ++seed) {
     add_symptoms(forwards, of_run(seed));
-    add_symptoms(backwards, of_run(150 - seed));
+    add_symptoms(backwards, of_run(250 - seed));
   }
   CHECK(forwards == backwards);
-  REQUIRE(forwards.size() == 100);
+  REQUIRE(forwards.size() == 200);
   CHECK(forwards.front().text == "lost 0");
 }
 

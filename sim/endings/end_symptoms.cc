@@ -38,7 +38,8 @@ std::vector<std::string> lines_of_server(const Output& output, const LastWords& 
   return lines;
 }
 
-// A script may list all that it has found, in any words, and then end with one line for all.
+// A script may list all that it has found, in any words, before a framework's report or a line that
+// is the same for all. Errors come first, as a run keeps only so many symptoms.
 std::vector<std::string> lines_of_script(const Output& output) {
   constexpr std::size_t kLongestSearch = 2000;  // lines
   const Causes causes = causes_in(output);
@@ -46,9 +47,10 @@ std::vector<std::string> lines_of_script(const Output& output) {
   for (std::size_t at = output.size(); at-- > 0 && at + kLongestSearch >= output.size();) {
     const bool is_in_report = std::ranges::any_of(
         causes, [at](const Cause& cause) { return cause.line <= at && at < cause.end; });
-    if (!is_in_report && !is_routine(output[at])) lines.push_back(plain_line(output[at]));
+    if (!is_in_report && !has_routine_level(output[at])) lines.push_back(plain_line(output[at]));
   }
   for (const Cause& cause : causes) lines.push_back(cause.headline);
+  std::ranges::stable_partition(lines, tells_of_error);
   return lines;
 }
 
@@ -62,7 +64,7 @@ std::vector<std::string> symptoms_of(const Output& output, const LastWords& word
   for (const Cause& check : words.failed_checks) lines.push_back(check.headline);
   std::vector<std::string> more;
   if (speaker == Speaker::test)
-    more = words.failed_checks.empty() ? lines_of_script(output) : std::vector{words.later_error};
+    more = lines_of_script(output);
   else if (!is_wild(end.signal))  // its words before that are mostly about something else
     more = lines_of_server(output, words);
   lines.insert(lines.end(), more.begin(), more.end());

@@ -84,6 +84,10 @@ bool is_warning(std::string_view line) {
   return log_level(line, log_words(line)) == LogLevel::warning;
 }
 
+bool has_routine_level(std::string_view line) {
+  return log_level(line, log_words(line)) == LogLevel::routine;
+}
+
 bool is_routine(std::string_view line) {
   const std::vector<LogWord> words = log_words(line);
   return goes_on(log_level(line, words), words);

@@ -10,6 +10,8 @@ enum class LogLevel : std::uint8_t { none, routine, warning, error };
 
 // Its level is that of a warning.
 bool is_warning(std::string_view line);
+// Its level is below that of a warning.
+bool has_routine_level(std::string_view line);
 // Its level is below that of an error, or it says that the program goes on.
 bool is_routine(std::string_view line);
 // It has the level of an error, or a word such as "cannot", and is not routine.

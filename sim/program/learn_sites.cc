@@ -12,7 +12,7 @@ namespace {
 // Every command that aims at sites pays for these runs, a replay too. So a costly system gets only
 // one for each combination of its settings, and a cheap one a few more.
 constexpr std::uint64_t kMostTours = 4;
-constexpr std::uint64_t kEnoughWork = 100'000;  // as in Coverage
+constexpr std::uint64_t kEnoughWork = 100'000;            // as in Coverage
 constexpr std::uint64_t kEnoughWorkWithoutNews = 40'000;  // if the last tour has met no new site
 
 void add_site(Site& sum, const Site& part) {
