@@ -7,6 +7,7 @@
 #include "sim/endings/final_lines.h"
 #include "sim/endings/formats.h"
 #include "sim/endings/groups.h"
+#include "sim/endings/log_lines.h"
 
 namespace quorate::sim::endings {
 
@@ -52,6 +53,16 @@ std::vector<std::string> verdicts_of_script(const Output& output, bool has_frame
     if (is_verdict && seen.insert(without_numbers(line)).second) verdicts.push_back(line);
   }
   return verdicts;
+}
+
+std::string reported_failure(const Output& output) {
+  for (const Cause& cause : causes_in(output))
+    if (cause.certainty != Certainty::possible &&
+        (cause.kind != Cause::Kind::error || has_any(cause.headline, {"AssertionError"})))
+      return cause.headline;
+  const std::vector<std::string> verdicts = verdicts_of_script(output, /*has_framework=*/false);
+  const auto verdict = std::ranges::find_if_not(verdicts, is_routine);
+  return verdict == verdicts.end() ? "" : *verdict;
 }
 
 }  // namespace quorate::sim::endings

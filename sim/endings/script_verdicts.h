@@ -16,4 +16,7 @@ std::string error_after_tests(const Output& output, const Cause& last_check);
 // and exit only at its end.
 std::vector<std::string> verdicts_of_script(const Output& output, bool has_framework);
 
+// The first such line, failed check or failed assertion, whatever the exit code. Empty without one.
+std::string reported_failure(const Output& output);
+
 }  // namespace quorate::sim::endings

@@ -135,10 +135,23 @@ void OwnChecks::stop(Party machine, const std::string& remark) {
 OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
                                          const std::string& whose) {
   run_.machines.note(machine, whose + end_of(machine, exit, system_.roles));
-  if (exit.status == 0) return {};
+  if (exit.status == 0) {
+    tell_of_lost_failure(machine, exit.command, "exited with 0");
+    return {};
+  }
   Failure failure = run_.output.failure_of(machine, exit, whose);
   failure.sentence += run_.machines.caveat();
   return failure;
+}
+
+// It is no violation, as a script may expect the failure of a program that it calls.
+void OwnChecks::tell_of_lost_failure(Party machine, CommandId command, const char* fate) {
+  const std::string failure = run_.output.reported_failure(machine, command);
+  if (failure.empty()) return;
+  const std::string sentence = std::string(command == kFinally ? "`finally`" : "`test`") +
+                               " has printed a failure and then " + fate;
+  run_.observations[{Observation::Kind::caveat, sentence}] = 1;
+  run_.remark(sentence + ": " + failure);
 }
 
 // A copy that has tried the network in vain has only seen that the nodes are down.
@@ -274,6 +287,7 @@ void OwnChecks::end_copies() {
     if (copy.id != 0 && !has_waited(recover_within_)) return;
     if (std::exchange(copy.id, 0) == 0) continue;
     count_copy(machine, false);
+    tell_of_lost_failure(machine, id_of_test(copy.command), "run on until it was killed");
     stop(machine,
          "a copy of the test still ran `recover_within_ms` after the faults, and was killed");
   }
@@ -447,6 +461,8 @@ void OwnChecks::add_coverage(Coverage& to) const {
     to.not_looked_at.emplace_back(
         "that the system serves again: even an error counts as an answer to `test`; add a "
         "`finally` that must succeed");
+  if (idled_until_ == Time())
+    to.not_looked_at.emplace_back("late timers: only one seed in 16 ends with 90 s of quiet");
   if (system_.has_client) return;  // then its answers are the evidence for these
   const auto add = [&](const char* promise, std::uint64_t checks, Time from,
                        const std::string& fault) {

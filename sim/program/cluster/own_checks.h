@@ -87,6 +87,8 @@ class OwnChecks {
   void start(Party machine, const SystemCommand& command, CommandId which, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
+  // `fate`: why no exit code of the check says that it has failed.
+  void tell_of_lost_failure(Party machine, CommandId command, const char* fate);
   void count_copy(Party machine, bool has_ended);
   void count_survival();
   bool are_faults_past();

@@ -7,6 +7,7 @@
 #include "sim/endings/end_symptoms.h"
 #include "sim/endings/formats.h"
 #include "sim/endings/groups.h"
+#include "sim/endings/script_verdicts.h"
 #include "sim/json/wording.h"
 #include "sim/program/system/addresses.h"
 
@@ -208,6 +209,12 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
         {group_prefix(machine, command, printed.speaker) + failure.group, failure.sentence});
   }
   return hang;
+}
+
+std::string ObservedOutput::reported_failure(Party machine, CommandId command) const {
+  const auto found = printed_.find({machine, command});
+  if (found == printed_.end()) return {};
+  return endings::without_numbers(endings::reported_failure(endings::Output(found->second.lines)));
 }
 
 endings::Causes ObservedOutput::causes_of_threads(Party machine) const {

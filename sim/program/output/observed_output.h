@@ -47,6 +47,8 @@ class ObservedOutput {
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose = {}) const;
   // Of one of the user's checks that does not end, as `sentence` says.
   Failure hang_of(Party machine, CommandId command, const std::string& sentence) const;
+  // See endings::reported_failure(). It has no numbers, so that a sweep counts like ones together.
+  std::string reported_failure(Party machine, CommandId command) const;
   endings::Causes causes_of_threads(Party machine) const;
 
  private:

@@ -29,6 +29,26 @@ const std::string kChecksOfRoles = R"("clients_ask": "front", "test": "./store t
     "finally": "./ask {address:db} 'read kept' 'ok yes'",
     "roles": {"db": {"init": "./ask {address} 'write kept yes' ok"}, "front": {},)";
 
+TEST_CASE_FIXTURE(Drills, "drills: the last line names a failure that no exit code has told") {
+  const auto last_line_with = [&](const std::string& test, const std::string& finally) {
+    const std::string asks = "cd ${0%/*}; ./ask $1 'write a b' ok";
+    write("test.sh", asks + "; " + test);
+    write("finally.sh", asks + " || exit 1; " + finally);
+    REQUIRE(sweep(R"("nodes": 1, "without": "crash", "test": "sh ./test.sh {node}",
+                     "finally": "sh ./finally.sh {node}")") == 0);
+    return last_line();
+  };
+  write("node.c", "#include <assert.h>\nint main(int a) { assert(a == 2); }");
+  compile("node", "node.c");
+  CHECK(last_line_with("echo 'FAIL: read 1'; sleep 999", "true")
+            .ends_with("`test` has printed a failure and then run on until it was killed\n"));
+  CHECK(last_line_with("true", "./node & wait")
+            .ends_with("`finally` has printed a failure and then exited with 0\n"));
+  CHECK(says("Assertion `a == * failed"));
+  CHECK(last_line_with("echo 'FAILED to connect, retrying'; echo 'error: refused'", "true")
+            .ends_with("no violation\n"));
+}
+
 TEST_CASE_FIXTURE(Drills, "drills: an empty file is data, too") {
   write("system.json",
         R"({"nodes": 1, "run": "sh -c ': >order; exec sleep 9999'", )" + kKnocks + '}');
