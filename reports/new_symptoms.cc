@@ -22,17 +22,20 @@ class KnownSymptoms {
   }
 
  private:
-  // A stack changes with each build, so its known form is that of the file's own run.
+  // The file's own run stands in for what the file can't list, or has not.
   void add(const KeptFailure& kept, const Failure* failure) {
-    if (kept.known_symptoms)
-      for (const std::string& text : *kept.known_symptoms) shapes_.insert(shape_of_symptom(text));
+    for (const std::string& text : kept.known_symptoms.value_or(std::vector<std::string>()))
+      add(text, is_lasting_stack(text));
     const bool has_own_run = kept.story || failure == nullptr;
-    for (const std::string& text : has_own_run ? kept.symptoms : first_symptoms(*failure)) {
-      if (text.starts_with(kStackSymptom))
-        stacks_.insert(text);
-      else if (!kept.known_symptoms)
-        shapes_.insert(shape_of_symptom(text));
-    }
+    for (const std::string& text : has_own_run ? kept.symptoms : first_symptoms(*failure))
+      if (is_shifting_stack(text) || !kept.known_symptoms)
+        add(text, text.starts_with(kStackSymptom));
+  }
+  void add(const std::string& text, bool is_exact) {
+    if (is_exact)
+      stacks_.insert(text);
+    else
+      shapes_.insert(shape_of_symptom(text));
   }
 
   std::set<std::string> stacks_, shapes_;

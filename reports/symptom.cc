@@ -37,6 +37,15 @@ std::string identity_of(const std::string& symptom) {
 
 }  // namespace
 
+bool is_shifting_stack(std::string_view symptom) {
+  return symptom.starts_with(kStackSymptom) && symptom.find(" at ") != symptom.npos;
+}
+
+bool is_lasting_stack(std::string_view symptom) {
+  return symptom.starts_with(kStackSymptom) && symptom.find("+0x") != symptom.npos &&
+         !is_shifting_stack(symptom);
+}
+
 std::string shape_of_symptom(std::string_view text) {
   std::string shape;
   std::set<std::string_view> seen{""};

@@ -15,6 +15,12 @@ namespace quorate::reports {
 // What begins a stack. Any other symptom is a line that a program has printed.
 inline constexpr std::string_view kStackSymptom = "stack: ";
 
+// It is a stack with lines or addresses, which an edit of any code before them shifts:
+// "stack: load at kv.py:12". Offsets change only with their own function: "stack: load+0x2a".
+bool is_shifting_stack(std::string_view symptom);
+// It is a stack that has only such offsets.
+bool is_lasting_stack(std::string_view symptom);
+
 struct Symptom {
   // The first run that has it.
   std::size_t scenario = 0;  // an index into SweepResult::scenarios

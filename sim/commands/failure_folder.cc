@@ -79,11 +79,10 @@ void set_known_assertions(FailureFile& file, const reports::SweepResult& result)
   std::erase(file.known_assertions, file.place);
 }
 
-// Not a stack, as it would no longer fit after an edit.
 std::optional<std::vector<std::string>> symptoms_to_keep(const reports::Failure& failure) {
   if (failure.symptoms.empty()) return {};
   std::vector<std::string> texts = reports::first_symptoms(failure);
-  std::erase_if(texts, [](auto& text) { return text.starts_with(reports::kStackSymptom); });
+  std::erase_if(texts, reports::is_shifting_stack);
   return texts;
 }
 

@@ -20,10 +20,13 @@ std::string stack_symptom(const std::vector<CodeAddress>& frames) {
     if (!is_own_frame(frame)) continue;
     if (left-- == 0) break;
     text += text.empty() ? reports::kStackSymptom : ", called by ";
-    if (!frame.function.empty()) text += frame.function + " at ";
-    text += frame.place.empty()
-                ? without_folder(frame.file) + '+' + reports::hex_offset(frame.address)
-                : without_folder(frame.place);
+    text += frame.function.empty() ? "?" : frame.function;
+    if (!frame.place.empty())
+      text += " at " + without_folder(frame.place);
+    else if (frame.function.empty())
+      text += " at " + without_folder(frame.file) + '+' + reports::hex_offset(frame.address);
+    else
+      text += '+' + reports::hex_offset(frame.offset);
   }
   return text;
 }

@@ -35,7 +35,9 @@ void members(Packing& each, Violated& of) {
 }
 void members(Packing& each, After& of) { each(of.node, of.did, of.lsn, of.from_ms, of.wait_us); }
 void members(Packing& each, Opening& of) { each(of.at, of.after); }
-void members(Packing& each, CodeAddress& of) { each(of.file, of.address, of.function, of.place); }
+void members(Packing& each, CodeAddress& of) {
+  each(of.file, of.address, of.function, of.place, of.offset);
+}
 void members(Packing& each, FailureDetails::Wait& of) { each(of.clue, of.stack); }
 void members(Packing& each, FailureDetails::SeenThread& of) {
   each(of.process, of.name, of.id, of.is_main, of.is_of_runtime, of.has_ended, of.stacks, of.slept,

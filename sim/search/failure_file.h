@@ -31,7 +31,7 @@ struct FailureFile {
   std::vector<std::string> build_ids = {};  // of programs, when it was found
   bool is_known = false;                    // its user has said so: it does not fail a sweep
   std::string reason = {};                  // for that, in the user's words
-  // The lines that it is known to print (reports/symptom.h). Nothing: it is not of a process, or
+  // Those that it is known to have (reports/symptom.h). Nothing: it is not of a process, or
   // an earlier release has written the file.
   std::optional<std::vector<std::string>> symptoms = {};
   reports::Rates rates = {};

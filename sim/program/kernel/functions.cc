@@ -86,11 +86,12 @@ std::vector<FunctionRange> functions_named(const InstalledFile& file, std::strin
   return found;
 }
 
-std::string symbol_at(const InstalledFile& file, std::uint64_t address) {
+PlaceInSymbol symbol_at(const InstalledFile& file, std::uint64_t address) {
   static std::map<std::string, std::vector<Symbol>> by_file;  // Node.js has megabytes of them
   if (!by_file.contains(file.path)) by_file.emplace(file.path, symbols_of(file));
   for (const Symbol& symbol : by_file.at(file.path))
-    if (address - symbol.address < symbol.size) return demangled(text_at(file, symbol.name_at));
+    if (address - symbol.address < symbol.size)
+      return {demangled(text_at(file, symbol.name_at)), address - symbol.address};
   return {};
 }
 

@@ -214,7 +214,7 @@ class Row {
 
 struct CodeFacts {
   std::optional<GoFrame> go;
-  std::string symbol;           // unless it is Go's
+  PlaceInSymbol symbol;         // unless it is Go's
   std::optional<Row> row = {};  // once it has been needed
 };
 
@@ -255,7 +255,7 @@ Columns unwind(const Space& space, Address code, const Columns& columns,
       require(go->call.function != std::string("runtime.") + last, ENOENT);
     return caller_beyond(space, columns, go->bytes);
   }
-  frames.push_back({object->path, linked, facts.symbol});
+  frames.push_back({object->path, linked, facts.symbol.name, "", facts.symbol.offset});
   if (!facts.row) facts.row = Row(space, entry_for(space, *object, code), code);
   return facts.row->caller_of(space, columns);
 }
