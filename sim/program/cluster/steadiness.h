@@ -22,13 +22,14 @@ class Steadiness {
 
   // A child has crashed, and the node's commands go on.
   void child_failed(Time started_at, Time now) {
-    failed_after(now - calm_since(started_at));
+    failed_after(std::max(now - calm_since(started_at), failed_life_));
     child_failed_at_ = now;
   }
   // A shell or a pipe may turn a child's crash into an exit with 0, which then is no success.
   void ended(Time started_at, Time now, bool has_succeeded) {
+    failed_life_ = {};
     if (child_failed_at_ >= started_at) {
-      interval_ = now - started_at;
+      interval_ = failed_life_ = now - started_at;
     } else if (has_succeeded) {
       if (++successes_ >= needed_successes_) {
         failures_ = failures_in_a_row_ = 0;
@@ -73,6 +74,8 @@ class Steadiness {
 
   Duration least_, most_margin_;
   Duration interval_;  // that it had run for before its last failure
+  // The length of its last life, if a child had crashed in that. A job may pause after each crash.
+  Duration failed_life_;
   int failures_ = 0, failures_in_a_row_ = 0;
   int successes_ = 0, needed_successes_ = 1;  // in a row
   std::optional<Time> child_failed_at_, job_began_at_;

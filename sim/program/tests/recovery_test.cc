@@ -43,6 +43,18 @@ TEST_CASE_FIXTURE(Recovery, "recovery: `restarts` does not excuse a command that
     CHECK_MESSAGE(replay(node_that(again, keys), kCrash) == 0, again, out);
 }
 
+TEST_CASE_FIXTURE(Recovery,
+                  "recovery: a job's pause after each crash of its child is no recovery") {
+  compile_main("abort();");
+  const auto replay_job = [&](const std::string& work) {
+    return replay(node_that(work + "; sleep 3; exit 0", R"("restarts": true, "finally": "true")"),
+                  kCrash + std::string(R"(, {"at_ms": 7000, "fault": "pause", "node": "node-1",
+                                             "for_ms": 1})"));
+  };
+  CHECK((replay_job("{here}/node") == 1 && says("node-1 keeps ending")));
+  CHECK_MESSAGE(replay_job("echo >>n; [ $(wc -l <n) -gt 3 ] || {here}/node") == 0, out);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: a child's panic counts wherever its text goes") {
   compile_main(R"(return fputs("panic: no log\n", stderr), 2;)");
   const auto replay_with = [&](const std::string& way) {
