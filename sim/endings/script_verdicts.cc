@@ -60,9 +60,12 @@ std::string reported_failure(const Output& output) {
     if (cause.certainty != Certainty::possible &&
         (cause.kind != Cause::Kind::error || has_any(cause.headline, {"AssertionError"})))
       return cause.headline;
-  const std::vector<std::string> verdicts = verdicts_of_script(output, /*has_framework=*/false);
-  const auto verdict = std::ranges::find_if_not(verdicts, is_routine);
-  return verdict == verdicts.end() ? "" : *verdict;
+  for (const std::string& line : verdicts_of_script(output, /*has_framework=*/false)) {
+    const bool is_count = line.ends_with(" 0") && line.find(' ') == line.size() - 2;  // "FAIL 0"
+    if (!is_count && !is_routine(line)) return line;
+  }
+  const auto of_console = output.find(0, {"Assertion failed"});  // console.assert() of Node.js
+  return of_console ? plain_line(output[*of_console]) : "";
 }
 
 }  // namespace quorate::sim::endings

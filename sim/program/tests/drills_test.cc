@@ -45,7 +45,8 @@ TEST_CASE_FIXTURE(Drills, "drills: the last line names a failure that no exit co
   CHECK(last_line_with("true", "./node & wait")
             .ends_with("`finally` has printed a failure and then exited with 0\n"));
   CHECK(says("Assertion `a == * failed"));
-  CHECK(last_line_with("echo 'FAILED to connect, retrying'; echo 'error: refused'", "true")
+  CHECK(last_line_with("echo Assertion failed: lost", "true").ends_with("then exited with 0\n"));
+  CHECK(last_line_with("echo 'FAILED to connect, retrying'; echo 'error: refused'", "echo FAIL: 0")
             .ends_with("no violation\n"));
 }
 
