@@ -53,7 +53,7 @@ std::vector<std::string> lines_of_script(const Output& output) {
     if (!is_in_report && !has_routine_level(output[at])) lines.push_back(plain_line(output[at]));
   }
   for (const Cause& cause : causes) lines.push_back(cause.headline);
-  std::ranges::stable_partition(lines, tells_of_error);
+  std::stable_partition(lines.begin(), lines.end(), tells_of_error);
   return lines;
 }
 
