@@ -22,7 +22,8 @@ class KnownSymptoms {
   }
 
  private:
-  // The file's own run stands in for what the file can't list, or has not.
+  // A file lists no shifting stacks, and an older file lists nothing. For these, the symptoms of
+  // the file's own run count as known.
   void add(const KeptFailure& kept, const Failure* failure) {
     for (const std::string& text : kept.known_symptoms.value_or(std::vector<std::string>()))
       add(text, is_lasting_stack(text));

@@ -42,7 +42,7 @@ std::vector<std::string> lines_of_server(const Output& output, const LastWords& 
 }
 
 // A script may list all that it has found, in any words, before a framework's report or a line that
-// is the same for all. Errors come first, as a run keeps only so many symptoms.
+// is the same for all. Errors come first, because a run keeps at most 50 symptoms.
 std::vector<std::string> lines_of_script(const Output& output) {
   constexpr std::size_t kLongestSearch = 2000;  // lines
   const Causes causes = causes_in(output);
