@@ -159,6 +159,11 @@ std::string script_sentences(const Script& script) {
   const std::string tries = " of " + counted(script.tries, "run");
   return "The script has shown the failure in " + std::to_string(script.shown) + tries +
          ", and takes about " + std::to_string(script.seconds) + " s. " +
+         (script.tried_wait_s == script.wait_s
+              ? ""
+              : "That was with WAIT=" + std::to_string(script.tried_wait_s) +
+                    " in its environment; otherwise it waits up to " +
+                    std::to_string(script.wait_s) + " s for a recovery. ") +
          (script.has_control ? "Without its faults (the argument `control`) it has passed in " +
                                    std::to_string(script.tries) + tries + '.'
                              : "It needs no fault.") +

@@ -18,6 +18,8 @@ struct Script {
   std::string packages = {};
   std::uint32_t tries = 0, shown = 0;
   std::int64_t seconds = 0;  // of its first try
+  // How long it waits for a recovery, by default and in its tries. 0: it does not wait for one.
+  std::int64_t wait_s = 0, tried_wait_s = 0;
   std::uint64_t others = 0;  // scripts that were tried before it, in vain
 };
 

@@ -13,6 +13,7 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr Duration kLongestScript = milliseconds(60'000);
+constexpr std::int64_t kLongestTriedWaitS = 31;  // a script's usual wait, which fits into that
 constexpr Duration kTimeForScripts = milliseconds(120'000);  // no further one is tried after that
 constexpr unsigned kUsualScriptTries = 3;
 constexpr std::size_t kMostScriptSteps = 2000;
@@ -39,11 +40,13 @@ struct ScriptEnd {
 };
 
 // The sandbox only ends the script's processes in time. It has its own namespaces.
-ScriptEnd run_script(const std::string& text, bool is_control, const ConfirmOptions& options) {
+ScriptEnd run_script(const reports::Script& script, bool is_control,
+                     const ConfirmOptions& options) {
   const auto job = [&] {
     const std::string file = std::string(real::kWorkFolder) + "/script";
-    real::put_text(file, text);
-    return real::run_tool({"env", "-i", "PATH=/usr/bin:/bin", "bash", "-c",
+    real::put_text(file, script.text);
+    const std::string wait = "WAIT=" + std::to_string(script.tried_wait_s);
+    return real::run_tool({"env", "-i", "PATH=/usr/bin:/bin", wait, "bash", "-c",
                            R"(bash "$@" </dev/null 2>&1 | tail -n 1; echo "${PIPESTATUS[0]}")",
                            "bash", file, is_control ? "control" : ""},
                           "bash");
@@ -63,12 +66,12 @@ bool count_tries(reports::Script& script, const ConfirmOptions& options) {
   const unsigned tries = options.tries > 0 ? options.tries : kUsualScriptTries;
   for (unsigned nth = 0; script.has_control && nth < tries; ++nth) {
     options.doing("the script without its faults, try " + std::to_string(nth + 1));
-    if (run_script(script.text, true, options).kind != ScriptEnd::Kind::passes) return false;
+    if (run_script(script, true, options).kind != ScriptEnd::Kind::passes) return false;
   }
   script.shown = 1;
   for (script.tries = 1; script.tries < tries && !options.is_interrupted(); ++script.tries) {
     options.doing("the script, try " + std::to_string(script.tries + 1));
-    script.shown += run_script(script.text, false, options).kind == ScriptEnd::Kind::shows ? 1 : 0;
+    script.shown += run_script(script, false, options).kind == ScriptEnd::Kind::shows ? 1 : 0;
   }
   return true;
 }
@@ -84,12 +87,13 @@ reports::Script find_script(const PlainRun& run, const ConfirmOptions& options) 
     if (options.is_interrupted() || real::real_now() > begin + kTimeForScripts) break;
     const ScriptSteps steps = script_steps(run, way);
     reports::Script script = framed(run, steps);
+    script.tried_wait_s = std::min(script.wait_s, kLongestTriedWaitS);
     if (script.needs_root && !real::Disk::can_be_ext4())
       return {.why_none = "its power loss needs root"};
     if (steps.lines.size() > kMostScriptSteps || !tried.insert(script.text).second) continue;
     options.doing("script " + std::to_string(tried.size()));
     const Time start = real::real_now();
-    const ScriptEnd end = run_script(script.text, false, options);
+    const ScriptEnd end = run_script(script, false, options);
     script.seconds = ((real::real_now() - start).us() + 999'999) / 1'000'000;
     script.others = tried.size() - 1;
     if (end.kind == ScriptEnd::Kind::shows && count_tries(script, options)) return script;

@@ -58,7 +58,7 @@ settle() { await 20 is_up && sleep 0.5 && ! grep -q '^has exited with code [1-9]
 broken() { tail $log client/errors 2>&- | cat -v; echo 'It fails without faults.'; exit 2; })sh"},
       {"stays",
        R"sh(is_other() { ask "${@:2}" >/dev/null; [[ $answer == @SUCCESS@ && $answer != $1 ]]; }
-stays() { await @PATIENCE@ is_other "$@"; seen "$@"; }  # a write may take that long to show)sh",
+stays() { await $WAIT is_other "$@"; seen "$@"; }  # a write may take that long to show)sh",
        {"seen"}},
       {"seen",
        R"sh(# The first word is the answer that belongs to the failure.
@@ -268,7 +268,6 @@ reports::Script framed(const PlainRun& run, const ScriptSteps& steps) {
                           {"IS_UP", is_up_text(run)},
                           {"ASK", system.has_client ? ask_text(system, shell) : ""},
                           {"SUCCESS", success_pattern(system)},
-                          {"PATIENCE", std::to_string(seconds_of_patience(run))},
                           {"DISK", steps.disk}};
   std::string body = files_text(system, shell, steps) + filled_in(kBasics, fillings);
   for (const Function& function : optional_functions()) {
@@ -281,6 +280,13 @@ reports::Script framed(const PlainRun& run, const ScriptSteps& steps) {
   if (body.find("\"$here\"") != body.npos)
     script.text += "here=" + ShellText::literal(shell.here) +
                    "; here=$(realpath \"${HERE:-$here}\")  # the files that the commands name\n";
+  if (steps.awaits_recovery || used.contains("stays")) {
+    // The clock of bash has whole seconds, so a wait may be one shorter.
+    script.wait_s = (run.scenario.recover_within_ms + 999) / 1000 + 1;
+    script.text += "WAIT=${WAIT:-" + std::to_string(script.wait_s) +
+                   "}; [[ $WAIT == [1-9]*([0-9]) ]] || "
+                   "{ echo 'WAIT: the seconds for a recovery'; exit 2; }\n";
+  }
   if (body.find("$(dots ") != body.npos) body.insert(0, "dots() { printf \"%$1s\" | tr ' ' .; }\n");
   script.text += filled_in(kBeginning, fillings) + body;
   return script;

@@ -331,7 +331,8 @@ class StepWriter {
   void add_last_ready() {
     const std::optional<SystemCommand>& ready = system_.nodes.front().ready;
     if (!ready || fatal_end_of(run_) != nullptr || is_outage(*run_.result.violated)) return;
-    add("await 30 run " + std::string(kDataOfScript) + ' ' + shell_.command(*ready));
+    add("await $WAIT run " + std::string(kDataOfScript) + ' ' + shell_.command(*ready));
+    steps_.awaits_recovery = true;
     steps_.functions.insert("run");
   }
 
@@ -443,9 +444,9 @@ class StepWriter {
   std::string outage_verdict() {
     const LogLines& alarms = recorded_.alarms;
     steps_.functions.insert("seen");
-    return "! await " + std::to_string(seconds_of_patience(run_)) + " seen '" +
-           success_pattern(system_) + "' " + request_words(recorded_.tries.back().asked) +
-           " >/dev/null" +
+    steps_.awaits_recovery = true;
+    return "! await $WAIT seen '" + success_pattern(system_) + "' " +
+           request_words(recorded_.tries.back().asked) + " >/dev/null" +
            has_line(alarms.empty() ? "" : steady_part(alarms[0], alarms), "/run/log.*");
   }
 
@@ -492,11 +493,6 @@ class StepWriter {
 bool ScriptSteps::has_faults() const {
   return std::ranges::any_of(std::array{"aim", "crash", "lose_power", "stop", "kill_one"},
                              [this](const char* name) { return functions.contains(name); });
-}
-
-std::int64_t seconds_of_patience(const PlainRun& run) {
-  constexpr std::int64_t kMostSeconds = 30;
-  return std::min(run.scenario.recover_within_ms / 1000 + 1, +kMostSeconds);
 }
 
 std::set<std::string> folders_of_files(const System& system) {

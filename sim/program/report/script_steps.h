@@ -25,6 +25,7 @@ struct ScriptSteps {
   std::string doubt = {};                // otherwise this one holds if something else has failed
   std::set<std::string> functions = {};  // that those call
   std::string disk = {};                 // the folder that loses power; empty: none does
+  bool awaits_recovery = false;          // a line or the verdict needs $WAIT
 
   bool has_faults() const;
 };
@@ -35,8 +36,6 @@ std::string obstacle_to_script(const PlainRun& run);
 // Requires that there is none.
 ScriptSteps script_steps(const PlainRun& run, const ScriptWay& way);
 
-// How long a script waits for a system to recover.
-std::int64_t seconds_of_patience(const PlainRun& run);
 // The host's folders that a script must overlay for the node's `files`.
 std::set<std::string> folders_of_files(const System& system);
 // For bash: the answers of a system that serves.

@@ -96,6 +96,8 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a kill replaces a power loss where i
   CHECK(run("sed -i 's/os$/os, time; began = time.time()/; s/path in values/& and time.time() > "
             "began + 1/' "
             "server.py; bash bug.repro.sh") == 0);
+  CHECK(run("sed -i 's/began + 1/began + 5/' server.py; WAIT=600 bash bug.repro.sh") == 0);
+  CHECK((run("WAIT=1m bash bug.repro.sh") == 2 && says("seconds")));
   CHECK((run("HERE=nowhere bash bug.repro.sh") == 2 && says("server.py")));
 }
 
@@ -204,6 +206,22 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a script runs the user's own checks"
   report();
   CHECK((script_shows_it() && says("are left")));
   CHECK(run("rm audit.sh; bash bug.repro.sh") == 2);
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a script waits as long as a recovery may take") {
+  if (!can_run_scripts()) return;
+  write("system.json", R"({"roles": {"db": {"run": "./node", "ready": "true"}},
+      "finally": "bash -c 'read -r word </dev/tcp/{node}/6379; echo $word; [ $word = kept ]'",
+      "recover_within_ms": 120000, "failover_ms": 50})");
+  compile_main(R"(const int is_new = access("a", F_OK), listener = socket(AF_INET, SOCK_STREAM, 0);
+      creat("a", 0600);
+      bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, sizeof(struct sockaddr_in));
+      for (listen(listener, 9);;) dprintf(accept(listener, 0, 0), is_new ? "kept\n" : "lost\n");)");
+  write("s.json", R"({"about": "A test.", "faults": [
+      {"fault": "crash", "kills": true, "node": "db-1", "at_ms": 25, "restart_after_ms": 1}]})");
+  report();
+  CHECK((run("env SHELLOPTS=xtrace bash bug.repro.sh") == 1 && says("+ await 121 run")));
+  CHECK(reports("WAIT=31"));
 }
 
 TEST_CASE_FIXTURE(BugReports, "bug reports: an outage with another log confirms nothing") {
