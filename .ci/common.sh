@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# What .ci/run and .ci/nightly share. Each stops at the first step that fails; what each step printed
-# is in build-ci/log/. Packages that are missing are installed (as root or by sudo); all else stays
-# within build-ci/, and a second run builds only what has changed.
+# What .ci/run and .ci/nightly share. What each step printed is in build-ci/log/. Packages that are
+# missing are installed (as root or by sudo); all else stays within build-ci/, and a second run
+# builds only what has changed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -9,6 +9,7 @@ out='build-ci'
 log=$out/log
 mkdir -p "$log"
 passed=0
+failed=0
 # Each run of a replica is a new process. A small stack for use-after-return spares it page faults.
 export ASAN_OPTIONS=detect_stack_use_after_return=1:max_uar_stack_size_log=16:strict_string_checks=1
 export UBSAN_OPTIONS=print_stacktrace=1
@@ -25,8 +26,8 @@ packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-
   cmake libgtest-dev chromium groff-base iproute2 procps python3-venv python3-pytest rustc cargo
   catch2 junit5 python3-pytest-xdist libarchive-dev nettle-dev busybox-static zstd strace curl)
 
-# step NAME COMMAND...: one line for the step, and all that it printed if it fails.
-step() {
+# attempt NAME COMMAND...: one line for the step, and the end of what it printed if it fails.
+attempt() {
   local name=$1 start=$SECONDS status=0
   local file=$log/${name//[^a-z0-9]/-}.txt
   shift
@@ -37,11 +38,22 @@ step() {
   if ((status != 0)); then
     tail -n 80 "$file"
     echo "FAILED: $name ($((SECONDS - start)) s, exit code $status); the whole of it: $file"
-    echo "$passed passed, 1 failed"
-    exit 1
+    failed=$((failed + 1))
+  else
+    echo "$name ($((SECONDS - start)) s)"
+    passed=$((passed + 1))
   fi
-  passed=$((passed + 1))
-  echo "$name ($((SECONDS - start)) s)"
+}
+
+conclude() {
+  echo "$passed passed, $failed failed"
+  ((failed == 0)) || exit 1
+}
+
+# step NAME COMMAND...: the later steps need this one, so a failure ends the script.
+step() {
+  attempt "$@"
+  ((failed == 0)) || conclude
 }
 
 # meanwhile NAME COMMAND...: a step that takes only the processor time which the next steps leave,
@@ -49,19 +61,18 @@ step() {
 background=
 meanwhile() {
   set -m  # a process group of its own, so that all of it can be ended
-  (renice -n 19 "$BASHPID" >/dev/null; step "$@") >"$log/meanwhile" </dev/null &
+  local before=$failed
+  (renice -n 19 "$BASHPID" >/dev/null; attempt "$@"; ((failed == before))) \
+    >"$log/meanwhile" </dev/null &
   background=$!
   set +m
 }
 trap '[[ -z $background ]] || kill -- "-$background" 2>/dev/null' EXIT
 
 finish() {
-  local status=0
-  wait "$background" || status=$?
+  if wait "$background"; then passed=$((passed + 1)); else failed=$((failed + 1)); fi
   background=
   cat "$log/meanwhile"
-  ((status == 0)) || exit 1
-  passed=$((passed + 1))
 }
 
 # install_missing [PACKAGE...]: these, and those of both tiers.
