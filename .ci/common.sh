@@ -70,6 +70,7 @@ meanwhile() {
 trap '[[ -z $background ]] || kill -- "-$background" 2>/dev/null' EXIT
 
 finish() {
+  [[ -n $background ]] || return 0
   if wait "$background"; then passed=$((passed + 1)); else failed=$((failed + 1)); fi
   background=
   cat "$log/meanwhile"
