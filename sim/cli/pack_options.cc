@@ -10,6 +10,7 @@
 #include "sim/commands/out_file.h"
 #include "sim/json/json_text.h"
 #include "sim/json/wording.h"
+#include "sim/program/image/archive_writer.h"
 #include "sim/program/image/cache.h"
 #include "sim/program/image/container_image.h"
 #include "sim/program/image/pack.h"
@@ -82,6 +83,7 @@ namespace host = sim::program::host;
 
 // Also says early whether the file can be written.
 void check_pack_arguments(const PackArguments& given) {
+  sim::program::require_image_writer();
   if (OutFile("--pack", given.file).is_stream())
     throw BadInput("--pack: a pack must be a file, since quorate replays it before it is kept");
   std::error_code none;

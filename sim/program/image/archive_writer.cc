@@ -79,6 +79,8 @@ std::string sha256_of_layer(const std::string& file) {
 
 }  // namespace
 
+void require_image_writer() {}
+
 void write_image(const std::string& file, const ArchiveMember& first,
                  const std::vector<ArchiveMember>& layer) try {
   using reading::JsonList, reading::JsonObject;

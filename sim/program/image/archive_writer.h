@@ -13,6 +13,9 @@ struct ArchiveMember {
   std::string source = {};  // a real file whose bytes it has instead
 };
 
+// Throws BadInput in a build without libarchive.
+void require_image_writer();
+
 // In the format of `docker save`, after the member `first`. The layer is compressed by zstd. Throws
 // BadInput.
 void write_image(const std::string& file, const ArchiveMember& first,

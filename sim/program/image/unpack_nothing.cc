@@ -9,8 +9,8 @@ namespace quorate::sim::program {
 
 ContainerImage unpack(const std::filesystem::path& /*packed*/, const std::string& /*tag*/) {
   throw BadInput(
-      "this build of quorate can't read layers. Build it where libarchive-dev is installed, or "
-      "unpack the output of `docker export` and name that folder");
+      "this build of quorate can't read layers. Build it where libarchive-dev and nettle-dev are "
+      "installed, or unpack the output of `docker export` and name that folder");
 }
 
 ContainerImage unpack_saved(const std::string& /*id*/,
@@ -18,10 +18,15 @@ ContainerImage unpack_saved(const std::string& /*id*/,
   return unpack({}, {});
 }
 
+void require_image_writer() {
+  throw BadInput(
+      "this build of quorate can't write packs. Build it where libarchive-dev and nettle-dev are "
+      "installed, and not statically");
+}
+
 void write_image(const std::string& /*file*/, const ArchiveMember& /*first*/,
                  const std::vector<ArchiveMember>& /*layer*/) {
-  throw BadInput(
-      "this build of quorate can't write archives. Build it where libarchive-dev is installed");
+  require_image_writer();
 }
 
 }  // namespace quorate::sim::program

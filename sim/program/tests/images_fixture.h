@@ -3,16 +3,21 @@
 
 #include "sim/program/tests/programs_fixture.h"
 
-class Images : public Programs {
- public:
-  Images() {
-    REQUIRE(run(R"(mkdir -p root/bin root/etc root/srv && busybox=$(command -v busybox) &&
+// Requires busybox.
+inline void make_busybox_root(Shell& shell) {
+  REQUIRE(shell.run(R"(mkdir -p root/bin root/etc root/srv && busybox=$(command -v busybox) &&
         cp $busybox root/bin && for library in $(ldd $busybox | grep -o '/[^ ]*'); do
           cp -L --parents $library root; done &&
         for name in sh cat chown echo id ln ls mkdir mv rm sleep stat su sync test touch true; do
           ln -s /bin/busybox root/bin/$name; done)") == 0);
-    write("root/etc/passwd", "root:x:0:0::/root:/bin/sh\napp:x:70:71::/srv:/bin/sh\n");
-    write("root/etc/group", "root:x:0:\napp:x:71:\nstaff:x:50:app\n");
+  shell.write("root/etc/passwd", "root:x:0:0::/root:/bin/sh\napp:x:70:71::/srv:/bin/sh\n");
+  shell.write("root/etc/group", "root:x:0:\napp:x:71:\nstaff:x:50:app\n");
+}
+
+class Images : public Programs {
+ public:
+  Images() {
+    make_busybox_root(*this);
     write("s.json", R"({"about": "A test."})");
   }
 

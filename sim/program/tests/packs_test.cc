@@ -4,8 +4,16 @@
 namespace quorate::sim::program::packs_test {
 
 // The project is in ./project, and the home folder is ./home.
-class Packs : public Images {
+class Packs : public Programs {
  public:
+  // A build that can't must say so even if nothing fails, and not only once a pack is needed.
+  bool can_pack() {
+    const bool can = run("$Q test --seeds 1 --jobs 1 --pack probe -- true") == 0;
+    if (can) return true;
+    REQUIRE(says("can't write packs"));
+    MESSAGE("skipped: quorate was built without libarchive");
+    return false;
+  }
   int in_project(const std::string& command) {
     return run("export HOME=$PWD/home QUORATE_CACHE=$PWD/cache; mkdir -p home; cd project && " +
                command);
@@ -41,6 +49,7 @@ class Packs : public Images {
 
 TEST_CASE_FIXTURE(
     Packs, "packs: a sweep's race replays, and is explained and shrunk, without its programs") {
+  if (!can_pack()) return;
   make_race();
   REQUIRE(in_project("$Q sweep s.json system.json --seeds 100 --jobs 1 --pack ../p") == 1);
   CHECK((says("/project\n      racer\n") && says(" libc.so.6")));
@@ -55,6 +64,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(Packs, "packs: gdb has the symbols of the packed program" * Needs{"gdb"}) {
+  if (!can_pack()) return;
   make_race();
   REQUIRE(in_project("$Q sweep s.json system.json --seeds 100 --jobs 1 --pack ../p") == 1);
   write("orders", "continue\nbacktrace\nquit\n");
@@ -63,6 +73,7 @@ TEST_CASE_FIXTURE(Packs, "packs: gdb has the symbols of the packed program" * Ne
 }
 
 TEST_CASE_FIXTURE(Packs, "packs: the race of a test replays, too") {
+  if (!can_pack()) return;
   run("mkdir project");
   compile("project/late", "examples/late_ack.c", "-DACKS_EARLY");
   REQUIRE(in_project("$Q test --seeds 30 --jobs 1 --failures kept -- ./late") == 1);
@@ -76,6 +87,7 @@ TEST_CASE_FIXTURE(Packs, "packs: the race of a test replays, too") {
 
 TEST_CASE_FIXTURE(Packs,
                   "packs: a variable's value is left out, unless it is asked for" * Needs{"zstd"}) {
+  if (!can_pack()) return;
   REQUIRE(pack_test("echo \"[$TOKEN]\"; echo end; false") == 1);
   packed_digest();
   CHECK(!has_in_pack("hunter2"));
@@ -91,6 +103,7 @@ TEST_CASE_FIXTURE(Packs,
 
 TEST_CASE_FIXTURE(Packs, "packs: a test in the home folder itself does not bring its hidden files" *
                              Needs{"zstd"}) {
+  if (!can_pack()) return;
   run("mkdir -p home/.ssh project; echo swordfish >home/.ssh/key");
   write("home/t.sh", "cat .ssh/key >/dev/null 2>&1; echo end; false");
   REQUIRE(in_project("cd ~; $Q test --seeds 1 --jobs 1 --pack ../p -- sh ./t.sh") == 1);
@@ -99,6 +112,7 @@ TEST_CASE_FIXTURE(Packs, "packs: a test in the home folder itself does not bring
 
 TEST_CASE_FIXTURE(Packs, "packs: so are files of the home folder, and those that nobody reads" *
                              Needs{"zstd"}) {
+  if (!can_pack()) return;
   run("mkdir -p home/.ssh project; echo swordfish >home/.ssh/key; echo marmalade >project/notes");
   REQUIRE(pack_test("{ ls . ~; cat ~/.ssh/key; } >/dev/null 2>&1; echo end; false") == 1);
   CHECK(says("/home/.ssh; --pack-also"));
@@ -112,7 +126,10 @@ TEST_CASE_FIXTURE(Packs, "packs: so are files of the home folder, and those that
 
 TEST_CASE_FIXTURE(Packs, "packs: a machine's image needs neither its folder nor its archive" *
                              Needs{"busybox"}) {
+  if (!can_pack()) return;
+  make_busybox_root(*this);
   run("mkdir project; mv root project");
+  write("s.json", R"({"about": "A test."})");
   write("project/system.json", R"({"nodes": 1, "image": "./root", "user": "app", "finally": "true",
       "run": "sh -c 'sleep 3; id; cat /etc/group >&2; exit 3'", "failover_ms": 2000})");
   REQUIRE(in_project("$Q replay ../s.json system.json --pack ../p") == 1);
@@ -121,6 +138,7 @@ TEST_CASE_FIXTURE(Packs, "packs: a machine's image needs neither its folder nor 
 }
 
 TEST_CASE_FIXTURE(Packs, "packs: bad input is named, and costs no file") {
+  if (!can_pack()) return;
   make_race();
   write("notes", "mine");
   CHECK(in_project("$Q replay calm system.json --pack ../notes") == 2);
