@@ -343,6 +343,24 @@ TEST_CASE("the packages that README.md installs are among those that CI installs
   CHECK(count >= 8);
 }
 
+TEST_CASE("README.md installs each library that the build looks for, the optional ones too") {
+  const std::string packages =
+      after(text_of(kRoot / "README.md"), "--no-install-recommends ", "&&");
+  const std::string text =
+      text_of(kRoot / "meson.build") + text_of(kRoot / "sim/program/image/meson.build");
+  constexpr std::string_view kCall = "dependency('";
+  int count = 0;
+  for (std::size_t at = 0; (at = text.find(kCall, at)) != std::string::npos; ++count) {
+    at += kCall.size();
+    std::string library = text.substr(at, text.find('\'', at) - at);
+    for (char& letter : library)
+      letter = letter == '_' ? '-' : static_cast<char>(std::tolower(letter));
+    CAPTURE(library);
+    CHECK((library == "threads" || packages.find(library) != std::string::npos));
+  }
+  CHECK(count >= 6);
+}
+
 TEST_CASE("README.md links to every page, and no page is outside sim/docs") {
   CHECK(pages().size() >= 18);
   const Lines links = links_of(text_of(kRoot / "README.md"));
