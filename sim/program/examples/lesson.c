@@ -193,6 +193,12 @@ static void get(int client, const char* key) {
     dprintf(client, "$%zu\r\n%s\r\n", strlen(records[lsn].value), records[lsn].value);
 }
 
+// False also for a word that does not fit into a record: that ends the connection.
+static int read_word(FILE* in, char word[28]) {
+  size_t size;
+  return fscanf(in, " $%zu %27s", &size, word) == 2 && strlen(word) == size;
+}
+
 // `config` is null on a follower.
 static void* serve(void* config) {
   for (const int listener = listen_on(CLIENT_PORT);;) {
@@ -200,8 +206,8 @@ static void* serve(void* config) {
     give_up_after(client, 1000);
     FILE* const in = fdopen(client, "r");
     char verb[8], key[28], value[28];
-    for (int words; fscanf(in, " *%d $%*d %7s $%*d %27s", &words, verb, key) == 3;) {
-      if (words == 3 && fscanf(in, " $%*d %27s", value) != 1) break;
+    for (int words; fscanf(in, " *%d $%*d %7s", &words, verb) == 2 && read_word(in, key);) {
+      if (words == 3 && !read_word(in, value)) break;
       if (words == 2)
         get(client, key);
       else if (config != NULL)
