@@ -252,13 +252,18 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario, const SweepResu
   longest["events"].count(scenario.longest.events);
 }
 
-void map_broken(const JsonMapping& json, BrokenSeeds& broken, const SweepResult& sweep) {
+void map_broken(const JsonMapping& json, BrokenSeeds& broken, const Failure& failure,
+                const SweepResult& sweep) {
   json["scenario"].count(broken.scenario, 0, sweep.scenarios.size() - 1);
   json.derived("file", sweep.scenarios[broken.scenario].file);
   json["runs"].count(broken.runs);
   const JsonMapping seeds = json["seeds"];
   map_ascending(seeds, broken.seeds, 0, UINT64_MAX);
   seeds.require(!broken.seeds.empty(), "the list is empty");
+  if (json.has("usual_seed", failure.extreme_runs > 0 && broken.usual_seed))
+    json["usual_seed"].count(json.reads() ? broken.usual_seed.emplace() : *broken.usual_seed);
+  else if (json.reads() && failure.extreme_runs == 0)
+    broken.usual_seed = broken.seeds.front();
 }
 
 void map_symptom(const JsonMapping& json, Symptom& symptom, const SweepResult& sweep) {
@@ -278,7 +283,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
     json["extreme_runs"].count(failure.extreme_runs);
   if (is_known(failure, sweep)) json.derived("known", true);
   const JsonMapping broken = json["broken"];
-  broken.list(failure.broken, map_broken, sweep);
+  broken.list(failure.broken, map_broken, failure, sweep);
   broken.require(!failure.broken.empty(), "the list is empty");
   map_story(json, "first", failure.first);
   const JsonMapping quickest = json["quickest"];

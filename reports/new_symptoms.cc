@@ -48,8 +48,7 @@ std::vector<std::string> first_symptoms(const Failure& failure) {
   const BrokenSeeds& first = failure.broken.front();
   std::vector<std::string> texts;
   for (const Symptom& one : failure.symptoms)
-    if (one.scenario == first.scenario && one.seed == first.seeds.front())
-      texts.push_back(one.text);
+    if (one.scenario == first.scenario && one.seed == first.told_seed()) texts.push_back(one.text);
   return texts;
 }
 

@@ -72,6 +72,11 @@ struct BrokenSeeds {
   std::size_t scenario = 0;  // an index into SweepResult::scenarios
   std::uint64_t runs = 0;
   std::vector<std::uint64_t> seeds = {};  // ascending; the lowest kMostListed
+  // The lowest that is none of Failure::extreme_runs. Such a run is enough to fail the sweep.
+  std::optional<std::uint64_t> usual_seed = {};
+
+  // The one whose story is told.
+  std::uint64_t told_seed() const { return usual_seed.value_or(seeds.front()); }
 };
 
 // The run of a failure that had the fewest events.
@@ -89,7 +94,7 @@ struct Failure {
   // that vary from run to run.
   std::string place;
   std::vector<BrokenSeeds> broken = {};    // in the order of the scenarios; never empty
-  std::optional<ReplayResult> first = {};  // the story of the first seed in `broken`
+  std::optional<ReplayResult> first = {};  // the story of broken.front().told_seed()
   QuickestRun quickest = {};
   std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
   bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk

@@ -20,6 +20,8 @@ Item& insert_or_add(std::vector<Item>& items, const Item& item, Key key, Add add
 
 void add_seeds(reports::BrokenSeeds& sum, const reports::BrokenSeeds& part) {
   sum.runs += part.runs;
+  if (!sum.usual_seed || (part.usual_seed && part.usual_seed < sum.usual_seed))
+    sum.usual_seed = part.usual_seed;
   std::vector<std::uint64_t>& seeds = sum.seeds;
   const bool is_in_order = seeds.back() < part.seeds.front();
   const auto added = seeds.insert(seeds.end(), part.seeds.begin(), part.seeds.end());
@@ -27,12 +29,13 @@ void add_seeds(reports::BrokenSeeds& sum, const reports::BrokenSeeds& part) {
   seeds.resize(std::min(seeds.size(), reports::BrokenSeeds::kMostListed));
 }
 
-auto first_run_of(const reports::Failure& failure) {
-  return std::pair(failure.broken.front().scenario, failure.broken.front().seeds.front());
+auto rank_of_story(const reports::Failure& failure) {
+  const reports::BrokenSeeds& first = failure.broken.front();
+  return std::tuple(first.scenario, !first.usual_seed, first.told_seed());
 }
 
 void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
-  if (first_run_of(part) < first_run_of(sum)) sum.first = part.first;
+  if (rank_of_story(part) < rank_of_story(sum)) sum.first = part.first;
   sum.extreme_runs += part.extreme_runs;
   add_symptoms(sum.symptoms, part.symptoms);
   if (part.quickest < sum.quickest) {

@@ -96,9 +96,10 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   std::set<std::string> places;
   bool is_news = false;
   for (const Violated& one : failures_in(*result.violated)) {
+    const auto usual_seed = one.is_at_extreme_speed ? std::nullopt : std::optional(run.seed);
     reports::Failure part{.check = one.check,
                           .place = failure_place(one, scenarios_[run.scenario]),
-                          .broken = {{run.scenario, 1, {run.seed}}},
+                          .broken = {{run.scenario, 1, {run.seed}, usual_seed}},
                           .quickest = {result.happenings, run.scenario, run.seed},
                           .extreme_runs = one.is_at_extreme_speed ? 1U : 0U,
                           .message = one.sentence,
@@ -108,7 +109,8 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
       reports::add_symptoms(part.symptoms, {{run.scenario, run.seed, text}});
     const reports::Failure& failure = add_failure(result_, part);
     for (const reports::BrokenSeeds& broken : failure.broken)
-      if (broken.scenario == run.scenario && broken.seeds.front() == run.seed)
+      if (broken.scenario == run.scenario &&
+          (broken.seeds.front() == run.seed || broken.told_seed() == run.seed))
         firsts_.try_emplace({run.scenario, run.seed}, First{result});
     const auto index = static_cast<std::size_t>(&failure - result_.failures.data());
     const bool is_first = runs_of(failure) == 1 && gets_story(result_.failures, index);
@@ -205,7 +207,7 @@ void Tally::tell_stories(reports::SweepResult& sum) {
     reports::Failure& failure = sum.failures[i];
     const reports::BrokenSeeds& broken = failure.broken.front();
     if (gets_story(sum.failures, i))
-      failure.first = story({broken.scenario, broken.seeds.front()}, failure.place);
+      failure.first = story({broken.scenario, broken.told_seed()}, failure.place);
     else
       failure.message.clear();  // it gets no file
   }

@@ -35,8 +35,8 @@ class Tally {
   // The first run of each scenario.
   const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
 
-  // Of the runs so far. Replays the first broken run of each scenario and of each failure for its
-  // story, unless an earlier call has.
+  // Of the runs so far. Replays the first broken run of each scenario, and one of each failure, for
+  // its story, unless an earlier call has.
   reports::SweepResult sum();
 
  private:
@@ -48,7 +48,7 @@ class Tally {
     std::vector<bool> listed;  // by index into its `faults`
   };
 
-  // A run that was the first of a failure in its scenario.
+  // A run that was the first of a failure in its scenario, or the first usual one.
   struct First {
     RunResult result;
     std::optional<reports::ReplayResult> story = {};

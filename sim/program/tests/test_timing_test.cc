@@ -91,6 +91,25 @@ TEST_CASE_FIXTURE(Timing, "timing: the report has the user's lines, and --hold d
   CHECK(sums_up("fails if `main` is held for 9. ms at flaky.c:8"));
 }
 
+TEST_CASE_FIXTURE(Timing, "timing: the report is of a run that fails the sweep, also from shards") {
+  compile_flaky(R"(int main(void) {
+    unsigned char luck;
+    getentropy(&luck, 1), pthread_create(&one, 0, worker, 0), usleep(50000);
+    assert(done && luck > 3);
+  })");
+  REQUIRE(sweep("--seeds 300 --json -- ./flaky") == 1);
+  const auto failure = nlohmann::json::parse(out).at("failures").at(0);
+  const std::string told = failure.at("first").at("seed").dump();
+  const std::string lowest = failure.at("broken").at(0).at("seeds").at(0).dump();
+  REQUIRE(sweep("--seeds 0.." + lowest + " -- ./flaky") == 0);
+  CHECK(sweep("--seeds " + told + ".." + told + " -- ./flaky") == 1);
+
+  for (const std::string shard : {"1/3", "2/3", "3/3"})
+    sweep("--seeds 300 --results parts --shard " + shard + " -- ./flaky");
+  CHECK(run("$Q merge parts") == 1);
+  CHECK(says(" --seed " + told + ' '));
+}
+
 TEST_CASE_FIXTURE(Timing, "timing: a generous timeout passes, unless --hold asks for more") {
   compile_flaky(R"(int main(void) {
     const long from = now_ms();
