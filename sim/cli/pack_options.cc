@@ -161,7 +161,7 @@ struct PinnedRun {
 PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
                       const std::optional<sim::FailureFile>& original) {
   const sim::NodeKind& kind = subject.kind;
-  const sim::Scenario named = UnderTest(kind, {arguments.file}, {}).scenarios.front();
+  const sim::Scenario named = UnderTest(kind, arguments).scenarios.front();
   const KeptReplay kept(kind, named, arguments.seed_of(named));
   PinnedRun run(kind, kept.scenario, kept.seed);
   const std::optional<sim::Violated>& failure = run.result.violated;

@@ -86,7 +86,7 @@ int replay_programs_for_real(const sim::program::ProgramKind& kind, Command& com
   const auto& run = command.arguments<RunArguments>();
   if (command.is_set("--trace") && command.is_set("--json"))
     throw BadInput("the trace of a real run is not in JSON; leave out --trace or --json");
-  const sim::Scenario named = UnderTest(kind, {run.file}, {}).scenarios.front();
+  const sim::Scenario named = UnderTest(kind, run).scenarios.front();
   std::optional<ReportFiles> files;
   if (const std::string& path = command.arguments<RealArguments>().report; !path.empty())
     files.emplace(path, std::vector{run.file, kind.source() ? kind.source()->file : ""});

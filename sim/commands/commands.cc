@@ -18,6 +18,11 @@ std::vector<sim::Scenario> find_all(const sim::NodeKind& kind,
   return scenarios;
 }
 
+const std::string& file_once_checked(const RunArguments& run) {
+  if (!run.seed.empty()) parse_seed("--seed", run.seed);
+  return run.file;
+}
+
 }  // namespace
 
 int run_test_program(const sim::NodeKind& kind, int argc, char** argv) {
@@ -41,6 +46,9 @@ UnderTest::UnderTest(const sim::NodeKind& sound, const std::vector<std::string>&
       scenarios(find_all(sound, words)) {
   sim::check_mistake_can_show(kind, "--mistake", scenarios);
 }
+
+UnderTest::UnderTest(const sim::NodeKind& sound, const RunArguments& run)
+    : UnderTest(sound, {file_once_checked(run)}, run.mistake) {}
 
 std::uint64_t RunArguments::seed_of(const sim::Scenario& scenario) const {
   const std::uint64_t number = seed.empty() ? scenario.seed : parse_seed("--seed", seed);

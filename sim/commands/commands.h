@@ -38,17 +38,6 @@ int run_test_program(const sim::NodeKind& kind, int argc, char** argv);
 
 // ---- what several commands take
 
-// The scenarios that a command line names, and the nodes with the mistake that it names.
-struct UnderTest {
-  // Reads all of them before anything runs. Throws BadInput and ScenarioError.
-  UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
-            const std::string& mistake);
-
-  std::unique_ptr<sim::NodeKind> mistaken;
-  const sim::NodeKind& kind;
-  std::vector<sim::Scenario> scenarios;
-};
-
 // Of a command that is about one run.
 struct RunArguments {
   std::string file;
@@ -59,6 +48,19 @@ struct RunArguments {
   std::uint64_t seed_of(const sim::Scenario& scenario) const;
 };
 RunArguments& add_run_arguments(Command& command, const sim::NodeKind& kind);
+
+// The scenarios that a command line names, and the nodes with the mistake that it names.
+struct UnderTest {
+  // Reads all of them before anything runs. Throws BadInput and ScenarioError. A scenario of
+  // programs may need runs that take minutes, so check the values of options first.
+  UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
+            const std::string& mistake);
+  UnderTest(const sim::NodeKind& sound, const RunArguments& run);
+
+  std::unique_ptr<sim::NodeKind> mistaken;
+  const sim::NodeKind& kind;
+  std::vector<sim::Scenario> scenarios;
+};
 
 std::string scenario_help(const sim::NodeKind& kind);
 void add_mistake_option(Command& command, const sim::NodeKind& kind, std::string& to);

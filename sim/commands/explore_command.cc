@@ -74,7 +74,7 @@ int run_explore(const sim::NodeKind& sound, const RunArguments& run,
                 const ExploreArguments& options) {
   sim::ExploreOptions how;
   how.kinds = kinds_of(sim::fault_kinds_of(sound), options.only);
-  const UnderTest tested(sound, {run.file}, run.mistake);
+  const UnderTest tested(sound, run);
   tested.kind.try_out();
   const sim::Scenario& scenario = tested.scenarios.front();
   const std::uint64_t seed = run.seed_of(scenario);

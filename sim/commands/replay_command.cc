@@ -86,8 +86,9 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
                const ReplayArguments& options) {
   check_is_svg(options.picture);
   if (!options.history.empty()) check_has_history(sound);
+  const sim::TimeWindow window = options.gdb ? sim::TimeWindow() : window_of(options);
   std::optional<WaitProgress> progress(/*is_reticent=*/true);
-  const UnderTest tested(sound, {run.file}, run.mistake);
+  const UnderTest tested(sound, run);
   progress.reset();
   const KeptReplay kept(tested.kind, tested.scenarios.front(),
                         run.seed_of(tested.scenarios.front()));
@@ -111,7 +112,7 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
                          .history = history.has_value(),
                          .picture = picture ? &diagram : nullptr,
                          .filter = filter_of(options, scenario, seed),
-                         .window = window_of(options)};
+                         .window = window};
   if (options.trace)
     how.on_line = [&](const std::string& line) {
       progress.reset();

@@ -26,17 +26,17 @@ struct ShrinkArguments {
 int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
                const ShrinkArguments& limits) {
   constexpr std::uint64_t kUsualEffort = 6'000'000, kUsualCostlyRuns = 500;
-  const UnderTest tested(sound, {options.file}, options.mistake);
-  const KeptReplay kept(tested.kind, tested.scenarios.front(),
-                        options.seed_of(tested.scenarios.front()));
-  const std::uint64_t seed = kept.seed;
-  catch_interrupts();
   sim::ShrinkOptions how{.interrupted = &interrupted(),
                          .effort = limits.lasts.empty() ? kUsualEffort : UINT64_MAX,
                          .may_lower_patience = true,
                          .jobs = limits.jobs,
                          .costly_runs = kUsualCostlyRuns};
   if (!limits.lasts.empty()) how.lasts_us = parse_duration_us(limits.lasts);
+  const UnderTest tested(sound, options);
+  const KeptReplay kept(tested.kind, tested.scenarios.front(),
+                        options.seed_of(tested.scenarios.front()));
+  const std::uint64_t seed = kept.seed;
+  catch_interrupts();
   WaitProgress progress(/*is_reticent=*/false);
   how.progress = [&progress](const std::string& is, std::uint64_t runs) {
     progress.doing(is + " left, after " + std::to_string(runs) + " runs");

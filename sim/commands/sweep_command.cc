@@ -93,20 +93,22 @@ sim::Shard shard_of(const SweepArguments& arguments) {
 }
 
 sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& arguments,
-                       const std::string& commit, const std::vector<sim::Scenario>& scenarios) {
+                       const std::string& commit) {
   const SeedRange seeds = seeds_of(kind, arguments, commit);
   sim::SweepPlan plan{seeds.first, seeds.last};
   if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
-  const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), sim::is_swarm);
-  plan.favours_swarms = plan.lasts_us || (arguments.seeds.empty() && has_swarms);
   plan.shard = shard_of(arguments);
   return plan;
 }
 
-void check_needed_probes(const ReportArguments& arguments, const std::vector<std::string>& probes,
-                         bool is_shard) {
-  if (is_shard && (arguments.needs_all_probes || !arguments.needed_probes.empty()))
+void check_shard_needs_nothing(const ReportArguments& arguments) {
+  if (arguments.needs_all_probes || !arguments.needed_probes.empty())
     throw BadInput("--need-probes: a shard sees only a part of the runs; give it to `merge`");
+  if (arguments.needs_drills)
+    throw BadInput("--need-drills: only one shard makes the drills; give it to `merge`");
+}
+
+void check_needed_probes(const ReportArguments& arguments, const std::vector<std::string>& probes) {
   // Runs name only the probes that they reach, so without a list none could ever be missed.
   if (arguments.needs_all_probes && probes.empty())
     throw BadInput(
@@ -117,14 +119,6 @@ void check_needed_probes(const ReportArguments& arguments, const std::vector<std
       throw BadInput("--need-probe: these scenarios have no probe " +
                      sim::reading::in_quotes(name) +
                      sim::reading::did_you_mean_one_of(name, known));
-}
-
-void check_needed_drills(const sim::NodeKind& kind, const ReportArguments& arguments,
-                         bool is_shard) {
-  if (!arguments.needs_drills) return;
-  if (is_shard)
-    throw BadInput("--need-drills: only one shard makes the drills; give it to `merge`");
-  if (kind.drills().empty()) throw BadInput("--need-drills: only a system of programs has drills");
 }
 
 std::string result_file_of(const SweepArguments& arguments, sim::Shard shard) {
@@ -226,9 +220,9 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
 }
 
 sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepArguments& arguments,
-                             const std::vector<sim::Scenario>& scenarios, bool has_stated_end) {
+                             bool has_stated_end) {
   const std::string commit = commit_of(arguments);
-  sim::SweepOptions options{.plan = plan_of(kind, arguments, commit, scenarios),
+  sim::SweepOptions options{.plan = plan_of(kind, arguments, commit),
                             .jobs = {arguments.jobs, &interrupted()},
                             .keep_going = arguments.keep_going || is_unattended(arguments),
                             .history = !arguments.history.empty(),
@@ -270,12 +264,16 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
-  // Reading a scenario may already take runs.
-  const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
-  sim::SweepOptions options = options_of(sound, arguments, tested.scenarios, has_stated_end);
+  sim::SweepOptions options = options_of(sound, arguments, has_stated_end);
   const bool is_shard = !arguments.shard.empty();
-  check_needed_probes(arguments.report, sound.probes_of(tested.scenarios), is_shard);
-  check_needed_drills(sound, arguments.report, is_shard);
+  if (is_shard) check_shard_needs_nothing(arguments.report);
+  const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
+  options.plan.favours_swarms =
+      options.plan.lasts_us ||
+      (arguments.seeds.empty() && std::ranges::any_of(tested.scenarios, sim::is_swarm));
+  check_needed_probes(arguments.report, sound.probes_of(tested.scenarios));
+  if (arguments.report.needs_drills && sound.drills().empty())
+    throw BadInput("--need-drills: only a system of programs has drills");
   const HistoryFolder histories(arguments.history);
   make_folders(arguments);
   SweepOutputs outputs(arguments.report, arguments.scenarios, is_shard);
@@ -344,7 +342,7 @@ int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
   if (!given.empty() && !swept.empty() && given != swept)
     throw BadInput(parts.front().file + " is the result of another system than" + kind.arguments());
   if (arguments.report.needs_all_probes && !kind.is_trusted())
-    check_needed_probes(arguments.report, kind.probes_of({}), /*is_shard=*/false);
+    check_needed_probes(arguments.report, kind.probes_of({}));
   std::vector<std::string> inputs;
   for (const sim::ShardResult& part : parts) inputs.push_back(part.file);
   SweepOutputs outputs(arguments.report, inputs, /*is_shard=*/false);

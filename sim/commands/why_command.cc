@@ -21,7 +21,7 @@ struct WhyArguments {
 
 int run_why(const sim::NodeKind& sound, const RunArguments& run, const WhyArguments& options) {
   const std::int64_t lasts_us = parse_duration_us(options.lasts);
-  const UnderTest tested(sound, {run.file}, run.mistake);
+  const UnderTest tested(sound, run);
   const KeptReplay kept(tested.kind, tested.scenarios.front(),
                         run.seed_of(tested.scenarios.front()));
   const sim::Scenario& scenario = kept.scenario;

@@ -55,4 +55,26 @@ TEST_CASE("warm-ups: one that would end within a vfork() lasts until it can be s
   CHECK(programs.run("$Q replay calm system.json --trace | grep -E '^ +7[.].*awake'") == 0);
 }
 
+// Reading a swarm may take a warm-up. Here it would fail, as there is no such scenario.
+TEST_CASE("warm-ups: the values of options are checked before any scenario is read") {
+  Programs programs;
+  programs.write("system.json", R"({"nodes": 1, "run": "sleep 9", "finally": "true"})");
+  for (const auto& [command, complaint] : {std::pair{"sweep --seeds x", "--seeds"},
+                                           {"sweep --seeds 1 --for 1m", "both say when to stop"},
+                                           {"sweep --for x", "--for"},
+                                           {"sweep --shard 9/2", "--shard"},
+                                           {"sweep --shard 1/2 --need-drills", "--need-drills"},
+                                           {"replay --seed x", "--seed"},
+                                           {"replay --seed x --real", "--seed"},
+                                           {"replay --trace --from x", "--from"},
+                                           {"shrink --for x", "--for"},
+                                           {"why --seed x", "--seed"}}) {
+    const std::string line = "$Q " + std::string(command) + " --system system.json none";
+    CHECK(programs.run(line) == 2);
+    const bool is_said = programs.err.find(complaint) != std::string::npos &&
+                         programs.err.find("none") == std::string::npos;
+    CHECK_MESSAGE(is_said, line, programs.err);
+  }
+}
+
 }  // namespace quorate::sim::program::warm_up_test
