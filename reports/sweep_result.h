@@ -75,7 +75,7 @@ struct BrokenSeeds {
   // The lowest that is none of Failure::extreme_runs. Such a run is enough to fail the sweep.
   std::optional<std::uint64_t> usual_seed = {};
 
-  // The one whose story is told.
+  // The seed that reports describe in full.
   std::uint64_t told_seed() const { return usual_seed.value_or(seeds.front()); }
 };
 
