@@ -10,6 +10,7 @@
 #include "reports/model/test_outcome.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/json/json_mapping.h"
+#include "reports/model/warning.h"
 
 namespace quorate::reports {
 namespace {
@@ -90,6 +91,11 @@ void map_observation(const JsonMapping& json, Observation& one, std::uint64_t& c
   if (json.has("text", !one.text.empty())) json["text"].text(one.text);
   if (json.has("last_words", !one.last_words.empty())) json["last_words"].text(one.last_words);
   if (json.has("abort", one.is_unprovoked_abort)) json["abort"].flag(one.is_unprovoked_abort);
+  if (json.has("warning", one.kind == Observation::Kind::caveat)) {
+    std::string name(to_text(one.warning));
+    json["warning"].text(name);
+    one.warning = warning_named(name).value_or(WarningName::other);
+  }
   if (one.kind == Observation::Kind::site) json["fault"].text(one.fault);
   if (one.kind == Observation::Kind::failover) {
     json["took_ms"].count(one.took_ms);
@@ -138,6 +144,7 @@ void map_drill(const JsonMapping& json, Drill& drill) {
   json["promise"].text_or_null(drill.promise);
   json["runs"].count(drill.runs);
   json["repro"].text(drill.repro);
+  if (json.has("known", drill.is_known_failure)) json["known"].flag(drill.is_known_failure);
 }
 
 // Of a replay or a sweep.

@@ -25,7 +25,8 @@ struct Drill {
   // happened instead.
   std::string detail = {};
   std::uint64_t runs = 0;
-  std::string repro = {};  // the command that replays the run which `detail` is about
+  std::string repro = {};         // the command that replays the run which `detail` is about
+  bool is_known_failure = false;  // it was noticed, but only as a failure that is marked as known
 
   bool is_missed() const { return outcome == Outcome::unnoticed || outcome == Outcome::not_made; }
 };

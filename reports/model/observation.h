@@ -11,6 +11,8 @@
 
 namespace quorate::reports {
 
+enum class WarningName : std::uint8_t;  // see warning.h
+
 struct Observation {
   enum class Kind : std::uint8_t {
     // A run counts each of these at most once.
@@ -24,7 +26,7 @@ struct Observation {
     excused_end,     // text: why the end of a process is no violation
     site,            // text: its name; counted for each run in which `fault` has struck there
     // Its count does not matter.
-    caveat,  // text: a clause that qualifies the "passed" of a sweep
+    caveat,  // a warning, as raised by warn()
   };
 
   Kind kind = Kind::remark;
@@ -34,6 +36,7 @@ struct Observation {
   std::uint32_t stated_ms = 0;       // the system's failover_ms
   std::string fault = {};            // of a site: the kind that aims at it
   bool is_unprovoked_abort = false;  // of an end: an abort that only `restarts` excuses
+  WarningName warning = {};          // the name of a caveat
 
   friend auto operator<=>(const Observation&, const Observation&) = default;
 };

@@ -226,6 +226,7 @@ struct SweepResult {
   bool needs_drills = false;  // the sweep does not pass unless each is noticed
   std::optional<std::vector<std::string>> known_files;  // sorted, without their folder
   int grouping = 0;  // the rules that gave its failures their places
+  std::vector<std::string> allowed_warnings, denied_warnings;  // their names, or "all"
 };
 
 // The first of these that applies.

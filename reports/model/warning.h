@@ -1,0 +1,54 @@
+// Warnings: what weakens a sweep's "passed" without failing it. A user accepts one by its name with
+// --allow, or makes it fatal with --deny.
+//
+// To add one, give it a name here, raise it with warn(), and describe it in sim/docs/warnings.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "reports/model/observation.h"
+
+namespace quorate::reports {
+
+enum class WarningName : std::uint8_t {
+  other,  // from the stored result of another release
+  no_effect,
+  missed_drill,
+  known_drill,
+  unobserved_role,
+  tolerated_abort,
+  printed_failure,
+  unfinished_agree,
+  long_values,
+  wrong_failover,
+  unmet_assertion,
+  unchecked_run,
+  depends_on_speed,
+  unmerged_shard,
+};
+
+// In the order of WarningName.
+inline constexpr std::string_view kWarningNames[] = {
+    "other",           "no_effect",       "missed_drill",     "known_drill",   "unobserved_role",
+    "tolerated_abort", "printed_failure", "unfinished_agree", "long_values",   "wrong_failover",
+    "unmet_assertion", "unchecked_run",   "depends_on_speed", "unmerged_shard"};
+
+constexpr std::string_view to_text(WarningName name) {
+  return kWarningNames[static_cast<std::size_t>(name)];
+}
+
+constexpr std::optional<WarningName> warning_named(std::string_view word) {
+  for (std::size_t i = 0; i < std::size(kWarningNames); ++i)
+    if (kWarningNames[i] == word) return static_cast<WarningName>(i);
+  return {};
+}
+
+// Raises a warning. A sweep reports each text once, so it should not vary from run to run.
+inline void warn(Observations& to, WarningName name, std::string text) {
+  to[{.kind = Observation::Kind::caveat, .text = std::move(text), .warning = name}] = 1;
+}
+
+}  // namespace quorate::reports
