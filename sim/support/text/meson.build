@@ -1,5 +1,6 @@
 # sim/support/text: strings, and numbers and tables as text.
 support_text_sources = files(
-  'labels.cc', 'rune.cc', 'strings.cc', 'table.cc', 'utf8.cc', 'wording.cc', 'words.cc')
+  'labels.cc', 'rune.cc', 'shell_command.cc', 'strings.cc', 'table.cc', 'utf8.cc', 'wording.cc',
+  'words.cc')
 
 support_tests += {'sim/support/text': ['labels', 'strings', 'table', 'utf8', 'wording', 'words']}
