@@ -63,7 +63,7 @@ struct Verdicts {
     const Rules& rules = rules_with(mistake);
     sim::StoreRunner runner;
     for (std::uint64_t seed = 0; seed <= last; ++seed) {
-      const auto violated = runner.run(scenario, seed, rules).violated;
+      const auto violated = runner.run(scenario, seed, rules).violated();
       const bool is_wrong = violated && violated->check == "always_linearizable";
       if (violated ? is_wrong && broken < some_of(20) : seed % 10 == 0)
         add(scenario, seed, rules);
@@ -80,10 +80,10 @@ struct Verdicts {
     const reports::CheckResult result = check_history(read_history(lines, "it"), 64);
     const bool holds = result.contradictions.empty() && result.undecided.empty();
     const bool is_judged =
-        !outcome.violated || outcome.violated->check == "always_linearizable";
+        !outcome.violated() || outcome.violated()->check == "always_linearizable";
     if (!is_judged)
       ++others;
-    else if (holds != !outcome.violated)
+    else if (holds != !outcome.violated())
       differ += " " + std::to_string(seed);
     else
       ++(holds ? sound : broken);

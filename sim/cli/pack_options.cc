@@ -151,7 +151,7 @@ struct PinnedRun {
     kind.fit(scenario);
     result =
         run_one(kind, scenario, scenario.seed, {.checks_repeats = false, .lists_build_ids = true});
-    if (!result.cannot_run.empty()) throw sim::CannotRun(result.cannot_run);
+    if (!result.cannot_run().empty()) throw sim::CannotRun(result.cannot_run());
   }
 
   std::string text;
@@ -166,7 +166,7 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
   const sim::Scenario named = UnderTest(kind, arguments).scenarios.front();
   const KeptReplay kept(kind, named, arguments.seed_of(named));
   PinnedRun run(kind, kept.scenario, kept.seed);
-  const std::optional<sim::Violated>& failure = run.result.violated;
+  const sim::Violated* const failure = run.result.violated();
   if (!failure)
     throw BadInput("--pack: the run does not fail, so there is nothing to pack. " +
                    subject.variables);
@@ -179,8 +179,8 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
   sought.known.add(failure->check, failure_place(*failure, run.scenario));
   const auto found =
       search_nearby(kind, sought, sim::kNearbyRuns, {}, [](const std::string&) {}).found;
-  if (found && sought.record.find_in(*found->result.violated, found->scenario))
-    if (PinnedRun near(kind, found->scenario, found->scenario.seed); near.result.violated)
+  if (found && sought.record.find_in(*found->result.violated(), found->scenario))
+    if (PinnedRun near(kind, found->scenario, found->scenario.seed); near.result.violated())
       return near;
   throw BadInput("--pack: the run has another failure than the kept one: " +
                  reports::printable(failure->sentence) + ". " + subject.variables);
@@ -193,8 +193,8 @@ std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subj
   const std::optional<sim::FailureFile> original = sim::read_if_failure_file(arguments.file);
   const auto [text, scenario, run] = run_to_pack(subject, arguments, original);
   const sim::FailureFile file{
-      .check = run.violated->check,
-      .place = failure_place(*run.violated, scenario),
+      .check = run.violated()->check,
+      .place = failure_place(*run.violated(), scenario),
       .scenario = original ? original->scenario : arguments.file,
       .seed = scenario.seed,
       .mistake = {},
@@ -206,7 +206,7 @@ std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subj
       .grouping = sim::FailureFile::kPresentGrouping,
       .digest = run.digest,
       .other_keys = kind.traits().scenario_noun == reports::kTestNoun ? kOfTest : ""};
-  return {file, run.violated->sentence};
+  return {file, run.violated()->sentence};
 }
 
 sim::ToolResult run_quorate(std::vector<std::string> words, const fs::path& cache = {}) {

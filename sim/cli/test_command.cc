@@ -129,7 +129,7 @@ bool write_files_of_tests(TestKind& kind, const std::string& folder) {
     const std::uint64_t seed = kind.telling_seed(test.file);
     kind.options.files_to = folder + '/' + name + '-' + std::to_string(seed);
     if (interrupted()) return false;
-    const std::string why = run_in_new_process(kind, test, seed).cannot_run;
+    const std::string why = run_in_new_process(kind, test, seed).cannot_run();
     if (!why.empty()) complain(reports::printable(test.file + ": " + why));
     is_written = is_written && why.empty();
   }
@@ -251,7 +251,7 @@ int run_one_test(Command& command) {
         "warning: the environment variables differ from those of the sweep, so the run may differ, "
         "too");
   if (kind.options.is_debugged) {
-    const std::uint64_t event = run_in_new_process(kind, scenario, seed).violated ? 0 : 1;
+    const std::uint64_t event = run_in_new_process(kind, scenario, seed).violated() ? 0 : 1;
     kind.options.on_output = print_to;
     return debug(kind, scenario, seed, event, /*goes_on=*/false);
   }
@@ -265,17 +265,17 @@ int run_one_test(Command& command) {
     return kUndecided;
   }
   if (!replay.caveat().empty()) complain(replay.caveat());
-  if (!run.violated && !run.is_given_up()) return kFine;
+  if (!run.violated() && !run.is_given_up()) return kFine;
   complain(reports::printable(
-      run.violated
-          ? "the test fails: " + run.violated->sentence
-          : "no verdict: " + (run.cannot_run.empty() ? reports::kAtLimit : run.cannot_run)));
-  if (run.violated)
-    for (const sim::FurtherFailure& also : run.violated->also)
+      run.violated()
+          ? "the test fails: " + run.violated()->sentence
+          : "no verdict: " + (run.cannot_run().empty() ? reports::kAtLimit : run.cannot_run())));
+  if (run.violated())
+    for (const sim::FurtherFailure& also : run.violated()->also)
       complain(reports::printable("it also fails: " + also.sentence));
   std::cerr << reports::listed("The stack", sim::stack_lines(run.failure_details.crash_stack))
             << reports::waits_text(sim::clues_of(run.failure_details.waits));
-  return run.violated ? kViolated : kUndecided;
+  return run.violated() ? kViolated : kUndecided;
 }
 
 void add_test_options(Command& command) {

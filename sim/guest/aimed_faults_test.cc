@@ -47,7 +47,7 @@ RunResult chat(const std::string& keys, std::uint64_t seed = 0) {
   const Scenario scenario = scenario_with(
       kind, keys + R"(, "clock": {"skew_us": 0}, "workload": {"writes": 2, "think_us": 1000000})");
   const RunResult run = Runner(kind).run(scenario, seed, {.records_events = true});
-  REQUIRE(!run.violated);
+  REQUIRE(!run.violated());
   const std::vector<Heard> of_run = heard;
   CHECK(Runner(kind).run(pinned(scenario, seed), seed).digest == run.digest);
   heard = of_run;

@@ -83,7 +83,7 @@ std::string up_after(Club& club, const std::string& faults) {
       scenario_with(kind, R"("cluster": {"nodes": 4, "spares": 1}, "faults": [)" + faults + "]");
   Runner runner(kind);
   const RunResult run = runner.run(scenario, 1);
-  if (run.violated) return run.violated->sentence;
+  if (run.violated()) return run.violated()->sentence;
   std::string up;
   for (std::uint32_t n = 1; n <= 4; ++n)
     if (runner.world().is_up(NodeId(n))) up += std::to_string(n);

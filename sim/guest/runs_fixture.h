@@ -44,8 +44,8 @@ inline std::string first_violation(const Testing& testing, const std::string& ke
   const Scenario scenario = scenario_with(kind, keys);
   Runner runner(kind);
   for (std::uint64_t seed = 0; seed < seeds; ++seed)
-    if (const RunResult run = runner.run(scenario, seed); run.violated)
-      return run.violated->check + ": " + run.violated->sentence;
+    if (const RunResult run = runner.run(scenario, seed); run.violated())
+      return run.violated()->check + ": " + run.violated()->sentence;
   return {};
 }
 

@@ -52,7 +52,7 @@ WriteCost cost_of_run(const NodeKind& kind, std::int64_t writes) {
   Runner runner(kind);
   RunResult result;
   const double us = least_us([&] { result = runner.run(scenario, 1); });
-  if (result.violated || result.answers.ok < static_cast<std::uint64_t>(writes)) return {};
+  if (result.violated() || result.answers.ok < static_cast<std::uint64_t>(writes)) return {};
   return {us, static_cast<double>(kernel_of(runner).calls)};
 }
 
@@ -100,7 +100,7 @@ reports::SystemBenchResult bench_system(const NodeKind& kind,
     return RunOrder{swarms[nth % swarms.size()], nth / swarms.size(), {.checks_repeats = false}};
   };
   run_all(kind, kMostSeeds * swarms.size(), order, {}, [&](std::size_t nth, const RunResult& run) {
-    if (!run.cannot_run.empty()) throw CannotRun(run.cannot_run);
+    if (!run.cannot_run().empty()) throw CannotRun(run.cannot_run());
     if (nth < swarms.size())
       tell(swarms[nth].file + ": " + reports::grouped(ratio(run.cpu_us, 1000), 1) + " ms");
     spent_us += run.cpu_us;

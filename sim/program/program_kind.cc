@@ -207,7 +207,7 @@ std::string ProgramKind::remark_on_cache(const Scenario& scenario, std::uint64_t
   if (std::ranges::none_of(rebooted.faults, &FaultEntry::keeps_cache)) return {};
   for (FaultEntry& fault : rebooted.faults) fault.keeps_cache = false;
   const RunResult run = run_one(*this, rebooted, seed, {.checks_repeats = false});
-  if (run.violated || !run.cannot_run.empty()) return {};
+  if (run.violated() || !run.cannot_run().empty()) return {};
   return "; this needs a restart without a reboot after a failed sync, "
          R"(which "without": "kept_cache" leaves out)";
 }
@@ -219,9 +219,9 @@ std::string ProgramKind::remark_on_disk(const Scenario& scenario, std::uint64_t 
   on_ext4.system_.fsync_keeps_name = true;
   on_ext4.options_.files_to.clear();
   const RunResult run = run_one(on_ext4, scenario, seed, {.checks_repeats = false});
-  if (!run.cannot_run.empty()) return "; the same run has no verdict on ext4";
-  return run.violated ? "; the same run fails on ext4, too"
-                      : "; this needs the strict disk: the same run passes on ext4";
+  if (!run.cannot_run().empty()) return "; the same run has no verdict on ext4";
+  return run.violated() ? "; the same run fails on ext4, too"
+                        : "; this needs the strict disk: the same run passes on ext4";
 }
 
 std::string ProgramKind::followed_in(const std::string& sentence) const {

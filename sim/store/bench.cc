@@ -183,7 +183,7 @@ std::pair<double, RunResult> timed(Runner& runner, const Scenario& scenario, int
     times.end_piece();
   }
   const RunResult outcome = runner.result();
-  QUORATE_CHECK(!outcome.violated, "a calm run is sound");
+  QUORATE_CHECK(!outcome.violated(), "a calm run is sound");
   return {times.us(), outcome};
 }
 

@@ -44,7 +44,7 @@ TEST_CASE("example_run: where no scenario shows it the first run of its swarm do
   CHECK(StoreRunner()
             .run(swarm_for(Profile::ack_quorum), std::stoull(command.substr(seed.size())),
                  *find_mistake("counts_crc_failure")->rules)
-            .violated);
+            .violated());
   CHECK(example_of("votes_twice", {writes("fixed_leader.json", 1)})
             .starts_with("quorate replay union_swarm --seed "));
 }

@@ -78,8 +78,8 @@ TEST_CASE("find_mistakes: what is found, is found again by its own command") {
   CHECK(result.seed == *result.found_after_seeds - 1);
   const RunResult again =
       StoreRunner().run(general_swarm(), result.seed, *find_mistake("quorum_is_one")->rules);
-  REQUIRE(again.violated);
-  CHECK((again.violated->check == result.check && again.violated->sentence == result.sentence));
+  REQUIRE(again.violated());
+  CHECK((again.violated()->check == result.check && again.violated()->sentence == result.sentence));
   CHECK(result.repro == "quorate replay general_swarm --seed " + std::to_string(result.seed) +
                             " --mistake quorum_is_one --trace");
 }

@@ -184,7 +184,7 @@ std::optional<std::string> command_that_shows(const Mistake& mistake,
   for (const Scenario& scenario : scenarios) {
     if (profile_of(scenario) != mistake.profile) continue;
     const RunResult outcome = runner.run(scenario, scenario.seed);
-    if (!outcome.violated || outcome.happenings >= happenings) continue;
+    if (!outcome.violated() || outcome.happenings >= happenings) continue;
     shortest = &scenario;
     happenings = outcome.happenings;
   }
@@ -194,7 +194,7 @@ std::optional<std::string> command_that_shows(const Mistake& mistake,
   if (shortest != nullptr) return command(*shortest, shortest->seed);
   const Scenario swarm = swarm_for(mistake.profile);
   for (std::uint64_t seed = 0; seed < kMostSeeds; ++seed)
-    if (runner.run(swarm, seed).violated) return command(swarm, seed);
+    if (runner.run(swarm, seed).violated()) return command(swarm, seed);
   return {};
 }
 

@@ -40,8 +40,8 @@ class Diagnosis {
 
  private:
   bool shows_failure(const RunResult& run) const {
-    return run.violated &&
-           std::ranges::count(failures_in(*run.violated), seen_.anomaly, &Violated::anomaly) > 0;
+    return run.violated() &&
+           std::ranges::count(failures_in(*run.violated()), seen_.anomaly, &Violated::anomaly) > 0;
   }
 
   // Without holds it must be frequent at that seed's speed, and not show in twice as many runs at

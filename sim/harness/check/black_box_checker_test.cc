@@ -54,7 +54,7 @@ struct Trial : SilentNodes {
         {0, true, true, Time() + milliseconds(10), world.now(), milliseconds(1000), may_read});
   }
   std::string verdict() const { return checker.verdict().violated().value_or(Violated()).check; }
-  std::string sentence() const { return checker.verdict().violated().value().sentence; }
+  std::string sentence() const { return checker.verdict().violated()->sentence; }
 
   World world;
   workload::Registers registers;
@@ -114,7 +114,7 @@ TEST_CASE("black box: reads must succeed again, too, and without the help of a w
   unwritable.ask(OperationKind::set, "a").at(milliseconds(1011)).end(Outcome::lost, {});
   unwritable.ask(OperationKind::set, "b").at(milliseconds(5000)).end(Outcome::lost, {});
   for (const Trial* const trial : {&stuck, &unwritable})
-    CHECK(trial->checker.verdict().violated().value().anomaly.starts_with("requests do not"));
+    CHECK(trial->checker.verdict().violated()->anomaly.starts_with("requests do not"));
 }
 
 TEST_CASE("black box: nodes that differ get writes ever more rarely, then rest, then a verdict") {

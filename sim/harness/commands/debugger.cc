@@ -157,10 +157,10 @@ int run_up_to(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uin
   while (is_running) is_running = runner.advance();
   runner.end();
   const sim::RunResult result = runner.result();
-  std::cerr << (result.violated ? "VIOLATED: " + reports::printable(result.violated->sentence)
-                                : "passed")
+  std::cerr << (result.violated() ? "VIOLATED: " + reports::printable(result.violated()->sentence)
+                                  : "passed")
             << '\n';
-  return result.violated ? kViolated : kFine;
+  return result.violated() ? kViolated : kFine;
 }
 
 }  // namespace

@@ -46,9 +46,9 @@ KeptReplay::KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given,
                           kept->version == QUORATE_VERSION ? "" : kept->version};
   if (run.is_given_up() || run.coverage.skip_reason ||
       (kept->digest != 0 && run.digest == kept->digest) ||
-      (run.violated && other.other_builds.empty()))
+      (run.violated() && other.other_builds.empty()))
     return;
-  if (!run.violated) {
+  if (!run.violated()) {
     sim::SoughtFailure sought = sim::sought_by(kind, file_, *kept);
     sought.search_us = kSearchOfReplayUs;
     WaitProgress progress(/*is_reticent=*/true);

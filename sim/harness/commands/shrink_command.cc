@@ -46,7 +46,7 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
   if (!shrunk) {
     const sim::RunResult run =
         sim::run_one(tested.kind, kept.scenario, seed, {.checks_repeats = false});
-    if (!run.cannot_run.empty()) throw sim::CannotRun(run.cannot_run);
+    if (!run.cannot_run().empty()) throw sim::CannotRun(run.cannot_run());
     throw BadInput(options.file + ": with seed " + std::to_string(seed) +
                    " no check is violated, so there is nothing to shrink" +
                    (kept.caveat().empty() ? "" : ": it has " + kept.caveat()));

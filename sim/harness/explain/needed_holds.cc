@@ -67,7 +67,7 @@ std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenari
 
 std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
                                         std::uint64_t seed) {
-  const auto fails = [](const RunResult& run) { return run.violated.has_value(); };
+  const auto fails = [](const RunResult& run) { return run.has_failed(); };
   return find_needed_holds(kind, scenario, seed, fails, [](const auto&, const auto&) {});
 }
 

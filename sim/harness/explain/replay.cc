@@ -21,25 +21,25 @@ namespace {
 // Makes the run again, now that its violation is known, and returns that second run.
 RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
                          bool goes_on, reports::ReplayResult& result) {
-  const std::string followed = kind.followed_in(run.violated->sentence);
-  Storyteller storyteller(scenario, *run.violated, followed);
+  const std::string followed = kind.followed_in(run.violated()->sentence);
+  Storyteller storyteller(scenario, *run.violated(), followed);
   RunOptions options{.goes_on = goes_on,
                      .records_events = true,
                      .explains_messages = true,
                      .wants_failure_details = true,
-                     .followed_value = followed.empty() ? run.violated->missed_value : followed};
+                     .followed_value = followed.empty() ? run.violated()->missed_value : followed};
   options.records_bytes = !followed.empty();
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
   options.lists_build_ids = true;
   RunResult recorded = run_one(kind, scenario, result.seed, options);
-  result.violations = violations_of(kind, *run.violated);
+  result.violations = violations_of(kind, *run.violated());
   reports::Violation& first = result.violations.front();
-  if (recorded.cannot_run.empty()) storyteller.tell(first, recorded.failure_details.focus);
+  if (recorded.cannot_run().empty()) storyteller.tell(first, recorded.failure_details.focus);
   // A death in both runs. The second one has the message in the words of explain().
-  if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated &&
-      recorded.died_of_signal == run.died_of_signal && recorded.ended_at == run.ended_at)
-    first.sentence = recorded.violated->sentence;
-  if (run.died_of_signal != 0)
+  if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated() &&
+      recorded.died_of_signal() == run.died_of_signal() && recorded.ended_at == run.ended_at)
+    first.sentence = recorded.violated()->sentence;
+  if (run.died_of_signal() != 0)
     first.stack = crash_stack(kind, scenario, result.seed);
   else
     first.stack = stack_lines(recorded.failure_details.crash_stack);
@@ -52,8 +52,8 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.holds = needed_holds(kind, scenario, result.seed);
   first.followed = followed;
   first.trail = recorded.failure_details.trail;
-  first.sentence += kind.remark_on(scenario, result.seed, *run.violated);
-  for (const Violated& further : run.further_violations)
+  first.sentence += kind.remark_on(scenario, result.seed, *run.violated());
+  for (const Violated& further : run.further_violations())
     result.violations.push_back(violation_of(kind, further));
   set_commands(kind, scenario.file, result.seed, result);
   return recorded;
@@ -67,8 +67,9 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   result.faults = run.faults;
   result.committed = run.committed;
   result.answers = {run.answers.ok, run.answers.timeout, run.answers.error, run.answers.lost};
-  result.not_judged = run.not_judged;
-  result.reason = run.cannot_run;
+  if (run.open_check) result.not_judged = run.open_check->name;
+  if (run.is_given_up()) result.not_judged = reports::kTooLong;
+  result.reason = run.cannot_run();
   result.history_lines = run.history;
   result.build_ids = run.coverage.build_ids;
   for (std::size_t i = 0; i < run.coverage.probe_counts.size(); ++i)
@@ -80,9 +81,9 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   std::erase_if(result.observations, [](const auto& one) { return one.second == 0; });
   if (!run.has_ended_by_failure()) result.evidence = run.coverage.evidence;
   // A fault without effect is often why an expectation is not met.
-  if (!run.violated || reports::is_expectation(run.violated->check))
+  if (!run.violated() || reports::is_expectation(run.violated()->check))
     result.notices = fault_notices(scenario, result.seed, run.fault_fates, run.workload_ended_at);
-  for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated; ++i) {
+  for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated(); ++i) {
     const auto [fault, struck, no_effect] = run.fault_fates[i];
     const bool is_drawn = i >= scenario.faults.size();
     if (struck == FaultFate::Struck::in_time || (is_drawn && row_of(fault).needs_cause)) continue;
@@ -118,8 +119,8 @@ reports::Diagram draw(const NodeKind& kind, const Scenario& scenario, std::uint6
   };
   const RunResult run = run_one(kind, scenario, seed, options);
   std::optional<Violated> last;  // one that the run did not survive has no event
-  if (run.violated && window.has(run.violated->at) && drawn <= run.further_violations.size())
-    last = drawn == 0 ? *run.violated : run.further_violations.back();
+  if (run.violated() && window.has(run.violated()->at) && drawn <= run.further_violations().size())
+    last = drawn == 0 ? *run.violated() : run.further_violations().back();
   reports::Diagram diagram = painter.finish(last);
   diagram.title = scenario.file + ", seed " + std::to_string(seed) +
                   (kind.mistake().empty() ? "" : ", with the mistake " + kind.mistake());
@@ -178,7 +179,7 @@ std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario
   Plan plan;
   reports::ReplayResult result = summary_of(kind, scenario, seed, failed, plan);
   const RunResult again = add_violations(kind, scenario, failed, /*goes_on=*/false, result);
-  if (!again.violated || again.digest != failed.digest || kind.repeat_sample().has_failed)
+  if (!again.violated() || again.digest != failed.digest || kind.repeat_sample().has_failed)
     return {};
   result.build_ids = again.coverage.build_ids;
   return result;
@@ -201,22 +202,21 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                            .checks_repeats = false,
                            .lists_build_ids = true,
                            .finds_cause_of_loss = false});
-  if (run.is_bad_input) throw BadInput(run.cannot_run);
+  if (run.is_bad_input()) throw BadInput(run.cannot_run());
   std::optional<Violated> differs;
   if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest
     differs =
         check_repeats(kind, scenario, seed, run,
                       {.is_thorough = kind.shares_process() || kind.repeat_sample().has_failed,
-                       .times = run.violated || !kind.shares_process() ? 1 : 4,
+                       .times = run.violated() || !kind.shares_process() ? 1 : 4,
                        .goes_on = options.goes_on});
   Plan plan;
   reports::ReplayResult result = summary_of(kind, scenario, seed, run, plan);
-  if (differs)
-    (run.has_ended_by_failure() ? run.further_violations.emplace_back() : run.violated.emplace()) =
-        *differs;
-  if (run.violated) add_violations(kind, scenario, run, options.goes_on, result);
+  if (differs && !run.has_ended_by_failure()) run.outcome = RunResult::Passed();
+  if (differs) run.add_violation(*differs);
+  if (run.violated()) add_violations(kind, scenario, run, options.goes_on, result);
   TimeWindow drawn = options.window;
-  if (run.violated && !options.goes_on) drawn.to = std::min(drawn.to, run.violated->at);
+  if (run.violated() && !options.goes_on) drawn.to = std::min(drawn.to, run.violated()->at);
   if (options.picture != nullptr)
     *options.picture = draw(kind, scenario, seed, plan, options.goes_on, drawn);
   return result;

@@ -19,19 +19,15 @@ RunResult result_or_exception(const RunOrder& order, Run run) {
   try {
     return run();
   } catch (const CannotRun& why) {
-    RunResult none = without_verdict(why.what());
-    none.is_bad_input = dynamic_cast<const FaultySystem*>(&why) != nullptr;
-    none.spoils_all_runs = call_site->is_in_set_up;
-    return none;
+    return aborted_by(why);
   } catch (const std::bad_alloc&) {
     throw;
   } catch (const std::system_error&) {
     throw;
   } catch (const std::exception& bug) {
-    RunResult none = without_verdict(bug.what() + (", in " + order.scenario.file) + ", seed " +
-                                     std::to_string(order.seed));
-    none.is_own_bug = true;
-    return none;
+    return without_verdict(
+        bug.what() + (", in " + order.scenario.file) + ", seed " + std::to_string(order.seed),
+        RunResult::Aborted::Blame::own_bug);
   }
 }
 
@@ -88,7 +84,8 @@ RunResult Brancher::run_branch(const RunOrder& order) {
   };
   run_in_workers(1, in_copy, take, worker_settings(kind_, {}));
   result.is_of_copy = true;
-  result.spoils_all_runs = false;  // the trunk's set-up has not failed
+  if (auto* const aborted = std::get_if<RunResult::Aborted>(&result.outcome))
+    aborted->spoils_all_runs = false;  // the trunk's set-up has not failed
   return result;
 }
 

@@ -1,6 +1,6 @@
 // The end of a run that has no verdict: the nodes need what the simulator, or this machine, lacks.
 //
-// Thrown by a cluster in a run, it costs that run (RunResult::cannot_run). From Cluster::begin() it
+// Thrown by a cluster in a run, it costs that run (RunResult::Aborted). From Cluster::begin() it
 // would cost every run, so runs.h passes it on to the command, which ends with exit code 4.
 #pragma once
 

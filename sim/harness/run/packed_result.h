@@ -9,7 +9,7 @@ namespace quorate::sim {
 
 void members(Packing& each, RunEvent& of);
 void members(Packing& each, RunResult& of);
-void members(Packing& each, RunOptions& of);  // those that mean the same in another process
+void members(Packing& each, RunOptions& of);  // the receiver must set on_event and is_abandoned
 
 // Of a job whose answer is a packed RunResult. Its death, or a complaint in its output, is a
 // violation of always_alive; a run that was only too slow is not judged.

@@ -71,8 +71,8 @@ Parting parting_of(const RunResult& one, const RunResult& other, const Scenario&
 // The first run was not recorded, so two more are.
 Parting find_parting(const NodeKind& kind, const Scenario& scenario, SecondRun run,
                      const RunResult& first, const RunResult& second) {
-  if (second.violated && second.happenings == 0)  // it has died, and left no events
-    return {"only one of them ends with " + second.violated->sentence, second.violated->at};
+  if (second.violated() && second.happenings == 0)  // it has died, and left no events
+    return {"only one of them ends with " + second.violated()->sentence, second.violated()->at};
   run.records_bytes = true;
   const RunResult one =
       make_second_run(kind, scenario, {run.seed, kOtherLayout, false, run.goes_on, true});
@@ -92,7 +92,7 @@ Parting find_parting(const NodeKind& kind, const Scenario& scenario, SecondRun r
 std::optional<Violated> check_repeats(const NodeKind& kind, const Scenario& scenario,
                                       std::uint64_t seed, RunResult& first,
                                       const RepeatOptions& options) {
-  if (first.not_judged == kTooLong) return {};
+  if (first.is_given_up()) return {};
   for (int layout = 1; layout <= options.times; ++layout) {
     const SecondRun run{seed,
                         layout,
@@ -102,9 +102,8 @@ std::optional<Violated> check_repeats(const NodeKind& kind, const Scenario& scen
                         options.is_thorough ? first.worker : 0};
     const RunResult second = make_second_run(kind, scenario, run);
     const About& about = AlwaysRepeats::kAbout;
-    if (second.not_judged == kTooLong) {
-      first.not_judged = about.name;
-      first.cannot_run = second.cannot_run.empty() ? reports::kAtLimit : second.cannot_run;
+    if (second.is_given_up()) {
+      first.open_check = {about.name, second.aborted() ? second.cannot_run() : reports::kAtLimit};
       return {};
     }
     if (second.digest == first.digest) continue;

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include <span>
+#include <variant>
 #include "reports/model/result.h"
 #include "sim/harness/check/coverage.h"
 #include "sim/harness/check/evidence.h"
@@ -45,8 +47,6 @@ struct Branch {
   std::vector<std::size_t> spared;    // faults of the plan that do not strike
 };
 
-using reports::kTooLong;
-
 struct RunOptions {
   // The run goes on after a violation, until the nodes give up or nothing happens any more.
   bool goes_on = false;
@@ -73,14 +73,31 @@ struct RunOptions {
 };
 
 struct RunResult {
-  std::optional<Violated> violated;  // the first
-  // With RunOptions::goes_on: those after it, but none twice that differs in its numbers alone.
-  std::vector<Violated> further_violations;
-  std::string not_judged;  // the check that had too much to search, or kTooLong; empty: none
-  // With kTooLong: what a CannotRun says; then nothing else of the run is set. With the check
-  // always_repeats: why the second run could not be made.
-  std::string cannot_run;
-  int died_of_signal = 0;  // that has ended the process of the run
+  struct Passed {};
+  struct Failed {
+    Violated first;
+    // With RunOptions::goes_on: the later ones, but none twice that differs only in its numbers.
+    std::vector<Violated> further = {};
+    int signal = 0;  // that has ended the process of the run
+  };
+  // The run has reached the simulator's limit of events or processor time.
+  struct TooLong {};
+  // The run has ended without a verdict, and has no figures.
+  struct Aborted {
+    enum class Blame : std::uint8_t { limit_of_simulator, bad_input, own_bug };
+
+    std::string reason;
+    Blame blame = Blame::limit_of_simulator;
+    bool spoils_all_runs = false;
+  };
+  // A check that could not be made in a run that has come to its end.
+  struct OpenCheck {
+    std::string name;
+    std::string reason = {};  // empty: it had too much to search
+  };
+
+  std::variant<Passed, Failed, TooLong, Aborted> outcome;
+  std::optional<OpenCheck> open_check;
 
   std::uint64_t digest = 0;
   std::uint64_t happenings = 0;  // steps of the world
@@ -106,20 +123,47 @@ struct RunResult {
   std::uint32_t worker = 0;     // which has made the run, from 1
   std::int64_t warm_up_us = 0;  // of processor time, before its first run; not a part of `cpu_us`
   bool is_of_copy = false;      // a forked copy of it has
-  bool spoils_all_runs = false;
-  bool is_bad_input = false;  // `cannot_run` is that of a FaultySystem
-  bool is_own_bug = false;    // or that of an exception of the simulator
 
-  bool has_ended_by_failure() const { return violated && !violated->is_passed_over; }
-  // It has no verdict, for whatever reason.
-  bool is_given_up() const { return !violated && not_judged == kTooLong; }
+  bool has_failed() const { return std::holds_alternative<Failed>(outcome); }
+  // Returns the first violation, or null. A temporary returns it by value.
+  const Violated* violated() const& { return has_failed() ? &failed().first : nullptr; }
+  Violated* violated() & { return has_failed() ? &std::get<Failed>(outcome).first : nullptr; }
+  std::optional<Violated> violated() const&& {
+    return has_failed() ? std::optional(failed().first) : std::nullopt;
+  }
+  std::span<const Violated> further_violations() const {
+    return has_failed() ? failed().further : std::span<const Violated>();
+  }
+  int died_of_signal() const { return has_failed() ? failed().signal : 0; }
+  bool has_ended_by_failure() const { return has_failed() && !failed().first.is_passed_over; }
+  void add_violation(Violated violation) {
+    if (has_failed())
+      std::get<Failed>(outcome).further.push_back(std::move(violation));
+    else
+      outcome = Failed{std::move(violation)};
+  }
+
+  // Whether the run has no verdict, for whatever reason.
+  bool is_given_up() const { return std::holds_alternative<TooLong>(outcome) || aborted(); }
+  const Aborted* aborted() const { return std::get_if<Aborted>(&outcome); }
+  bool is_bad_input() const { return aborted() && aborted()->blame == Aborted::Blame::bad_input; }
+  // Returns why the run was aborted, or why a check is open; empty if there is no such reason.
+  std::string cannot_run() const {
+    return aborted() ? aborted()->reason : open_check ? open_check->reason : "";
+  }
+
+ private:
+  const Failed& failed() const { return std::get<Failed>(outcome); }
 };
 
 // `reason`: empty for a limit of events or time.
-inline RunResult without_verdict(std::string reason) {
+inline RunResult without_verdict(std::string reason, RunResult::Aborted::Blame blame = {},
+                                 bool spoils_all_runs = false) {
   RunResult result;
-  result.not_judged = kTooLong;
-  result.cannot_run = std::move(reason);
+  if (reason.empty())
+    result.outcome = RunResult::TooLong();
+  else
+    result.outcome = RunResult::Aborted{std::move(reason), blame, spoils_all_runs};
   return result;
 }
 

@@ -19,6 +19,17 @@ constexpr std::uint32_t kIdleAlarm = Faults::kAlarms - 1;  // only makes time pa
 
 }  // namespace
 
+RunResult aborted_by(const CannotRun& why) {
+  using enum RunResult::Aborted::Blame;
+  const bool is_faulty = dynamic_cast<const FaultySystem*>(&why) != nullptr;
+  const bool spoils_all_runs =
+      call_site->is_in_set_up || dynamic_cast<const CannotRunAny*>(&why) != nullptr;
+  RunResult result =
+      without_verdict(why.what(), is_faulty ? bad_input : limit_of_simulator, spoils_all_runs);
+  result.failure_details.waits = why.waits;
+  return result;
+}
+
 template <class Act>
 void Runner::guarded(Act act) {
   if (!kind_.shares_process()) return act();
@@ -193,15 +204,11 @@ RunResult Runner::finish() {
   try {
     run_to_end();
     RunResult made = result();
-    if (made.violated) add_cause_of_loss(*made.violated);
+    if (made.violated()) add_cause_of_loss(*made.violated());
     return made;
   } catch (const CannotRun& why) {
-    RunResult none = without_verdict(why.what());
-    none.is_bad_input = dynamic_cast<const FaultySystem*>(&why) != nullptr;
-    none.failure_details.waits = why.waits;
+    RunResult none = aborted_by(why);
     none.ended_at = world_.now();
-    none.spoils_all_runs =
-        call_site->is_in_set_up || dynamic_cast<const CannotRunAny*>(&why) != nullptr;
     return none;
   }
 }
@@ -539,9 +546,12 @@ RunResult Runner::result() {
     one.sentence = with_names(one.sentence, scenario_->cluster.names);
     for (FurtherFailure& also : one.also)
       also.sentence = with_names(also.sentence, scenario_->cluster.names);
-    (result.violated ? result.further_violations.emplace_back() : result.violated.emplace()) = one;
+    result.add_violation(std::move(one));
   }
-  result.not_judged = is_given_up_ && !result.violated ? kTooLong : checker_->verdict().not_judged;
+  if (is_given_up_ && !result.has_failed())
+    result.outcome = RunResult::TooLong();
+  else if (const std::string_view open = checker_->verdict().not_judged; !open.empty())
+    result.open_check = RunResult::OpenCheck{std::string(open)};
   result.digest = world_.digest();
   result.happenings = world_.happenings();
   result.ended_at = world_.now();
@@ -566,7 +576,7 @@ RunResult Runner::result() {
   if (history_) result.history = history_->lines();
   result.openings = std::move(openings_);
   if (options_.lists_holds) result.holds = cluster_->made_holds();
-  if (options_.wants_failure_details && result.violated)
+  if (options_.wants_failure_details && result.violated())
     result.failure_details = cluster_->failure_details();
   return result;
 }

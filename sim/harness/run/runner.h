@@ -13,6 +13,7 @@
 #include "sim/harness/client/client_recorder.h"
 #include "sim/harness/client/clients.h"
 #include "sim/harness/run/broken_checks.h"
+#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/expected_answers.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/recorder.h"
@@ -136,5 +137,8 @@ class Runner {
   bool is_given_up_ = false;
   bool has_reached_end_ = false;
 };
+
+// Returns the result of a run that this exception has just ended.
+RunResult aborted_by(const CannotRun& why);
 
 }  // namespace quorate::sim

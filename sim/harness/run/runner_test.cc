@@ -51,10 +51,10 @@ TEST_CASE("runner: a run goes on after known assertions, and ends at any other")
   };
   kind.add_known_assertions({"1", "0"});
   const RunResult ended = Runner(kind).run(kind.two_crashes, 1);
-  CHECK((ended.has_ended_by_failure() && ended.violated->anomaly == "2"));
+  CHECK((ended.has_ended_by_failure() && ended.violated()->anomaly == "2"));
   kind.add_known_assertions({"2"});
   const RunResult whole = Runner(kind).run(kind.two_crashes, 1);
-  CHECK((!whole.has_ended_by_failure() && whole.violated.value().anomaly == "1"));
+  CHECK((!whole.has_ended_by_failure() && whole.has_failed() && whole.violated()->anomaly == "1"));
   CHECK(whole.ended_at > ended.ended_at);
 }
 

@@ -38,7 +38,7 @@ void check_sample(const NodeKind& kind, const RunOrder& run, RunResult& result) 
   if (check == RepeatSample::Check::none) return;
   if (auto differs = check_repeats(kind, run.scenario, run.seed, result,
                                    {.is_thorough = check == RepeatSample::Check::thorough}))
-    result.violated = std::move(differs);
+    result.outcome = RunResult::Failed{std::move(*differs)};
 }
 
 // Requires that the options have an on_event.
@@ -159,10 +159,11 @@ RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t 
     order.options.on_event = [&events](const RunEvent& event) { events.push_back(event); };
   RunResult result =
       kind.shares_process() ? run_in_new_worker(kind, order) : run_in_warm_worker(kind, order);
-  if (!result.violated && options.checks_repeats && !options.records_events)
-    result.violated =
-        check_repeats(kind, scenario, seed, result,
-                      {.is_thorough = kind.shares_process(), .goes_on = options.goes_on});
+  if (!result.violated() && options.checks_repeats && !options.records_events)
+    if (auto differs =
+            check_repeats(kind, scenario, seed, result,
+                          {.is_thorough = kind.shares_process(), .goes_on = options.goes_on}))
+      result.add_violation(std::move(*differs));
   result.events = std::move(events);
   return result;
 }

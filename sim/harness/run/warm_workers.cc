@@ -33,7 +33,7 @@ struct WarmOrder {
 };
 
 void members(Packing& each, WarmOrder& of) {
-  each(of.file, of.scenario, of.most_value_bytes, of.sites, of.seed, of.options);
+  each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.sites, of.seed, of.options);
 }
 
 namespace {
@@ -279,11 +279,15 @@ void WarmWorkers::receive(Slot& slot, std::optional<JobResult> job) {
   slot.task.reset();
   RunResult result = job ? result_or_no_verdict(*job) : without_verdict("its worker has ended");
   // An exception may have left the simulator in any state.
-  if (!result.cannot_run.empty() && !result.is_of_copy) slot.worker.reset();
+  const RunResult::Aborted* const aborted = result.aborted();
+  if (aborted && !result.is_of_copy) slot.worker.reset();
   if (!task) return;
-  if (result.is_own_bug) throw std::runtime_error(result.cannot_run);
-  if (result.spoils_all_runs && result.is_bad_input) throw FaultySystem(result.cannot_run);
-  if (result.spoils_all_runs) throw CannotRun(result.cannot_run);
+  if (aborted && aborted->blame == RunResult::Aborted::Blame::own_bug)
+    throw std::runtime_error(aborted->reason);
+  if (aborted && aborted->spoils_all_runs) {
+    if (result.is_bad_input()) throw FaultySystem(aborted->reason);
+    throw CannotRun(aborted->reason);
+  }
   if (task->killed_by != 0 && job && !job->death) tell_of_kill(task->killed_by);
   result.worker = slot.number;
   longest_warm_up_us_ = std::max(longest_warm_up_us_, result.warm_up_us);

@@ -196,7 +196,7 @@ TEST_CASE("workers: a run that advances, but takes too long, is not judged") {
     while (true) call_site->enter(1, std::clock(), "on_timer");
   };
   const RunResult result = result_of(in_worker(long_run, settings).value());
-  CHECK((!result.violated && result.not_judged == kTooLong));
+  CHECK(result.is_given_up());
 }
 
 TEST_CASE("workers: what a run prints, belongs to its outcome") {

@@ -185,7 +185,7 @@ TEST_CASE("costly runs: a scenario that no file could hold costs only its own ru
   unwritten.about = "two\nlines";
   unwritten.workload.writes = {3, 3};
   const RunResult result = run_one(kind, unwritten, 1);
-  CHECK((result.is_given_up() && has(result.cannot_run, "about")));
+  CHECK((result.is_given_up() && has(result.cannot_run(), "about")));
   CHECK(!run_one(kind, kind.two_crashes, 1).is_given_up());
 }
 
@@ -302,9 +302,9 @@ TEST_CASE("costly runs: a copy that crashes or hangs costs only its own run") {
     while (start.nth == 2 && kind.counts->copies == 2) compute_a_while();
   };
   const std::vector<RunResult> results = branches(kind, 3);
-  CHECK(has(results[0].cannot_run, "killed by signal 6"));
-  CHECK(has(results[1].cannot_run, "no end after"));
-  CHECK(results[2].not_judged.empty());
+  CHECK(has(results[0].cannot_run(), "killed by signal 6"));
+  CHECK(has(results[1].cannot_run(), "no end after"));
+  CHECK((!results[2].is_given_up() && !results[2].open_check));
   CHECK(kind.counts->runs == 1);
 }
 

@@ -25,10 +25,10 @@ DrillFinding finding_of(const PlannedDrill& drill, const Scenario& scenario, con
   if (run.is_given_up())
     return {DrillOutcome::not_made,
             "its run has no verdict: " +
-                reading::shown(run.cannot_run.empty() ? reports::kAtLimit : run.cannot_run,
+                reading::shown(run.cannot_run().empty() ? reports::kAtLimit : run.cannot_run(),
                                kLongestQuote)};
   const std::optional<Violated> fresh =
-      run.violated ? known.first_new(*run.violated, scenario) : std::nullopt;
+      run.violated() ? known.first_new(*run.violated(), scenario) : std::nullopt;
   if (run.coverage.drill != DrillFate::struck) {
     if (fresh)
       return {DrillOutcome::not_made,
@@ -40,7 +40,7 @@ DrillFinding finding_of(const PlannedDrill& drill, const Scenario& scenario, con
   if (!fresh)
     return {DrillOutcome::unnoticed,
             run.has_ended_by_failure()
-                ? "it shows only as a known failure of " + run.violated->check
+                ? "it shows only as a known failure of " + run.violated()->check
                 : drill.report.detail};
   const auto own = drill.own_checks.find(fresh->check);
   if (own == drill.own_checks.end()) return {DrillOutcome::noticed, fresh->check};

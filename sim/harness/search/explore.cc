@@ -21,7 +21,7 @@ class Explorer {
     const RunResult plain = look();
     require_verdict(plain, scenario_);
     explored_ = {.openings = plain.openings.size(), .runs = {1}, .is_whole = true, .broken = {}};
-    if (plain.violated) explored_.broken = {scenario_, *plain.violated};
+    if (plain.violated()) explored_.broken = {scenario_, *plain.violated()};
     for (int faults = 1; faults <= options_.faults && !is_over(); ++faults) {
       explored_.runs.push_back(0);
       try_faults(plain.openings, faults, true);
@@ -38,7 +38,7 @@ class Explorer {
   void require_verdict(const RunResult& result, const Scenario& scenario) const {
     if (!result.is_given_up()) return;
     const std::string limit = std::string("this run reaches ") + reports::kAtLimit;
-    throw CannotRun((result.cannot_run.empty() ? limit : result.cannot_run + ", in this run") +
+    throw CannotRun((result.cannot_run().empty() ? limit : result.cannot_run() + ", in this run") +
                     ":\n" + write_scenario(kind_.format(), scenario));
   }
   bool is_over() const { return explored_.broken || options_.jobs.is_interrupted(); }
@@ -66,7 +66,7 @@ class Explorer {
   void try_after(const FaultEntry& fault, Time at, int faults) {
     scenario_.faults.push_back(fault);
     RunResult run = look();
-    if (!run.cannot_run.empty()) require_verdict(run, scenario_);
+    if (!run.cannot_run().empty()) require_verdict(run, scenario_);
     std::vector<Opening> openings = std::move(run.openings);
     std::erase_if(openings, [at](const Opening& opening) { return opening.at < at; });
     try_faults(openings, faults, false);
@@ -83,12 +83,12 @@ class Explorer {
     run_all(kind_, faults.size(), order, options_.jobs, [&](std::size_t nth, RunResult& result) {
       ++explored_.runs.back();
       require_verdict(result, order(nth).scenario);
-      if (!result.violated) return true;
+      if (!result.violated()) return true;
       const Scenario& broken = order(nth).scenario;
       // A failure that also happens without the mistake does not count.
       const NodeKind* const sound = kind_.without_mistake();
-      if (sound != nullptr && run_one(*sound, broken, broken.seed).violated) return true;
-      explored_.broken = {broken, *result.violated};
+      if (sound != nullptr && run_one(*sound, broken, broken.seed).violated()) return true;
+      explored_.broken = {broken, *result.violated()};
       return false;
     });
   }

@@ -17,11 +17,12 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
   } catch (const CannotRun&) {  // an installed file has changed since
     story.scenario = scenario.file;
     story.seed = seed;
-    story.not_judged = kTooLong;
+    story.not_judged = reports::kTooLong;
   }
   if (!story.violations.empty()) return story;
   story.violations = violations_of(kind, seen);
-  if (story.not_judged == kTooLong) return story;  // it was interrupted, or its worker has died
+  if (story.not_judged == reports::kTooLong)
+    return story;  // it was interrupted, or its worker has died
   if (!seen.sentence.ends_with(kNotAlone)) story.violations.front().sentence += kNotAlone;
   story.repro.clear();
   return story;
@@ -34,7 +35,7 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
       if (auto story = retell(kind, scenario, seed, failed)) return std::move(*story);
   } catch (const CannotRun&) {  // the replay meets it again
   }
-  return story_of(kind, scenario, seed, *failed.violated, history);
+  return story_of(kind, scenario, seed, *failed.violated(), history);
 }
 
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,
@@ -47,7 +48,7 @@ reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario
   if (own != all.end()) std::swap(own->sentence, all.front().sentence);
   all.resize(std::min(all.size(), kMostViolations));
 
-  const bool has_repeated = story.not_judged != kTooLong && !story.repro.empty();
+  const bool has_repeated = story.not_judged != reports::kTooLong && !story.repro.empty();
   if (is_known) {
     story.explain = story.shrink = "";  // the diagnosis decides whether the kind has these commands
   } else if (has_repeated) {

@@ -71,12 +71,12 @@ Search search(const NodeKind& sound, const Wanted& wanted, std::uint64_t first_s
   };
   Search result;
   const auto take = [&](std::size_t nth, const RunResult& outcome) {
-    if (!outcome.violated) return true;
+    if (!outcome.violated()) return true;
     result.seeds = nth / runs_per_seed + 1;
     result.scenario = order(nth).scenario.file;
     result.seed = order(nth).seed;
-    result.check = outcome.violated->check;
-    result.sentence = outcome.violated->sentence;
+    result.check = outcome.violated()->check;
+    result.sentence = outcome.violated()->sentence;
     return false;
   };
   run_all(*kind, max_seeds * runs_per_seed, order, jobs, take);

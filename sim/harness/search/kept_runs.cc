@@ -133,15 +133,15 @@ class KeptRuns {
   void run(const std::optional<Scenario>& scenario) {
     const auto order = [&](std::size_t) { return RunOrder{*scenario, scenario->seed}; };
     run_all(kind_, scenario ? 1 : 0, order, options_.jobs, [&](std::size_t, const RunResult& run) {
-      if (run.violated) add({*scenario, run});
+      if (run.violated()) add({*scenario, run});
       kept_.is_given_up = kept_.is_given_up || run.is_given_up();
-      if (run.is_given_up()) kept_.reason = run.cannot_run;
+      if (run.is_given_up()) kept_.reason = run.cannot_run();
       return false;
     });
   }
 
   void add(FailingRun run) {
-    const Violated violated = *run.result.violated;
+    const Violated violated = *run.result.violated();
     if (const std::optional<Violated> own = record().find_in(violated, run.scenario)) {
       kept_.place = sought_.record.place = failure_place(*own, run.scenario);
       kept_.message = own->sentence;
@@ -157,7 +157,7 @@ class KeptRuns {
   std::optional<Shown> new_failure(KnownFailures known) const {
     known.add(kept_.check, kept_.place);  // which the search may just have moved
     for (const FailingRun& run : others_)
-      if (std::optional<Violated> one = known.first_new(*run.result.violated, run.scenario))
+      if (std::optional<Violated> one = known.first_new(*run.result.violated(), run.scenario))
         return Shown{run, std::move(*one)};
     return {};
   }

@@ -34,8 +34,8 @@ class Arithmetic final : public NodeKind {
     RunResult result;
     result.digest = seed * 31;
     result.happenings = (seed + 5) % 17;
-    if (seed == 4) result.not_judged = "always_a";
-    if (seed == 6 || seed == 21) result.not_judged = kTooLong;
+    if (seed == 4) result.open_check = RunResult::OpenCheck{"always_a"};
+    if (seed == 6 || seed == 21) result.outcome = RunResult::TooLong();
     result.fault_fates.resize(2);
     if (seed == 9) result.fault_fates[0].struck = FaultFate::Struck::in_time;
     for (const int kind : {0, 1, 2})
@@ -51,7 +51,7 @@ class Arithmetic final : public NodeKind {
                                 {"once", {"answer", 0, 0, "no read"}}};
     if (seed == 5) result.coverage.evidence["once"] = {"answer", 3, 2, "", true, 1};
     if (breaks_every != 0 && seed % breaks_every == 0)
-      result.violated = {"always_a", "S1", std::string(seed % places + 1, 'x'), Time()};
+      result.add_violation({"always_a", "S1", std::string(seed % places + 1, 'x'), Time()});
     return result;
   }
 };

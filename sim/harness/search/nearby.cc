@@ -88,7 +88,7 @@ NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure,
     doing("searching near a failure of " + failure.record.check + ": run " +
           std::to_string(++search.runs));
     const Sort& sort = sort_of(nth);
-    const std::optional<Violated>& violated = result.violated;
+    const Violated* const violated = result.violated();
     const bool is_hit =
         violated && violated->check == failure.record.check &&
         (failure.record.find_in(*violated, sort.scenario) ||

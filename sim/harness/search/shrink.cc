@@ -62,13 +62,13 @@ class Shrinker {
   bool begin(const Scenario& scenario) {
     checks_repeats_ = true;
     const RunResult result = run(kind_, scenario);
-    if (!result.violated) return false;
-    checks_repeats_ = result.violated->check == AlwaysRepeats::kAbout.name;
+    if (!result.violated()) return false;
+    checks_repeats_ = result.violated()->check == AlwaysRepeats::kAbout.name;
     is_the_mistakes_ =
-        kind_.without_mistake() != nullptr && !run(*kind_.without_mistake(), scenario).violated;
+        kind_.without_mistake() != nullptr && !run(*kind_.without_mistake(), scenario).violated();
     is_the_faults_ = !kind_.is_trusted() && passes_without_faults(scenario);
     const std::uint64_t events = events_of(scenario, result);
-    best_ = {scenario, *result.violated, size_of(scenario), {}, 0, events, events, result.digest};
+    best_ = {scenario, *result.violated(), size_of(scenario), {}, 0, events, events, result.digest};
     is_readable_ = can_be_read(scenario);
     patience_ms_ = scenario.recover_within_ms;
     return true;
@@ -149,7 +149,7 @@ class Shrinker {
       if (as_read.recover_within_ms != ms) return;  // the nodes have a limit of their own
       bool is_enough = true;
       for (Scenario near = candidate; is_enough && near.seed < candidate.seed + kSeeds; ++near.seed)
-        is_enough = !run(kind_, near).violated || fails_with_all_patience(near);
+        is_enough = !run(kind_, near).violated() || fails_with_all_patience(near);
       if (is_enough && take_first({candidate}, 0, best_.events)) return;
     }
   }
@@ -217,25 +217,25 @@ class Shrinker {
   bool take(Scenario candidate, const RunResult& result, std::uint64_t most_events) {
     const std::uint64_t events = events_of(candidate, result);
     if (events > most_events || (is_readable_ && !can_be_read(candidate))) return false;
-    if (is_the_mistakes_ && run(*kind_.without_mistake(), candidate).violated) return false;
+    if (is_the_mistakes_ && run(*kind_.without_mistake(), candidate).violated()) return false;
     if (is_the_faults_ && !passes_without_faults(candidate)) return false;
     if (candidate.recover_within_ms < patience_ms_ && !fails_with_all_patience(candidate))
       return false;
     best_.scenario = std::move(candidate);
-    best_.violated = *result.violated;
+    best_.violated = *result.violated();
     best_.events = events;
     best_.digest = result.digest;
     return true;
   }
 
   bool fails_alike(const RunResult& result) const {
-    return result.violated &&
-           is_same_failure(kind_, best_.scenario, *result.violated, best_.violated);
+    return result.violated() &&
+           is_same_failure(kind_, best_.scenario, *result.violated(), best_.violated);
   }
 
   bool fails_with_all_patience(Scenario scenario) {
     scenario.recover_within_ms = patience_ms_;
-    return run(kind_, scenario).violated.has_value();
+    return run(kind_, scenario).has_failed();
   }
 
   bool can_be_read(const Scenario& scenario) const {
@@ -270,7 +270,7 @@ class Shrinker {
     scenario.faults.clear();
     if (scenario == passing_) return true;
     const RunResult result = run(kind_, scenario);
-    if (result.violated || (result.is_given_up() && !result.cannot_run.empty())) return false;
+    if (result.violated() || (result.is_given_up() && !result.cannot_run().empty())) return false;
     passing_ = std::move(scenario);
     return true;
   }

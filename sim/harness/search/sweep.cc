@@ -65,7 +65,7 @@ bool Sweeper::repeats(reports::SweepResult& earlier) const {
     reports::ReplayResult again =
         replay(kind_, scenarios_[scenario], story->seed, {.history = options_.history});
     if (Supervisor::calls_off()) return;
-    if (story->not_judged == kTooLong && !again.violations.empty())
+    if (story->not_judged == reports::kTooLong && !again.violations.empty())
       story = again;  // it was cut short
     is_same = again.digest == story->digest;
     story->history_lines = std::move(again.history_lines);
@@ -78,7 +78,7 @@ bool Sweeper::repeats(reports::SweepResult& earlier) const {
 
 // Of a run that the tally has. One at an extreme speed may be tolerated.
 bool Sweeper::fails(const RunResult& run) {
-  if (!run.violated || !run.violated->is_at_extreme_speed) return run.violated.has_value();
+  if (!run.violated() || !run.violated()->is_at_extreme_speed) return run.has_failed();
   const reports::SweepResult sum = tally_.sum();
   return sum.violations > known_runs(sum);
 }

@@ -64,8 +64,8 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
 
 bool Tally::add(const PlannedRun& run, const RunResult& result) {
   reports::SweptScenario& swept = result_.scenarios[run.scenario];
-  if (result.is_bad_input)
-    throw BadInput(result.cannot_run + "\n\nThe whole run:\n  " +
+  if (result.is_bad_input())
+    throw BadInput(result.cannot_run() + "\n\nThe whole run:\n  " +
                    kind_.repro(swept.file, run.seed));
   Digest digest;
   digest.add(run.seed);
@@ -76,11 +76,11 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   add_longest(swept.longest, {result.happenings, run.seed});
   if (++swept.runs == 1) samples_.push_back({run.scenario, run.seed, result.digest});
   ++result_.runs;
-  if (!result.not_judged.empty()) ++result_.not_judged;
-  if (result.is_given_up() || !result.cannot_run.empty()) {
-    reports::GivenUp::Run named{run.seed,
-                                result.cannot_run.empty() ? reports::kAtLimit : result.cannot_run,
-                                kind_.repro(swept.file, run.seed)};
+  if (result.is_given_up() || result.open_check) ++result_.not_judged;
+  if (result.is_given_up() || !result.cannot_run().empty()) {
+    reports::GivenUp::Run named{
+        run.seed, result.cannot_run().empty() ? reports::kAtLimit : result.cannot_run(),
+        kind_.repro(swept.file, run.seed)};
     if (swept.given_up.runs == 0) named.waits = clues_of(result.failure_details.waits);
     add_given_up(result.is_given_up() ? swept.given_up : swept.unrepeated, {1, run.seed, {named}});
   }
@@ -91,7 +91,7 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   add_faults(run, result);
   add_effects(run, result);
   if (!result.is_given_up() || result.happenings > 0) add_coverage(result.coverage);
-  return result.violated && add_broken(run, result);
+  return result.violated() && add_broken(run, result);
 }
 
 bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
@@ -99,7 +99,7 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   const bool is_first_of_scenario = ++result_.scenarios[run.scenario].violations == 1;
   std::set<std::string> places;
   bool is_news = false;
-  for (const Violated& one : failures_in(*result.violated)) {
+  for (const Violated& one : failures_in(*result.violated())) {
     const auto usual_seed = one.is_at_extreme_speed ? std::nullopt : std::optional(run.seed);
     reports::Failure part{.check = one.check,
                           .place = failure_place(one, scenarios_[run.scenario]),
@@ -122,7 +122,7 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
   }
   if (places.size() > 1)
     add_joint_failures(result_,
-                       {run.scenario, result.violated->check, {places.begin(), places.end()}, 1});
+                       {run.scenario, result.violated()->check, {places.begin(), places.end()}, 1});
   return is_news;
 }
 
@@ -214,7 +214,7 @@ const reports::ReplayResult& Tally::story(const RunId& run, const std::string& p
     return told->second;
   const Scenario& scenario = scenarios_[run.first];
   if (!first.story) first.story = story_of(kind_, scenario, run.second, first.result, history_);
-  const std::vector<Violated> failures = failures_in(*first.result.violated);
+  const std::vector<Violated> failures = failures_in(*first.result.violated());
   const Violated& failure = *std::ranges::find(
       failures, place, [&](const Violated& one) { return failure_place(one, scenario); });
   return first.stories_by_place[place] =
@@ -224,7 +224,7 @@ const reports::ReplayResult& Tally::story(const RunId& run, const std::string& p
 void Tally::tell_stories(reports::SweepResult& sum) {
   for (const auto& [run, first] : firsts_)
     if (auto& told = sum.scenarios[run.first].first; !told)
-      told = story(run, failure_place(*first.result.violated, scenarios_[run.first]));
+      told = story(run, failure_place(*first.result.violated(), scenarios_[run.first]));
   for (std::size_t i = 0; i < sum.failures.size(); ++i) {
     reports::Failure& failure = sum.failures[i];
     const reports::BrokenSeeds& broken = failure.broken.front();

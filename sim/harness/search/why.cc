@@ -80,7 +80,7 @@ class WhySearch {
     struck_at_.assign(plan.faults.size(), Time::never());
     RunOptions options{.records_events = true, .explains_messages = true};
     options.on_event = [this](const RunEvent& event) { add(event); };
-    const std::optional<Violated> violated = run_one(kind_, scenario_, seed_, options).violated;
+    const std::optional<Violated> violated = run_one(kind_, scenario_, seed_, options).violated();
     if (!violated) return false;
     violated_ = *violated;
     std::erase_if(instants_, [this](const Instant& instant) { return instant.at > violated_.at; });
@@ -139,16 +139,17 @@ class WhySearch {
                        .finds_cause_of_loss = false}};
     };
     std::uint64_t made = 0, failed = 0;
-    run_all(kind_, is_cut_short_ ? 0 : runs, order, options_.jobs,
-            [&](std::size_t, const RunResult& result) {
-              ++made;
-              budget_.add(result);
-              if (!result.cannot_run.empty()) ++without_verdict_;
-              if (options_.progress) options_.progress(made_ + made);
-              if (result.violated && is_same_failure(kind_, scenario_, *result.violated, violated_))
-                ++failed;
-              return !budget_.is_spent();
-            });
+    run_all(
+        kind_, is_cut_short_ ? 0 : runs, order, options_.jobs,
+        [&](std::size_t, const RunResult& result) {
+          ++made;
+          budget_.add(result);
+          if (!result.cannot_run().empty()) ++without_verdict_;
+          if (options_.progress) options_.progress(made_ + made);
+          if (result.violated() && is_same_failure(kind_, scenario_, *result.violated(), violated_))
+            ++failed;
+          return !budget_.is_spent();
+        });
     made_ += made;
     is_cut_short_ = made < runs;
     return is_cut_short_ ? std::nullopt : std::optional(failed);

@@ -20,7 +20,7 @@ class WorkBudget {
 
   void add(const RunResult& run) {
     ++runs_;
-    if (!run.cannot_run.empty()) ++uncounted_runs_;
+    if (!run.cannot_run().empty()) ++uncounted_runs_;
     done_ += kWorkOfStart + run.happenings + run.coverage.work;
   }
   bool is_spent() const {

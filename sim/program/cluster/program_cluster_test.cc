@@ -61,7 +61,7 @@ class Trial final : NodeKind {
     result = Runner(*this).run(scenario, 1);
   }
 
-  std::string check() const { return result.violated ? result.violated->check : ""; }
+  std::string check() const { return result.violated() ? result.violated()->check : ""; }
   std::string observed(Observation::Kind kind) const {
     std::string all;
     for (const auto& [one, count] : result.coverage.observations)
@@ -163,7 +163,8 @@ auto starts_of(const Trial& trial, const std::string& machine) {
 
 TEST_CASE("cluster: `restarts` and `agree` hold within a role") {
   const Trial of_db(kRoles, "", {{100, aborts}});
-  CHECK(of_db.result.violated.value().sentence.find("kv on db-1") != std::string::npos);
+  REQUIRE(of_db.result.has_failed());
+  CHECK(of_db.result.violated()->sentence.find("kv on db-1") != std::string::npos);
   const Trial of_api(kRoles, "", {{100, [](MachineEvents& events) {
                                      events.exited(16, {{}, 256, "kv", {}});
                                    }}});

@@ -39,7 +39,7 @@ LearnedSites learn_sites(const NodeKind& kind, const std::vector<Scenario>& tour
          seed < tours.size() || (seed < kMostTours && work < enough); ++seed) {
       const RunResult run = run_one(kind, tours[seed % tours.size()], seed, options);
       work += run.is_given_up() ? kEnoughWork : run.coverage.work;
-      learned.has_failed = learned.has_failed || run.violated;
+      learned.has_failed = learned.has_failed || run.violated();
       const std::size_t sites_before = by_name.size();
       for (const Site& site : run.coverage.sites) add_site(by_name[site.name], site);
       enough = by_name.size() > sites_before ? kEnoughWork : kEnoughWorkWithoutNews;

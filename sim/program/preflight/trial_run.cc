@@ -49,18 +49,18 @@ class TrialRun {
     if (!never_stays_up(run))
       for (const std::string& end : run.coverage.excused_errors)
         remarks_.push_back("Meanwhile " + end);
-    has_node_failed_ =
-        never_stays_up(run) || (run.violated && run.violated->check == AlwaysAlive::kAbout.name);
-    if (run.is_bad_input) throw BadInput(explained(run.cannot_run));
+    has_node_failed_ = never_stays_up(run) ||
+                       (run.violated() && run.violated()->check == AlwaysAlive::kAbout.name);
+    if (run.is_bad_input()) throw BadInput(explained(run.cannot_run()));
     if (works(run) || Supervisor::calls_off()) return;
-    if (!run.cannot_run.empty())
-      throw CannotRun(run.cannot_run + " (" + calm_.file + ", seed " + std::to_string(calm_.seed) +
-                      ')');
+    if (!run.cannot_run().empty())
+      throw CannotRun(run.cannot_run() + " (" + calm_.file + ", seed " +
+                      std::to_string(calm_.seed) + ')');
     const std::string message = explained(
         (never_stays_up(run)  ? "even without faults a machine does not stay up and ready"
          : system_.has_client ? "even without faults no write is confirmed"
                               : "even without faults the run fails before a node has answered") +
-        (run.violated ? ": " + run.violated->sentence : ""));
+        (run.violated() ? ": " + run.violated()->sentence : ""));
     const auto missing = texts_of(run.coverage.observations, Observation::Kind::missing_call);
     if (!missing.empty())
       throw CannotRun(message + '\n' +
@@ -70,18 +70,19 @@ class TrialRun {
 
  private:
   static bool never_stays_up(const RunResult& run) {
-    return run.violated && run.violated->check == kEventuallyUp.name;
+    return run.violated() && run.violated()->check == kEventuallyUp.name;
   }
 
   // False: a sweep would only show that the system file or a command is wrong.
   bool works(const RunResult& run) const {
     if (never_stays_up(run)) return false;
-    if (is_confirmed_ || (run.violated && run.violated->check == kAssertionsHold.name)) return true;
+    if (is_confirmed_ || (run.violated() && run.violated()->check == kAssertionsHold.name))
+      return true;
     // A signal has struck machine code: unlike an exception, that rarely comes of a wrong command.
     const std::vector<CodeAddress>& crash = run.failure_details.crash_stack;
     if (!crash.empty() && !crash.front().file.empty()) return true;
-    if (system_.has_client || !run.cannot_run.empty()) return false;
-    return !run.violated || is_answered_ || run.violated->check != AlwaysAlive::kAbout.name;
+    if (system_.has_client || !run.cannot_run().empty()) return false;
+    return !run.violated() || is_answered_ || run.violated()->check != AlwaysAlive::kAbout.name;
   }
 
   void see(const RunEvent& event) {
@@ -145,8 +146,8 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
   };
   // judge_end() has not excused the end of a process, or a program's own assertion has failed.
   const auto has_crashed = [](const RunResult& run) {
-    return run.has_ended_by_failure() && (run.violated->check == AlwaysAlive::kAbout.name ||
-                                          run.violated->check == kAssertionsHold.name);
+    return run.has_ended_by_failure() && (run.violated()->check == AlwaysAlive::kAbout.name ||
+                                          run.violated()->check == kAssertionsHold.name);
   };
   ValueSizes sizes;
   try {
@@ -161,7 +162,7 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
       if ((has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain))
         return {kLargeValueBytes, kMargin * bytes};
       if (run.has_ended_by_failure() && !plain.has_ended_by_failure() &&
-          !run.violated->check.starts_with("eventually_"))
+          !run.violated()->check.starts_with("eventually_"))
         sizes.mangled = kMargin * bytes;
       break;
     }

@@ -35,7 +35,8 @@ std::string way_of_ending(const std::string& sentence) {
 // All outages have one place, so only the logs can tell them apart. The place of a real crash lacks
 // the functions, as nothing unwinds its stack, and its last words may have a warning less.
 bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
-  const std::optional<Violated>&seen = real.result.violated, &wanted = simulated.result.violated;
+  const Violated* const seen = real.result.violated();
+  const Violated* const wanted = simulated.result.violated();
   if (!seen || !wanted || seen->check != wanted->check) return false;
   const LogLines alarms = alarms_of(simulated);
   const bool has_same_alarm = std::ranges::any_of(
@@ -52,7 +53,7 @@ bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
 
 void show_try(const PlainRun& simulated, const RealPlan& plan, const RealRun& run,
               reports::Confirmation& to) {
-  const Violated seen = run.result.violated.value_or(Violated());
+  const Violated seen = run.result.has_failed() ? *run.result.violated() : Violated();
   to.seen = seen.sentence;
   to.cycle = reports::cycle_text(seen.cycle);
   to.steps = steps_of(simulated, plan);
@@ -87,7 +88,7 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
                               const ConfirmOptions& options) {
   const Duration limit = kLongestTry + microseconds(2 * simulated.result.ended_at.us());
   const Time begin = real::real_now();
-  reports::Confirmation all{.has_failure = simulated.result.violated.has_value()};
+  reports::Confirmation all{.has_failure = simulated.result.has_failed()};
   const auto goes_on = [&] {
     if (options.tries > 0) return all.tries < options.tries;
     const bool searches = all.has_failure && all.confirmed == 0;
@@ -104,15 +105,15 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
     const RealRun run = make_real_run(kind, plan, limit, options.interrupted);
     has_started = has_started || run.has_started;
     if (!has_started && (all.tries > 0 || options.tries == 1))
-      throw CannotRun(run.result.cannot_run);
+      throw CannotRun(run.result.cannot_run());
     const bool confirms = has_same_damage(run, simulated);
-    if (all.tries++ == all.undecided || confirms || (run.result.violated && all.seen.empty()))
+    if (all.tries++ == all.undecided || confirms || (run.result.violated() && all.seen.empty()))
       show_try(simulated, plan, run, all);
     all.confirmed += confirms ? 1 : 0;
-    all.failed_otherwise += run.result.violated && !confirms ? 1 : 0;
+    all.failed_otherwise += run.result.violated() && !confirms ? 1 : 0;
     if (run.result.is_given_up()) {
       ++all.undecided;
-      all.reason = run.result.cannot_run;
+      all.reason = run.result.cannot_run();
       continue;
     }
     if (run.miss && all.missed.empty()) all.missed = words_of(simulated.system, *run.miss);

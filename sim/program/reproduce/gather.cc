@@ -69,10 +69,10 @@ std::vector<std::string> removed_files(const PlainRun& run) {
 
 void add_damage(const PlainRun& run, reports::BugReport& to) {
   for (const RecordedRun::Try& one : run.recorded.tries)
-    if (is_in_failure(run, one) && !one.turns.empty() && run.result.violated->cycle.empty() &&
+    if (is_in_failure(run, one) && !one.turns.empty() && run.result.violated()->cycle.empty() &&
         (one.asked.is_write() || !one.answer.empty()))
       to.requests.push_back(words_of(run.system, one));
-  if (!run.result.violated->missed_value.empty() || run.result.violated->requests.empty())
+  if (!run.result.violated()->missed_value.empty() || run.result.violated()->requests.empty())
     to.removed_files = removed_files(run);
   to.has_alarm = !alarms_of(run).empty();
   std::map<std::string, StartLogs> logs;
@@ -193,7 +193,7 @@ reports::BugReport bug_report_on(const ProgramKind& kind, const PlainRun& run,
                                  const reports::Confirmation& real, const ConfirmOptions& options) {
   const reports::ReplayResult story = replay(kind, run.scenario, run.scenario.seed);
   reports::BugReport report{.subject = subject_of(run.system), .real = real};
-  if (run.result.violated && !story.violations.empty()) {
+  if (run.result.violated() && !story.violations.empty()) {
     report.violation = story.violations.front();
     for (const About& check : kind.checks())
       if (check.name == report.violation->check) report.promise = check.sentence;

@@ -37,7 +37,7 @@ Simulated simulate(const ProgramKind& kind, const Scenario& scenario) {
     return false;
   };
   run_in_workers(1, job, take, worker_settings(kind, {}));
-  if (!run.result.cannot_run.empty()) throw CannotRun(run.result.cannot_run);
+  if (!run.result.cannot_run().empty()) throw CannotRun(run.result.cannot_run());
   return run;
 }
 
@@ -83,26 +83,26 @@ Scenario with_faults_in_time(const ProgramKind& kind, const Scenario& scenario) 
   constexpr std::int64_t kMostFurtherWrites = 4;
   constexpr std::uint64_t kSeeds = 8;
   const RunResult original = run_plainly(kind, scenario);
-  if (!original.violated || !has_late_fault(scenario, original)) return scenario;
+  if (!original.violated() || !has_late_fault(scenario, original)) return scenario;
   for (std::uint64_t seed = scenario.seed; seed < scenario.seed + kSeeds; ++seed)
     for (std::int64_t more = 1; more <= kMostFurtherWrites; more *= 2) {
       Scenario longer = scenario;
       longer.seed = seed;
       longer.workload.writes.min = longer.workload.writes.max += more;
       const RunResult run = run_plainly(kind, longer);
-      if (run.violated && !has_late_fault(longer, run) &&
-          is_same_failure(kind, scenario, *original.violated, *run.violated))
+      if (run.violated() && !has_late_fault(longer, run) &&
+          is_same_failure(kind, scenario, *original.violated(), *run.violated()))
         return longer;
     }
   return scenario;
 }
 
 Scenario with_plainest_faults(const ProgramKind& kind, Scenario scenario) {
-  const std::optional<Violated> original = run_plainly(kind, scenario).violated;
+  const std::optional<Violated> original = run_plainly(kind, scenario).violated();
   for (std::size_t nth = scenario.faults.size(); original && nth-- > 0;) {
     const std::optional<Scenario> plainer = with_plainer_fault(scenario, nth);
     const std::optional<Violated> failure =
-        plainer ? run_plainly(kind, *plainer).violated : std::nullopt;
+        plainer ? run_plainly(kind, *plainer).violated() : std::nullopt;
     if (failure && is_same_failure(kind, scenario, *original, *failure)) scenario = *plainer;
   }
   return scenario;
@@ -137,7 +137,7 @@ PlainRun plain_run(const ProgramKind& kind, const Scenario& given, std::uint64_t
 bool is_outage(const Violated& violated) { return violated.check == EventuallyServes::kAbout.name; }
 
 const RecordedRun::End* fatal_end_of(const PlainRun& run) {
-  const std::optional<Violated>& violated = run.result.violated;
+  const Violated* const violated = run.result.violated();
   if (!violated ||
       (violated->check != AlwaysAlive::kAbout.name && violated->check != kEventuallyUp.name))
     return nullptr;
@@ -153,8 +153,8 @@ LogLines alarms_of(const PlainRun& run) {
 }
 
 bool is_in_failure(const PlainRun& run, const RecordedRun::Try& one) {
-  return run.result.violated &&
-         std::ranges::count(run.result.violated->requests, one.asked.number) > 0;
+  return run.result.violated() &&
+         std::ranges::count(run.result.violated()->requests, one.asked.number) > 0;
 }
 
 }  // namespace quorate::sim::program

@@ -218,7 +218,7 @@ std::string head_of(const PlainRun& run, const reports::Script& script) {
   return "#!/bin/bash\n" + std::string(reports::kScriptMark) +
          ", which this script does not need. " +
          (script.needs_root ? "IT NEEDS ROOT, for a loop device.\n" : "It needs no root.\n") +
-         comment_of(reading::shown(run.result.violated->sentence, kLongestSentence)) +
+         comment_of(reading::shown(run.result.violated()->sentence, kLongestSentence)) +
          comment_of(
              "Exit code 1 shows this failure, 0 means that it has not happened, and 2 that a "
              "step went wrong. " +

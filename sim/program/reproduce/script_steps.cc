@@ -22,7 +22,7 @@ using RecordedCall = RecordedRun::Call;
 
 // The copy of `test`, or the `finally`, whose end is the failure.
 const RecordedRun::Command* failed_check_of(const PlainRun& run) {
-  const Violated& violated = *run.result.violated;
+  const Violated& violated = *run.result.violated();
   if (violated.check != kTestPasses.name && violated.check != kFinallyPasses.name) return nullptr;
   for (const RecordedRun::Command& one : run.recorded.commands)
     if (one.exit && one.exit->status != 0 && one.exit->at == violated.at) return &one;
@@ -145,7 +145,7 @@ class StepWriter {
   // Each register has a history of its own. Of any other workload all answers may be a part of the
   // contradiction, so fewer could make a sound history look like it.
   bool is_judged(const Try& one) const {
-    if (run_.result.violated->requests.empty()) return false;
+    if (run_.result.violated()->requests.empty()) return false;
     return !system_.has_registers() || std::ranges::any_of(recorded_.tries, [&](const Try& other) {
       return other.asked.key == one.asked.key && is_in_failure(run_, other);
     });
@@ -159,7 +159,7 @@ class StepWriter {
   }
 
   Time end_of_judged_requests() const {
-    Time end = run_.result.violated->requests.empty() ? Time::never() : Time();
+    Time end = run_.result.violated()->requests.empty() ? Time::never() : Time();
     for (const Try& one : recorded_.tries)
       if (is_in_failure(run_, one)) end = std::max(end, one.began);
     return end;
@@ -167,7 +167,7 @@ class StepWriter {
 
   void add_requests(const Life& life, std::vector<Item>& to) const {
     const Time end = end_of_judged_requests();
-    const std::string& check = run_.result.violated->check;
+    const std::string& check = run_.result.violated()->check;
     bool may_wait = check == "always_keeps_writes" || check.starts_with("eventually_");
     for (const Try* const one : telling_tries(recorded_)) {
       const bool is_open = has_no_answer(*one);
@@ -303,7 +303,7 @@ class StepWriter {
     for (const Strike& strike : strikes)
       if (const std::ptrdiff_t nth = last_before(items, strike); nth >= 0)
         items[nth].is_needed = true;
-    if (!items.empty() && run_.result.violated->requests.empty()) items.back().is_needed = true;
+    if (!items.empty() && run_.result.violated()->requests.empty()) items.back().is_needed = true;
     if (!way_.asks_all) std::erase_if(items, [](const Item& item) { return !item.is_needed; });
     return items;
   }
@@ -330,7 +330,7 @@ class StepWriter {
   // The checks at the end begin only then.
   void add_last_ready() {
     const std::optional<SystemCommand>& ready = system_.nodes.front().ready;
-    if (!ready || fatal_end_of(run_) != nullptr || is_outage(*run_.result.violated)) return;
+    if (!ready || fatal_end_of(run_) != nullptr || is_outage(*run_.result.violated())) return;
     add("await $WAIT run " + std::string(kDataOfScript) + ' ' + shell_.command(*ready));
     steps_.awaits_recovery = true;
     steps_.functions.insert("run");
@@ -471,7 +471,8 @@ class StepWriter {
     } else if (const RecordedRun::End* const end = fatal_end_of(run_)) {
       write_verdict_on(*end);
     } else {
-      steps_.verdict = is_outage(*run_.result.violated) ? outage_verdict() : R"([ -z "$differs" ])";
+      steps_.verdict =
+          is_outage(*run_.result.violated()) ? outage_verdict() : R"([ -z "$differs" ])";
       steps_.doubt = "[[ $answer != " + success_pattern(system_) + " ]]";
     }
   }
@@ -514,7 +515,7 @@ std::string success_pattern(const System& system) {
 }
 
 std::string obstacle_to_script(const PlainRun& run) {
-  if (!run.result.violated) return "the run has no failure";
+  if (!run.result.violated()) return "the run has no failure";
   if (run.system.nodes.size() > 1) return "the failure needs several machines";
   if (run.system.has_containers()) return "the programs are in images";
   if (run.recorded.lives.empty()) return "the node has never started";
@@ -525,12 +526,12 @@ std::string obstacle_to_script(const PlainRun& run) {
       return "a script can't make the folder " + folder + " for `files`";
   if (std::ranges::count(run.scenario.faults, FaultKind::upgrade, &FaultEntry::fault) > 0)
     return "a script can't make an upgrade";
-  const bool has_wrong_answer = !run.result.violated->requests.empty() &&
-                                run.result.violated->check != "always_answers_in_time";
+  const bool has_wrong_answer = !run.result.violated()->requests.empty() &&
+                                run.result.violated()->check != "always_answers_in_time";
   if (end != nullptr || failed_check_of(run) != nullptr || has_wrong_answer ||
-      (is_outage(*run.result.violated) && !run.recorded.tries.empty()))
+      (is_outage(*run.result.violated()) && !run.recorded.tries.empty()))
     return {};
-  return "a script can't make the check " + run.result.violated->check;
+  return "a script can't make the check " + run.result.violated()->check;
 }
 
 ScriptSteps script_steps(const PlainRun& run, const ScriptWay& way) {

@@ -74,7 +74,7 @@ Compared compare(void (*make_system)(Programs&),
       const RunResult plain = Runner(kind).run(scenario, whole.seed, options);
       one.copies += results[i].is_of_copy ? 1 : 0;
       if (plain.digest != results[i].digest || plain.faults != results[i].faults ||
-          plain.violated.has_value() != results[i].violated.has_value() || plain.digest == 0)
+          plain.has_failed() != results[i].has_failed() || plain.digest == 0)
         ++one.different;
     }
     return packed(one);

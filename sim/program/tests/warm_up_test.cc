@@ -25,7 +25,7 @@ TEST_CASE("warm-ups: one worker makes the trials and a run of every swarm") {
   for (const NamedScenario& swarm : kind.scenarios()) {
     Scenario scenario = read_scenario(kind.format(), swarm.text, swarm.name);
     kind.fit(scenario);
-    CHECK(run_one(kind, scenario, 1, {.checks_repeats = false}).cannot_run.empty());
+    CHECK(run_one(kind, scenario, 1, {.checks_repeats = false}).cannot_run().empty());
   }
   CHECK(workers == 1);
 }

@@ -25,8 +25,8 @@ TEST_CASE("workloads: one that a test has added serves programs") {
     programs.write_scenario(faults);
     const Scenario scenario = read_scenario(kind.format(), programs.text_of("s.json"), "s.json");
     const RunResult run = run_one(kind, scenario, 1, {.checks_repeats = false});
-    CHECK(run.cannot_run == "");
-    return run.violated.value_or(Violated{}).check;
+    CHECK(run.cannot_run() == "");
+    return (run.violated() ? run.violated()->check : "");
   };
   CHECK(verdict("") == "");
   CHECK(verdict(R"({"at_ms": 900, "fault": "crash", "node": "node-1"})") ==

@@ -40,7 +40,7 @@ class CourseRecorder final : public ClientListener {
       look();
     }
     runner_.end();
-    course_.violated = runner_.result().violated;
+    course_.violated = runner_.result().violated();
     if (course_.violated) return std::move(course_);
     for (std::uint32_t n = 1; n <= nodes_.size(); ++n) {
       const SimDisk& disk = runner_.world().disk(NodeId(n));

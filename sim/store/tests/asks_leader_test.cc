@@ -44,7 +44,7 @@ TEST_CASE("asks_leader: a client that follows the leader, is passed on at its fi
   std::int64_t passed_on = 0;
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     const Played followed = play(one_client(100), seed);
-    CHECK_FALSE(followed.outcome.violated);
+    CHECK_FALSE(followed.outcome.violated());
     CHECK(followed.outcome.answers.ok == 40);
     CHECK(followed.passed_on <= 1);
     passed_on += play(one_client(0), seed).passed_on;
@@ -62,7 +62,7 @@ TEST_CASE("asks_leader: a leader dies, the client goes over to the next one") {
   scenario.faults.push_back(crash);
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     const Played played = play(scenario, seed);
-    CHECK_FALSE(played.outcome.violated);
+    CHECK_FALSE(played.outcome.violated());
     CHECK(played.outcome.answers.ok == 40);
     CHECK(played.passed_on <= 2);
   }

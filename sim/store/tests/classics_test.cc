@@ -160,8 +160,8 @@ TEST_CASE("classics: each with its mistake, ends at the check that is there for 
     REQUIRE(mistake != nullptr);
     const Scenario scenario = read(std::string(row.scenario));
     const RunResult outcome = runner.run(scenario, scenario.seed, *mistake->rules);
-    REQUIRE(outcome.violated.has_value());
-    CHECK(outcome.violated->check == row.by);
+    REQUIRE(outcome.has_failed());
+    CHECK(outcome.violated()->check == row.by);
   }
 }
 

@@ -91,10 +91,10 @@ TEST_CASE("explore: a mistake, breaks with as few faults as it can, once written
     const Scenario read = read_scenario_text(write_scenario(explored.broken->scenario), "found");
     CHECK(read.about.find(tried.name) != std::string::npos);
     StoreRunner runner;
-    const auto again = runner.run(read, read.seed, *wrong.rules).violated;
+    const auto again = runner.run(read, read.seed, *wrong.rules).violated();
     REQUIRE(again);
     CHECK(again->sentence == explored.broken->violated.sentence);
-    CHECK_FALSE(runner.run(read, read.seed, sound_rules()).violated);
+    CHECK_FALSE(runner.run(read, read.seed, sound_rules()).violated());
   }
 }
 

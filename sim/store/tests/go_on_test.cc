@@ -54,11 +54,11 @@ TEST_CASE("go_on: with every mistake a run comes to an end, and its first violat
       const RunResult first = runner.run(swarm, seed, *mistake.rules);
       const RunResult whole = runner.run(swarm, seed, *mistake.rules, {.goes_on = true});
       INFO(mistake.name, " ", seed);
-      REQUIRE(first.violated.has_value() == whole.violated.has_value());
-      if (!first.violated) continue;
-      CHECK(first.violated->sentence == whole.violated->sentence);
+      REQUIRE(first.has_failed() == whole.has_failed());
+      if (!first.violated()) continue;
+      CHECK(first.violated()->sentence == whole.violated()->sentence);
       CHECK(whole.happenings >= first.happenings);
-      CHECK(whole.further_violations.size() < 30);
+      CHECK(whole.further_violations().size() < 30);
     }
   }
 }

@@ -23,8 +23,9 @@ Scenario story(const std::string& name) {
 std::string broken_clause(const Scenario& scenario, std::string_view mistake = {}) {
   const Rules& rules = mistake.empty() ? sound_rules() : *find_mistake(mistake)->rules;
   const RunResult outcome = StoreRunner().run(scenario, scenario.seed, rules);
-  if (!outcome.violated) return {};
-  return outcome.violated->clause.empty() ? outcome.violated->sentence : outcome.violated->clause;
+  if (!outcome.violated()) return {};
+  return outcome.violated()->clause.empty() ? outcome.violated()->sentence
+                                            : outcome.violated()->clause;
 }
 
 TEST_CASE("liveness: without a healthy majority no commit is owed, and the leader serves reads") {

@@ -27,7 +27,7 @@ struct Seen {
 
 Seen play(const Scenario& scenario) {
   const RunResult outcome = StoreRunner().run(scenario, 1, sound_rules());
-  return {outcome.violated ? outcome.violated->sentence : "", outcome.faults};
+  return {outcome.violated() ? outcome.violated()->sentence : "", outcome.faults};
 }
 
 constexpr const char* kOneLeads =
@@ -51,7 +51,7 @@ TEST_CASE("long waits: a record that is shipped again may wait for room in its s
   scenario.workload.operations[0].value.resize(300'000, 'v');
   StoreRunner runner;
   for (std::uint64_t seed = 0; seed < 20; ++seed)
-    CHECK_FALSE(runner.run(scenario, seed, sound_rules()).violated);
+    CHECK_FALSE(runner.run(scenario, seed, sound_rules()).violated());
 }
 
 TEST_CASE("long waits: a node that stands still with a request, has not forgotten it") {
@@ -112,7 +112,7 @@ TEST_CASE("long waits: a fault behind the append of a CAS, or in its record, str
   const Scenario damaged = three_nodes(kOneLeads, std::string(kSetThenCas) + R"("faults": [
       {"fault": "damage_disk", "at_ms": 290, "node": "node-2", "lsn": 3},
       {"fault": "crash", "at_ms": 300, "node": "node-2", "restart_after_ms": 50}])");
-  CHECK(!runner.run(damaged, 1, sound_rules()).violated);
+  CHECK(!runner.run(damaged, 1, sound_rules()).violated());
   CHECK(runner.probes().count(sometimes("follower_restored")) == 1);
 }
 

@@ -32,7 +32,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed = 1) {
 }
 
 std::string violation_of(const RunResult& outcome) {
-  return outcome.violated ? outcome.violated->sentence : "";
+  return outcome.violated() ? outcome.violated()->sentence : "";
 }
 
 }  // namespace
@@ -87,7 +87,7 @@ TEST_CASE("pipelined_sessions: a core that reads ahead of the writes in front, i
   std::string check;
   for (std::uint64_t seed = 0; seed < 200 && check.empty(); ++seed) {
     const RunResult outcome = runner.run(swarm, seed, *mistake->rules);
-    if (outcome.violated) check = outcome.violated->check;
+    if (outcome.violated()) check = outcome.violated()->check;
   }
   CHECK(check == "always_answers_in_order");
 }

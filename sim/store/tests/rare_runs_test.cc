@@ -12,7 +12,7 @@ using namespace quorate::sim;
 void passes(const char* text) {
   const Scenario scenario = read_scenario_text(text, "x.json");
   const RunResult outcome = StoreRunner().run(scenario, scenario.seed, sound_rules());
-  CHECK(outcome.violated.value_or(Violated()).sentence == "");
+  CHECK((outcome.violated() ? outcome.violated()->sentence : "") == "");
 }
 
 TEST_CASE("rare runs: damage is beyond the budget once the snapshot that covered it is lost") {

@@ -44,7 +44,7 @@ RunResult run(const Scenario& scenario, std::uint64_t seed = 1,
 std::string verdict(const Scenario& scenario, std::uint64_t seed = 1,
                     const Rules& rules = sound_rules()) {
   const RunResult outcome = run(scenario, seed, rules);
-  return outcome.violated ? outcome.violated->check + ": " + outcome.violated->sentence : "";
+  return outcome.violated() ? outcome.violated()->check + ": " + outcome.violated()->sentence : "";
 }
 
 std::string words(const RunResult& outcome) {
@@ -54,7 +54,7 @@ std::string words(const RunResult& outcome) {
       std::to_string(outcome.committed) + " " + std::to_string(outcome.nodes) + " " +
       std::to_string(outcome.answers.ok) + " " + std::to_string(outcome.answers.timeout) + " " +
       std::to_string(outcome.answers.error) + " " + std::to_string(outcome.answers.lost);
-  if (outcome.violated) text += " " + outcome.violated->check + " " + outcome.violated->sentence;
+  if (outcome.violated()) text += " " + outcome.violated()->check + " " + outcome.violated()->sentence;
   return text;
 }
 
@@ -124,7 +124,7 @@ TEST_CASE("run: played by hand, is the same as played at once") {
 
 TEST_CASE("run: five records, are all written, and nothing is wrong") {
   const RunResult outcome = run(five());
-  CHECK_FALSE(outcome.violated);
+  CHECK_FALSE(outcome.violated());
   CHECK((outcome.answers.ok == 5 && outcome.committed == 5 && outcome.nodes == 3));
   CHECK((outcome.faults == 0 && outcome.ended_at > Time() && outcome.happenings > 50));
 }
@@ -133,16 +133,16 @@ TEST_CASE("run: the general swarm, is sound for hundreds of seeds") {
   StoreRunner runner;
   for (std::uint64_t seed = 0; seed < some_of(500u); ++seed) {
     const RunResult outcome = runner.run(general_swarm(), seed, sound_rules());
-    REQUIRE_MESSAGE(!outcome.violated, "seed ", seed, ": ", outcome.violated->sentence);
+    REQUIRE_MESSAGE(!outcome.violated(), "seed ", seed, ": ", outcome.violated()->sentence);
   }
 }
 
 TEST_CASE("run: a mistake, is called by the name of the check, in a sentence, with its time") {
   const RunResult outcome = run(five(), 1, mistake("ok_before_quorum"));
-  REQUIRE(outcome.violated);
-  CHECK(outcome.violated->check == "always_ok_is_on_quorum");
-  CHECK(outcome.violated->sentence.find("LSN=1") != std::string::npos);
-  CHECK(outcome.violated->at == outcome.ended_at);
+  REQUIRE(outcome.violated());
+  CHECK(outcome.violated()->check == "always_ok_is_on_quorum");
+  CHECK(outcome.violated()->sentence.find("LSN=1") != std::string::npos);
+  CHECK(outcome.violated()->at == outcome.ended_at);
 }
 
 TEST_CASE(
@@ -152,9 +152,9 @@ TEST_CASE(
   };
   StoreRunner runner;
   const RunResult outcome = runner.run(five(), 1, Breaks());
-  REQUIRE(outcome.violated);
-  CHECK(outcome.violated->check == "invariant");
-  CHECK(outcome.violated->sentence.find("it broke") != std::string::npos);
+  REQUIRE(outcome.violated());
+  CHECK(outcome.violated()->check == "invariant");
+  CHECK(outcome.violated()->sentence.find("it broke") != std::string::npos);
   CHECK(words(runner.run(five(), 1, sound_rules())) == words(run(five())));
 }
 
@@ -170,8 +170,8 @@ TEST_CASE("run: a cluster that doesn't recover, is told what it waits for") {
   // Past the follower's hanging up.
   const RunResult whole =
       StoreRunner().run(scenario, 1, mistake("forgets_missed_records"), {.goes_on = true});
-  REQUIRE_FALSE(whole.further_violations.empty());
-  const Violated& last = whole.further_violations.back();
+  REQUIRE_FALSE(whole.further_violations().empty());
+  const Violated& last = whole.further_violations().back();
   const std::string said = last.check + ": " + last.sentence;
   CHECK_MESSAGE(
       said.starts_with("eventually_converges: the cluster has not recovered within 100 ms "
@@ -184,10 +184,10 @@ TEST_CASE("run: a follower that is down for good, is not waited for") {
   scenario.cluster.followers = {4, 4};
   scenario.faults = {fault(FaultKind::crash, "follower-3", 0)};
   const RunResult outcome = run(scenario);
-  CHECK((!outcome.violated && outcome.answers.ok == 5));
+  CHECK((!outcome.violated() && outcome.answers.ok == 5));
   scenario.faults.push_back(fault(FaultKind::crash, "follower-2", 0));  // now there is no quorum
   const RunResult none = run(scenario);
-  CHECK((!none.violated && none.answers.ok == 0 && none.committed == 0));
+  CHECK((!none.violated() && none.answers.ok == 0 && none.committed == 0));
 }
 
 TEST_CASE("run: a record whose ship was withheld with one that the disk refused, is shipped") {
@@ -215,7 +215,7 @@ TEST_CASE("run: writes that were all over before the last fault, are followed by
     scenario.workload.reads_percent = reads_percent;
     scenario.faults = {fault(FaultKind::cut, "follower-1", ms)};
     const RunResult outcome = run(scenario);
-    CHECK_FALSE(outcome.violated);
+    CHECK_FALSE(outcome.violated());
     return outcome.answers.ok;
   };
   CHECK(ok_with_cut_at(1) == 5);
@@ -227,7 +227,7 @@ TEST_CASE("run: an empty workload, is over as soon as the cluster stands") {
   Scenario scenario = five();
   scenario.workload.writes = {0, 0};
   const RunResult outcome = run(scenario);
-  CHECK((!outcome.violated && outcome.answers.ok == 0 &&
+  CHECK((!outcome.violated() && outcome.answers.ok == 0 &&
          outcome.ended_at < Time() + milliseconds(50)));
 }
 
@@ -235,7 +235,7 @@ TEST_CASE("run: a client that only reads, comes to an end") {
   Scenario scenario = five();
   scenario.workload.reads_percent = 100;
   const RunResult outcome = run(scenario);
-  CHECK((!outcome.violated && outcome.answers.ok == 5 && outcome.committed == 0));
+  CHECK((!outcome.violated() && outcome.answers.ok == 5 && outcome.committed == 0));
 }
 
 TEST_CASE("run: values that are alike or empty, never raise a false alarm") {
@@ -245,7 +245,7 @@ TEST_CASE("run: values that are alike or empty, never raise a false alarm") {
     scenario.workload.keys = {1, 1};
     for (std::uint64_t seed = 0; seed < 300; ++seed) {
       const RunResult outcome = run(scenario, seed);
-      CHECK_MESSAGE(!outcome.violated, seed);
+      CHECK_MESSAGE(!outcome.violated(), seed);
     }
   }
 }
@@ -260,9 +260,9 @@ TEST_CASE("run: one that goes on for ever, is stopped and called by its name" *
   wake.by_us = 1;
   scenario.faults = {fault(FaultKind::crash, "follower-1", 0), wake};
   const RunResult outcome = run(scenario);
-  REQUIRE(outcome.violated);
-  CHECK(outcome.violated->check == "invariant");
-  CHECK(outcome.violated->sentence.starts_with("the run has not ended after 20,000,000 events"));
+  REQUIRE(outcome.violated());
+  CHECK(outcome.violated()->check == "invariant");
+  CHECK(outcome.violated()->sentence.starts_with("the run has not ended after 20,000,000 events"));
   CHECK(outcome.happenings == Runner::kMostHappenings + 1);
 }
 
@@ -379,7 +379,7 @@ TEST_CASE("run: a leader that has no room for its first generation when it is ba
   scenario.faults = {crash, full};
   const Narrated told(scenario);
   const RunResult& outcome = told.outcome;
-  CHECK((!outcome.violated && outcome.answers.ok == 1));
+  CHECK((!outcome.violated() && outcome.answers.ok == 1));
   CHECK(told.lines_with("leader: enters generation 1") == 2);  // the first one was lost
   CHECK(told.lines_with("leader: the disk is full") == 1);
   CHECK(told.lines_with("leader: starts with ") == 3);
@@ -415,7 +415,7 @@ TEST_CASE("run: nodes that gather, have one turn for all that comes at one time"
     }
     runner.end();
     const RunResult outcome = runner.result();
-    CHECK((!outcome.violated && outcome.answers.ok == 5));
+    CHECK((!outcome.violated() && outcome.answers.ok == 5));
     CHECK((again > 0) == (percent == 0));
   }
 }
@@ -434,7 +434,7 @@ TEST_CASE("run: a leader that has answered 1 MiB of reads for others, answers it
   asked.push_back({1500, 3, OperationKind::get, "a", ""});
   asked.back().node = "node-1";
   const RunResult outcome = run(scenario);
-  CHECK((!outcome.violated && outcome.answers.ok == asked.size()));
+  CHECK((!outcome.violated() && outcome.answers.ok == asked.size()));
 }
 
 // ---- damage at rest: within the budget the cluster is live, beyond it it may refuse for ever
@@ -465,7 +465,7 @@ TEST_CASE("run: damage beyond the budget, may be refused for ever, loudly") {
   const Scenario scenario = damaged({"leader", "follower-1", "follower-2"});
   const Narrated told(scenario);
   const RunResult& outcome = told.outcome;
-  CHECK_MESSAGE(!outcome.violated, (outcome.violated ? outcome.violated->sentence : ""));
+  CHECK_MESSAGE(!outcome.violated(), (outcome.violated() ? outcome.violated()->sentence : ""));
   CHECK((outcome.answers.ok == 3 && outcome.answers.error == 1));  // who asks is told LOADING
   for (const std::string node : {"leader", "follower-1", "follower-2"})
     CHECK(told.lines_with(node + ": CORRUPTION") == 1);
@@ -476,19 +476,19 @@ TEST_CASE("run: damage within the budget, must be mended, and in time") {
   for (const std::string node : {"leader", "follower-1"}) {
     Scenario scenario = damaged({node});
     const RunResult outcome = run(scenario);
-    CHECK((!outcome.violated && outcome.answers.ok == 4));
+    CHECK((!outcome.violated() && outcome.answers.ok == 4));
     scenario.workload.operations.pop_back();
     scenario.recover_within_ms = 1;  // which nobody can keep
     const RunResult late = run(scenario);
-    REQUIRE(late.violated);
-    CHECK((late.violated->check == "eventually_converges" && late.violated->clause == "L1"));
-    CHECK(late.violated->sentence.find(node) != std::string::npos);
+    REQUIRE(late.violated());
+    CHECK((late.violated()->check == "eventually_converges" && late.violated()->clause == "L1"));
+    CHECK(late.violated()->sentence.find(node) != std::string::npos);
   }
 }
 
 TEST_CASE("run: two followers damaged at once, are beyond the budget, and mended all the same") {
   const RunResult outcome = run(damaged({"follower-1", "follower-2"}));
-  CHECK((!outcome.violated && outcome.answers.ok == 4));
+  CHECK((!outcome.violated() && outcome.answers.ok == 4));
 }
 
 // ---- as a result
@@ -508,7 +508,7 @@ TEST_CASE("replay: a sound run, has all that a report wants to know") {
 
 TEST_CASE("replay: a violation, has its last lines and the command that shows it again") {
   std::uint64_t seed = 0;
-  while (!run(general_swarm(), seed, mistake("ok_at_deadline")).violated) ++seed;
+  while (!run(general_swarm(), seed, mistake("ok_at_deadline")).violated()) ++seed;
   const reports::ReplayResult result = replay(store_with("ok_at_deadline"), general_swarm(), seed);
   REQUIRE(result.violations.size() == 1);
   const reports::Violation& violation = result.violations[0];

@@ -50,9 +50,9 @@ bool is_swarm(const std::string& name) { return name.find("_swarm") != std::stri
 std::string verdict(StoreRunner& runner, const Scenario& scenario, std::uint64_t seed,
                     const Rules& rules = sound_rules()) {
   const RunResult outcome = runner.run(scenario, seed, rules);
-  if (!outcome.violated) return "passed";
-  return "seed " + std::to_string(seed) + ": " + outcome.violated->check + ": " +
-         outcome.violated->sentence;
+  if (!outcome.violated()) return "passed";
+  return "seed " + std::to_string(seed) + ": " + outcome.violated()->check + ": " +
+         outcome.violated()->sentence;
 }
 
 // ---- which mistakes must a scenario catch, whatever its other merits?
@@ -142,7 +142,7 @@ constexpr std::uint64_t kSeedsForAMistake = 200;
 std::optional<std::uint64_t> first_seed_that_catches(const Scenario& scenario, const Rules& rules) {
   StoreRunner runner;
   for (std::uint64_t seed = 0; seed < kSeedsForAMistake; ++seed)
-    if (runner.run(scenario, seed, rules).violated) return seed;
+    if (runner.run(scenario, seed, rules).violated()) return seed;
   return {};
 }
 

@@ -35,7 +35,7 @@ Seen play(const Scenario& scenario) {
   StoreRunner runner;
   const RunResult outcome = runner.run(scenario, 1, sound_rules());
   return {outcome.answers, runner.probes().count(sometimes("dropped_session_refused")),
-          outcome.violated ? outcome.violated->sentence : ""};
+          outcome.violated() ? outcome.violated()->sentence : ""};
 }
 
 }  // namespace
@@ -64,7 +64,7 @@ TEST_CASE("sessions: a core that begins dropped ones anew, leaves a state nobody
   std::string check;
   for (std::uint64_t seed = 0; seed < 40 && check.empty(); ++seed) {
     const RunResult outcome = runner.run(swarm, seed, *mistake->rules);
-    if (outcome.violated) check = outcome.violated->check;
+    if (outcome.violated()) check = outcome.violated()->check;
   }
   CHECK(check == "eventually_converges");
 }

@@ -37,7 +37,7 @@ const Rules& rules_with(std::string_view mistake) {
 std::uint64_t broken_seed(const Scenario& swarm, const Rules& rules) {
   StoreRunner runner;
   std::uint64_t seed = 0;
-  while (!runner.run(swarm, seed, rules).violated) REQUIRE(++seed < 10'000);
+  while (!runner.run(swarm, seed, rules).violated()) REQUIRE(++seed < 10'000);
   return seed;
 }
 
@@ -83,11 +83,11 @@ TEST_CASE("shrink: a run of a swarm, breaks the same with a fraction of it, once
 
     const Scenario read = read_scenario_text(write_scenario(shrunk->scenario), "smaller.json");
     StoreRunner runner;
-    const auto again = runner.run(read, read.seed, rules).violated;
+    const auto again = runner.run(read, read.seed, rules).violated();
     REQUIRE(again);
     CHECK(again->check == shrunk->violated.check);
-    CHECK(again->check == runner.run(swarm, seed, rules).violated->check);
-    CHECK_FALSE(runner.run(read, read.seed, sound_rules()).violated);
+    CHECK(again->check == runner.run(swarm, seed, rules).violated()->check);
+    CHECK_FALSE(runner.run(read, read.seed, sound_rules()).violated());
   }
 }
 
@@ -180,8 +180,8 @@ TEST_CASE("shrink: what a mistake breaks, is not broken without it in the end ei
   const auto shrunk = shrink(StoreKind(rules), scenario, 1);
   REQUIRE(shrunk);
   StoreRunner runner;
-  CHECK(runner.run(shrunk->scenario, shrunk->scenario.seed, rules).violated);
-  CHECK_FALSE(runner.run(shrunk->scenario, shrunk->scenario.seed, sound_rules()).violated);
+  CHECK(runner.run(shrunk->scenario, shrunk->scenario.seed, rules).violated());
+  CHECK_FALSE(runner.run(shrunk->scenario, shrunk->scenario.seed, sound_rules()).violated());
 }
 
 TEST_CASE("shrink: requests that are written down, are left out one by one") {
@@ -207,7 +207,7 @@ TEST_CASE("shrink: interrupted, has what it has found so far") {
   REQUIRE(shrunk);
   CHECK(steps == 2);
   StoreRunner runner;
-  CHECK(runner.run(shrunk->scenario, shrunk->scenario.seed, rules).violated);
+  CHECK(runner.run(shrunk->scenario, shrunk->scenario.seed, rules).violated());
 }
 
 }  // namespace shrink_test

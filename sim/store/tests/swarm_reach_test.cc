@@ -43,7 +43,7 @@ TEST_CASE("swarm reach: an LSN that is kept in 16 or 32 bits is caught in either
       const Scenario swarm = swarm_for(profile);
       const NarrowAcks narrow(width);
       std::uint64_t seed = 0;
-      while (seed < kSeeds && !runner.run(swarm, seed, narrow).violated) ++seed;
+      while (seed < kSeeds && !runner.run(swarm, seed, narrow).violated()) ++seed;
       CHECK_MESSAGE(seed < kSeeds, to_text(profile), " with ", width, " bits");
     }
 }
@@ -55,7 +55,7 @@ TEST_CASE("swarm reach: a sound store passes under faults, wherever its log begi
       const Scenario scenario = beginning_at(profile, first);
       for (std::uint64_t seed = 0; seed < 40; ++seed) {
         const RunResult result = runner.run(scenario, seed, sound_rules());
-        REQUIRE(result.violated.value_or(Violated()).sentence == "");
+        REQUIRE((result.violated() ? result.violated()->sentence : "") == "");
         CHECK(result.committed >= static_cast<std::uint64_t>(first));
       }
     }

@@ -94,7 +94,7 @@ struct WrongOnce : Rules {
 std::uint64_t least_broken(const Scenario& scenario, std::string_view name, std::uint64_t last) {
   StoreRunner runner;
   for (std::uint64_t seed = 0; seed <= last; ++seed)
-    if (runner.run(scenario, seed, mistake(name)).violated) return seed;
+    if (runner.run(scenario, seed, mistake(name)).violated()) return seed;
   return last + 1;
 }
 
@@ -207,7 +207,7 @@ TEST_CASE("sweep: told to keep going, it plays all, counts all and still reports
   std::uint64_t broken = 0;
   StoreRunner runner;
   for (std::uint64_t seed = 0; seed < 300; ++seed)
-    broken += runner.run(general_swarm(), seed, mistake("counts_crc_failure")).violated ? 1 : 0;
+    broken += runner.run(general_swarm(), seed, mistake("counts_crc_failure")).violated() ? 1 : 0;
   REQUIRE(broken > 3);
   for (const int jobs : {1, 2, 5}) {
     const reports::SweepResult result = Swept(general_swarm())

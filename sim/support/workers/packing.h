@@ -3,7 +3,7 @@
 // Both ends are the same program, so there is no format to keep. A struct that can't be copied as
 // bytes lists its members once, for both directions:
 //
-//   void members(auto& each, Thing& thing) { each(thing.name, thing.parts); }
+//   void members(auto& each, Thing& thing) { each.all_of(thing, thing.name, thing.parts); }
 #pragma once
 
 #include <cstring>
@@ -14,6 +14,8 @@
 #include <type_traits>
 #include <vector>
 
+#include <utility>
+#include <variant>
 #include "core/base/check.h"
 
 namespace quorate::sim {
@@ -28,9 +30,25 @@ class Packing {
   void operator()(Values&... values) {
     (one(values), ...);
   }
+  // Does not compile unless `values` are all the members of the aggregate, in their order.
+  template <class Aggregate, class... Values>
+  void all_of(Aggregate&, Values&... values) {
+    static_assert(kInitializes<Aggregate, Values...>, "list the members in their order");
+    static_assert(!kLeavesMember<Aggregate, Values...>, "a member is missing from the list");
+    (one(values), ...);
+  }
   std::string take() { return std::move(packed_); }
 
  private:
+  template <class Aggregate, class... Values>
+  static constexpr bool kInitializes = requires(Values&... values) {
+    Aggregate{values...};
+  };
+  template <class Aggregate, class... Values>
+  static constexpr bool kLeavesMember = requires(Values&... values) {
+    Aggregate{values..., {}};
+  };
+
   void raw(void* at, std::size_t size) {
     if (size == 0) return;
     if (!unpacks_) return void(packed_.append(static_cast<const char*>(at), size));
@@ -45,7 +63,9 @@ class Packing {
 
   template <class Value>
   void one(Value& value) {
-    if constexpr (std::is_trivially_copyable_v<Value>)
+    if constexpr (std::is_empty_v<Value>)
+      return;
+    else if constexpr (std::is_trivially_copyable_v<Value>)
       raw(&value, sizeof(value));
     else
       members(*this, value);
@@ -66,6 +86,13 @@ class Packing {
   void one(std::optional<Value>& value) {
     if (count(value ? 1 : 0) == 0) return;
     one(value ? *value : value.emplace());
+  }
+  template <class... Alternatives>
+  void one(std::variant<Alternatives...>& value) {
+    const std::size_t index = count(value.index());
+    std::size_t nth = 0;
+    if (unpacks_) ((nth++ == index ? void(value = Alternatives()) : void()), ...);
+    std::visit([this](auto& alternative) { this->one(alternative); }, value);
   }
   template <class Key, class Value>
   void one(std::map<Key, Value>& map) {
