@@ -21,6 +21,7 @@
 #include "reports/model/other_run.h"
 #include "reports/model/promise_evidence.h"
 #include "reports/model/why_result.h"
+#include "reports/model/short_story.h"
 
 namespace quorate::reports {
 
@@ -118,6 +119,8 @@ struct ReplayResult {
   std::optional<Confirmation> real = {};
   std::optional<OtherRun> other_run = {};  // of a kept failure
   std::vector<FaultNotice> notices = {};
+  // Of its first violation. In a sweep it may tell of a shrunk copy of the run.
+  std::optional<ShortStory> short_story = {};
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

@@ -85,7 +85,8 @@ class Packing {
   template <class Value>
   void one(std::optional<Value>& value) {
     if (count(value ? 1 : 0) == 0) return;
-    one(value ? *value : value.emplace());
+    if (!value) value = Value();
+    one(*value);
   }
   template <class... Alternatives>
   void one(std::variant<Alternatives...>& value) {

@@ -1,0 +1,31 @@
+// A failure on one screen: the few events of a run that show its cause.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace quorate::reports {
+
+struct ShortStory {
+  static constexpr std::size_t kMostRows = 14;
+
+  struct Row {
+    std::int64_t at_us = 0;
+    std::string who;  // a node or a client; empty for a fault of several nodes
+    std::string what;
+    std::uint64_t event = 0;  // its number in the run
+    bool is_fault = false;
+  };
+
+  std::vector<Row> rows;
+  std::string sentence = {};  // of this run's violation
+  std::string cause = {};     // "not synced"; empty: it is not known
+  std::string replay = {};    // the command that repeats this very run
+  // Both are empty unless the run is a shrunk one.
+  std::string shrunk_to = {};  // "1 write and 1 fault"
+  std::string steps = {};      // that lead to it from the original run: the value of --shrunk
+};
+
+}  // namespace quorate::reports
