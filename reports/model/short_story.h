@@ -6,10 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "reports/model/clue.h"
+#include "reports/model/cycle.h"
+
 namespace quorate::reports {
 
 struct ShortStory {
-  static constexpr std::size_t kMostRows = 14;
+  static constexpr std::size_t kMostRows = 12;
 
   struct Row {
     std::int64_t at_us = 0;
@@ -26,6 +29,11 @@ struct ShortStory {
   // Both are empty unless the run is a shrunk one.
   std::string shrunk_to = {};  // "1 write and 1 fault"
   std::string steps = {};      // that lead to it from the original run: the value of --shrunk
+  // As in Violation, but of this run.
+  std::vector<std::string> stack = {};
+  Cycle cycle = {};
+  std::vector<Clue> waits = {};
+  std::vector<Clue> holds = {};
 };
 
 }  // namespace quorate::reports
