@@ -171,8 +171,7 @@ struct ListedScenario {
 struct ScenariosResult {
   std::string folder;  // of their files; empty: they are built in
   std::vector<ListedScenario> scenarios;
-  std::string program = "quorate";  // that runs them
-  std::string arguments = {};       // that name the nodes, with a space before each
+  std::string first_replay = {};  // the command that runs the first of them
   std::size_t excerpt_of = 0;       // how many there are, if only one screen is to be shown
 };
 

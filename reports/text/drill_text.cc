@@ -1,5 +1,6 @@
 #include "reports/text/drill_text.h"
 
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::reports {
@@ -40,7 +41,8 @@ std::string drills_text(const SweepResult& sweep, bool has_all_commands) {
   for (const Drill& drill : sweep.drills) {
     text += (text.empty() ? "\ndrills  " : "        ") +
             printable(event_of(drill) + ": " + outcome_of(drill)) + '\n';
-    if (drill.is_missed() || has_all_commands) text += "          " + printable(drill.repro) + '\n';
+    if (drill.is_missed() || has_all_commands)
+      text += "          " + shown_command(drill.repro) + '\n';
   }
   return text;
 }

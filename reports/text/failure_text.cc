@@ -1,6 +1,7 @@
 #include "reports/text/failure_text.h"
 
 #include "reports/text/violation_text.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -16,7 +17,7 @@ std::vector<std::string> named_runs(const SweepResult& sweep, GivenUp SweptScena
     for (const GivenUp::Run& run : runs.named)
       texts.push_back(printable(scenario.file + ", seed " + std::to_string(run.seed) + ": " +
                                 before_reason + run.reason) +
-                      "\n    " + printable(run.repro) +
+                      "\n    " + shown_command(run.repro) +
                       (run.waits.empty() ? "" : '\n' + waits_text(run.waits)));
     if (!runs.named.empty() && runs.runs > runs.named.size())
       texts.push_back(printable(scenario.file) + ": and " + grouped(runs.runs - runs.named.size()) +

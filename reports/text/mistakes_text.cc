@@ -7,6 +7,7 @@
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 namespace {
@@ -128,7 +129,7 @@ std::string example_of(const MistakesResult& mistakes) {
   for (const MistakeResult& mistake : mistakes.mistakes)
     if (mistake.found_after_seeds && !mistake.repro.empty())
       return "\nTo see one of them, " + printable(mistake.name) + ":\n  " +
-             printable(mistake.repro) + '\n';
+             shown_command(mistake.repro) + '\n';
   return {};
 }
 

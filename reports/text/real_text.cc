@@ -2,6 +2,7 @@
 #include "reports/text/text_report.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/words.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 
@@ -82,7 +83,7 @@ void write_text(std::ostream& out, const RealReplayResult& replay, TextOptions o
   text += faults_of(replay);
   if (replay.plays > 0) text += compared(replay);
   for (const std::string& note : replay.notes) text += "\n" + note + "\n";
-  text += "\nthe same run in the simulator: " + replay.simulated + "\n";
+  text += "\nthe same run in the simulator: " + shown_command(replay.simulated) + "\n";
   put(out, text);
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "reports/model/test_outcome.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -127,7 +128,7 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
     lines.insert(lines.begin(), std::move(line));
   for (std::string& line : circumstances_of(first)) lines.push_back(std::move(line));
   lines.resize(std::min(lines.size(), kMostLinesOfFailure - 2));
-  lines.push_back(failure.first->repro);
+  lines.push_back(shown_command(failure.first->repro));
 
   std::string text = head + printable(first.sentence) + '\n';
   for (const std::string& line : lines) text += "    " + printable(line) + '\n';

@@ -8,6 +8,7 @@
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 namespace {
@@ -96,9 +97,7 @@ void write_text(std::ostream& out, const ScenariosResult& listed, TextOptions op
   std::string text = listed.excerpt_of > 0 ? excerpt_text(listed, options.columns)
                                            : full_list_text(listed, options.columns);
   if (!listed.scenarios.empty())
-    text += "Run one by its name:\n  " + shell_word(printable(listed.program)) + " replay " +
-            shell_word(printable(listed.scenarios.front().name)) + printable(listed.arguments) +
-            '\n';
+    text += "Run one by its name:\n  " + shown_command(listed.first_replay) + '\n';
   put(out, text);
 }
 

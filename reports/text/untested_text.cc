@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -13,7 +14,7 @@ std::string unshown_text(const std::string& sentence, const UnshownMistake& unsh
                          std::size_t columns) {
   std::string text = '\n' + wrapped(sentence, 0, columns);
   if (!unshown.shown_by.empty())
-    text += "A run that shows it:\n  " + printable(unshown.shown_by) + '\n';
+    text += "A run that shows it:\n  " + shown_command(unshown.shown_by) + '\n';
   return text;
 }
 

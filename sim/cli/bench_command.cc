@@ -14,12 +14,14 @@
 #include "sim/store/real/bench.h"
 #include "sim/support/system/temp_folder.h"
 #include "sim/support/text/words.h"
+#include "sim/cli/subject.h"
 
 namespace quorate::cli {
 
 namespace {
 
 struct BenchArguments {
+  SubjectOptions subject;
   BenchPlan plan;
   bool json = false;
   bool real = false;
@@ -87,13 +89,33 @@ int bench_real(const BenchArguments& options) {
   }
 }
 
+int run_bench(const BenchArguments& options) {
+  const Subject subject = identify_subject(options.subject);
+  if (std::holds_alternative<Store>(subject))
+    return options.real ? bench_real(options) : bench_simulated(options);
+  if (options.real) throw UsageError("--real measures only the built-in store");
+#if QUORATE_RUNS_PROGRAMS
+  const std::unique_ptr<sim::NodeKind> programs = load_subject(subject);
+  const WaitProgress progress(options.json);
+  const auto result = sim::program::bench_system(*programs, [&](const std::string& line) {
+    end_progress();
+    if (!options.json) complain(line);
+  });
+  end_progress();
+  return show(options, result);
+#else
+  return refuse_programs();
+#endif
+}
+
 }  // namespace
 
 void add_bench(Program& program) {
   Command& command =
       program.add("bench", "Measure how fast a system of programs runs, or the built-in store");
-  auto& options = command.arguments<BenchArguments>();
+  auto& options = command.calls<BenchArguments>(run_bench);
   command.add("--json", &options.json, "print one JSON object");
+  command.group("Real processes");
   command.add("--real", &options.real,
               "measure a real cluster of the store on loopback, beside plain processes");
   command.add("--seconds", &options.seconds, "the length of each round in seconds (default: 1)")
@@ -111,26 +133,8 @@ void add_bench(Program& program) {
       .add("--folder", &options.folder,
            "write the logs to this folder, to measure its disk (default: $TMPDIR or /tmp)")
       .needs("--real");
-  command.action = [&options] {
-    return options.real ? bench_real(options) : bench_simulated(options);
-  };
+  add_system_options(command, options.subject);
+  add_system_argument(command, options.subject);
 }
-
-#if QUORATE_RUNS_PROGRAMS
-void add_system_bench(Program& program, const sim::NodeKind& programs) {
-  Command& command = program.add("bench", "Measure how fast a system of programs runs, and why");
-  auto& options = command.arguments<BenchArguments>();
-  command.add("--json", &options.json, "print one JSON object");
-  command.action = [&] {
-    const WaitProgress progress(options.json);
-    const auto result = sim::program::bench_system(programs, [&](const std::string& line) {
-      end_progress();
-      if (!options.json) complain(line);
-    });
-    end_progress();
-    return show(options, result);
-  };
-}
-#endif
 
 }  // namespace quorate::cli

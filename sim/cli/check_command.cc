@@ -43,7 +43,7 @@ auto progress_of_check(std::uint64_t keys) {
   };
 }
 
-int run(const CheckArguments& options) {
+int run_check(const CheckArguments& options) {
   std::optional<std::string> initial;
   if (options.initial != kNoInitial) initial = typed_value(options.initial, "--initial");
   std::optional<OutFile> page = page_file(options.page, {options.file});
@@ -67,7 +67,7 @@ int run(const CheckArguments& options) {
 void add_check(Program& program) {
   Command& command =
       program.add("check", "Check a recorded history of registers, transactions or a log");
-  auto& options = command.arguments<CheckArguments>();
+  auto& options = command.calls<CheckArguments>(run_check);
   command
       .add("FILE", &options.file,
            "the history (JSON, EDN, Jepsen's text; gzip), or - for standard input")
@@ -100,7 +100,6 @@ void add_check(Program& program) {
       "as they are, and so are Porcupine's. histories.md in the manual has the details.\n"
       "Exit codes: 0 passed; 1 violated; 2 bad input; 4 undecided: the search was given\n"
       "up, or answers are missing.";
-  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

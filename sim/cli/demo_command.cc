@@ -8,13 +8,13 @@
 #include "core/protocol/facts.h"
 #include "reports/formats/json_report.h"
 #include "sim/cli/commands.h"
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/scenario/scenario_names.h"
 #include "sim/store/real/errors.h"
 #include "sim/store/real/failover_demo.h"
 #include "sim/store/real/lesson_demo.h"
 #include "sim/support/text/wording.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::cli {
 
@@ -84,10 +84,10 @@ std::string last_lines(const reports::DemoResult& result) {
            ", which was never confirmed, is in no log";
   else
     end += std::to_string(result.writes.size()) + " records committed with quorum";
-  return end + "\n\nsame run in the simulator: " + as_typed(result.simulated) + "\n";
+  return end + "\n\nsame run in the simulator: " + reports::shown_command(result.simulated) + "\n";
 }
 
-int run(const DemoArguments& options) {
+int run_demo(const DemoArguments& options) {
   const DemoPlan plan = plan_of(options);
   // Once is enough: it cleans up and ends at once. The second of an impatient shell must not keep
   // it from that.
@@ -124,7 +124,7 @@ int run(const DemoArguments& options) {
 void add_demo(Program& program) {
   Command& command =
       program.add("demo", "Run the lesson on quorums with real processes on loopback");
-  auto& options = command.arguments<DemoArguments>();
+  auto& options = command.calls<DemoArguments>(run_demo);
   command.add("--writes", &options.plan.writes, "number of records to write (default: 5)")
       .within(1, 10'000);
   command
@@ -151,7 +151,6 @@ void add_demo(Program& program) {
       "A write waits up to 1000 ms for its quorum.\n"
       "No process, file or port is left behind.\n"
       "Exit codes: 0 success; 1 unexpected result; 2 bad input; 130 interrupted.";
-  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

@@ -6,12 +6,12 @@
 #include "sim/cli/client_skeleton.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/init_compose.h"
-#include "sim/cli/system_options.h"
-#include "sim/harness/commands/as_typed.h"
+#include "sim/cli/subject.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/program/preflight/survey.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -24,6 +24,7 @@ namespace fs = std::filesystem;
 using sim::program::Survey;
 
 struct InitArguments {
+  std::vector<std::string> words;
   std::string file = "system.json";
   std::int64_t nodes = 0;
 };
@@ -99,7 +100,8 @@ std::vector<std::string> assumptions_of(const Survey& found) {
   return all;
 }
 
-int init(const InitArguments& given, const CommandWords& words) {
+int init(const InitArguments& given) {
+  const std::vector<std::string>& words = given.words;
   using namespace sim::reading;
   constexpr std::uint64_t kCallsOfSlowStart = 400;  // less than Python, Node and Java make
   constexpr std::int64_t kSlowStartMs = 200, kLeastFailoverMs = 100;
@@ -161,8 +163,8 @@ int init(const InitArguments& given, const CommandWords& words) {
     return kNotWritten;
   text += "\nWrote " + reports::printable(given.file) + ":\n" + system + '\n';
   say(skeleton.empty() ? "Next:" : "Wrote " + skeleton + ". Fill in its write() and read(), then:");
-  const std::string next = "  quorate sweep " + reports::shell_word(given.file);
-  return exit_code(kFine, print(text + reports::printable(as_typed(next)) + '\n'));
+  const reports::ShellCommand next{{"quorate", "sweep", given.file}};
+  return exit_code(kFine, print(text + "  " + shown_command(next) + '\n'));
 }
 
 #endif
@@ -172,9 +174,15 @@ int init(const InitArguments& given, const CommandWords& words) {
 void add_init(Program& program) {
   Command& command =
       program.add("init", "Write a system file, for a server's command or a compose file");
-  auto& given = command.arguments<InitArguments>();
-  auto& words = command.arguments<CommandWords>();
-  command.add("COMMAND", &words, "the server and its arguments, after --; or a compose file");
+  auto& given = command.calls<InitArguments>([]([[maybe_unused]] const InitArguments& request) {
+#if QUORATE_RUNS_PROGRAMS
+    return init(request);
+#else
+    return refuse_programs();
+#endif
+  });
+  command.after_dashes = &given.words;
+  command.add("COMMAND", &given.words, "the server and its arguments, after --; or a compose file");
   command.add("--out FILE", &given.file,
               "the file to write, which must be new (default: system.json)");
   command
@@ -189,14 +197,6 @@ void add_init(Program& program) {
       "in Python for you to fill in.\n"
       "A compose file (.yaml or .yml) is read by `docker compose`, and nothing is run.\n"
       "The output of `docker compose config --format json` (.json) needs no docker.";
-  command.action = [&] {
-#if QUORATE_RUNS_PROGRAMS
-    return init(given, words);
-#else
-    complain("programs can be run only on Linux for x86-64");
-    return kUndecided;
-#endif
-  };
 }
 
 }  // namespace quorate::cli

@@ -5,12 +5,12 @@
 #include <sstream>
 
 #include "core/base/config/config.h"
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/program/system/compose.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/tool.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -77,8 +77,8 @@ int init_from_compose(const std::string& compose_file, const std::string& out) {
           "\n";
   say(R"(For a queue, a "client" and "workload": "jobs" do that. If recovery takes more )"
       R"(than 30 s, set "recover_within_ms". Then:)");
-  const std::string next = "  quorate sweep " + reports::shell_word(out);
-  return exit_code(kFine, print(text + reports::printable(as_typed(next)) + '\n'));
+  const reports::ShellCommand next{{"quorate", "sweep", out}};
+  return exit_code(kFine, print(text + "  " + shown_command(next) + '\n'));
 }
 
 #endif

@@ -34,7 +34,8 @@ std::string troff_name(const Option& option) {
 }
 
 std::string section_of(const Program& program, const Command& command) {
-  std::string text = ".SS " + troff(usage_of(program, command)) + "\n" + troff(command.help);
+  std::string text =
+      ".SS " + troff(program.name + ' ' + usage_of(command)) + "\n" + troff(command.help);
   if (!text.ends_with('.') && !text.ends_with('?')) text += ".";
   text += "\n";
   for (const Option& option : shown_options(command))
@@ -51,7 +52,10 @@ std::string man_page(const Program& program) {
   page += ".SH SYNOPSIS\n\\fBquorate\\fR \\fICOMMAND\\fR [\\fIOPTIONS\\fR] [\\fIFILE\\fR...]\n";
   page += ".SH DESCRIPTION\n" + troff(program.help) + "\n";
   page += "Each command takes \\fB\\-\\-help\\fR.\n";
-  page += ".SH EXAMPLES\n.nf\n" + troff(program.footer) + "\n.fi\n.SH COMMANDS\n";
+  page += ".SH EXAMPLES\n.nf\n";
+  for (const std::string& example : program.examples)
+    page += troff(program.name + ' ' + example) + '\n';
+  page += ".fi\n.SH COMMANDS\n";
   for (const Command& command : program.commands) page += section_of(program, command);
   page +=
       ".SH EXIT STATUS\n"

@@ -136,7 +136,7 @@ int serve(const MemberConfig& config, Voice& voice, std::unique_ptr<Member>& mem
   return kFine;
 }
 
-int run(const NodeArguments& options) {
+int run_node(const NodeArguments& options) {
   catch_interrupts();
   const ClusterFile cluster = read_cluster_file(options.config);
   MemberConfig config = member_config(cluster, options.id);
@@ -165,7 +165,7 @@ int run(const NodeArguments& options) {
 
 void add_node(Program& program) {
   Command& command = program.add("node", "Run one member of a cluster on real sockets");
-  auto& options = command.arguments<NodeArguments>();
+  auto& options = command.calls<NodeArguments>(run_node);
   command
       .add("--config FILE", &options.config,
            "the cluster file: the members, their addresses and folders")
@@ -211,7 +211,6 @@ void add_node(Program& program) {
       "Exit codes: 0 stopped by a signal; 2 it can't start (a bad configuration, a\n"
       "port that is taken, a folder that is missing or in use); 3 its disk has failed\n"
       "(repair the disk and start it again), or it has no memory left.";
-  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

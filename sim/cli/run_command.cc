@@ -12,22 +12,29 @@
 
 #include "core/base/config/config.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/test_runs.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/suite/lone_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
+#if QUORATE_RUNS_PROGRAMS
+#include "sim/cli/test_subject.h"
+#endif
 
 namespace quorate::cli {
 
 namespace {
 
-struct LoneArguments {
+struct RunRequest {
+  TestCommand subject;  // any command, unless a test is chosen
   std::string seed;
-  std::uint64_t memory_mib = sim::program::LoneCommand().memory_mib;
+  PackArguments pack;
 };
 
+#if QUORATE_RUNS_PROGRAMS
+
 // In pieces of one size, so that the run does not depend on how they arrive; or a line as typed.
-[[maybe_unused]] std::string read_input() {
+std::string read_input() {
   std::string piece(std::size_t{1} << 16, '\0');
   std::size_t size = 0;
   while (size < piece.size() && (size == 0 || !is_terminal(STDIN_FILENO))) {
@@ -38,16 +45,14 @@ struct LoneArguments {
   return piece.substr(0, size);
 }
 
-int run_lone([[maybe_unused]] const LoneArguments& given,
-             [[maybe_unused]] const CommandWords& words) {
-#if QUORATE_RUNS_PROGRAMS
-  if (words.empty()) throw BadInput("run: a command must follow --");
+int run_lone(const RunRequest& given) {
+  const std::uint64_t memory_mib = given.subject.test.memory_mib;
   struct stat input {};
   const sim::program::LoneResult result = sim::program::run_alone(
-      {.words = words,
+      {.words = given.subject.words,
        .folder = std::filesystem::current_path(),
        .seed = given.seed.empty() ? 1 : parse_seed("--seed", given.seed),
-       .memory_mib = given.memory_mib,
+       .memory_mib = memory_mib != 0 ? memory_mib : sim::program::LoneCommand().memory_mib,
        .read = read_input,
        .is_input_at_hand = ::fstat(STDIN_FILENO, &input) == 0 && S_ISREG(input.st_mode),
        .write = [](int descriptor, std::string_view bytes) {
@@ -64,38 +69,58 @@ int run_lone([[maybe_unused]] const LoneArguments& given,
     complain("the command was ended by signal " + std::to_string(signal) + " (" +
              ::strsignal(signal) + ')');
   return 128 + signal;
-#else
-  complain("programs can be run only on Linux for x86-64");
-  return kUndecided;
-#endif
 }
+
+int run_lone_or_test(const RunRequest& request) {
+  const TestCommand& subject = request.subject;
+  if (subject.words.empty()) throw BadInput("run: a command must follow --");
+  if (subject.chosen.empty()) return run_lone(request);
+  RunArguments run;
+  run.file = subject.chosen;
+  run.seed = request.seed;
+  return request.pack.file.empty() ? run_one_test(subject, run)
+                                   : pack_test(subject, run, request.pack);
+}
+
+#else
+
+int run_lone_or_test(const RunRequest& /*request*/) { return refuse_programs(); }
+
+#endif
 
 }  // namespace
 
 void add_run(Program& program) {
   Command& command = program.add("run", "Run one command on one simulated machine");
-  auto& given = command.arguments<LoneArguments>();
-  auto& words = command.arguments<CommandWords>();
-  command.add("COMMAND", &words, "the program and its arguments, after --");
-  command.add("--seed N", &given.seed,
+  auto& request = command.calls<RunRequest>(run_lone_or_test);
+  TestCommand& subject = request.subject;
+  command.after_dashes = &subject.words;
+  command.add("COMMAND", &subject.words, "the program and its arguments, after --");
+  command.group("Run");
+  command.add("--seed N", &request.seed,
               "the seed that decides its random numbers and the order of its threads (default: 1)");
-  command.add("--memory-mib", &given.memory_mib, "the most memory that it may use (default: 2048)")
-      .within(16, 1 << 20);
+  add_memory_option(command, subject.test);
+  command.group("Tests");
+  command.add(
+      "--test", &subject.chosen,
+      "repeat a run of `quorate test`; give the name of the test, or the file of its failure");
+  const std::size_t first = command.options.size();
+  add_test_options(command, subject.test);
+  add_test_program_options(command, subject.programs);
+  add_surroundings_options(command, subject.test);
+  command
+      .add("--gdb", &subject.programs.is_debugged,
+           "run under gdb, and stop before the failure, or else at the start")
+      .excludes("--files");
+  add_pack_options(command, request.pack, "this").excludes("--gdb", "--files");
+  for (std::size_t nth = first; nth < command.options.size(); ++nth)
+    if (command.options[nth].needed.empty()) command.options[nth].needs("--test");
   command.footer =
       "It starts in the current folder, and sees your files. It can write to /data,\n"
       "/tmp, /var and /run, and add files to the current folder; none of that reaches\n"
       "your disk. It gets none of your shell's variables: put NAME=VALUE before it.\n"
-      "The exit code is the command's, or 128 + the signal that has ended it.";
-  command.action = [&given, &words] { return run_lone(given, words); };
-}
-
-void take_lone_command(Program& program, std::vector<std::string>& words) {
-  const auto rest = std::ranges::find(words, "--");
-  if (rest == words.end() || words.size() < 2 ||
-      (words[1] != "run" && words[1] != "init" && words[1] != "test"))
-    return;
-  program.command(words[1]).arguments<CommandWords>().assign(rest + 1, words.end());
-  words.erase(rest, words.end());
+      "The exit code is the command's, or 128 + the signal that has ended it.\n"
+      "With --test, files, variables and exit codes are as in `quorate test`.";
 }
 
 }  // namespace quorate::cli

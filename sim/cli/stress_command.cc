@@ -54,7 +54,7 @@ StressPlan plan_of(const StressArguments& options) {
   return plan;
 }
 
-int run(const StressArguments& options) {
+int run_stress(const StressArguments& options) {
   const StressPlan plan = plan_of(options);
   catch_interrupts(SecondInterrupt::is_nothing);  // the first one cleans up
   try {
@@ -82,7 +82,7 @@ void add_stress(Program& program) {
   Command& command = program.add(
       "stress",
       "Kill members of a real cluster under load, and check that no confirmed write is lost");
-  auto& options = command.arguments<StressArguments>();
+  auto& options = command.calls<StressArguments>(run_stress);
   command.add("--kills", &options.plan.kills, "number of kills (default: 100)").within(0, 100'000);
   command.add("--followers", &options.plan.followers, "number of followers (default: 2)")
       .within(1, 31);
@@ -120,7 +120,6 @@ void add_stress(Program& program) {
       "Nothing is left behind except, after a failure, the folder with the logs.\n"
       "Exit codes: 0 passed; 1 a check failed; 2 bad input;\n"
       "130 interrupted, with no failure so far.";
-  command.action = [&options] { return run(options); };
 }
 
 }  // namespace quorate::cli

@@ -15,8 +15,8 @@
 namespace quorate::sim::program {
 
 struct ProgramOptions {
-  std::string arguments;  // see NodeKind::arguments()
-  std::string file;       // the system file; empty: there is none
+  std::vector<std::string> arguments;  // see NodeKind::arguments()
+  std::string file;                    // the system file; empty: there is none
   bool traces_calls = false;
   bool patches_calls = true;
   bool shares_process = true;
@@ -44,7 +44,7 @@ class ProgramKind final : public NodeKind {
     if (options_.file.empty()) return {};
     return reports::SourceLine{options_.file, 1};
   }
-  std::string arguments() const override { return options_.arguments; }
+  reports::ShellCommand arguments() const override { return {options_.arguments}; }
   reports::SystemId system_id() const override { return options_.id; }
   std::unique_ptr<Cluster> make_cluster() const override;
   // One that records each traced run, for a real run to follow.

@@ -189,7 +189,7 @@ std::optional<std::string> command_that_shows(const Mistake& mistake,
     happenings = outcome.happenings;
   }
   const auto command = [&kind](const Scenario& scenario, std::uint64_t seed) {
-    return command_for(kind, "replay", scenario.file, seed) + " --trace";
+    return command_for(kind, "replay", scenario.file, seed).with({"--trace"}).line();
   };
   if (shortest != nullptr) return command(*shortest, shortest->seed);
   const Scenario swarm = swarm_for(mistake.profile);

@@ -171,7 +171,6 @@ class Diagnosis {
 
 void diagnose_test(const NodeKind& kind, const Demands& demands, const Scenario& scenario,
                    const Violated& seen, reports::ReplayResult& story) {
-  story.explain = story.shrink = "";
   Diagnosis(kind, demands, scenario, story.seed, seen).add_to(story.violations.front());
 }
 

@@ -134,41 +134,45 @@ const Arguments& TestKind::typed_words() const {
                                            : programs_.front().invocation().words;
 }
 
+reports::ShellCommand TestKind::arguments() const {
+  if (!options.pack.empty()) return {{"--system", options.pack}};
+  reports::ShellCommand command{{"--variables", invocation_->fingerprint()}, typed_words()};
+  if (invocation_->has_moved) command = command.with({"--in", invocation_->folder});
+  return command.with(run_options());
+}
+
+// `run` shows all that the test prints, as its author is used to seeing it.
 std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
-  if (options.arguments_of_pack) return NodeKind::repro(file, seed);
-  std::string line = program() + " run --test " + reports::shell_word(file) + " --seed " +
-                     std::to_string(seed) + " --variables " + invocation_->fingerprint();
-  if (invocation_->has_moved) line += " --in " + reports::shell_word(invocation_->folder);
-  return line + run_arguments(typed_words());
+  if (!options.pack.empty()) return NodeKind::repro(file, seed);
+  return command_of(*this, {"run", "--test", file, "--seed", std::to_string(seed)}).line();
 }
 
 // Shards may have the project in different folders.
 reports::SystemId TestKind::system_id() const {
-  Arguments words = typed_words();
-  for (std::string& word : words)
+  reports::ShellCommand command{{"test"}, typed_words()};
+  for (std::string& word : command.after_dashes)
     if (word.starts_with('/') || word.starts_with('.')) word = plain_path(word);
-  return {
-      {},
-      {},
-      std::string(options.demands.any_speed ? "test --any-speed" : "test") + run_arguments(words)};
+  if (options.demands.any_speed) command.words.emplace_back("--any-speed");
+  return {{}, {}, command.with(run_options()).line()};
 }
 
-std::string TestKind::run_arguments(const Arguments& words) const {
-  std::string line;
-  if (options.is_whole) line += " --whole";
+Arguments TestKind::run_options() const {
+  Arguments words;
+  const auto add = [&words](const std::string& option, const std::string& value) {
+    words.insert(words.end(), {option, value});
+  };
+  if (options.is_whole) words.emplace_back("--whole");
   std::string without = options.runs_together ? "" : ",together";
   for (const FaultRow& row : kFaultRows)
     if ((options.without & bit_of(row.kind)) != 0) without += ',' + std::string(row.word);
-  if (!without.empty()) line += " --without " + without.substr(1);
+  if (!without.empty()) add("--without", without.substr(1));
   if (options.time_limit)
-    line += " --time-limit " + std::to_string(options.time_limit->us() / 1000) + "ms";
+    add("--time-limit", std::to_string(options.time_limit->us() / 1000) + "ms");
   if (options.demands.hold != Demands().hold)
-    line += " --hold " + std::to_string(options.demands.hold.us() / 1000) + "ms";
+    add("--hold", std::to_string(options.demands.hold.us() / 1000) + "ms");
   if (options.memory_mib != TestOptions().memory_mib)
-    line += " --memory-mib " + std::to_string(options.memory_mib);
-  line += " --";
-  for (const std::string& word : words) line += ' ' + reports::shell_word(word);
-  return line;
+    add("--memory-mib", std::to_string(options.memory_mib));
+  return words;
 }
 
 void TestKind::diagnose(const Scenario& scenario, const Violated& seen,

@@ -22,7 +22,7 @@ class TestKind final : public NodeKind {
   // Of the first failure that diagnose() has seen in that test; otherwise 0.
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
 
-  std::string arguments() const override { return options.arguments_of_pack.value_or(""); }
+  reports::ShellCommand arguments() const override;
   std::string repro(const std::string& file, std::uint64_t seed) const override;
   reports::SystemId system_id() const override;
   std::unique_ptr<Cluster> make_cluster() const override;
@@ -42,8 +42,8 @@ class TestKind final : public NodeKind {
   std::vector<std::string> load_built_programs();
   void take_tests();
   const Arguments& typed_words() const;
-  // The options that change a run, and the command, with a space before each.
-  std::string run_arguments(const Arguments& words) const;
+  // The options that change a run.
+  Arguments run_options() const;
 
   std::optional<Invocation> invocation_;
   std::deque<TestProgram> programs_;

@@ -23,8 +23,7 @@ struct TestOptions {
   OpenFilesLimit open_files = OpenFilesLimit::of_caller();
   Demands demands = {};
   WorkerSettings workers = {};  // for runs beside the sweep's
-  // Only for the test of a pack: what commands need beside the file of a run.
-  std::optional<std::string> arguments_of_pack = {};
+  std::string pack = {};        // the file from which the test is loaded, if any
 
   // These are for a single run.
   std::string files_to = {};

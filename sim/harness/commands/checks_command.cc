@@ -28,7 +28,9 @@ std::string listed(const sim::NodeKind& kind, std::span<const sim::About> checks
   return text;
 }
 
-int list_checks(const sim::NodeKind& kind) {
+}  // namespace
+
+int run_checks(const sim::NodeKind& kind, const ChecksRequest& /*request*/) {
   std::string text = listed(kind, kind.checks());
   if (kind.is_trusted())
     text +=
@@ -38,12 +40,8 @@ int list_checks(const sim::NodeKind& kind) {
   return exit_code(kFine, print(text));
 }
 
-}  // namespace
-
-void add_checks(Program& program, const sim::NodeKind& kind) {
-  program.add("checks", "List what every simulated run is checked for").action = [&kind] {
-    return list_checks(kind);
-  };
+void declare(Command& command, ChecksRequest& /*request*/, const sim::NodeKind& /*kind*/) {
+  command.help = "List what every simulated run is checked for";
 }
 
 }  // namespace quorate::cli

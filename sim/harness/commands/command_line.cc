@@ -8,14 +8,13 @@
 #include <exception>
 #include <new>
 
-#include "core/base/check.h"
 #include "core/base/config/config.h"
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/command_parser.h"
 #include "sim/harness/commands/help_text.h"
 #include "sim/harness/run/cannot_run.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::cli {
@@ -66,6 +65,20 @@ bool is_for_default_command(const std::vector<std::string>& words) {
   return first.starts_with('-') && first != "-h" && first != "--help" && first != "--version";
 }
 
+int refuse_usage(const Program& program, const Command* command, const std::string& why) {
+  reports::ShellCommand help{{program.name}};
+  if (command != nullptr) help.words.push_back(command->name);
+  complain((command ? command->name + ": " : "") + why + "\nSee '" +
+           shown_command(help.with({"--help"})) + "'.");
+  return kBadInput;
+}
+
+int run_action(const Program& program, const Command& command) try {
+  return command.action();
+} catch (const UsageError& error) {
+  return refuse_usage(program, &command, error.what());
+}
+
 int parse_and_run(const Program& program, std::vector<std::string> words) {
   if (!words.empty() && words.front() == "help") {
     std::erase(words, "help");
@@ -77,32 +90,28 @@ int parse_and_run(const Program& program, std::vector<std::string> words) {
   if (names_command) check_is_command(program, words.front());
   const Parsed parsed = parse_command_line(program, words);
   switch (parsed.outcome) {
-    case Parsed::Outcome::run:
-      if (parsed.command->prepare) parsed.command->prepare();
-      return parsed.command->action();
+    case Parsed::Outcome::run: return run_action(program, *parsed.command);
     case Parsed::Outcome::version: return exit_code(kFine, print(QUORATE_VERSION "\n"));
     case Parsed::Outcome::help:
-      return exit_code(kFine, print(as_typed(parsed.command ? help_of(program, *parsed.command)
-                                                            : help_of(program))));
+      return exit_code(
+          kFine, print(parsed.command ? help_of(program, *parsed.command) : help_of(program)));
     case Parsed::Outcome::refused: break;
   }
   const Command* const command = names_command ? parsed.command : nullptr;
-  complain((command ? command->name + ": " : "") + why_refused(parsed, command) +
-           as_typed("\nSee '" + program.name + (command ? " " + command->name : "") + " --help'."));
-  return kBadInput;
+  return refuse_usage(program, command, why_refused(parsed, command));
 }
 
 int run_and_complain(const Program& program, int argc, char** argv) {
   try {
     return parse_and_run(program, {argv + std::min(argc, 1), argv + argc});
   } catch (const sim::ScenarioError& error) {
-    complain(as_typed(error.what()));
+    complain(error.what());
   } catch (const BadInput& error) {
-    complain(as_typed(error.what()));
+    complain(error.what());
   } catch (const sim::FaultySystem& error) {
-    complain(as_typed(error.what()));
+    complain(error.what());
   } catch (const sim::CannotRun& error) {
-    complain("no verdict: " + as_typed(error.what()));
+    complain(std::string("no verdict: ") + error.what());
     return kUndecided;
   } catch (const std::bad_alloc&) {
     complain("there is not enough memory for this");
@@ -119,23 +128,12 @@ Option& Command::add(const std::string& option, Option::Target target,
                      const std::string& option_help) {
   const std::size_t space = option.find(' ');
   return options.emplace_back(Option{option.substr(0, space), target, option_help,
-                                     space == option.npos ? "" : option.substr(space + 1)});
-}
-
-Option& Command::option(const std::string& option_name) {
-  const auto found = std::ranges::find(options, option_name, &Option::name);
-  QUORATE_CHECK(found != options.end(), "the command has an option of that name");
-  return *found;
+                                     space == option.npos ? "" : option.substr(space + 1),
+                                     open_group});
 }
 
 Command& Program::add(const std::string& command, const std::string& command_help) {
-  return commands.emplace_back(Command{command, command_help});
-}
-
-Command& Program::command(const std::string& command_name) {
-  const auto found = std::ranges::find(commands, command_name, &Command::name);
-  QUORATE_CHECK(found != commands.end(), "the program has a command of that name");
-  return *found;
+  return commands.emplace_back(Command{command, command_help, open_group});
 }
 
 int run_program(const Program& program, int argc, char** argv) {

@@ -1,27 +1,24 @@
 // A program's commands and their options as plain data, and the function that runs the program.
 //
 //   Command& command = program.add("replay", "Run one scenario");
-//   auto& to = command.arguments<ReplayArguments>();
-//   command.add("FILE", &to.file, "the scenario").required();
-//   command.add("--jobs", &to.jobs, "number of workers").within(1, 1024);
-//   command.add("--page FILE", &to.page, "write the run to this HTML file");
-//   command.action = [&to] { return replay(to); };
+//   auto& request = command.calls<ReplayRequest>(run_replay);
+//   command.add("FILE", &request.file, "the scenario").required();
+//   command.group("Output");
+//   command.add("--page FILE", &request.page, "write the run to this HTML file");
 //
-// The parser, --help, the man page and the shells' completions all read this data. To extend a
-// command that other code has declared, get it from Program::command(), add options, and assign an
-// action that calls a copy of the old one.
+// The parser, --help, the man page and the shells' completions all read this data.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <typeindex>
 #include <variant>
 #include <vector>
+
+#include "core/base/bad_input.h"
 
 namespace quorate::cli {
 
@@ -39,6 +36,7 @@ struct Option {
   Target target;
   std::string help;
   std::string value_name = {};            // in the help; by default N, or the name in capitals
+  std::string group = {};                 // its heading in the help
   std::optional<Range> range = {};        // inclusive
   std::vector<std::string> choices = {};  // if not empty, the only values that it accepts
   std::vector<std::string> needed = {};   // names of options that must be given with it
@@ -71,9 +69,10 @@ struct Option {
     needed.push_back(other);
     return *this;
   }
-  // It is enough to say so on one of the two options.
-  Option& excludes(const std::string& other) {
-    excluded.push_back(other);
+  // It is enough to say so on one of two options.
+  template <class... Names>
+  Option& excludes(const Names&... others) {
+    (excluded.emplace_back(others), ...);
     return *this;
   }
 
@@ -88,37 +87,47 @@ struct Option {
 struct Command {
   std::string name;
   std::string help;
-  std::string heading = {};            // in the program's help, of this command and the next ones
-  std::string footer = {};             // printed after the options, with its own line breaks
-  std::deque<Option> options = {};     // in the order of the help
-  std::function<int()> action = {};    // returns the exit code; may throw, see run_program()
-  std::function<void()> prepare = {};  // runs before the action, and whatever is wrapped around it
-  std::map<std::type_index, std::shared_ptr<void>> storage = {};
+  std::string group_name = {};  // its heading in the program's help
+  std::string footer = {};      // printed after the options, with its own line breaks
+  std::deque<Option> options = {};
+  // If set, this receives the words after --, and a required positional argument may be missing
+  // before them. Otherwise they are positional arguments.
+  std::vector<std::string>* after_dashes = nullptr;
+  std::function<int()> action = {};  // returns the exit code; may throw, see run_program()
+  std::string open_group = "Options";
 
+  // Sets the action to `function(request)`, and returns the request for the options to fill in.
+  template <class Request, class Function>
+  Request& calls(Function function) {
+    const auto request = std::make_shared<Request>();
+    action = [request, function] { return function(*request); };
+    return *request;
+  }
+
+  // Sets the heading of the options that are added next. A heading may be used again.
+  void group(const std::string& heading) { open_group = heading; }
   // `option` is its name, which a space and the name of its value may follow.
   Option& add(const std::string& option, Option::Target target, const std::string& option_help);
-  Option& option(const std::string& option_name);  // which must exist
-  bool is_set(const std::string& flag) { return *std::get<bool*>(option(flag).target); }
-
-  // The command's one object of that type, made on first use: a place for the options' targets.
-  template <class Arguments>
-  Arguments& arguments() {
-    std::shared_ptr<void>& stored = storage[typeid(Arguments)];
-    if (!stored) stored = std::make_shared<Arguments>();
-    return *static_cast<Arguments*>(stored.get());
-  }
 };
 
 struct Program {
   std::string name;  // begins every message
   std::string help;
-  std::string footer = {};
+  std::vector<std::string> examples = {};  // the arguments of a newcomer's first commands
   // Runs if there is no argument or the first is an option, other than --help and --version.
   std::string default_command = {};
   std::deque<Command> commands = {};  // in the order of the help
+  std::string open_group = "Commands";
 
-  Command& add(const std::string& command, const std::string& command_help);
-  Command& command(const std::string& command_name);  // which must exist
+  // Sets the heading of the commands that are added next.
+  void group(const std::string& heading) { open_group = heading; }
+  Command& add(const std::string& command, const std::string& command_help = {});
+};
+
+// A wrong command line that only the action can recognise. The message points to --help.
+class UsageError : public BadInput {
+ public:
+  using BadInput::BadInput;
 };
 
 // Parses what main() was given, runs the chosen command and returns the exit code. A wrong command

@@ -6,7 +6,6 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/help_text.h"
 #include "sim/support/system/argv.h"
@@ -30,7 +29,9 @@ struct BakeArguments {
 struct Kitchen {
   Program program{.name = "kitchen", .help = "Cooks."};
   Command& bake = program.add("bake", "Bake a dish");
-  BakeArguments& given = bake.arguments<BakeArguments>();
+  BakeArguments& given =
+      bake.calls<BakeArguments>([this](const BakeArguments&) { return outcome(); });
+  std::function<int()> outcome = [] { return 42; };
   std::string err;
 
   Kitchen() {
@@ -42,7 +43,6 @@ struct Kitchen {
     bake.add("--covered", &given.is_covered, "with a lid").needs("--oven");
     bake.add("--raw", &given.is_raw, "do not heat it").excludes("--minutes");
     bake.add("--old", &given.is_old, "has no effect").hidden();
-    bake.action = [] { return 42; };
   }
 
   int run(std::vector<std::string> words) {
@@ -93,55 +93,65 @@ TEST_CASE("command line: the default command runs without arguments, or with an 
   CHECK(kitchen.run({"pie"}) == kBadInput);
 }
 
-TEST_CASE("command line: a declared command takes another option and a wrapped action") {
+TEST_CASE("command line: the words after -- arrive unchanged") {
   Kitchen kitchen;
-  Command& bake = kitchen.program.command("bake");
-  bool is_twice = false;
-  bake.add("--twice", &is_twice, "bake it again").excludes("--raw");
-  bake.option("DISH").required();
-  bake.action = [&, usual = bake.action] {
-    return is_twice ? 2 * bake.arguments<BakeArguments>().minutes : usual();
-  };
-  CHECK(kitchen.run({"bake"}) == kBadInput);
-  CHECK(kitchen.run({"bake", "pie"}) == 42);
-  CHECK(kitchen.run({"bake", "pie", "--twice", "--minutes", "7"}) == 14);
+  std::vector<std::string> rest;
+  kitchen.bake.after_dashes = &rest;
+  CHECK(kitchen.run({"bake", "pie", "--", "[a,b]", "", "--raw", "--"}) == 42);
+  CHECK(rest == std::vector<std::string>{"[a,b]", "", "--raw", "--"});
+  CHECK((kitchen.given.dish == "pie" && !kitchen.given.is_raw));
+}
+
+TEST_CASE("command line: the help has each heading once, with all of its options") {
+  Program program{.name = "kitchen", .help = "Cooks."};
+  Command& boil = program.add("boil", "Boil");
+  bool flag = false;
+  for (const auto& [heading, option] :
+       {std::pair{"Pot", "--lid"}, {"Heat", "--low"}, {"Pot", "--big"}}) {
+    boil.group(heading);
+    boil.add(option, &flag, "x");
+  }
+  CHECK(help_of(program, boil) == R"(Boil
+
+Usage: kitchen boil [OPTIONS]
+
+Pot:
+  --lid                   x
+  --big                   x
+
+Heat:
+  --low                   x
+)");
 }
 
 TEST_CASE("command line: exceptions become exit codes") {
   Kitchen kitchen;
-  kitchen.bake.action = []() -> int { throw BadInput("no flour"); };
+  kitchen.outcome = []() -> int { throw BadInput("no flour"); };
   CHECK(kitchen.run({"bake"}) == kBadInput);
   CHECK(kitchen.err == "kitchen: no flour\n");
-  kitchen.bake.action = []() -> int { throw std::logic_error("burnt"); };
+  kitchen.outcome = []() -> int { throw UsageError("no dish"); };
+  CHECK(kitchen.run({"bake"}) == kBadInput);
+  CHECK(kitchen.err == "kitchen: bake: no dish\nSee 'kitchen bake --help'.\n");
+  kitchen.outcome = []() -> int { throw std::logic_error("burnt"); };
   CHECK(kitchen.run({"bake"}) == kOurBug);
 }
 
 TEST_CASE("command line: the help gives ranges and relations, and omits hidden options") {
   const Kitchen kitchen;
-  CHECK(usage_of(kitchen.program, kitchen.bake) == "kitchen bake [OPTIONS] [DISH]");
+  CHECK(usage_of(kitchen.bake) == "bake [OPTIONS] [DISH]");
   std::string shown;
   for (const Option& option : shown_options(kitchen.bake))
     shown += option.name + "|" + option.value_name + "|" + option.help + "\n";
   CHECK(shown ==
         "DISH||what to bake\n"
         "--spice|SPICE|what to add\n"
-        "--minutes|N|how long (default: 20; 1 to 600; not with --raw)\n"
+        "--minutes|N|how long (default: 20; 1 to 600)\n"
         "--grams|N|how much (at least 10)\n"
         "--oven|FUEL|which oven\n"
         "--covered||with a lid (needs --oven)\n"
-        "--raw||do not heat it (not with --minutes)\n");
+        "--raw||do not heat it\n");
 }
 
 }  // namespace
-
-TEST_CASE("a printed command line begins as the user's did, and a sentence stays as it is") {
-  set_program("./q", {"check", "node"});
-  CHECK(as_typed("quorate node\n  quorate check a; zcat b | quorate check -, `quorate check`") ==
-        "./q node\n  ./q check a; zcat b | ./q check -, `./q check`");
-  for (const char* sentence : {"quorate checks it", "  quorate nodes vote", "a quorate node leads",
-                               "quorate check-lists", "inquorate node", "quorate ", "quorate"})
-    CHECK(as_typed(sentence) == sentence);
-  set_program("quorate", {});
-}
 
 }  // namespace quorate::cli

@@ -36,6 +36,8 @@ void declare_command(CLI::App& app, const Command& command) {
   const bool has_positional = std::ranges::any_of(command.options, &Option::is_positional);
   for (const Option& option : command.options) {
     CLI::Option* const declared = declare_option(app, option);
+    if (option.is_positional() && command.after_dashes && !command.after_dashes->empty())
+      declared->required(false);
     // Otherwise `--only crash FILE` would take FILE as a second value.
     if (has_positional && option.repeats() && !option.is_positional())
       declared->allow_extra_args(false);
@@ -55,9 +57,20 @@ void refuse_empty_words(const CLI::App& app) {
       if (word.empty()) throw BadInput(option->get_name() + ": the value is empty");
 }
 
+// CLI11 would split a word like [a,b], and not tell which words have followed the dashes.
+void take_words_after_dashes(const Program& program, std::vector<std::string>& words) {
+  const auto dashes = std::ranges::find(words, "--");
+  if (dashes == words.end()) return;
+  const auto command = std::ranges::find(program.commands, words.front(), &Command::name);
+  if (command == program.commands.end() || command->after_dashes == nullptr) return;
+  command->after_dashes->assign(dashes + 1, words.end());
+  words.erase(dashes, words.end());
+}
+
 }  // namespace
 
-Parsed parse_command_line(const Program& program, const std::vector<std::string>& words) {
+Parsed parse_command_line(const Program& program, std::vector<std::string> words) {
+  take_words_after_dashes(program, words);
   CLI::App app;
   app.require_subcommand(1);
   app.set_version_flag("--version", std::string());

@@ -18,6 +18,6 @@ struct Parsed {
 
 // Writes the values in `words` (without the program's name) to the options' targets. Throws
 // BadInput for an empty value.
-Parsed parse_command_line(const Program& program, const std::vector<std::string>& words);
+Parsed parse_command_line(const Program& program, std::vector<std::string> words);
 
 }  // namespace quorate::cli

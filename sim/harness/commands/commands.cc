@@ -23,6 +23,23 @@ const std::string& file_once_checked(const RunArguments& run) {
   return run.file;
 }
 
+template <class Request>
+void add_command(Program& program, const std::string& name, const sim::NodeKind& kind,
+                 int (*function)(const sim::NodeKind&, const Request&)) {
+  Command& command = program.add(name);
+  declare(command, command.calls<Request>(std::bind_front(function, std::cref(kind))), kind);
+}
+
+int sweep_afresh(const sim::NodeKind& kind, const SweepRequest& request) {
+  remove_old_outputs(request);
+  return run_sweep(kind, request).exit_code;
+}
+
+int merge_afresh(const sim::NodeKind& kind, const MergeRequest& request) {
+  remove_old_reports(request.report);
+  return run_merge(kind, request);
+}
+
 }  // namespace
 
 int run_test_program(const sim::NodeKind& kind, int argc, char** argv) {
@@ -32,9 +49,14 @@ int run_test_program(const sim::NodeKind& kind, int argc, char** argv) {
           "Tests your nodes in many simulated runs, each with different delays, crashes\n"
           "and partitions, and checks what clients get.",
       .default_command = "sweep"};
-  for (const auto add : {add_sweep, add_merge, add_replay, add_shrink, add_why, add_explore,
-                         add_scenarios, add_checks})
-    add(program, kind);
+  add_command(program, "replay", kind, run_replay);
+  add_command(program, "sweep", kind, sweep_afresh);
+  add_command(program, "shrink", kind, run_shrink);
+  add_command(program, "why", kind, run_why);
+  add_command(program, "explore", kind, run_explore);
+  add_command(program, "merge", kind, merge_afresh);
+  add_command(program, "scenarios", kind, run_scenarios);
+  add_command(program, "checks", kind, run_checks);
   if (!kind.known_mistakes().empty()) add_mistakes(program, kind);
   return run_program(program, argc, argv);
 }
@@ -60,12 +82,11 @@ std::uint64_t RunArguments::seed_of(const sim::Scenario& scenario) const {
   return number;
 }
 
-RunArguments& add_run_arguments(Command& command, const sim::NodeKind& kind) {
-  auto& to = command.arguments<RunArguments>();
+void add_run_arguments(Command& command, const sim::NodeKind& kind, RunArguments& to) {
+  command.group("Run");
   command.add("FILE", &to.file, scenario_help(kind)).required();
   command.add("--seed N", &to.seed, "the seed of the run (default: the scenario's own)");
   add_mistake_option(command, kind, to.mistake);
-  return to;
 }
 
 std::string scenario_help(const sim::NodeKind& kind) {

@@ -1,6 +1,7 @@
 // The commands that every kind of node has, both in `quorate` and in users' test programs.
 //
-// Each function adds its command to the program. The kind must outlive the program.
+// A command is a function of the nodes and a request. It prints its report and returns the exit
+// code; run_program() says what it may throw. declare() adds the options that fill in the request.
 #pragma once
 
 #include <cstdint>
@@ -11,34 +12,16 @@
 #include "reports/model/confirmation.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/command_line.h"
+#include "sim/harness/commands/sweep_outputs.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/search/failure_file.h"
+#include "sim/harness/search/why.h"
 
 namespace quorate::cli {
 
-// If `sweep` is the program's default command, it needs no scenario: it takes the kind's.
-void add_sweep(Program& program, const sim::NodeKind& kind);
-void add_merge(Program& program, const sim::NodeKind& kind);
-void add_replay(Program& program, const sim::NodeKind& kind);
-void add_shrink(Program& program, const sim::NodeKind& kind);
-void add_why(Program& program, const sim::NodeKind& kind);
-void add_explore(Program& program, const sim::NodeKind& kind);
-void add_scenarios(Program& program, const sim::NodeKind& kind);
-void add_checks(Program& program, const sim::NodeKind& kind);
-// For a kind that has known mistakes.
-void add_mistakes(Program& program, const sim::NodeKind& kind);
+// ---- one run
 
-// If `sweep` finds one among its Command::arguments(), it calls it for one run of each failure.
-using Confirmer = std::function<reports::Confirmation(const sim::Scenario&, std::uint64_t seed)>;
-// Likewise, after the reports, for the first failure that fails the sweep.
-using FailureTaker = std::function<void(const sim::FailureFile&)>;
-
-// The main() of a test program that has all of these, and sweeps by default.
-int run_test_program(const sim::NodeKind& kind, int argc, char** argv);
-
-// ---- what several commands take
-
-// Of a command that is about one run.
+// Names one run.
 struct RunArguments {
   std::string file;
   std::string seed;
@@ -47,7 +30,120 @@ struct RunArguments {
   // Prints a notice if the seed meant another run in earlier releases.
   std::uint64_t seed_of(const sim::Scenario& scenario) const;
 };
-RunArguments& add_run_arguments(Command& command, const sim::NodeKind& kind);
+
+struct ReplayRequest {
+  RunArguments run;
+  bool trace = false;
+  bool goes_on = false;
+  bool json = false;
+  std::string history;
+  std::string picture;
+  std::string page;
+  std::vector<std::string> who;
+  std::vector<std::string> kinds;  // of events
+  bool has_numbers = false;
+  std::string from;
+  std::string to;
+  bool gdb = false;
+  std::uint64_t event = 0;
+};
+void declare(Command& command, ReplayRequest& request, const sim::NodeKind& kind);
+int run_replay(const sim::NodeKind& sound, const ReplayRequest& request);
+
+struct WhyRequest {
+  RunArguments run;
+  std::uint64_t runs = sim::WhyOptions().runs;
+  std::string lasts = "1m";
+  std::string page;
+  int jobs = default_jobs();
+  bool json = false;
+};
+void declare(Command& command, WhyRequest& request, const sim::NodeKind& kind);
+int run_why(const sim::NodeKind& sound, const WhyRequest& request);
+
+struct ShrinkRequest {
+  RunArguments run;
+  std::string lasts;
+  int jobs = 0;
+};
+void declare(Command& command, ShrinkRequest& request, const sim::NodeKind& kind);
+int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request);
+
+struct ExploreRequest {
+  RunArguments run;
+  std::vector<std::string> only;
+  int faults = 1;
+  int jobs = default_jobs();
+};
+void declare(Command& command, ExploreRequest& request, const sim::NodeKind& kind);
+int run_explore(const sim::NodeKind& sound, const ExploreRequest& request);
+
+// ---- many runs
+
+struct SweepRequest {
+  std::vector<std::string> scenarios;
+  std::string mistake;
+  std::string seeds;
+  std::string lasts;
+  std::string first_seed;
+  std::string strategy;
+  std::string commit;
+  int jobs = default_jobs();
+  bool keep_going = false;
+  std::string shard;
+  std::string results;
+  std::string history;
+  std::string pages;
+  ReportArguments report;
+};
+void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind);
+// The options that `quorate test` has, too. `noun` is "scenario" or "test".
+void add_seed_options(Command& command, SweepRequest& request, const std::string& noun);
+void add_result_options(Command& command, SweepRequest& request);
+// Call this before anything can fail, so that no earlier sweep's output passes for this one's.
+void remove_old_outputs(const SweepRequest& request);
+
+struct SweepOutcome {
+  int exit_code = kFine;
+  reports::SweepResult result;
+  sim::FailureFiles earlier_failures;  // the files of --failures, as they were before the sweep
+};
+// Repeats a failing run with real processes. A sweep calls it for one run of each failure.
+using Confirmer = std::function<reports::Confirmation(const sim::Scenario&, std::uint64_t seed)>;
+SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
+                       const Confirmer& confirmer = {});
+
+struct MergeRequest {
+  std::vector<std::string> results;
+  ReportArguments report;
+};
+void declare(Command& command, MergeRequest& request, const sim::NodeKind& kind);
+int run_merge(const sim::NodeKind& kind, const MergeRequest& request);
+
+// ---- lists
+
+struct ScenariosRequest {
+  std::vector<std::string> words;
+  bool all = false;
+  bool json = false;
+  bool marks_defaults = true;  // false if a sweep of these nodes must name its scenarios
+};
+void declare(Command& command, ScenariosRequest& request, const sim::NodeKind& kind);
+int run_scenarios(const sim::NodeKind& kind, const ScenariosRequest& request);
+
+struct ChecksRequest {};
+void declare(Command& command, ChecksRequest& request, const sim::NodeKind& kind);
+int run_checks(const sim::NodeKind& kind, const ChecksRequest& request);
+
+// For a kind that has known mistakes. The kind must outlive the program.
+void add_mistakes(Program& program, const sim::NodeKind& kind);
+
+// The main() of a test program that has all of these, and sweeps by default.
+int run_test_program(const sim::NodeKind& kind, int argc, char** argv);
+
+// ---- what several commands take
+
+void add_run_arguments(Command& command, const sim::NodeKind& kind, RunArguments& to);
 
 // The scenarios that a command line names, and the nodes with the mistake that it names.
 struct UnderTest {

@@ -12,12 +12,6 @@ namespace quorate::cli {
 
 namespace {
 
-struct ExploreArguments {
-  std::vector<std::string> only;
-  int faults = 1;
-  int jobs = default_jobs();
-};
-
 sim::reading::Words words_of(const std::vector<sim::FaultKind>& kinds) {
   sim::reading::Words words;
   for (const sim::FaultKind kind : kinds) words.push_back(to_text(kind));
@@ -69,18 +63,19 @@ std::string verdict(const sim::Explored& explored) {
          at + ": " + played + "\n";
 }
 
+}  // namespace
+
 // The scenario goes to standard output, for a file; what was found to standard error, for a person.
-int run_explore(const sim::NodeKind& sound, const RunArguments& run,
-                const ExploreArguments& options) {
+int run_explore(const sim::NodeKind& sound, const ExploreRequest& request) {
   sim::ExploreOptions how;
-  how.kinds = kinds_of(sim::fault_kinds_of(sound), options.only);
-  const UnderTest tested(sound, run);
+  how.kinds = kinds_of(sim::fault_kinds_of(sound), request.only);
+  const UnderTest tested(sound, request.run);
   tested.kind.try_out();
   const sim::Scenario& scenario = tested.scenarios.front();
-  const std::uint64_t seed = run.seed_of(scenario);
+  const std::uint64_t seed = request.run.seed_of(scenario);
   catch_interrupts();
-  how.faults = options.faults;
-  how.jobs = {options.jobs, &interrupted()};
+  how.faults = request.faults;
+  how.jobs = {request.jobs, &interrupted()};
   how.progress = show_tried;
   const sim::Explored explored = sim::explore(tested.kind, scenario, seed, how);
   end_progress();
@@ -91,22 +86,18 @@ int run_explore(const sim::NodeKind& sound, const RunArguments& run,
   return explored.is_whole ? kFine : kInterrupted;
 }
 
-}  // namespace
-
-void add_explore(Program& program, const sim::NodeKind& kind) {
-  Command& command = program.add(
-      "explore", "Try each fault at each moment of one run; print the first failure as a scenario");
-  const RunArguments& run = add_run_arguments(command, kind);
-  auto& options = command.arguments<ExploreArguments>();
-  command.add("--faults", &options.faults, "combine up to this many faults in one run (default: 1)")
+void declare(Command& command, ExploreRequest& request, const sim::NodeKind& kind) {
+  command.help = "Try each fault at each moment of one run; print the first failure as a scenario";
+  add_run_arguments(command, kind, request.run);
+  command.group("Search");
+  command.add("--faults", &request.faults, "combine up to this many faults in one run (default: 1)")
       .within(0, 9);
   command
-      .add("--only FAULT", &options.only,
+      .add("--only FAULT", &request.only,
            "try only these kinds of fault, separated by commas: " +
                sim::reading::joined(words_of(sim::fault_kinds_of(kind))))
       .comma_separated();
-  add_jobs_option(command, options.jobs);
-  command.action = [&] { return run_explore(kind, run, options); };
+  add_jobs_option(command, request.jobs);
 }
 
 }  // namespace quorate::cli

@@ -142,14 +142,14 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
 
 }  // namespace
 
-std::optional<FailureFile> first_failure_of(const reports::SweepResult& result,
-                                            const FailureFiles& files) {
+std::optional<FirstFailure> first_failure_of(const reports::SweepResult& result,
+                                             const FailureFiles& files) {
   for (const reports::Failure& failure : result.failures)
     if (failure.first && !is_known(failure, result) && !is_tolerated(failure))
-      return file_of(failure, result);
+      return FirstFailure{file_of(failure, result), &*failure.first};
   for (const reports::KeptFailure& kept : result.kept)
     if (kept.fails_sweep() && files.contains(kept.file))
-      return updated(files.at(kept.file), kept, result);
+      return FirstFailure{updated(files.at(kept.file), kept, result), &*kept.story};
   return {};
 }
 

@@ -36,9 +36,14 @@ class FailureFolder {
   FailureFiles on_disk_;
 };
 
-// The file that the folder would have for the first failure that fails the sweep, if one does.
+struct FirstFailure {
+  FailureFile file;                            // as the folder would have it
+  const reports::ReplayResult* run = nullptr;  // within the sweep's result
+};
+
+// Returns the first failure that fails the sweep, if one does.
 // `files`: as they were before the sweep.
-std::optional<FailureFile> first_failure_of(const reports::SweepResult& result,
-                                            const FailureFiles& files);
+std::optional<FirstFailure> first_failure_of(const reports::SweepResult& result,
+                                             const FailureFiles& files);
 
 }  // namespace quorate::sim

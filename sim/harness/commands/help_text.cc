@@ -4,8 +4,8 @@
 #include <cctype>
 #include <sstream>
 
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::cli {
@@ -43,18 +43,9 @@ std::string default_value_name(const Option& option) {
   return name;
 }
 
-Option as_shown(const Command& command, Option option) {
+Option as_shown(Option option) {
   if (option.range) add_note(option.help, range_text(*option.range));
-  std::string with, not_with;
-  for (const Option& other : command.options) {
-    if (other.is_hidden) continue;
-    if (std::ranges::count(option.needed, other.name) > 0)
-      with += (with.empty() ? "needs " : ", ") + other.name;
-    if (std::ranges::count(option.excluded, other.name) > 0 ||
-        std::ranges::count(other.excluded, option.name) > 0)
-      not_with += (not_with.empty() ? "not with " : ", ") + other.name;
-  }
-  for (const std::string& note : {with, not_with}) add_note(option.help, note);
+  for (const std::string& other : option.needed) add_note(option.help, "needs " + other);
   if (option.value_name.empty() && !option.is_flag() && !option.is_positional())
     option.value_name = default_value_name(option);
   return option;
@@ -70,7 +61,7 @@ std::string row(const std::string& typed, const std::string& about) {
     line.clear();
   }
   line.resize(kTyped, ' ');
-  std::istringstream words(as_typed(about));
+  std::istringstream words(about);
   for (std::string word; words >> word;) {
     if (line.size() > kTyped && line.size() + 1 + word.size() > columns) {
       text += line + "\n";
@@ -81,7 +72,31 @@ std::string row(const std::string& typed, const std::string& about) {
   return text + line + "\n";
 }
 
-std::string options_heading() { return "\nOptions:\n" + row("-h, --help", kHelpOptionHelp); }
+// Rows under headings, which stand in the order of their first use.
+class HelpGroups {
+ public:
+  void add(const std::string& heading, const std::string& rows) {
+    auto group = std::ranges::find(groups_, heading, &Group::heading);
+    if (group == groups_.end()) group = groups_.insert(group, {heading, {}});
+    group->rows += rows;
+  }
+
+  std::string text() const {
+    std::string all;
+    for (const auto& [heading, rows] : groups_) all += '\n' + heading + ":\n" + rows;
+    return all;
+  }
+
+ private:
+  struct Group {
+    std::string heading, rows;
+  };
+  std::vector<Group> groups_;
+};
+
+std::string typed_name(const Program& program) {
+  return shown_command(reports::ShellCommand{{program.name}});
+}
 
 std::string paragraph(const std::string& text) { return text.empty() ? "" : "\n" + text + "\n"; }
 
@@ -90,12 +105,12 @@ std::string paragraph(const std::string& text) { return text.empty() ? "" : "\n"
 std::vector<Option> shown_options(const Command& command) {
   std::vector<Option> shown;
   for (const Option& option : command.options)
-    if (!option.is_hidden) shown.push_back(as_shown(command, option));
+    if (!option.is_hidden) shown.push_back(as_shown(option));
   return shown;
 }
 
-std::string usage_of(const Program& program, const Command& command) {
-  std::string usage = program.name + " " + command.name + " [OPTIONS]";
+std::string usage_of(const Command& command) {
+  std::string usage = command.name + " [OPTIONS]";
   for (const Option& option : command.options) {
     if (!option.is_positional() || option.is_hidden) continue;
     const std::string word = option.name + (option.repeats() ? "..." : "");
@@ -105,31 +120,33 @@ std::string usage_of(const Program& program, const Command& command) {
 }
 
 std::string help_of(const Program& program) {
-  std::string text = program.help + "\n\nUsage: " + program.name + " [OPTIONS] " +
-                     (program.default_command.empty() ? "COMMAND" : "[COMMAND]") + '\n';
+  HelpGroups groups;
   for (const Command& command : program.commands) {
-    if (!command.heading.empty() || &command == &program.commands.front())
-      text += '\n' + (command.heading.empty() ? "Commands" : command.heading) + ":\n";
     const bool is_default = command.name == program.default_command;
-    text += row(command.name, command.help + (is_default ? " (the default command)" : ""));
+    groups.add(command.group_name,
+               row(command.name, command.help + (is_default ? " (the default command)" : "")));
   }
-  return text + options_heading() + row("--version", "print the version") +
-         paragraph(program.footer);
+  groups.add("Options", row("-h, --help", kHelpOptionHelp) + row("--version", "print the version"));
+  for (const std::string& example : program.examples)
+    groups.add("To begin", "  " + typed_name(program) + ' ' + example + '\n');
+  return program.help + "\n\nUsage: " + program.name + " [OPTIONS] " +
+         (program.default_command.empty() ? "COMMAND" : "[COMMAND]") + '\n' + groups.text();
 }
 
 std::string help_of(const Program& program, const Command& command) {
-  std::string positional, named;
+  std::string positional;
+  HelpGroups groups;
   for (const Option& option : shown_options(command)) {
     const std::string typed = option.name + (option.value_name.empty() ? "" : " ") +
                               option.value_name + (option.repeats() ? "..." : "");
     if (option.is_positional())
       positional += row(typed, option.help);
     else
-      named += row(typed, option.help + (option.is_required ? " (required)" : ""));
+      groups.add(option.group, row(typed, option.help + (option.is_required ? " (required)" : "")));
   }
   return reports::wrapped(command.help, 0, text_columns(STDOUT_FILENO)) +
-         "\nUsage: " + usage_of(program, command) + "\n" + (positional.empty() ? "" : "\n") +
-         positional + options_heading() + named + paragraph(command.footer);
+         "\nUsage: " + typed_name(program) + ' ' + usage_of(command) + '\n' +
+         (positional.empty() ? "" : "\n") + positional + groups.text() + paragraph(command.footer);
 }
 
 }  // namespace quorate::cli

@@ -12,11 +12,11 @@ namespace quorate::cli {
 inline constexpr const char* kHelpOptionHelp = "print this help";
 
 // The options that are not hidden. In each, `help` also gives the range and the options that it
-// needs or excludes, and `value_name` is set if a value follows the option's name.
+// needs, and `value_name` is set if a value follows the option's name.
 std::vector<Option> shown_options(const Command& command);
 
-// "quorate replay [OPTIONS] FILE"
-std::string usage_of(const Program& program, const Command& command);
+// "replay [OPTIONS] FILE"
+std::string usage_of(const Command& command);
 
 std::string help_of(const Program& program);
 std::string help_of(const Program& program, const Command& command);

@@ -1,6 +1,6 @@
 # sim/harness/commands: the commands of every kind of node, and what command lines share.
 commands_sources = files(
-  'as_typed.cc', 'checks_command.cc', 'cli.cc', 'command_line.cc', 'commands.cc', 'debugger.cc',
+  'checks_command.cc', 'cli.cc', 'command_line.cc', 'commands.cc', 'debugger.cc',
   'explore_command.cc', 'failure_folder.cc', 'help_text.cc', 'history_folder.cc', 'kept_replay.cc',
   'mistakes_command.cc', 'out_file.cc', 'page_file.cc', 'replay_command.cc',
   'scenarios_command.cc', 'shrink_command.cc', 'sweep_command.cc', 'sweep_outputs.cc',

@@ -125,7 +125,7 @@ int run_mistakes(const sim::NodeKind& kind, const MistakesArguments& options) {
 void add_mistakes(Program& program, const sim::NodeKind& kind) {
   Command& command =
       program.add("mistakes", "List the known mistakes, or test that each is caught");
-  auto& options = command.arguments<MistakesArguments>();
+  auto& options = command.calls<MistakesArguments>(std::bind_front(run_mistakes, std::cref(kind)));
   command.add("WORD", &options.words,
               "list only the mistakes that have all these words in their name, profile, rule, "
               "description or source");
@@ -159,7 +159,6 @@ void add_mistakes(Program& program, const sim::NodeKind& kind) {
   command.footer =
       "With --starts, a mistake counts as not found if half of the searches miss it.\n"
       "For an even number of searches, the median is the greater of the middle two.";
-  command.action = [&] { return run_mistakes(kind, options); };
 }
 
 }  // namespace quorate::cli

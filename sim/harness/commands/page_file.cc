@@ -1,15 +1,15 @@
 #include "sim/harness/commands/page_file.h"
 
 #include <filesystem>
-#include <set>
+#include <map>
 
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/sweep_progress.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/explain/run_page.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/scenario_source.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/words.h"
 #include "sim/support/workers/supervisor.h"
 
@@ -22,8 +22,8 @@ std::optional<OutFile> page_file(const std::string& path, const std::vector<std:
 }
 
 bool write_page(OutFile& file, reports::Page page) {
-  page.command = as_typed(page.command);
-  page.debugger = as_typed(page.debugger);
+  page.command = reports::shown_command(page.command);
+  page.debugger = reports::shown_command(page.debugger);
   reports::write_html(file.text(), page);
   return file.close();
 }
@@ -40,31 +40,47 @@ void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
   end_progress();
 }
 
+namespace {
+
+// `unwritten` is the scenario that the run's file is about to get, or empty if the file has it.
+// Returns nothing if an interrupt has called off the runs.
+std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
+                                              const reports::ReplayResult& run,
+                                              const std::string& unwritten, bool is_reticent) {
+  if (sim::Supervisor::calls_off()) return {};
+  const sim::Scenario scenario = unwritten.empty()
+                                     ? sim::find_scenario(kind, run.scenario)
+                                     : sim::read_scenario(kind.format(), unwritten, run.scenario);
+  reports::ReplayResult shown = sim::replay(kind, scenario, run.seed);
+  add_why_to(shown, kind, scenario, is_reticent);
+  reports::Page page = sim::page_of(kind, scenario, shown);
+  if (sim::Supervisor::calls_off()) return {};
+  return page;
+}
+
+}  // namespace
+
 bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::SweepResult& result,
                  bool is_reticent) {
   if (folder.empty()) return true;
   bool is_whole = true;
-  std::set<std::string> written;
-  // `unwritten`: the scenario that the run's file is about to get; empty: it has it.
+  std::map<std::string, bool> is_written;  // by path
   const auto write_one = [&](std::optional<reports::ReplayResult>& run, const std::string& name,
                              const std::string& unwritten) {
     if (!run || run->repro.empty()) return;
     const std::string path = (std::filesystem::path(folder) / (name + ".html")).string();
-    if (!written.contains(path)) {
-      const sim::Scenario scenario =
-          unwritten.empty() ? sim::find_scenario(kind, run->scenario)
-                            : sim::read_scenario(kind.format(), unwritten, run->scenario);
-      reports::ReplayResult shown = sim::replay(kind, scenario, run->seed);
-      add_why_to(shown, kind, scenario, is_reticent);
-      reports::Page page = sim::page_of(kind, scenario, shown);
-      if (sim::Supervisor::calls_off()) return;
-      OutFile file("--pages", path);
-      if (write_page(file, std::move(page)))
-        written.insert(path);
-      else
-        is_whole = false;
+    if (is_written.emplace(path, false).second) {
+      if (auto page = page_of_reported(kind, *run, unwritten, is_reticent)) {
+        OutFile file("--pages", path);
+        is_written[path] = write_page(file, std::move(*page));
+        is_whole = is_whole && is_written[path];
+      } else {
+        complain("interrupted before a page was written; this writes it:\n  " +
+                 shown_command(
+                     command_for(kind, "replay", run->scenario, run->seed).with({"--page", path})));
+      }
     }
-    if (written.contains(path)) run->page = path;
+    if (is_written[path]) run->page = path;
   };
   for (reports::KeptFailure& kept : result.kept)
     write_one(kept.story, reports::failure_id(kept.check, kept.place), kept.shrunk);

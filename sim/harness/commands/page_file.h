@@ -24,7 +24,8 @@ void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
                 sim::WhyOptions options = {.runs = 24, .lasts_us = 10'000'000});
 
 // For --pages: writes CHECK-PLACE.html for each failure, new or kept, and tells the result. The
-// folder must be there; empty: no pages are wanted. False as above.
+// folder must be there; empty: no pages are wanted. After an interrupt, prints the commands that
+// write the missing pages. False as above.
 bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::SweepResult& result,
                  bool is_reticent);
 

@@ -8,7 +8,6 @@
 
 #include "reports/formats/json_report.h"
 #include "reports/text/text_report.h"
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
 
 namespace quorate::cli {
@@ -41,7 +40,7 @@ bool print_result(const Result& result, Report report, bool details = false) {
     reports::write_json(out, result);
   else
     reports::write_text(out, result, {has_colours(descriptor), text_columns(descriptor), details});
-  return print_as(report, report == Report::json ? out.str() : as_typed(out.str()));
+  return print_as(report, out.str());
 }
 template <class Result>
 bool print_result(const Result& result, bool as_json) {

@@ -20,21 +20,6 @@ namespace quorate::cli {
 
 namespace {
 
-struct ReplayArguments {
-  bool trace = false;
-  bool goes_on = false;
-  bool json = false;
-  std::string history;
-  std::string picture;
-  std::string page;
-  std::vector<std::string> who;
-  sim::TraceFilter filter;
-  std::string from;
-  std::string to;
-  bool gdb = false;
-  std::uint64_t event = 0;
-};
-
 // "1204.5ms", "1.2s", "300us"
 Time parse_instant(const std::string& option, const std::string& text) {
   const std::size_t end = std::min(text.find_first_not_of("0123456789."), text.size());
@@ -51,18 +36,18 @@ Time parse_instant(const std::string& option, const std::string& text) {
   return Time(*us);
 }
 
-sim::TimeWindow window_of(const ReplayArguments& options) {
+sim::TimeWindow window_of(const ReplayRequest& request) {
   sim::TimeWindow window;
-  if (!options.from.empty()) window.from = parse_instant("--from", options.from);
-  if (!options.to.empty()) window.to = parse_instant("--to", options.to);
+  if (!request.from.empty()) window.from = parse_instant("--from", request.from);
+  if (!request.to.empty()) window.to = parse_instant("--to", request.to);
   if (window.from > window.to) throw BadInput("--from is later than --to");
-  const bool has_view = options.trace || !options.picture.empty() || !options.page.empty();
-  if (!has_view && !(options.from + options.to).empty())
+  const bool has_view = request.trace || !request.picture.empty() || !request.page.empty();
+  if (!has_view && !(request.from + request.to).empty())
     throw BadInput("--from and --to narrow --trace, --picture or --page; add one of them");
   return window;
 }
 
-sim::TraceFilter filter_of(const ReplayArguments& options, const sim::Scenario& scenario,
+sim::TraceFilter filter_of(const ReplayRequest& request, const sim::Scenario& scenario,
                            std::uint64_t seed) {
   sim::Plan plan;
   sim::draw_plan(scenario, seed, plan);
@@ -71,8 +56,10 @@ sim::TraceFilter filter_of(const ReplayArguments& options, const sim::Scenario& 
   for (sim::Party n = 0; n < plan.clients; ++n) parties.push_back(sim::kFirstClient + n);
   std::vector<std::string> names;
   for (const sim::Party party : parties) names.push_back(sim::name_of(party, scenario));
-  sim::TraceFilter filter = options.filter;
-  for (const std::string& name : options.who) {
+  sim::TraceFilter filter;
+  filter.kinds = request.kinds;
+  filter.has_numbers = request.has_numbers;
+  for (const std::string& name : request.who) {
     const auto found = std::ranges::find(names, name);
     if (found == names.end())
       throw BadInput("--who: this run has no " + sim::reading::in_quotes(name) + ", but " +
@@ -82,11 +69,13 @@ sim::TraceFilter filter_of(const ReplayArguments& options, const sim::Scenario& 
   return filter;
 }
 
-int run_replay(const sim::NodeKind& sound, const RunArguments& run,
-               const ReplayArguments& options) {
-  check_is_svg(options.picture);
-  if (!options.history.empty()) check_has_history(sound);
-  const sim::TimeWindow window = options.gdb ? sim::TimeWindow() : window_of(options);
+}  // namespace
+
+int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
+  const RunArguments& run = request.run;
+  check_is_svg(request.picture);
+  if (!request.history.empty()) check_has_history(sound);
+  const sim::TimeWindow window = request.gdb ? sim::TimeWindow() : window_of(request);
   std::optional<WaitProgress> progress(/*is_reticent=*/true);
   const UnderTest tested(sound, run);
   progress.reset();
@@ -95,25 +84,25 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
   const sim::Scenario& scenario = kept.scenario;
   const std::uint64_t seed = kept.seed;
   progress.emplace(/*is_reticent=*/true);
-  if (options.gdb) progress.reset();
-  if (options.gdb) return debug(tested.kind, scenario, seed, options.event, options.goes_on);
+  if (request.gdb) progress.reset();
+  if (request.gdb) return debug(tested.kind, scenario, seed, request.event, request.goes_on);
   std::optional<OutFile> page =
-      page_file(options.page, {run.file, options.history, options.picture});
+      page_file(request.page, {run.file, request.history, request.picture});
   std::optional<OutFile> history, picture;
-  if (!options.history.empty())
-    history.emplace("--history", options.history, std::vector{run.file});
-  if (!options.picture.empty())
-    picture.emplace("--picture", options.picture, std::vector{run.file, options.history});
+  if (!request.history.empty())
+    history.emplace("--history", request.history, std::vector{run.file});
+  if (!request.picture.empty())
+    picture.emplace("--picture", request.picture, std::vector{run.file, request.history});
   const bool is_taken =
       (history && history->is_standard_output()) || (picture && picture->is_standard_output());
-  TracePrinter printer(report_as(options.json, is_taken));
+  TracePrinter printer(report_as(request.json, is_taken));
   reports::Diagram diagram;
-  sim::ReplayOptions how{.goes_on = options.goes_on,
+  sim::ReplayOptions how{.goes_on = request.goes_on,
                          .history = history.has_value(),
                          .picture = picture ? &diagram : nullptr,
-                         .filter = filter_of(options, scenario, seed),
+                         .filter = filter_of(request, scenario, seed),
                          .window = window};
-  if (options.trace)
+  if (request.trace)
     how.on_line = [&](const std::string& line) {
       progress.reset();
       printer.add(line);
@@ -128,16 +117,16 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
   if (history) {
     history->text() << result.history_lines;
     is_written = history->close();
-    if (is_written && !history->is_standard_output()) result.history = options.history;
+    if (is_written && !history->is_standard_output()) result.history = request.history;
   }
   if (picture) {
     reports::write_svg(picture->text(), diagram);
     is_written = picture->close() && is_written;
   }
   if (page) {
-    add_why_to(result, tested.kind, scenario, /*is_reticent=*/options.json);
+    add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json);
     if (write_page(*page, sim::page_of(tested.kind, scenario, result, how.goes_on, how.window)))
-      result.page = options.page;
+      result.page = request.page;
     else
       is_written = false;
   }
@@ -146,54 +135,49 @@ int run_replay(const sim::NodeKind& sound, const RunArguments& run,
   return exit_code(result.violations.empty() ? kFine : kViolated, is_written);
 }
 
-}  // namespace
-
-void add_replay(Program& program, const sim::NodeKind& kind) {
-  Command& command =
-      program.add("replay", "Run one scenario with one seed and report what happened");
-  const RunArguments& run = add_run_arguments(command, kind);
-  auto& options = command.arguments<ReplayArguments>();
+void declare(Command& command, ReplayRequest& request, const sim::NodeKind& kind) {
+  command.help = "Run one scenario with one seed and report what happened";
+  add_run_arguments(command, kind, request.run);
+  command.add("--go-on", &request.goes_on,
+              "continue after a violated check, to see what follows from it (with --trace, "
+              "--picture or --page)");
+  command.group("Trace");
   const std::vector<std::string> kinds = sim::TraceFilter::known_kinds();
-  command.add("--trace", &options.trace, "print the events of the run, one per line");
+  command.add("--trace", &request.trace, "print the events of the run, one per line");
   command
-      .add("--who NAME", &options.who,
+      .add("--who NAME", &request.who,
            "trace only these nodes and clients, such as node-1,client-2")
       .comma_separated()
       .needs("--trace");
   command
-      .add("--show KIND", &options.filter.kinds,
+      .add("--show KIND", &request.kinds,
            "trace only these kinds of event: " +
                sim::reading::joined(sim::reading::Words(kinds.begin(), kinds.end())) +
                " (default: usual)")
       .one_of(kinds)
       .comma_separated()
       .needs("--trace");
-  command.add("--numbers", &options.filter.has_numbers, "number the events of the trace")
-      .needs("--trace");
-  command.add("--from TIME", &options.from,
+  command.add("--numbers", &request.has_numbers, "number the events of the trace").needs("--trace");
+  command.add("--from TIME", &request.from,
               "begin the trace, picture or page at this time of the run, such as 1204.5ms or 1.2s");
-  command.add("--to TIME", &options.to, "end the trace, picture or page at this time");
-  command.add("--page FILE", &options.page,
+  command.add("--to TIME", &request.to, "end the trace, picture or page at this time");
+  command.group("Output");
+  command.add("--json", &request.json, "print one JSON object");
+  command.add("--page FILE", &request.page,
               "write the run as an interactive page to this HTML file");
-  command.add("--history FILE", &options.history,
+  command.add("--history FILE", &request.history,
               "write the clients' requests and answers to this file, for `quorate check`");
-  command.add("--picture FILE", &options.picture,
+  command.add("--picture FILE", &request.picture,
               "draw the run, with the messages between clients and nodes, as this SVG file");
-  command.add("--go-on", &options.goes_on,
-              "continue after a violated check, to see what follows from it (with --trace, "
-              "--picture or --page)");
-  Option& gdb = command.add("--gdb", &options.gdb,
-                            "run under gdb, and stop in the node's code at the violation");
-  for (const char* other : {"--trace", "--history", "--picture", "--page", "--json"})
-    gdb.excludes(other);
+  command.group("Debugger");
+  command.add("--gdb", &request.gdb, "run under gdb, and stop in the node's code at the violation")
+      .excludes("--trace", "--history", "--picture", "--page", "--json");
   command
-      .add("--event", &options.event,
+      .add("--event", &request.event,
            "stop at this event instead; --trace --numbers shows the numbers")
       .within(1, 1e15)
       .needs("--gdb");
-  command.add("--json", &options.json, "print one JSON object");
   command.footer = "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
-  command.action = [&] { return run_replay(kind, run, options); };
 }
 
 }  // namespace quorate::cli

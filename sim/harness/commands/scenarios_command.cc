@@ -14,12 +14,6 @@ namespace quorate::cli {
 
 namespace {
 
-struct ScenariosArguments {
-  std::vector<std::string> words;
-  bool all = false;
-  bool json = false;
-};
-
 // Leaves what fits on a screen of 24 lines.
 void keep_first_screen(const sim::NodeKind& kind, reports::ScenariosResult& result) {
   constexpr std::size_t kMostRows = 16;
@@ -35,18 +29,17 @@ void keep_first_screen(const sim::NodeKind& kind, reports::ScenariosResult& resu
   result.scenarios = std::move(all);
 }
 
-int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options,
-                   bool has_default_sweep) {
+}  // namespace
+
+int run_scenarios(const sim::NodeKind& kind, const ScenariosRequest& request) {
   const std::vector<sim::NamedScenario> all = kind.scenarios();
   if (all.empty()) throw BadInput("the scenarios that come with quorate are not installed");
   reports::ScenariosResult result;
-  result.program = kind.program();
-  result.arguments = kind.arguments();
   result.folder = std::filesystem::path(all.front().file).parent_path().string();
   sim::reading::Words known;
   for (const auto& [name, text, file, is_default] : all) {
     // It has no file that one could open.
-    if (file.empty() && options.words == std::vector{name})
+    if (file.empty() && request.words == std::vector{name})
       return exit_code(kFine, print(std::string(text)));
     known.emplace_back(name);
     const sim::Scenario scenario = sim::read_scenario(
@@ -54,36 +47,31 @@ int list_scenarios(const sim::NodeKind& kind, const ScenariosArguments& options,
         name);
     const std::string profile = kind.profile_name(scenario);
     const std::string told = name + '\n' + profile + '\n' + scenario.about;
-    if (std::all_of(options.words.begin(), options.words.end(), [&](const std::string& word) {
+    if (std::all_of(request.words.begin(), request.words.end(), [&](const std::string& word) {
           return sim::contains_ignoring_case(told, word);
         }))
       result.scenarios.push_back(
-          {name, profile, scenario.about, file, is_default && has_default_sweep});
+          {name, profile, scenario.about, file, is_default && request.marks_defaults});
   }
   if (result.scenarios.empty()) {
-    const std::string word = options.words.empty() ? "" : options.words.front();
+    const std::string word = request.words.empty() ? "" : request.words.front();
     throw BadInput("no scenario has " + sim::reading::in_quotes(word) +
-                   (options.words.size() > 1 ? " and the other words" : "") +
+                   (request.words.size() > 1 ? " and the other words" : "") +
                    " in its name, profile or sentence" + sim::reading::did_you_mean(word, known));
   }
-  if (options.words.empty() && !options.all && !options.json && is_terminal(STDOUT_FILENO))
+  if (request.words.empty() && !request.all && !request.json && is_terminal(STDOUT_FILENO))
     keep_first_screen(kind, result);
-  return exit_code(kFine, print_result(result, options.json));
+  result.first_replay = sim::command_of(kind, {"replay", result.scenarios.front().name}).line();
+  return exit_code(kFine, print_result(result, request.json));
 }
 
-}  // namespace
-
-void add_scenarios(Program& program, const sim::NodeKind& kind) {
-  Command& command = program.add("scenarios", "List the scenarios that come with quorate");
-  auto& options = command.arguments<ScenariosArguments>();
-  command.add("WORD", &options.words,
+void declare(Command& command, ScenariosRequest& request, const sim::NodeKind& /*kind*/) {
+  command.help = "List the scenarios that come with quorate";
+  command.add("WORD", &request.words,
               "list only the scenarios that have all these words in their name, profile or "
               "description; the exact name of a built-in one prints its JSON");
-  command.add("--all", &options.all, "list all of them; otherwise a terminal gets one screen");
-  command.add("--json", &options.json, "print one JSON array");
-  command.action = [&] {
-    return list_scenarios(kind, options, program.default_command == "sweep");
-  };
+  command.add("--all", &request.all, "list all of them; otherwise a terminal gets one screen");
+  command.add("--json", &request.json, "print one JSON array");
 }
 
 }  // namespace quorate::cli

@@ -15,26 +15,18 @@
 
 namespace quorate::cli {
 
-namespace {
-
-struct ShrinkArguments {
-  std::string lasts;
-  int jobs = 0;
-};
-
 // The scenario goes to standard output, for a file; what it shows to standard error, for a person.
-int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
-               const ShrinkArguments& limits) {
+int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request) {
   constexpr std::uint64_t kUsualEffort = 6'000'000, kUsualCostlyRuns = 500;
   sim::ShrinkOptions how{.interrupted = &interrupted(),
-                         .effort = limits.lasts.empty() ? kUsualEffort : UINT64_MAX,
+                         .effort = request.lasts.empty() ? kUsualEffort : UINT64_MAX,
                          .may_lower_patience = true,
-                         .jobs = limits.jobs,
+                         .jobs = request.jobs,
                          .costly_runs = kUsualCostlyRuns};
-  if (!limits.lasts.empty()) how.lasts_us = parse_duration_us(limits.lasts);
-  const UnderTest tested(sound, options);
+  if (!request.lasts.empty()) how.lasts_us = parse_duration_us(request.lasts);
+  const UnderTest tested(sound, request.run);
   const KeptReplay kept(tested.kind, tested.scenarios.front(),
-                        options.seed_of(tested.scenarios.front()));
+                        request.run.seed_of(tested.scenarios.front()));
   const std::uint64_t seed = kept.seed;
   catch_interrupts();
   WaitProgress progress(/*is_reticent=*/false);
@@ -47,7 +39,7 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
     const sim::RunResult run =
         sim::run_one(tested.kind, kept.scenario, seed, {.checks_repeats = false});
     if (!run.cannot_run().empty()) throw sim::CannotRun(run.cannot_run());
-    throw BadInput(options.file + ": with seed " + std::to_string(seed) +
+    throw BadInput(request.run.file + ": with seed " + std::to_string(seed) +
                    " no check is violated, so there is nothing to shrink" +
                    (kept.caveat().empty() ? "" : ": it has " + kept.caveat()));
   }
@@ -68,19 +60,15 @@ int run_shrink(const sim::NodeKind& sound, const RunArguments& options,
   return interrupted() ? kInterrupted : kFine;
 }
 
-}  // namespace
-
-void add_shrink(Program& program, const sim::NodeKind& kind) {
-  Command& command = program.add(
-      "shrink",
-      "Reduce a failing run to a small scenario that fails in the same way, and print that");
-  const RunArguments& options = add_run_arguments(command, kind);
-  auto& limits = command.arguments<ShrinkArguments>();
-  command.add("--for DURATION", &limits.lasts,
+void declare(Command& command, ShrinkRequest& request, const sim::NodeKind& kind) {
+  command.help =
+      "Reduce a failing run to a small scenario that fails in the same way, and print that";
+  add_run_arguments(command, kind, request.run);
+  command.group("Search");
+  command.add("--for DURATION", &request.lasts,
               "stop when each job has used this much processor time, such as 30s (default: a fixed "
               "amount of work, which gives the same result on every machine)");
-  command.add("--jobs", &limits.jobs, "number of worker processes (default: 1)").within(1, 1024);
-  command.action = [&] { return run_shrink(kind, options, limits); };
+  command.add("--jobs", &request.jobs, "number of worker processes (default: 1)").within(1, 1024);
 }
 
 }  // namespace quorate::cli

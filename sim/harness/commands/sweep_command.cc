@@ -26,61 +26,37 @@ namespace quorate::cli {
 
 namespace {
 
-struct SweepArguments {
-  std::vector<std::string> scenarios;
-  std::string mistake;
-  std::string seeds;
-  std::string lasts;
-  std::string first_seed;
-  std::string strategy;
-  std::string commit;
-  int jobs = default_jobs();
-  bool keep_going = false;
-  std::string shard;
-  std::string results;
-  std::string history;
-  std::string pages;
-  ReportArguments report;
-};
-
-struct MergeArguments {
-  std::vector<std::string> results;
-  ReportArguments report;
-};
-
 // With --for, for one run. The heaviest systems need minutes.
 constexpr std::int64_t kLeastPatienceUs = 300'000'000;
 
 // Its result will be merged or kept, and nobody waits for the first violation.
-bool is_unattended(const SweepArguments& arguments) {
-  return !arguments.shard.empty() || !arguments.results.empty() ||
-         !arguments.report.failures.empty();
+bool is_unattended(const SweepRequest& request) {
+  return !request.shard.empty() || !request.results.empty() || !request.report.failures.empty();
 }
 
 // Git is asked only where the commit matters: a plain sweep prints the same in any folder.
-std::string commit_of(const SweepArguments& arguments) {
-  if (!arguments.commit.empty()) return arguments.commit;
-  return is_unattended(arguments) || !arguments.lasts.empty() ? sim::current_commit() : "";
+std::string commit_of(const SweepRequest& request) {
+  if (!request.commit.empty()) return request.commit;
+  return is_unattended(request) || !request.lasts.empty() ? sim::current_commit() : "";
 }
 
-SeedRange seeds_of(const sim::NodeKind& kind, const SweepArguments& arguments,
+SeedRange seeds_of(const sim::NodeKind& kind, const SweepRequest& request,
                    const std::string& commit) {
-  const std::string& seeds = arguments.seeds;
-  const bool is_timed = !arguments.lasts.empty();
+  const std::string& seeds = request.seeds;
+  const bool is_timed = !request.lasts.empty();
   const bool is_open = seeds.ends_with("..");
   if (is_open && !is_timed)
     throw BadInput("--seeds: " + sim::reading::in_quotes(seeds) +
                    " has no end; add the last seed, or a time with --for");
   if (is_timed && !is_open && !seeds.empty())
     throw BadInput("--for and --seeds both say when to stop; leave the range open, like 500..");
-  if (!arguments.first_seed.empty() && seeds.find("..") != std::string::npos)
+  if (!request.first_seed.empty() && seeds.find("..") != std::string::npos)
     throw BadInput("--first-seed and --seeds both say where to begin; leave one of them out");
 
   std::uint64_t offset = is_timed ? sim::first_seed_of(commit) : 0;
   if (is_open) offset = parse_seed("--seeds", seeds.substr(0, seeds.size() - 2));
-  if (!arguments.first_seed.empty()) offset = parse_seed("--first-seed", arguments.first_seed);
-  const std::string usual =
-      std::to_string(arguments.scenarios.empty() ? kind.default_seeds() : 1000);
+  if (!request.first_seed.empty()) offset = parse_seed("--first-seed", request.first_seed);
+  const std::string usual = std::to_string(request.scenarios.empty() ? kind.default_seeds() : 1000);
   const SeedRange range = is_timed ? SeedRange{} : parse_seeds(seeds.empty() ? usual : seeds);
   if (offset > sim::kLastSeed - range.last)
     throw BadInput("the seeds from " + std::to_string(offset) + " on go beyond the last one, " +
@@ -88,53 +64,45 @@ SeedRange seeds_of(const sim::NodeKind& kind, const SweepArguments& arguments,
   return {offset + range.first, is_timed ? sim::kLastSeed : offset + range.last};
 }
 
-sim::Shard shard_of(const SweepArguments& arguments) {
-  return arguments.shard.empty() ? sim::Shard() : sim::parse_shard(arguments.shard, std::getenv);
+sim::Shard shard_of(const SweepRequest& request) {
+  return request.shard.empty() ? sim::Shard() : sim::parse_shard(request.shard, std::getenv);
 }
 
-sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepArguments& arguments,
+sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepRequest& request,
                        const std::string& commit) {
-  const SeedRange seeds = seeds_of(kind, arguments, commit);
+  const SeedRange seeds = seeds_of(kind, request, commit);
   sim::SweepPlan plan{seeds.first, seeds.last};
-  if (!arguments.lasts.empty()) plan.lasts_us = parse_duration_us(arguments.lasts);
-  plan.shard = shard_of(arguments);
+  if (!request.lasts.empty()) plan.lasts_us = parse_duration_us(request.lasts);
+  plan.shard = shard_of(request);
   return plan;
 }
 
-void check_shard_needs_nothing(const ReportArguments& arguments) {
-  if (arguments.needs_all_probes || !arguments.needed_probes.empty())
+void check_shard_needs_nothing(const ReportArguments& request) {
+  if (request.needs_all_probes || !request.needed_probes.empty())
     throw BadInput("--need-probes: a shard sees only a part of the runs; give it to `merge`");
-  if (arguments.needs_drills)
+  if (request.needs_drills)
     throw BadInput("--need-drills: only one shard makes the drills; give it to `merge`");
 }
 
-void check_needed_probes(const ReportArguments& arguments, const std::vector<std::string>& probes) {
+void check_needed_probes(const ReportArguments& request, const std::vector<std::string>& probes) {
   // Runs name only the probes that they reach, so without a list none could ever be missed.
-  if (arguments.needs_all_probes && probes.empty())
+  if (request.needs_all_probes && probes.empty())
     throw BadInput(
         "--need-probes: these nodes list no probes (Testing::probes); use --need-probe NAME");
   const sim::reading::Words known(probes.begin(), probes.end());
-  for (const std::string& name : arguments.needed_probes)
+  for (const std::string& name : request.needed_probes)
     if (!known.empty() && std::find(known.begin(), known.end(), name) == known.end())
       throw BadInput("--need-probe: these scenarios have no probe " +
                      sim::reading::in_quotes(name) +
                      sim::reading::did_you_mean_one_of(name, known));
 }
 
-std::string result_file_of(const SweepArguments& arguments, sim::Shard shard) {
-  if (arguments.results.empty()) return {};
+std::string result_file_of(const SweepRequest& request, sim::Shard shard) {
+  if (request.results.empty()) return {};
   std::error_code none;
-  if (std::filesystem::equivalent(arguments.results, arguments.report.failures, none))
+  if (std::filesystem::equivalent(request.results, request.report.failures, none))
     throw BadInput("--results and --failures name the same folder; each needs its own");
-  return (std::filesystem::path(arguments.results) / sim::result_file_name(shard)).string();
-}
-
-// An interrupted result stays, to be continued. A merge never takes that for a pass.
-void remove_old_outputs(const SweepArguments& arguments) {
-  remove_old_reports(arguments.report);
-  if (arguments.results.empty()) return;
-  const std::string file = result_file_of(arguments, shard_of(arguments));
-  if (sim::is_finished_result(file)) remove_old_file("--results", file, "{");
+  return (std::filesystem::path(request.results) / sim::result_file_name(shard)).string();
 }
 
 std::optional<reports::SweepResult> interrupted_result(const sim::NodeKind& kind,
@@ -182,18 +150,18 @@ void add_known_assertions(const sim::NodeKind& kind, const std::string& path) {
 }
 
 // A sweep of costly runs that is not told when to stop takes two minutes.
-void set_default_time(const sim::NodeKind& kind, SweepArguments& arguments, bool is_reticent) {
-  if (kind.shares_process() || !(arguments.seeds + arguments.lasts).empty()) return;
-  arguments.lasts = "2m";
-  if (arguments.first_seed.empty()) arguments.first_seed = "0";
+void set_default_time(const sim::NodeKind& kind, SweepRequest& request, bool is_reticent) {
+  if (kind.shares_process() || !(request.seeds + request.lasts).empty()) return;
+  request.lasts = "2m";
+  if (request.first_seed.empty()) request.first_seed = "0";
   if (!is_reticent)
-    complain("without --seeds or --for, this is --for 2m --first-seed " + arguments.first_seed +
+    complain("without --seeds or --for, this is --for 2m --first-seed " + request.first_seed +
              "; with --seeds N it makes the same runs each time");
 }
 
-void make_folders(const SweepArguments& arguments) {
-  if (!arguments.pages.empty()) make_folder("--pages", arguments.pages);
-  if (!arguments.results.empty()) make_folder("--results", arguments.results);
+void make_folders(const SweepRequest& request) {
+  if (!request.pages.empty()) make_folder("--pages", request.pages);
+  if (!request.results.empty()) make_folder("--results", request.results);
 }
 
 // A failure that is marked as known needs no confirmation.
@@ -219,16 +187,16 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
   }
 }
 
-sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepArguments& arguments,
+sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& request,
                              bool has_stated_end) {
-  const std::string commit = commit_of(arguments);
-  sim::SweepOptions options{.plan = plan_of(kind, arguments, commit),
-                            .jobs = {arguments.jobs, &interrupted()},
-                            .keep_going = arguments.keep_going || is_unattended(arguments),
-                            .history = !arguments.history.empty(),
+  const std::string commit = commit_of(request);
+  sim::SweepOptions options{.plan = plan_of(kind, request, commit),
+                            .jobs = {request.jobs, &interrupted()},
+                            .keep_going = request.keep_going || is_unattended(request),
+                            .history = !request.history.empty(),
                             .progress = {},
                             .commit = commit,
-                            .build = arguments.results.empty() ? 0 : sim::current_build()};
+                            .build = request.results.empty() ? 0 : sim::current_build()};
   if (const auto enough = kind.traits().enough_seeds; enough && !has_stated_end)
     options.plan.last_seed =
         options.plan.first_seed +
@@ -252,33 +220,81 @@ void add_drills(const sim::NodeKind& kind, const sim::SweepOptions& options,
   result.interrupted = true;
 }
 
-int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confirmer& confirmer,
-              const FailureTaker& take_failure) {
-  const bool has_stated_end = !arguments.seeds.empty() || !arguments.lasts.empty();
+void announce_shrinking(const sim::SweepOptions& options, const reports::SweepResult& result) {
+  const std::optional<std::int64_t> us = sim::follow_up_us(options);
+  if (us && !interrupted() && result.violations > reports::known_runs(result))
+    complain("new failures are now shrunk for at most " + std::to_string(*us / 1'000'000) +
+             " s, and then searched near for at most as long (half of --for each)");
+}
+
+// What is known decides how far the shards' runs have gone, so it can't be changed afterwards.
+void check_same_known_failures(const reports::SweepResult& merged, const std::string& folder,
+                               const sim::FailureFiles& files) {
+  if (folder.empty() || !merged.known_files) return;
+  const std::string why =
+      sim::known_difference(sim::KnownFailures(kept_entries(files)).files(), *merged.known_files);
+  if (!why.empty())
+    throw BadInput("--failures: " + folder + " differs from what the shards had: " + why +
+                   "; run them again with this folder, or a copy of it");
+}
+
+void add_report_options(Command& command, ReportArguments& to) {
+  command.group("Output");
+  command.add("--details", &to.details, "show in full what the summary only counts");
+  command.add("--json", &to.json, "print one JSON object");
+  command.add("--junit FILE", &to.junit, "also write JUnit XML to this file");
+  command.add("--sarif FILE", &to.sarif, "also write SARIF to this file");
+}
+
+void add_need_options(Command& command, ReportArguments& to) {
+  command.group("Verdict");
+  command.add("--need-probes", &to.needs_all_probes,
+              "exit with code 5 if any probe was never reached");
+  command.add("--need-probe NAME", &to.needed_probes,
+              "exit with code 5 if this probe was never reached");
+  command.add("--need-drills", &to.needs_drills,
+              "exit with code 5 unless the checks notice every drill, in which quorate breaks a "
+              "system of programs on purpose");
+}
+
+}  // namespace
+
+// An interrupted result stays, to be continued. A merge never takes that for a pass.
+void remove_old_outputs(const SweepRequest& request) {
+  remove_old_reports(request.report);
+  if (request.results.empty()) return;
+  const std::string file = result_file_of(request, shard_of(request));
+  if (sim::is_finished_result(file)) remove_old_file("--results", file, "{");
+}
+
+SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
+                       const Confirmer& confirmer) {
+  request.scenarios = sim::with_folders_expanded(sound, request.scenarios);
+  const bool has_stated_end = !request.seeds.empty() || !request.lasts.empty();
   catch_interrupts();
-  const bool is_reticent = arguments.report.json && arguments.lasts.empty();
-  set_default_time(sound, arguments, is_reticent);
-  add_known_assertions(sound, arguments.report.failures);
-  if (!arguments.history.empty()) check_has_history(sound);
+  const bool is_reticent = request.report.json && request.lasts.empty();
+  set_default_time(sound, request, is_reticent);
+  add_known_assertions(sound, request.report.failures);
+  if (!request.history.empty()) check_has_history(sound);
   WaitProgress progress(is_reticent);
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
-  sim::SweepOptions options = options_of(sound, arguments, has_stated_end);
-  const bool is_shard = !arguments.shard.empty();
-  if (is_shard) check_shard_needs_nothing(arguments.report);
-  const UnderTest tested(sound, arguments.scenarios, arguments.mistake);
+  sim::SweepOptions options = options_of(sound, request, has_stated_end);
+  const bool is_shard = !request.shard.empty();
+  if (is_shard) check_shard_needs_nothing(request.report);
+  const UnderTest tested(sound, request.scenarios, request.mistake);
   options.plan.favours_swarms =
       options.plan.lasts_us ||
-      (arguments.seeds.empty() && std::ranges::any_of(tested.scenarios, sim::is_swarm));
-  check_needed_probes(arguments.report, sound.probes_of(tested.scenarios));
-  if (arguments.report.needs_drills && sound.drills().empty())
+      (request.seeds.empty() && std::ranges::any_of(tested.scenarios, sim::is_swarm));
+  check_needed_probes(request.report, sound.probes_of(tested.scenarios));
+  if (request.report.needs_drills && sound.drills().empty())
     throw BadInput("--need-drills: only a system of programs has drills");
-  const HistoryFolder histories(arguments.history);
-  make_folders(arguments);
-  SweepOutputs outputs(arguments.report, arguments.scenarios, is_shard);
-  const std::string result_file = result_file_of(arguments, options.plan.shard);
-  if (!arguments.strategy.empty() && arguments.strategy != "uniform")
+  const HistoryFolder histories(request.history);
+  make_folders(request);
+  SweepOutputs outputs(request.report, request.scenarios, is_shard);
+  const std::string result_file = result_file_of(request, options.plan.shard);
+  if (!request.strategy.empty() && request.strategy != "uniform")
     tell_strategies_are_gone("--strategy");
   tested.kind.try_out();
   std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
@@ -302,12 +318,9 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
   add_drills(tested.kind, options, doing, result);
-  if (!arguments.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
+  if (!request.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
-    if (const std::optional<std::int64_t> us = sim::follow_up_us(options);
-        us && !is_reticent && result.violations > reports::known_runs(result))
-      complain("new failures are now shrunk for at most " + std::to_string(*us / 1'000'000) +
-               " s, and then searched near for at most as long (half of --for each)");
+    if (!is_reticent) announce_shrinking(options, result);
     sim::shrink_failures(tested.kind, tested.scenarios, result, options, doing);
   }
   if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
@@ -315,123 +328,95 @@ int run_sweep(const sim::NodeKind& sound, SweepArguments arguments, const Confir
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
   const bool has_pages =
-      sweeper.is_spoiled() || write_pages(arguments.pages, tested.kind, result, is_reticent);
+      sweeper.is_spoiled() || write_pages(request.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
   const int verdict = outputs.write(result, result_file);
-  if (take_failure && !interrupted())
-    if (const auto first = sim::first_failure_of(result, outputs.failure_files()))
-      take_failure(*first);
-  return exit_code(verdict, is_written);
+  return {exit_code(verdict, is_written), std::move(result), outputs.failure_files()};
 }
 
-// What is known decides how far the shards' runs have gone, so it can't be changed afterwards.
-void check_same_known_failures(const reports::SweepResult& merged, const std::string& folder,
-                               const sim::FailureFiles& files) {
-  if (folder.empty() || !merged.known_files) return;
-  const std::string why =
-      sim::known_difference(sim::KnownFailures(kept_entries(files)).files(), *merged.known_files);
-  if (!why.empty())
-    throw BadInput("--failures: " + folder + " differs from what the shards had: " + why +
-                   "; run them again with this folder, or a copy of it");
-}
-
-int run_merge(const sim::NodeKind& kind, const MergeArguments& arguments) {
-  const std::vector<sim::ShardResult> parts = sim::read_results(kind, arguments.results);
+int run_merge(const sim::NodeKind& kind, const MergeRequest& request) {
+  const std::vector<sim::ShardResult> parts = sim::read_results(kind, request.results);
   reports::SweepResult result = sim::merge(parts);
   const std::string given = kind.system_id().fingerprint, swept = result.system.fingerprint;
   if (!given.empty() && !swept.empty() && given != swept)
-    throw BadInput(parts.front().file + " is the result of another system than" + kind.arguments());
-  if (arguments.report.needs_all_probes && !kind.is_trusted())
-    check_needed_probes(arguments.report, kind.probes_of({}));
+    throw BadInput(parts.front().file + " is the result of another system than " +
+                   kind.arguments().line());
+  if (request.report.needs_all_probes && !kind.is_trusted())
+    check_needed_probes(request.report, kind.probes_of({}));
   std::vector<std::string> inputs;
   for (const sim::ShardResult& part : parts) inputs.push_back(part.file);
-  SweepOutputs outputs(arguments.report, inputs, /*is_shard=*/false);
-  check_same_known_failures(result, arguments.report.failures, outputs.failure_files());
+  SweepOutputs outputs(request.report, inputs, /*is_shard=*/false);
+  check_same_known_failures(result, request.report.failures, outputs.failure_files());
   return outputs.write(result);
 }
 
-void add_report_options(Command& command, ReportArguments& to) {
-  command.add("--need-probes", &to.needs_all_probes,
-              "exit with code 5 if any probe was never reached");
-  command.add("--need-probe NAME", &to.needed_probes,
-              "exit with code 5 if this probe was never reached");
-  command.add("--need-drills", &to.needs_drills,
-              "exit with code 5 unless the checks notice every drill, in which quorate breaks a "
-              "system of programs on purpose");
-  command.add("--details", &to.details,
-              "list every scenario, probe and fault, where the summary only counts them");
-  command.add("--json", &to.json, "print one JSON object");
-  command.add("--junit FILE", &to.junit, "also write JUnit XML to this file");
-  command.add("--sarif FILE", &to.sarif, "also write SARIF to this file");
+void add_seed_options(Command& command, SweepRequest& request, const std::string& noun) {
+  command.group("Runs");
+  command.add("--seeds", &request.seeds,
+              "the seeds to run each " + noun +
+                  " with: a count such as 100, a range such as 500..799, "
+                  "or with --for an open range such as 500..");
+  command.add("--for DURATION", &request.lasts, "run for this long in all, such as 30s, 10m or 2h");
+  command.add("--first-seed N", &request.first_seed,
+              "begin with this seed (default: 0; with --for, derived from the commit)");
+  add_jobs_option(command, request.jobs);
 }
 
-}  // namespace
-
-void add_sweep(Program& program, const sim::NodeKind& kind) {
-  Command& command = program.add("sweep", "Run scenarios with many seeds and report what fails");
-  auto& to = command.arguments<SweepArguments>();
-  const std::string file_help = scenario_help(kind) + "; or a folder of such files";
-  if (!kind.shares_process())
-    command.add("FILE", &to.scenarios, file_help + " (default: those that it marks as default)");
-  else if (program.default_command == command.name)
-    command.add("FILE", &to.scenarios,
-                file_help + " (default: those that it marks as default, with " +
-                    std::to_string(kind.default_seeds()) + " seeds each)");
-  else
-    command.add("FILE", &to.scenarios, file_help).required();
-  add_jobs_option(command, to.jobs);
-  add_mistake_option(command, kind, to.mistake);
-  command.add("--seeds", &to.seeds,
-              "the seeds to run each scenario with: a count such as 100, a range such as 500..799, "
-              "or with --for an open range such as 500..");
-  command.add("--for DURATION", &to.lasts, "run for this long, such as 30s, 10m or 2h");
-  command.add("--first-seed N", &to.first_seed,
-              "begin with this seed (default: 0; with --for, derived from the commit)");
-  add_strategy_option(command, to.strategy);
-  command.add("--commit", &to.commit, "the commit under test (default: git's HEAD)");
-  command.add(
-      "--keep-going", &to.keep_going,
-      "do not stop after the first violation (implied by --failures, --shard and --results)");
-  command.add("--failures FOLDER", &to.report.failures,
+void add_result_options(Command& command, SweepRequest& request) {
+  add_report_options(command, request.report);
+  command.group("Output");
+  command.add("--pages FOLDER", &request.pages,
+              "write an HTML page for each failure, new or kept, to this folder");
+  command.group("Kept failures and shards");
+  command.add("--failures FOLDER", &request.report.failures,
               "keep new failures in this folder, and first replay those that are there");
-  command.add("--shard PART", &to.shard,
+  command.add("--shard PART", &request.shard,
               "run one part of the sweep, such as 3/16; auto/16 and auto take the numbers from "
               "Slurm, GNU parallel, Kubernetes, GitLab, CircleCI or Buildkite");
-  command.add("--results FOLDER", &to.results,
+  command.add("--results FOLDER", &request.results,
               "write the result to this folder, for `merge`; if it has the result of an "
               "interrupted sweep, continue that");
-  add_report_options(command, to.report);
-  command.add("--history FOLDER", &to.history,
-              "for each reported failure, write the clients' requests and answers to "
-              "SCENARIO-SEED.jsonl in this folder, for `quorate check`");
-  command.add("--pages FOLDER", &to.pages,
-              "write an HTML page for each failure, new or kept, to this folder");
-  command.prepare = [&to] { remove_old_outputs(to); };
-  command.footer =
-      "Without --seeds or --for, programs are swept for two minutes, and other nodes\n"
-      "with 1000 seeds. sweeps.md in the manual says how the scenarios share them.\n"
-      "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
-  command.action = [&] {
-    to.scenarios = sim::with_folders_expanded(kind, to.scenarios);
-    return run_sweep(kind, to, command.arguments<Confirmer>(), command.arguments<FailureTaker>());
-  };
+  command.add("--commit", &request.commit, "the commit under test (default: git's HEAD)");
 }
 
-void add_merge(Program& program, const sim::NodeKind& kind) {
-  Command& command = program.add("merge", "Join the results of a sweep's shards into one verdict");
-  auto& to = command.arguments<MergeArguments>();
+void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind) {
+  command.help = "Run scenarios with many seeds and report what fails";
+  command.add("FILE", &request.scenarios,
+              scenario_help(kind) +
+                  "; or a folder of such files (default: those that it marks as default)");
+  add_seed_options(command, request, "scenario");
+  command.add(
+      "--keep-going", &request.keep_going,
+      "do not stop after the first violation (implied by --failures, --shard and --results)");
+  add_mistake_option(command, kind, request.mistake);
+  add_strategy_option(command, request.strategy);
+  add_result_options(command, request);
+  command.group("Output");
+  command.add("--history FOLDER", &request.history,
+              "for each reported failure, write the clients' requests and answers to "
+              "SCENARIO-SEED.jsonl in this folder, for `quorate check`");
+  add_need_options(command, request.report);
+  command.footer =
+      "Without --seeds or --for, programs are swept for two minutes, and other nodes\nwith " +
+      std::to_string(kind.default_seeds()) +
+      " seeds. sweeps.md in the manual says how the scenarios share them.\n"
+      "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
+}
+
+void declare(Command& command, MergeRequest& request, const sim::NodeKind& /*kind*/) {
+  command.help = "Join the results of a sweep's shards into one verdict";
   command
-      .add("RESULTS", &to.results,
+      .add("RESULTS", &request.results,
            "the folders that `sweep --results` has written, or files from them")
       .required();
-  command.add("--failures FOLDER", &to.report.failures,
+  command.group("Output");
+  command.add("--failures FOLDER", &request.report.failures,
               "keep new failures in this folder, and mark those that no longer fail");
-  add_report_options(command, to.report);
+  add_report_options(command, request.report);
+  add_need_options(command, request.report);
   command.footer =
       "Exit code 4: no violation, but a shard did not finish, a run was given up,\nor a promise "
       "has no evidence.";
-  command.prepare = [&to] { remove_old_reports(to.report); };
-  command.action = [&] { return run_merge(kind, to); };
 }
 
 }  // namespace quorate::cli

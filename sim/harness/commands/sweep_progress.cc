@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "reports/text/progress.h"
-#include "sim/harness/commands/as_typed.h"
 #include "sim/harness/commands/cli.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::cli {
@@ -38,7 +38,7 @@ void SweepProgress::found(const reports::SweepResult& result) {
     const std::string what = violation.check == reports::kTestCheck ? "a failure" : violation.check;
     complain(reports::printable("found " + what + " in " + story->scenario + ", seed " +
                                 std::to_string(story->seed) + ": " + violation.sentence) +
-             (story->repro.empty() ? "" : as_typed("\n  " + reports::printable(story->repro))));
+             (story->repro.empty() ? "" : "\n  " + reports::shown_command(story->repro)));
   };
   for (const reports::KeptFailure& kept : result.kept)
     if (kept.fails_sweep()) name(kept, kept.story);

@@ -133,11 +133,11 @@ reports::Diagram draw(const NodeKind& kind, const Scenario& scenario, std::uint6
 void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t seed,
                   reports::ReplayResult& result) {
   result.repro = kind.repro(file, seed);
-  result.explain = command_for(kind, "why", file, seed) + " --page why.html";
+  result.explain = command_for(kind, "why", file, seed).with({"--page", "why.html"}).line();
   // What is shrunk must not be what is written.
   const bool is_taken = ('/' + file).ends_with("/smaller.json");
-  result.shrink =
-      command_for(kind, "shrink", file, seed) + (is_taken ? " >smallest.json" : " >smaller.json");
+  result.shrink = command_for(kind, "shrink", file, seed).line() +
+                  (is_taken ? " >smallest.json" : " >smaller.json");
 }
 
 reports::Violation violation_of(const NodeKind& kind, const Violated& violated) {

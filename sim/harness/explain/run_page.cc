@@ -81,10 +81,11 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
   constexpr std::uint64_t kAfterFocus = Page::kMostEvents / 10;
   Page page;
   add_verdict(result, page);
-  const std::string command =
-      command_for(kind, "replay", scenario.file, result.seed) + (goes_on ? " --go-on" : "");
-  page.command = command + " --trace";
-  page.debugger = command + " --gdb --event ";
+  reports::ShellCommand command = command_for(kind, "replay", scenario.file, result.seed);
+  if (goes_on) command.words.emplace_back("--go-on");
+  page.command = command.with({"--trace"}).line();
+  // The page appends an event's number. Under gdb a test has more events, so other numbers.
+  if (command.after_dashes.empty()) page.debugger = command.with({"--gdb", "--event"}).line() + ' ';
   Plan plan;
   draw_plan(scenario, result.seed, plan);
   page.nodes = plan.world.nodes;

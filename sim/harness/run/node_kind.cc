@@ -34,7 +34,7 @@ std::string NodeKind::describe(const Scenario& /*scenario*/, std::uint32_t nodes
 }
 
 std::string NodeKind::repro(const std::string& file, std::uint64_t seed) const {
-  return command_for(*this, "replay", file, seed) + " --trace";
+  return command_for(*this, "replay", file, seed).with({"--trace"}).line();
 }
 
 WarmWorkers& NodeKind::warm_workers() const {
@@ -75,11 +75,12 @@ std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string
                                         const std::string& name) {
   const std::vector<KnownMistake> known = sound.known_mistakes();
   if (std::ranges::count(known, name, &KnownMistake::name) > 0) return sound.with_mistake(name);
+  if (known.empty()) throw BadInput(option + ": these nodes have no mistakes to switch on");
   reading::Words names;
   for (const KnownMistake& mistake : known) names.emplace_back(mistake.name);
   throw BadInput(option + ": there is no mistake " + reading::in_quotes(name) +
-                 reading::did_you_mean(name, names) + " (`" + sound.program() +
-                 " mistakes` lists them)");
+                 reading::did_you_mean(name, names) + " (`" +
+                 shown_command(command_of(sound, {"mistakes"})) + "` lists them)");
 }
 
 std::string command_that_shows_mistake(const NodeKind& kind) {
@@ -98,18 +99,19 @@ void check_mistake_can_show(const NodeKind& kind, const std::string& option,
                  ", and " +
                  (scenarios.size() == 1 ? scenarios.front().file + " is not of it"
                                         : "no scenario here is of it") +
-                 (command.empty() ? "" : "; this shows it: " + command));
+                 (command.empty() ? "" : "; this shows it: " + reports::shown_command(command)));
 }
 
-std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,
-                        std::uint64_t seed) {
-  const std::string mistake = kind.mistake();
-  std::string known;
+reports::ShellCommand command_of(const NodeKind& kind, const std::vector<std::string>& words) {
+  return reports::ShellCommand{{kind.program()}}.with(words).followed_by(kind.arguments());
+}
+
+reports::ShellCommand command_for(const NodeKind& kind, const char* verb, const std::string& file,
+                                  std::uint64_t seed) {
+  reports::ShellCommand command = command_of(kind, {verb, file, "--seed", std::to_string(seed)});
   for (const std::string& message : kind.known_assertions())
-    known += " --known-assertion=" + reports::shell_word(message);
-  return reports::shell_word(kind.program()) + ' ' + verb + ' ' + reports::shell_word(file) +
-         " --seed " + std::to_string(seed) + kind.arguments() + known +
-         (mistake.empty() ? "" : " --mistake " + reports::shell_word(mistake));
+    command.words.push_back("--known-assertion=" + message);
+  return kind.mistake().empty() ? command : command.with({"--mistake", kind.mistake()});
 }
 
 }  // namespace quorate::sim

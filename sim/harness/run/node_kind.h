@@ -20,6 +20,7 @@
 #include "sim/harness/run/repeat_sample.h"
 #include "sim/harness/spec/scenario.h"
 #include "sim/support/endings/source_line.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::sim {
 
@@ -102,8 +103,8 @@ class NodeKind {
   // The line of the user's code to which reports link a failure that names none itself.
   virtual std::optional<reports::SourceLine> source() const { return {}; }
 
-  // Returns the options by which a printed command names these nodes, each after a space.
-  virtual std::string arguments() const { return {}; }
+  // Returns the words by which a printed command names these nodes.
+  virtual reports::ShellCommand arguments() const { return {}; }
 
   // Returns the command that replays the run of this scenario file and seed.
   virtual std::string repro(const std::string& file, std::uint64_t seed) const;
@@ -220,8 +221,10 @@ std::string command_that_shows_mistake(const NodeKind& kind);
 void check_mistake_can_show(const NodeKind& kind, const std::string& option,
                             const std::vector<Scenario>& scenarios);
 
+// Returns the kind's program with these words, and with those that name its nodes.
+reports::ShellCommand command_of(const NodeKind& kind, const std::vector<std::string>& words);
 // "quorate replay a.json --seed 7 --mistake skips_crc"
-std::string command_for(const NodeKind& kind, const char* verb, const std::string& file,
-                        std::uint64_t seed);
+reports::ShellCommand command_for(const NodeKind& kind, const char* verb, const std::string& file,
+                                  std::uint64_t seed);
 
 }  // namespace quorate::sim

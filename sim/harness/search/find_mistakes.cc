@@ -107,7 +107,7 @@ void gather(std::span<const Search> searches, const NodeKind& kind,
     result.check = one.check;
     result.sentence = one.sentence;
     result.seed = one.seed;
-    result.repro = command_for(kind, "replay", one.scenario, one.seed) + " --trace";
+    result.repro = command_for(kind, "replay", one.scenario, one.seed).with({"--trace"}).line();
   }
   if (!result.is_searched) return;
   result.median_seeds = median_of(result.seeds_by_start);

@@ -39,7 +39,7 @@ std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word
           : reading::did_you_mean_one_of(stem, names);
   if (!is_name(word)) throw ScenarioError(word + ": there is no such file" + meant);
   throw ScenarioError(word + ": there is no such file, and no scenario of that name" + meant +
-                      " (`" + kind.program() + " scenarios" + kind.arguments() + "` lists them)");
+                      " (`" + shown_command(command_of(kind, {"scenarios"})) + "` lists them)");
 }
 
 // `depth`: how many kept failures have led to this word.

@@ -117,7 +117,7 @@ class TrialRun {
     std::string text = problem + '\n';
     for (const std::string& line : last_lines_) text += '\n' + line;
     return text + hints(problem) + "\n\nThe whole run:\n  " +
-           command_for(kind_, "replay", calm_.file, calm_.seed) + " --trace";
+           reports::shown_command(kind_.repro(calm_.file, calm_.seed));
   }
 
   const NodeKind& kind_;

@@ -195,12 +195,13 @@ TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together
   CHECK(programs.says("(the median of 12)"));
 }
 
-TEST_CASE("the help begins with programs, ends with the store, and fits into 80 columns") {
+TEST_CASE("the help begins with replay, sweep and demo, and fits into 80 columns") {
   Programs programs;
   REQUIRE(programs.run("PATH=${Q%/*} quorate --help") == 0);
   std::size_t at = 0;
-  for (const char* part : {"Linux programs", "library", "store", "\n  init ", "\n  sweep ",
-                           "\n  demo ", "To begin:\n  quorate test -- ", "\n  quorate init -- "})
+  for (const char* part :
+       {"Linux programs", "library", "store", ":\n  replay ", "\n  sweep ", "\n  demo ",
+        "\n  init ", "To begin:\n  quorate replay ", "\n  quorate init -- "})
     CHECK_MESSAGE((at = programs.out.find(part, at)) != std::string::npos, part);
   CHECK(programs.run("for command in '' init; do (PATH=${Q%/*} quorate $command --help); done | "
                      "grep '.\\{81\\}'") == 1);

@@ -142,7 +142,7 @@ TEST_CASE_FIXTURE(Packs, "packs: bad input is named, and costs no file") {
   make_race();
   write("notes", "mine");
   CHECK(in_project("$Q replay calm system.json --pack ../notes") == 2);
-  CHECK((says("is no pack") && text_of("notes") == "mine"));
+  CHECK((says("is not a pack") && text_of("notes") == "mine"));
   CHECK(in_project("$Q replay calm system.json --pack ../p") == 2);
   CHECK(says("nothing to pack"));
   CHECK(in_project("$Q replay calm system.json --pack ../p --pack-also NO_SUCH_NAME") == 2);

@@ -1,10 +1,9 @@
-#include "sim/cli/pack_options.h"
+#include "sim/cli/packing.h"
 
 #include <filesystem>
 #include <iostream>
 
 #include "core/base/config/config.h"
-#include "reports/model/test_outcome.h"
 #include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/harness/run/cannot_run.h"
@@ -32,54 +31,6 @@ namespace {
 // In the file of a pack's failure, so that the kind of node is known before anything is unpacked.
 constexpr const char* kOfTest = R"({"packed": "test"})";
 
-}  // namespace
-
-void add_pack_options(Command& command) {
-  auto& to = command.arguments<PackArguments>();
-  const bool is_sweep = command.name == "sweep" || command.name == "test";
-  command.add(
-      "--pack FILE", &to.file,
-      std::string("write ") + (is_sweep ? "the first" : "this") +
-          " failure of programs to one archive, with the files that they have read, so that "
-          "it replays on any machine");
-  command
-      .add("--pack-also WHAT", &to.also,
-           "also pack the value of this variable, or what is read in this part of your home folder")
-      .needs("--pack");
-  if (!is_sweep) return;
-  command.prepare = [&to, prepare = command.prepare] {
-    if (prepare) prepare();
-    remove_old_file("--pack", to.file, sim::kFailureInPack);
-  };
-}
-
-std::string take_pack(std::vector<std::string>& words) {
-  const auto rest = std::ranges::find(words, "--");
-  if (rest - words.begin() < 3) return {};
-  for (auto word = words.begin() + 2; word < rest; ++word)
-    if (word[-1] == "--system" || word->starts_with("--system=")) {
-      const std::string file = word[-1] == "--system" ? *word : word->substr(word->find('=') + 1);
-      return sim::is_pack(file) ? file : "";
-    }
-  for (auto word = words.begin() + 2; word < rest; ++word) {
-    if (word[-1] == "--pack" || !sim::is_pack(*word)) continue;
-    const std::string pack = *word;
-    words.insert(rest, {"--system", pack});
-    return pack;
-  }
-  return {};
-}
-
-bool is_pack_of_test(const std::string& pack) try {
-  return sim::read_if_failure_file(pack).value_or(sim::FailureFile()).other_keys == kOfTest;
-} catch (const sim::ScenarioError&) {
-  return false;
-}
-
-#if QUORATE_RUNS_PROGRAMS
-
-namespace {
-
 namespace fs = std::filesystem;
 namespace host = sim::program::host;
 
@@ -90,7 +41,7 @@ void check_pack_arguments(const PackArguments& given) {
     throw BadInput("--pack: a pack must be a file, since quorate replays it before it is kept");
   std::error_code none;
   if (fs::exists(given.file, none) && !fs::is_empty(given.file, none) && !sim::is_pack(given.file))
-    throw BadInput("--pack: " + reports::printable(given.file) + " is there, and is no pack");
+    throw BadInput("--pack: " + reports::printable(given.file) + " is there, and is not a pack");
   for (const std::string& word : given.also)
     if (std::getenv(word.c_str()) == nullptr && !fs::exists(word, none))
       throw BadInput("--pack-also: " + sim::reading::in_quotes(word) +
@@ -162,7 +113,7 @@ struct PinnedRun {
 // Fewer variables make another run, and a program that misses a hidden file may well fail, too.
 PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
                       const std::optional<sim::FailureFile>& original) {
-  const sim::NodeKind& kind = subject.kind;
+  const sim::NodeKind& kind = *subject.kind;
   const sim::Scenario named = UnderTest(kind, arguments).scenarios.front();
   const KeptReplay kept(kind, named, arguments.seed_of(named));
   PinnedRun run(kind, kept.scenario, kept.seed);
@@ -189,28 +140,28 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
 // The run as a kept failure, and its sentence.
 std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subject,
                                                          const RunArguments& arguments) {
-  const sim::NodeKind& kind = subject.kind;
+  const sim::NodeKind& kind = *subject.kind;
   const std::optional<sim::FailureFile> original = sim::read_if_failure_file(arguments.file);
   const auto [text, scenario, run] = run_to_pack(subject, arguments, original);
-  const sim::FailureFile file{
-      .check = run.violated()->check,
-      .place = failure_place(*run.violated(), scenario),
-      .scenario = original ? original->scenario : arguments.file,
-      .seed = scenario.seed,
-      .mistake = {},
-      .commit = original ? original->commit : "",
-      .version = QUORATE_VERSION,
-      .shrunk = text,
-      .build_ids = run.coverage.build_ids,
-      .known_assertions = kind.known_assertions(),
-      .grouping = sim::FailureFile::kPresentGrouping,
-      .digest = run.digest,
-      .other_keys = kind.traits().scenario_noun == reports::kTestNoun ? kOfTest : ""};
+  const sim::FailureFile file{.check = run.violated()->check,
+                              .place = failure_place(*run.violated(), scenario),
+                              .scenario = original ? original->scenario : arguments.file,
+                              .seed = scenario.seed,
+                              .mistake = {},
+                              .commit = original ? original->commit : "",
+                              .version = QUORATE_VERSION,
+                              .shrunk = text,
+                              .build_ids = run.coverage.build_ids,
+                              .known_assertions = kind.known_assertions(),
+                              .grouping = sim::FailureFile::kPresentGrouping,
+                              .digest = run.digest,
+                              .other_keys = subject.is_test ? kOfTest : ""};
   return {file, run.violated()->sentence};
 }
 
-sim::ToolResult run_quorate(std::vector<std::string> words, const fs::path& cache = {}) {
-  words.insert(words.begin(), fs::read_symlink("/proc/self/exe"));
+sim::ToolResult run_quorate(const reports::ShellCommand& command, const fs::path& cache = {}) {
+  std::vector<std::string> words = command.argv();
+  words.front() = fs::read_symlink("/proc/self/exe");
   if (!cache.empty())
     words.insert(words.begin(), {"/usr/bin/env", "QUORATE_CACHE=" + cache.string()});
   return sim::run_tool(words);
@@ -219,7 +170,7 @@ sim::ToolResult run_quorate(std::vector<std::string> words, const fs::path& cach
 // A new process sees nothing of the host but the pack, as one on another machine would.
 void require_same_run(const std::string& pack, std::uint64_t digest) {
   const sim::TempFolder cache("pack", sim::make_cache("scratch"));
-  const sim::ToolResult replay = run_quorate({"replay", pack, "--json"}, cache.path());
+  const sim::ToolResult replay = run_quorate({{"quorate", "replay", pack, "--json"}}, cache.path());
   if (replay.output.starts_with('{')) {
     const sim::reading::JsonValue result = sim::reading::parse_json(replay.output, "the replay");
     if (sim::program::text_member(&result, "digest") == reports::hex16(digest)) return;
@@ -243,6 +194,26 @@ void write_checked_pack(const std::string& file, const sim::FailureFile& failure
   }
 }
 
+reports::ShellCommand packing_command(const PackArguments& given, const sim::NodeKind& kind,
+                                      const std::string& file, std::uint64_t seed) {
+  reports::ShellCommand command =
+      command_for(kind, "replay", file, seed).with({"--pack", given.file});
+  for (const std::string& word : given.also) command = command.with({"--pack-also", word});
+  return command;
+}
+
+// This process has read the programs' files without taking notes, so a new one must pack them.
+void pack_in_new_process(const PackArguments& given, const sim::NodeKind& kind,
+                         const sim::FailureFile& failure) {
+  const sim::TempFolder scratch("pack", sim::make_cache("scratch"));
+  const std::string kept = scratch.path_of("failure.json");
+  if (!write_file("--pack", kept, failure_file_text(failure))) return;
+  const std::uint64_t seed = sim::find_scenario(kind, kept).seed;
+  complain("packing the first failure");
+  const sim::ToolResult packing = run_quorate(packing_command(given, kind, kept, seed));
+  std::cerr << packing.errors << packing.output;
+}
+
 }  // namespace
 
 int make_pack(const PackArguments& given, const std::string& folder, const RunArguments& run,
@@ -262,8 +233,8 @@ int make_pack(const PackArguments& given, const std::string& folder, const RunAr
         reports::wrapped(subject.variables, 0, reports::kTextColumns) +
         reports::wrapped(left_out.empty() ? "" : "These were looked for, and " + left_out + '.', 0,
                          reports::kTextColumns) +
-        "\nIt repeats the run, with the digest " + reports::hex16(failure.digest) +
-        ":\n  quorate replay " + pack + '\n');
+        "\nIt repeats the run, with the digest " + reports::hex16(failure.digest) + ":\n  " +
+        shown_command(reports::ShellCommand{{"quorate", "replay", given.file}}) + '\n');
     return exit_code(kViolated, is_printed);
   } catch (const std::runtime_error&) {
     if (const std::string left_out = what_is_left_out(/*with_search_path=*/true); !left_out.empty())
@@ -272,27 +243,27 @@ int make_pack(const PackArguments& given, const std::string& folder, const RunAr
   }
 }
 
-void pack_first_failure(Command& sweep, const PackArguments& given, const sim::NodeKind& kind) {
+void prepare_pack(const PackArguments& given) {
   if (given.file.empty()) return;
+  remove_old_file("--pack", given.file, sim::kFailureInPack);
   check_pack_arguments(given);
-  sweep.arguments<FailureTaker>() = [&given, &kind](const sim::FailureFile& failure) {
-    const sim::TempFolder scratch("pack", sim::make_cache("scratch"));
-    const std::string kept = scratch.path_of("failure.json");
-    if (!write_file("--pack", kept, failure_file_text(failure))) return;
-    const std::uint64_t seed = sim::find_scenario(kind, kept).seed;
-    std::vector<std::string> words = sim::program::split_command(
-        kind.repro(kept, seed), sim::reading::Place("--pack"), /*is_request=*/true);
-    if (words.back() == "--trace" && words[1] == "replay") words.pop_back();
-    words.erase(words.begin());
-    words.insert(words.begin() + 1, {"--pack", fs::absolute(given.file)});
-    for (const std::string& word : given.also)
-      words.insert(words.begin() + 1, {"--pack-also", word});
-    complain("packing the first failure");
-    const sim::ToolResult packing = run_quorate(words);
-    std::cerr << packing.errors << packing.output;
-  };
 }
 
-#endif
+void pack_first_failure(const PackArguments& given, const sim::NodeKind& kind,
+                        const SweepOutcome& sweep) {
+  if (given.file.empty()) return;
+  const auto first = sim::first_failure_of(sweep.result, sweep.earlier_failures);
+  if (!first) return;
+  if (!interrupted()) pack_in_new_process(given, kind, first->file);
+  if (interrupted() && !sim::is_pack(given.file))
+    complain("interrupted before the pack was written; this writes it:\n  " +
+             shown_command(packing_command(given, kind, first->run->scenario, first->run->seed)));
+}
+
+bool is_pack_of_test(const std::string& pack) try {
+  return sim::read_if_failure_file(pack).value_or(sim::FailureFile()).other_keys == kOfTest;
+} catch (const sim::ScenarioError&) {
+  return false;
+}
 
 }  // namespace quorate::cli

@@ -1,0 +1,104 @@
+#include "sim/cli/real_programs.h"
+
+#include <filesystem>
+
+#include "reports/text/bug_report.h"
+#include "sim/harness/commands/kept_replay.h"
+#include "sim/harness/commands/out_file.h"
+#include "sim/harness/commands/print_result.h"
+#include "sim/harness/commands/sweep_progress.h"
+#include "sim/harness/explain/replay.h"
+#include "sim/harness/run/cannot_run.h"
+#include "sim/linux/host/host_files.h"
+#include "sim/program/reproduce/confirm.h"
+#include "sim/program/reproduce/gather.h"
+
+namespace quorate::cli {
+
+namespace {
+
+sim::program::ConfirmOptions confirm_options(const RealArguments& given, WaitProgress& progress) {
+  return {static_cast<unsigned>(given.tries), &interrupted(),
+          [&progress](const std::string& what) { progress.doing(what); }, complain};
+}
+
+// The report of --report, and the script beside it.
+class ReportFiles {
+ public:
+  ReportFiles(const std::string& path, const std::vector<std::string>& inputs)
+      : report_("--report", path, inputs) {
+    if (report_.is_stream()) return;
+    script_ = std::filesystem::path(path).replace_extension(".repro.sh");
+    remove_old_file("--report", script_, reports::kScriptMark);
+    if (std::error_code none; std::filesystem::exists(script_, none))
+      throw BadInput("--report: its script would replace " + script_ + ", which is another file");
+  }
+
+  bool is_standard_output() const { return report_.is_standard_output(); }
+
+  // False: that has failed, and has been said.
+  bool write(reports::BugReport report) {
+    const bool has_file = !script_.empty() && !report.script.text.empty();
+    if (has_file) report.script.file = std::filesystem::path(script_).filename();
+    report_.text() << bug_report_text(report);
+    return report_.close() && (!has_file || write_file("--report", script_, report.script.text));
+  }
+
+ private:
+  OutFile report_;
+  std::string script_;  // if empty, the report has the script
+};
+
+}  // namespace
+
+int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& request,
+                             const RealArguments& given) {
+  const RunArguments& run = request.run;
+  if (request.trace && request.json)
+    throw BadInput("the trace of a real run is not in JSON; leave out --trace or --json");
+  // A report has the user's files that the programs read.
+  if (!given.report.empty()) sim::program::host::take_notes();
+  const std::unique_ptr<sim::program::ProgramKind> loaded = load_system(subject);
+  const sim::program::ProgramKind& kind = *loaded;
+  const sim::Scenario named = UnderTest(kind, run).scenarios.front();
+  std::optional<ReportFiles> files;
+  if (!given.report.empty())
+    files.emplace(given.report, std::vector{run.file, kind.source() ? kind.source()->file : ""});
+  const Report form = report_as(request.json, files && files->is_standard_output());
+  const KeptReplay kept(kind, named, run.seed_of(named));
+  reports::ReplayResult result = sim::replay(kind, kept.scenario, kept.seed);
+  kept.add_to(result);
+  catch_interrupts();
+  std::optional<WaitProgress> progress(/*is_reticent=*/request.json);
+  const sim::program::ConfirmOptions options = confirm_options(given, *progress);
+  const sim::program::PlainRun plain = plain_run(kind, kept.scenario, kept.seed, options);
+  const reports::Confirmation& real = result.real.emplace(confirm(kind, plain, options));
+  reports::BugReport report;
+  if (files && !interrupted()) report = bug_report_on(kind, plain, real, options);
+  progress.reset();
+  end_progress();
+  if (interrupted()) return kInterrupted;
+  const bool is_saved = !files || files->write(report);
+  std::string text = confirmation_text(real, request.trace);
+  if (files && real.has_failure) text += script_sentences(report.script) + '\n';
+  if (!kept.caveat().empty()) text += "The simulated run has " + kept.caveat() + '\n';
+  const bool is_printed = form == Report::json ? print_result(result, form) : print_as(form, text);
+  if (!result.violations.empty() || real.failed_otherwise > 0) return kViolated;
+  return exit_code(real.undecided == real.tries ? kUndecided : kFine, is_saved && is_printed);
+}
+
+Confirmer confirmer_of(const sim::program::ProgramKind& kind, const RealArguments& given,
+                       bool is_reticent) {
+  if (!given.is_on) return {};
+  return [&kind, given, is_reticent](const sim::Scenario& scenario, std::uint64_t seed) {
+    try {
+      WaitProgress progress(is_reticent);
+      const sim::program::ConfirmOptions options = confirm_options(given, progress);
+      return confirm(kind, plain_run(kind, scenario, seed, options), options);
+    } catch (const sim::CannotRun& why) {
+      return reports::Confirmation{.reason = why.what()};
+    }
+  };
+}
+
+}  // namespace quorate::cli

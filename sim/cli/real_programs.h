@@ -1,0 +1,16 @@
+// --real and --report for a system of programs.
+#pragma once
+
+#include "sim/cli/system_subject.h"
+
+namespace quorate::cli {
+
+// Returns the exit code.
+int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& request,
+                             const RealArguments& given);
+
+// Returns an empty function without --real. The kind must outlive the function.
+Confirmer confirmer_of(const sim::program::ProgramKind& kind, const RealArguments& given,
+                       bool is_reticent);
+
+}  // namespace quorate::cli

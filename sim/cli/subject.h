@@ -1,0 +1,62 @@
+// The subject of a command: what it tests.
+//
+//   options -> identify_subject() -> Subject -> load_subject() -> NodeKind -> the command
+#pragma once
+
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "sim/cli/subject_options.h"
+#include "sim/harness/run/node_kind.h"
+
+namespace quorate::cli {
+
+// The built-in key-value store.
+struct Store {};
+
+// Ordinary programs, as a system file or the command line describes them.
+struct SystemFile {
+  SystemArguments system;
+  ProgramArguments programs;
+};
+
+// The user's own tests.
+struct TestCommand {
+  std::vector<std::string> words;
+  TestArguments test;
+  ProgramArguments programs;
+  std::string chosen;  // for one run: the name of a test, or the file of its failure
+};
+
+// A failure with the files of its programs (sim/docs/packs.md). `system.file` is the archive.
+struct Pack {
+  SystemArguments system;
+  ProgramArguments programs;
+};
+
+using Subject = std::variant<Store, SystemFile, TestCommand, Pack>;
+
+// These take the subject out of the command's positional arguments, if it stands there. They throw
+// BadInput, which says what is missing, or which command a file is meant for.
+
+// For a command on one run, which `file` names. Only such a command takes tests and packs.
+Subject identify_subject(const SubjectOptions& options, std::string& file);
+// For a command with any number of arguments, or with none.
+Subject identify_subject(const SubjectOptions& options, std::vector<std::string>& arguments);
+Subject identify_subject(const SubjectOptions& options);
+
+// Throws BadInput if the file belongs to another subject, and says how to name that.
+void check_is_for(const Subject& subject, const std::string& file);
+
+// Throws BadInput, ScenarioError and CannotRun.
+std::unique_ptr<sim::NodeKind> load_subject(const Subject& subject);
+
+// For builds that can't run programs: throws a CannotRun that says so.
+[[noreturn]] int refuse_programs();
+
+// Returns the words as a command of a system file.
+std::string command_line_of(const std::vector<std::string>& words);
+
+}  // namespace quorate::cli

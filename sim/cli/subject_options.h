@@ -1,0 +1,83 @@
+// The options that say what a command tests, and those that only some subjects have.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/harness/commands/command_line.h"
+
+namespace quorate::cli {
+
+struct SystemArguments {
+  std::string file;  // a system file or a pack; if empty, the next three describe the system
+  std::string client, run;
+  std::int64_t nodes = 0;
+  bool calls = false, no_patch = false, isolate = false;
+
+  bool has_mechanism_options() const { return calls || no_patch || isolate; }
+};
+
+struct TestArguments {
+  bool is_whole = false, any_speed = false;
+  std::string time_limit, hold;
+  std::uint64_t memory_mib = 0;  // 0 means the default
+  std::string variables;         // the fingerprint that the sweep has printed
+  std::string folder;
+
+  friend bool operator==(const TestArguments&, const TestArguments&) = default;
+};
+
+// What systems and tests have in common.
+struct ProgramArguments {
+  std::vector<std::string> without, known_assertions;
+  std::string files;  // a folder for what the programs have written
+  bool is_debugged = false;
+
+  // Throws BadInput if the folder has files already.
+  void check_files() const;
+};
+
+// All that a command line says about its subject, except in the command's own arguments.
+struct SubjectOptions {
+  SystemArguments system;
+  TestArguments test;
+  ProgramArguments programs;
+  std::string further_argument;
+  std::vector<std::string> after_dashes;
+};
+
+struct PackArguments {
+  std::string file;
+  std::vector<std::string> also;  // variables, and files of the home folder
+};
+
+struct RealArguments {
+  bool is_on = false;
+  int tries = 0;
+  std::string report;
+
+  bool is_wanted() const { return is_on || !report.empty(); }
+};
+
+// --system, and the options that describe a system without a file.
+void add_system_options(Command& command, SubjectOptions& to);
+// Makes room for a system file beside a fixed number of positional arguments.
+void add_system_argument(Command& command, SubjectOptions& to);
+// --no-patch and --isolate.
+void add_mechanism_options(Command& command, SystemArguments& to);
+
+// The options that change the runs of a test.
+void add_test_options(Command& command, TestArguments& to);
+void add_memory_option(Command& command, TestArguments& to);
+// --without and --files, for a command that takes only tests.
+void add_test_program_options(Command& command, ProgramArguments& to);
+// The options that put a test into the surroundings of its sweep.
+void add_surroundings_options(Command& command, TestArguments& to);
+
+// Returns --pack. `which` names the failure, as in "the first".
+Option& add_pack_options(Command& command, PackArguments& to, const std::string& which);
+// Returns --tries.
+Option& add_tries_option(Command& command, RealArguments& to);
+
+}  // namespace quorate::cli

@@ -1,0 +1,26 @@
+// Loads a user's tests: from their command, or from a pack.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+
+#include "sim/cli/subject.h"
+#include "sim/harness/commands/commands.h"
+#include "sim/suite/test_kind.h"
+
+namespace quorate::cli {
+
+// These throw BadInput, ScenarioError and CannotRun.
+
+// `stored` names the tests that have kept failures.
+std::unique_ptr<sim::program::TestKind> load_tests(const TestCommand& subject,
+                                                   const std::set<std::string>& stored);
+// For one run. Changes to the test's folder, and warns if the sweep had other variables.
+std::unique_ptr<sim::program::TestKind> load_chosen_test(const TestCommand& subject);
+std::unique_ptr<sim::program::TestKind> load_packed_test(const Pack& subject);
+
+// Writes the pack of that run, and returns the exit code.
+int pack_test(const TestCommand& subject, const RunArguments& run, const PackArguments& pack);
+
+}  // namespace quorate::cli
