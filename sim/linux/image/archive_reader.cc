@@ -67,6 +67,10 @@ std::string_view ArchiveReader::read() {
   return {buffer_.data(), static_cast<std::size_t>(size)};
 }
 
+bool ArchiveReader::is_compressed() const {
+  return ::archive_filter_code(archive_.get(), 0) != ARCHIVE_FILTER_NONE;
+}
+
 struct DigestedChunks::State {
   sha256_ctx context;
 };

@@ -35,6 +35,7 @@ class ArchiveReader {
   archive_entry* next();
   // Of that entry, as Chunks.
   std::string_view read();
+  bool is_compressed() const;
 
  private:
   explicit ArchiveReader(Format format);

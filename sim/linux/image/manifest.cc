@@ -51,7 +51,7 @@ struct Candidate {
   std::vector<std::string> tags;
 };
 
-// "postgres:17" is also found as "17".
+// "postgres:17" is also found as "17", and "postgres:latest" as "postgres".
 const JsonValue* chosen_image(std::vector<Candidate> all, const std::string& tag) {
   Words known;
   for (const Candidate& one : all) known.insert(known.end(), one.tags.begin(), one.tags.end());
@@ -59,7 +59,8 @@ const JsonValue* chosen_image(std::vector<Candidate> all, const std::string& tag
   if (all.empty()) throw BadInput("it has no image for linux/amd64");
   std::erase_if(all, [&](const Candidate& one) {
     return !tag.empty() && std::ranges::none_of(one.tags, [&](const std::string& own) {
-      return own == tag || own.ends_with(':' + tag) || own.ends_with('/' + tag);
+      return own == tag || own.ends_with(':' + tag) || own.ends_with('/' + tag) ||
+             ('/' + own).ends_with('/' + tag + ":latest");
     });
   });
   if (all.empty()) throw BadInput("it has no image " + in_quotes(tag) + tags);
@@ -97,12 +98,31 @@ ImageFiles files_of_oci(const Package& package, const JsonValue& listing, const 
              "linux/amd64" ||
          (!variant.empty() && variant != "v1")))
       continue;
-    const std::string name =
-        text_member(member_of(&one, "annotations"), "org.opencontainers.image.ref.name");
-    all.push_back({&one, name.empty() ? std::vector<std::string>() : std::vector{name}});
+    all.push_back({&one, {}});
+    for (const char* const key : {"io.containerd.image.name", "org.opencontainers.image.ref.name"})
+      if (const std::string name = text_member(member_of(&one, "annotations"), key); !name.empty())
+        all.back().tags.push_back(name);
   }
   const std::string file = blob_of(chosen_image(all, tag));
   return files_of_oci(package, parse_json(needed_text(package, file), file), "", depth + 1);
+}
+
+// With containerd's store, manifest.json has only the engine's own platform, and index.json all.
+ImageFiles files_of_image(const Package& package, const std::string& tag) {
+  const auto list = package.text_of("manifest.json"), index = package.text_of("index.json");
+  if (!list && !index)
+    throw BadInput(
+        "it has neither manifest.json nor index.json, as `docker save` and OCI layouts do. If it "
+        "is of `docker export`, unpack it and name the folder");
+  if (!list) return files_of_oci(package, parse_json(*index, "index.json"), tag);
+  const ImageFiles own = files_of_docker(parse_json(*list, "manifest.json"), tag);
+  const JsonValue configuration = parse_json(needed_text(package, own.second), own.second);
+  if (!index || text_member(&configuration, "architecture") == "amd64") return own;
+  try {
+    return files_of_oci(package, parse_json(*index, "index.json"), tag);
+  } catch (const BadInput&) {  // the index also lists platforms that were never pulled
+    return own;
+  }
 }
 
 }  // namespace
@@ -148,16 +168,7 @@ std::optional<std::string> Package::text_of(const std::string& file) const {
 }
 
 Manifest manifest_in(const Package& package, const std::string& tag) {
-  ImageFiles files;
-  if (const auto list = package.text_of("manifest.json"))
-    files = files_of_docker(parse_json(*list, "manifest.json"), tag);
-  else if (const auto index = package.text_of("index.json"))
-    files = files_of_oci(package, parse_json(*index, "index.json"), tag);
-  else
-    throw BadInput(
-        "it has neither manifest.json nor index.json, as `docker save` and OCI layouts do. If it "
-        "is "
-        "of `docker export`, unpack it and name the folder");
+  const ImageFiles files = files_of_image(package, tag);
   Manifest manifest{needed_text(package, files.second), {}};
   const JsonValue configuration = parse_json(manifest.configuration, files.second);
   const std::vector<std::string> digests =

@@ -3,6 +3,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <fstream>
+
 #include "core/base/bad_input.h"
 #include "sim/linux/image/unpack.h"
 #include "sim/support/system/tool.h"
@@ -48,46 +50,62 @@ ContainerImage image_of_engine(const std::string& name) {
       refusals += "; " + engine + " says: " + found.complaint();
       continue;
     }
+    // By a name without a tag, the engine would save all tags.
+    const std::string id = found.output.substr(0, found.output.find('\n'));
     return unpack_saved(found.output, [&](const fs::path& archive) {
-      const ToolResult saved = run_tool({engine, "save", "-o", archive, name});
+      const ToolResult saved = run_tool({engine, "save", "-o", archive, id});
       if (!saved.has_succeeded) throw BadInput("`" + engine + " save` fails: " + saved.complaint());
     });
   }
   throw BadInput(
-      "it is no file, and no local docker or podman has it. quorate never pulls: pull or build it, "
+      "no local docker or podman has it. quorate never pulls: pull or build it, "
       "or name an archive of `docker save` or `skopeo copy`" +
       refusals);
 }
 
+std::string beginning_of(const fs::path& file) {
+  std::string bytes(512, '\0');
+  if (std::error_code none; fs::is_regular_file(file, none))
+    std::ifstream(file).read(bytes.data(), std::ssize(bytes));
+  return bytes;
+}
+
+// Returns whether the file is a tar archive or compressed, or the folder is an unpacked archive.
+// The manifest.json of a web application is an object, and Docker's is a list.
+bool looks_packed(const fs::path& path) {
+  constexpr std::size_t kMagicOfTarAt = 257;
+  const std::string bytes = beginning_of(path);
+  std::error_code none;
+  return starts_with_any(bytes, {"\x1f\x8b", "\x28\xb5\x2f\xfd", "\xfd\x37zXZ"}) ||
+         bytes.substr(kMagicOfTarAt).starts_with("ustar") ||
+         fs::exists(path / "oci-layout", none) ||
+         beginning_of(path / "manifest.json").starts_with('[');
+}
+
+// A file or folder with an image's name, such as `redis`, is more often its source or its program.
+// So that is taken only if it looks like an image, or if the name can only be a path.
 ContainerImage image_called(const std::string& name, const fs::path& folder) {
   std::error_code none;
-  const auto is_root_folder = [&](const fs::path& path) {
-    return fs::is_directory(path, none) && !fs::exists(path / "oci-layout", none) &&
-           !fs::exists(path / "manifest.json", none);
-  };
-  // A folder with an image's name, such as `redis`, is more often its source or its data.
-  const bool is_path = name.starts_with('.') || name.starts_with('/');
-  const auto has_programs = [&](const fs::path& path) {
-    return fs::exists(path / "usr", none) || fs::exists(path / "bin/sh", none) ||
-           fs::is_symlink(path / "bin/sh", none);
-  };
-  if (is_root_folder(folder / name) && (is_path || has_programs(folder / name)))
-    return image_in_root_folder(folder / name);
-  const auto is_packed = [&](const fs::path& path) {
-    return fs::exists(path, none) && !is_root_folder(path);
-  };
-  if (is_packed(folder / name)) return unpack(folder / name, "");
-  if (const std::size_t colon = name.find(':');
-      colon != name.npos && is_packed(folder / name.substr(0, colon)))
-    return unpack(folder / name.substr(0, colon), name.substr(colon + 1));
-  if (is_path || name.empty() || name[0] == '-' || contains_ignoring_case(name, ".tar"))
-    throw BadInput("there is no such file in " + folder.string());
-  if (!is_root_folder(folder / name)) return image_of_engine(name);
+  const std::size_t colon = fs::exists(folder / name, none) ? name.npos : name.find(':');
+  const std::string file = name.substr(0, colon),
+                    tag = colon == name.npos ? "" : name.substr(colon + 1);
+  const fs::path path = folder / file;
+  const bool is_path =
+      starts_with_any(name, {".", "/", "-"}) || contains_ignoring_case(name, ".tar");
+  if (looks_packed(path) || ((is_path || path.has_extension()) && fs::is_regular_file(path, none)))
+    return unpack(path, tag);
+  const bool has_programs =
+      fs::exists(path / "usr", none) || fs::exists(fs::symlink_status(path / "bin/sh", none));
+  if (fs::is_directory(folder / name, none) && (is_path || has_programs))
+    return image_in_root_folder(path);
+  if (is_path || name.empty()) throw BadInput("there is no such file in " + folder.string());
   try {
     return image_of_engine(name);
   } catch (const BadInput& error) {
+    if (!fs::exists(path, none)) throw;
+    const std::string kind = fs::is_directory(path, none) ? "folder" : "file";
     throw BadInput(error.what() +
-                   ("; if you mean the folder, write ./" + reading::shown(name, 99)));
+                   ("; if you mean the " + kind + ", write ./" + reading::shown(file, 99)));
   }
 }
 

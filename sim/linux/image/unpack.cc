@@ -1,20 +1,16 @@
 #include "sim/linux/image/unpack.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <cstring>
 #include <fstream>
 #include <iostream>
 
 #include "core/base/bad_input.h"
-#include "core/base/fd.h"
+#include "sim/linux/image/image_cache.h"
 #include "sim/linux/image/layer_tree.h"
 #include "sim/linux/image/manifest.h"
 #include "sim/support/json/json_text.h"
-#include "sim/support/system/cache.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -23,46 +19,16 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// An entry of the cache is a folder with these, and has its name only when it is complete. Each
-// source of that image has a link to the entry.
-constexpr const char *kRootInCache = "root", *kConfigurationInCache = "configuration.json",
-                     *kAttributesInCache = "attributes";
-
-fs::path image_cache() { return make_cache("images"); }
-
-// While it lives, no other process works on that entry or link, and `scratch` is this one's.
-class CacheLock {
- public:
-  explicit CacheLock(const fs::path& entry)
-      : scratch(entry.string() + ".part"),
-        lock_(::open((entry.string() + ".lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)) {
-    if (!lock_ || TEMP_FAILURE_RETRY(::flock(lock_.get(), LOCK_EX)) != 0)
-      throw BadInput("can't lock " + entry.string() + ".lock: " + std::strerror(errno) +
-                     "; QUORATE_CACHE names another folder");
-    fs::remove_all(scratch);  // of a process that was killed
-  }
-  ~CacheLock() {
-    std::error_code none;
-    fs::remove_all(scratch, none);
-  }
-
-  void sync_disk() const { ::syncfs(lock_.get()); }
-
-  const fs::path scratch;
-
- private:
-  Fd lock_;
-};
-
 void write_in_cache(const fs::path& file, const std::string& bytes) {
   if (!(std::ofstream(file, std::ios::binary) << bytes << std::flush))
     throw BadInput("can't write " + file.string() + ": " + std::strerror(errno));
 }
 
-void add_to_cache(const Package& package, const Manifest& manifest, const fs::path& entry) {
+void add_to_cache(const Package& package, const Manifest& manifest, const fs::path& entry,
+                  const std::string& what) {
   const CacheLock lock(entry);
-  if (fs::exists(entry)) return;
-  std::cerr << "quorate: unpacking an image into " << entry.string() << '\n';
+  if (use_cache_entry(entry)) return;
+  std::cerr << "quorate: unpacking " << what << " into " << entry.string() << '\n';
   LayerTree tree(lock.scratch / "contents");
   for (const Manifest::Layer& layer : manifest.layers) {
     try {
@@ -80,7 +46,9 @@ void add_to_cache(const Package& package, const Manifest& manifest, const fs::pa
   write_in_cache(lock.scratch / kAttributesInCache, text);
   write_in_cache(lock.scratch / kConfigurationInCache, manifest.configuration);
   lock.sync_disk();
+  use_cache_entry(lock.scratch);
   fs::rename(lock.scratch, entry);
+  trim_image_cache();
 }
 
 ContainerImage image_in_cache(const fs::path& entry) {
@@ -96,24 +64,48 @@ ContainerImage image_in_cache(const fs::path& entry) {
   return image;
 }
 
-fs::path entry_for(const fs::path& packed, const std::string& tag) try {
-  const Package package(packed);
+// Each member of an archive is looked for from its beginning, which is quick only without
+// compression. So a compressed archive is inflated into the folder `scratch` first.
+fs::path without_compression(const fs::path& packed, const fs::path& scratch) {
+  constexpr std::uint64_t kMostBytes = 4 * kMostImageBytes;  // it may have several images
+  if (!fs::is_regular_file(packed)) return packed;
+  if (ArchiveReader tar(packed, ArchiveReader::Format::tar);
+      tar.next() == nullptr || !tar.is_compressed())
+    return packed;
+  fs::create_directory(scratch);
+  const fs::path plain = scratch / "plain.tar";
+  std::ofstream out(plain, std::ios::binary);
+  ArchiveReader reader(packed, ArchiveReader::Format::raw);
+  reader.next();
+  std::uint64_t bytes = 0;
+  for (std::string_view chunk; out && !(chunk = reader.read()).empty(); out << chunk)
+    if (bytes += chunk.size(); bytes > kMostBytes)
+      throw BadInput("it has more than " + std::to_string(kMostBytes >> 30) +
+                     " GiB, which is the limit");
+  if (!out.flush()) throw BadInput("can't write " + plain.string() + ": " + std::strerror(errno));
+  return plain;
+}
+
+fs::path entry_for(const fs::path& packed, const std::string& tag, const std::string& what,
+                   const fs::path& scratch) try {
+  const Package package(without_compression(packed, scratch));
   const Manifest manifest = manifest_in(package, tag);
   ContainerImage().configure(reading::parse_json(manifest.configuration, "its configuration"));
   const fs::path entry = image_cache() / sha256_of(manifest.configuration);
-  if (!fs::exists(entry)) add_to_cache(package, manifest, entry);
+  if (!use_cache_entry(entry)) add_to_cache(package, manifest, entry, what);
   return entry;
 } catch (const DamagedArchive& damage) {
   throw BadInput(std::string("it is no archive, or a damaged one: ") + damage.what());
 }
 
-// `source` differs whenever the image does. To find the digest may take as long as to unpack.
+// `source` differs whenever the image does. To find the digest may take as long as to unpack, so
+// each source has a link to its entry.
 ContainerImage image_from(const std::string& source,
                           const std::function<fs::path(const fs::path& scratch)>& make_entry) {
   const fs::path link = image_cache() / ("source-" + sha256_of(source));
-  if (fs::exists(link)) return image_in_cache(link);
+  if (use_cache_entry(link)) return image_in_cache(link);
   const CacheLock lock(link);
-  if (!fs::exists(link)) {
+  if (!use_cache_entry(link)) {
     const fs::path entry = make_entry(lock.scratch);
     fs::remove(link);
     fs::create_symlink(entry.filename(), link);
@@ -123,14 +115,15 @@ ContainerImage image_from(const std::string& source,
 
 }  // namespace
 
-ContainerImage unpack(const fs::path& packed, const std::string& tag) {
+ContainerImage unpack(const fs::path& packed, const std::string& tag, const std::string& what) {
   struct stat status {};
   if (::stat(packed.c_str(), &status) != 0 || !S_ISREG(status.st_mode))
-    return image_in_cache(entry_for(packed, tag));
+    return image_in_cache(entry_for(packed, tag, what, {}));
   std::string source = fs::canonical(packed).string() + ':' + tag;
   for (const long number : {status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec})
     source += ' ' + std::to_string(number);
-  return image_from(source, [&](const fs::path& /*scratch*/) { return entry_for(packed, tag); });
+  return image_from(source,
+                    [&](const fs::path& scratch) { return entry_for(packed, tag, what, scratch); });
 }
 
 ContainerImage unpack_saved(const std::string& id,
@@ -138,7 +131,7 @@ ContainerImage unpack_saved(const std::string& id,
   return image_from(id, [&](const fs::path& scratch) {
     fs::create_directory(scratch);
     save(scratch / "image.tar");
-    return entry_for(scratch / "image.tar", "");
+    return entry_for(scratch / "image.tar", "", "an image", scratch);
   });
 }
 

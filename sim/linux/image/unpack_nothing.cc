@@ -9,7 +9,8 @@
 
 namespace quorate::sim::program {
 
-ContainerImage unpack(const std::filesystem::path& /*packed*/, const std::string& /*tag*/) {
+ContainerImage unpack(const std::filesystem::path& /*packed*/, const std::string& /*tag*/,
+                      const std::string& /*what*/) {
   throw BadInput(
       "this build of quorate can't read layers. Build it where libarchive-dev and nettle-dev are "
       "installed, or unpack the output of `docker export` and name that folder");

@@ -124,7 +124,7 @@ void write_pack(const std::string& file, const std::string& failure, const JsonV
 JsonValue open_pack(const std::string& file) {
   std::string root;
   try {
-    root = unpack(file, "").root;
+    root = unpack(file, "", "a pack, which runs its maker's programs without a sandbox,").root;
   } catch (const std::runtime_error& problem) {
     throw BadInput(file + ": " + problem.what());
   }

@@ -176,8 +176,8 @@ TEST_CASE_FIXTURE(Archives, "images: a name is saved from the engine once, and n
   if (!pack(R"("Cmd": ["sleep", "999"])")) return;
   run("mkdir tools app");
   write("tools/podman",
-        "#!/bin/sh\necho $1 >>calls; case $* in image*' app') echo 1234;; save*) /bin/cp saved.tar "
-        "$3;;\n"
+        "#!/bin/sh\necho $1 >>calls; case $* in image*' app') echo 1234;; save*1234) "
+        "/bin/cp saved.tar $3;;\n"
         "*) echo no such image >&2; exit 1;; esac");
   const auto replay = [&](const std::string& image) {
     write("system.json", R"({"nodes": 1, "finally": "/bin/true", "image": ")" + image + "\"}");
@@ -186,8 +186,42 @@ TEST_CASE_FIXTURE(Archives, "images: a name is saved from the engine once, and n
   };
   CHECK((replay("app") == 0 && replay("app") == 0));
   CHECK(text_of("calls") == "image\nsave\nimage\n");
+  write("app/manifest.json", R"({"name": "A web application"})");
+  CHECK(replay("app") == 0);
+  write("other", "A program that was built here.");
   CHECK(replay("other:1") == 2);
+  CHECK(says("if you mean the file, write ./other"));
   CHECK((says("never pulls") && says("podman says: no such image")));
+}
+
+TEST_CASE_FIXTURE(Archives,
+                  "images: amd64 is found in what an Arm machine has saved" * Needs{"busybox"}) {
+  if (!pack()) return;
+  run("cp saved/* oci && sed -i s/amd64/arm64/ oci/c.json");
+  CHECK(check(R"("image": "oci")", "test -e /bin/busybox") == 0);
+  run("rm -r oci/blobs cache");
+  CHECK(refuses("oci", R"(it is for "linux/arm64")"));
+}
+
+TEST_CASE_FIXTURE(Archives, "images: the cache evicts the least recently used, but none in use" *
+                                Needs{"busybox"}) {
+  run("truncate -s $((10000000 - $(stat -c %s plain))) filler");
+  add_layer("filler");
+  if (!pack(R"("Cmd": ["sleep", "999"])")) return;
+  run("for n in 1 2 3; do sed -i s/999/999$n/ saved/c.json; tar -C saved -cf $n.tar .; done");
+  const auto unpacks = [&](const std::string& mib, const std::string& image,
+                           const std::string& keys = "") {
+    write("system.json",
+          R"({"nodes": 1, "finally": "true", "image": ")" + image + '"' + keys + '}');
+    REQUIRE_MESSAGE(run("QUORATE_CACHE=cache QUORATE_IMAGE_CACHE_MIB=" + mib +
+                        " $Q replay s.json system.json") == 0,
+                    err);
+    return err.find("unpacking") != err.npos;
+  };
+  CHECK((unpacks("25", "1.tar") && unpacks("25", "2.tar") && !unpacks("25", "1.tar")));
+  CHECK((unpacks("25", "3.tar") && !unpacks("25", "1.tar")));
+  CHECK(unpacks("0", "1.tar", R"(, "client_image": "2.tar")"));
+  CHECK((!unpacks("0", "1.tar") && !unpacks("0", "2.tar") && unpacks("0", "3.tar")));
 }
 
 }  // namespace quorate::sim::program::image_archives_test
