@@ -34,6 +34,7 @@ void LoneMachine::start(const SystemCommand& command, FileSystem disk) {
   kernel_.choice = Choice(lone_.seed);
   kernel_.settings.memory_bytes = lone_.memory_mib << 20;
   kernel_.settings.follows_daemons = false;
+  kernel_.settings.most_open_files = 0;  // the command has the limits of its caller
   kernel_.network.nodes = 1;
   kernel_.network.is_drawn = true;
   kernel_.counting_loops = exchanged_.counting_loops;

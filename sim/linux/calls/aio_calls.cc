@@ -150,8 +150,8 @@ Time finish_due_aio(Kernel& kernel, Machine& machine, Process& process) {
 
 CallRows aio_calls() {
   return {row<sys_io_setup>(SYS_io_setup), row<sys_io_destroy>(SYS_io_destroy),
-          row<sys_io_submit>(SYS_io_submit), row<sys_io_getevents>(SYS_io_getevents),
-          row<returns<-EINVAL>>(SYS_io_cancel)};
+          with_gaps(row<sys_io_submit>(SYS_io_submit), "no IOCB_CMD_POLL"),
+          row<sys_io_getevents>(SYS_io_getevents), row<returns<-EINVAL>>(SYS_io_cancel)};
 }
 
 }  // namespace quorate::sim::program

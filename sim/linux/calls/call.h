@@ -106,7 +106,7 @@ class Call {
   }
   FileRef for_change(FileRef file) const;
   Viewpoint viewpoint() const {
-    return {process.directory, process.pid, &machine, &kernel.hooks()};
+    return {process.directory, process.pid, &machine, &kernel.hooks(), process.root};
   }
 
   // ---- time

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <climits>
 #include <cstring>
 
 #include "sim/linux/calls/interfaces.h"
@@ -205,6 +206,24 @@ long ask_for_notice(Call& call, OpenFile& file, std::uint32_t events) {
   return 0;
 }
 
+// As on Linux, most kinds of file ignore O_ASYNC. Returns whether the flag is now as wanted.
+bool set_async(Call& call, OpenFile& file, bool is_wanted) {
+  if (is_wanted == ((file.flags & O_ASYNC) != 0)) return true;
+  if (file.as<SocketEnd>() == nullptr && file.as<PipeEnd>() == nullptr &&
+      file.as<Watcher>() == nullptr)
+    return false;
+  file.flags ^= O_ASYNC;
+  IoNotice& notice = call.machine.io_notices[file.number];
+  notice.news = call.kernel.news_of(call.machine, call.thread, file);
+  notice.events = call.kernel.poll(call.machine, call.thread, file);
+  return true;
+}
+
+long get_owner(Call& call, const OpenFile& file, Address to) {
+  const int owner = call.machine.io_notices[file.number].owner;
+  return call.put(to, f_owner_ex{owner < 0 ? F_OWNER_PGRP : F_OWNER_PID, std::abs(owner)});
+}
+
 long sys_fcntl(Call& call, int descriptor, int command, Address argument) {
   constexpr int kChangeable = O_APPEND | O_NONBLOCK | O_DIRECT | O_NOATIME;
   OpenFile& file = call.file(descriptor);
@@ -220,7 +239,7 @@ long sys_fcntl(Call& call, int descriptor, int command, Address argument) {
     case F_SETFD: closes_at_exec = (number & FD_CLOEXEC) != 0; return 0;
     case F_GETFL: return file.flags;
     case F_SETFL:
-      if ((number & O_ASYNC) != 0) call.lacks("fcntl(O_ASYNC)", EINVAL);
+      set_async(call, file, (number & O_ASYNC) != 0);
       file.flags = (file.flags & ~kChangeable) | (number & kChangeable);
       return 0;
     case F_GETLK:
@@ -235,6 +254,12 @@ long sys_fcntl(Call& call, int descriptor, int command, Address argument) {
       return command == F_GETPIPE_SZ ? static_cast<long>(pipe.size)
                                      : resize_pipe(call, pipe, number);
     }
+    case F_SETOWN:
+      require(number != INT_MIN, EINVAL);
+      require(number <= 0 || call.machine.processes.contains(number), ESRCH);
+      call.machine.io_notices[file.number].owner = number;
+      return 0;
+    case F_GETOWN_EX: return get_owner(call, file, argument);  // the C library's F_GETOWN
     case F_NOTIFY: return ask_for_notice(call, file, number);
     case F_SET_RW_HINT: return 0;
     default: call.lacks("fcntl(" + std::to_string(command) + ')', EINVAL);
@@ -278,9 +303,7 @@ long sys_ioctl(Call& call, int descriptor, unsigned request, Address argument) {
           call.kernel.network[call.file_as<SocketEnd>(descriptor, ENOTTY).socket];
       return call.put(argument, socket.urgent && socket.urgent->offset == 0 ? 1 : 0);
     }
-    case FIOASYNC:
-      if (call.get<int>(argument) != 0) call.lacks("ioctl(FIOASYNC)", ENOTTY);
-      return 0;
+    case FIOASYNC: return set_async(call, file, call.get<int>(argument) != 0) ? 0 : -ENOTTY;
     default:
       if (_IOC_TYPE(request) == kOfTerminals || file.as<DiskFile>() != nullptr) return -ENOTTY;
       if (const std::optional<long> result = ask_about_interface(call, request, argument))
@@ -317,12 +340,21 @@ long sys_eventfd(Call& call, unsigned count) { return sys_eventfd2(call, count, 
 }  // namespace
 
 CallRows descriptor_calls() {
-  return {row<sys_close>(SYS_close),     row<sys_close_range>(SYS_close_range),
-          row<sys_dup>(SYS_dup),         row<sys_dup2>(SYS_dup2),
-          row<sys_dup3>(SYS_dup3),       row<sys_flock>(SYS_flock),
-          row<sys_fcntl>(SYS_fcntl),     row<sys_ioctl>(SYS_ioctl),
-          row<sys_pipe>(SYS_pipe),       row<sys_pipe2>(SYS_pipe2),
-          row<sys_eventfd>(SYS_eventfd), row<sys_eventfd2>(SYS_eventfd2)};
+  return {
+      row<sys_close>(SYS_close),
+      row<sys_close_range>(SYS_close_range),
+      row<sys_dup>(SYS_dup),
+      row<sys_dup2>(SYS_dup2),
+      row<sys_dup3>(SYS_dup3),
+      row<sys_flock>(SYS_flock),
+      with_gaps(row<sys_fcntl>(SYS_fcntl), "no leases or seals, and no F_SETSIG or F_SETOWN_EX"),
+      with_gaps(row<sys_ioctl>(SYS_ioctl),
+                "only the common requests on descriptors, sockets and interfaces; there are no "
+                "terminals"),
+      row<sys_pipe>(SYS_pipe),
+      row<sys_pipe2>(SYS_pipe2),
+      row<sys_eventfd>(SYS_eventfd),
+      row<sys_eventfd2>(SYS_eventfd2)};
 }
 
 }  // namespace quorate::sim::program

@@ -223,12 +223,14 @@ long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endp
 }
 
 CallRows message_calls() {
+  constexpr const char* kGaps =
+      "no MSG_OOB on Unix sockets, and no UDP_SEGMENT; netlink only lists what the machine has";
   return {row<sys_recvfrom>(SYS_recvfrom),
           row<sys_recvmsg>(SYS_recvmsg),
           partial(row<each_message<sys_recvmsg>>(SYS_recvmmsg), "waits only for the first message"),
-          row<sys_sendto>(SYS_sendto),
-          row<sys_sendmsg>(SYS_sendmsg),
-          row<each_message<sys_sendmsg>>(SYS_sendmmsg)};
+          with_gaps(row<sys_sendto>(SYS_sendto), kGaps),
+          with_gaps(row<sys_sendmsg>(SYS_sendmsg), kGaps),
+          with_gaps(row<each_message<sys_sendmsg>>(SYS_sendmmsg), kGaps)};
 }
 
 }  // namespace quorate::sim::program

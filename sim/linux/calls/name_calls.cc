@@ -176,7 +176,12 @@ long sys_fchdir(Call& call, int descriptor) {
 long sys_getcwd(Call& call, Address to, std::size_t size) {
   const FileRef directory = call.process.directory;
   require(directory.inode == 0 || call.disk.at(directory.inode).links > 0, ENOENT);
-  const std::string path = path_of(call.disk, directory) + '\0';
+  std::string path = path_of(call.disk, directory);
+  if (const std::string root = path_of(call.disk, call.process.root); root != "/")
+    path = path == root                   ? "/"
+           : path.starts_with(root + '/') ? path.substr(root.size())
+                                          : "(unreachable)" + path;
+  path += '\0';
   require(path.size() <= size, ERANGE);
   call.write(to, path);
   return std::ssize(path);

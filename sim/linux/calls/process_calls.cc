@@ -33,7 +33,7 @@ Process& copy_process(Call& call, int pid, std::uint64_t flags) {
   ++copy.cost->starts;
   copy.pid = pid;
   copy.parent = call.process.pid;
-  copy.is_main = copy.is_heir = copy.is_dismissed = false;
+  copy.is_main = copy.is_heir = copy.is_dismissed = copy.is_subreaper = false;
   copy.exit_signal = static_cast<int>(flags & CSIGNAL);
   copy.parent_death_signal = 0;
   copy.holds_parent = (flags & CLONE_VFORK) != 0;
@@ -419,28 +419,30 @@ long sys_sched_yield(Call& call) {
 }  // namespace
 
 CallRows process_calls() {
-  return {row<sys_clone>(SYS_clone),
-          row<sys_fork>(SYS_fork),
-          row<sys_vfork>(SYS_vfork),
-          row<sys_execve>(SYS_execve),
-          row<sys_set_tid_address>(SYS_set_tid_address),
-          row<sys_arch_prctl>(SYS_arch_prctl),
-          row<sys_exit>(SYS_exit),
-          row<sys_exit_group>(SYS_exit_group),
-          row<sys_wait4>(SYS_wait4),
-          row<sys_waitid>(SYS_waitid),
-          row<sys_getpgid>(SYS_getpgid),
-          row<sys_getpgrp>(SYS_getpgrp),
-          row<sys_getsid>(SYS_getsid),
-          row<sys_setpgid>(SYS_setpgid),
-          row<sys_setsid>(SYS_setsid),
-          row<sys_futex>(SYS_futex),
-          row<sys_membarrier>(SYS_membarrier),
-          row<sys_sched_yield>(SYS_sched_yield),
-          row<sys_set_robust_list>(SYS_set_robust_list),
-          row<sys_pidfd_open>(SYS_pidfd_open),
-          partial(row<sys_clone3>(SYS_clone3), "fails with ENOSYS, unless it is to make a pidfd"),
-          row<returns<-ENOSYS>>(SYS_rseq)};
+  return {
+      with_gaps(row<sys_clone>(SYS_clone), "only threads, fork() and vfork(); no namespaces"),
+      row<sys_fork>(SYS_fork),
+      row<sys_vfork>(SYS_vfork),
+      row<sys_execve>(SYS_execve),
+      row<sys_set_tid_address>(SYS_set_tid_address),
+      with_gaps(row<sys_arch_prctl>(SYS_arch_prctl), "no ARCH_SET_GS"),
+      row<sys_exit>(SYS_exit),
+      row<sys_exit_group>(SYS_exit_group),
+      row<sys_wait4>(SYS_wait4),
+      row<sys_waitid>(SYS_waitid),
+      row<sys_getpgid>(SYS_getpgid),
+      row<sys_getpgrp>(SYS_getpgrp),
+      row<sys_getsid>(SYS_getsid),
+      row<sys_setpgid>(SYS_setpgid),
+      row<sys_setsid>(SYS_setsid),
+      with_gaps(row<sys_futex>(SYS_futex),
+                "no FUTEX_WAKE_OP or FUTEX_LOCK_PI2, and no requeuing with priority inheritance"),
+      row<sys_membarrier>(SYS_membarrier),
+      row<sys_sched_yield>(SYS_sched_yield),
+      row<sys_set_robust_list>(SYS_set_robust_list),
+      row<sys_pidfd_open>(SYS_pidfd_open),
+      partial(row<sys_clone3>(SYS_clone3), "fails with ENOSYS, unless it is to make a pidfd"),
+      row<returns<-ENOSYS>>(SYS_rseq)};
 }
 
 }  // namespace quorate::sim::program

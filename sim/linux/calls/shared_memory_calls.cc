@@ -86,8 +86,9 @@ long sys_shmctl(Call& call, InodeId id, int command, Address to) {
 }  // namespace
 
 CallRows shared_memory_calls() {
-  return {row<sys_shmget>(SYS_shmget), row<sys_shmat>(SYS_shmat), row<sys_shmdt>(SYS_shmdt),
-          row<sys_shmctl>(SYS_shmctl)};
+  return {
+      row<sys_shmget>(SYS_shmget), row<sys_shmat>(SYS_shmat), row<sys_shmdt>(SYS_shmdt),
+      with_gaps(row<sys_shmctl>(SYS_shmctl), "only IPC_STAT, IPC_RMID, SHM_LOCK and SHM_UNLOCK")};
 }
 
 }  // namespace quorate::sim::program

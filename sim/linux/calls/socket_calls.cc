@@ -146,7 +146,8 @@ long sys_getpeername(Call& call, int descriptor, Address to, Address size_at) {
 }  // namespace
 
 CallRows socket_calls() {
-  return {row<sys_socket>(SYS_socket),
+  return {with_gaps(row<sys_socket>(SYS_socket),
+                    "only TCP, UDP, Unix sockets, NETLINK_ROUTE and NETLINK_SOCK_DIAG"),
           row<sys_socketpair>(SYS_socketpair),
           row<sys_bind>(SYS_bind),
           row<sys_listen>(SYS_listen),

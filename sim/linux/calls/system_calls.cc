@@ -26,7 +26,7 @@ long sys_gettid(Call& call) { return idly(call, call.thread.id); }
 
 long sys_uname(Call& call, Address to) {
   utsname names{"Linux", "", "6.1.0", "#1 SMP quorate", "x86_64", "(none)"};
-  call.machine.name.copy(names.nodename, sizeof names.nodename - 1);
+  call.machine.host_name.copy(names.nodename, sizeof names.nodename - 1);
   return call.put(to, names);
 }
 
@@ -65,7 +65,9 @@ long sys_prlimit(Call& call, int pid, int resource, Address from, Address old) {
   if (from != 0) {
     const auto wanted = call.get<Limit>(from);
     require(wanted.soft <= wanted.hard, EINVAL);
-    require(wanted.hard <= before.hard, EPERM);
+    const bool may_raise =
+        resource == RLIMIT_NOFILE && wanted.hard <= call.kernel.settings.most_open_files;
+    require(wanted.hard <= before.hard || may_raise, EPERM);
     call.process.limits[resource] = wanted;
     for (const auto& [idle, name] : kIdleLimits)
       if (resource == idle && wanted.soft < before.soft) call.kernel.hooks().misses(name);
@@ -117,6 +119,8 @@ long sys_prctl(Call& call, int what, Address value) {
       call.process.parent_death_signal = static_cast<int>(value);
       return 0;
     case PR_GET_PDEATHSIG: return call.put(value, call.process.parent_death_signal);
+    case PR_SET_CHILD_SUBREAPER: call.process.is_subreaper = value != 0; return 0;
+    case PR_GET_CHILD_SUBREAPER: return call.put(value, call.process.is_subreaper ? 1 : 0);
     case PR_CAPBSET_READ:
       return call.process.credentials.is_privileged && value <= kLastCapability ? 1 : -EINVAL;
     case PR_SET_VMA: return -EINVAL;
@@ -192,6 +196,8 @@ long sys_getcpu(Call& call, Address processor, Address node) {
 
 CallRows system_calls() {
   constexpr const char* kNoEffect = "succeeds, and has no effect";
+  constexpr const char* kLimits =
+      "limits of processor time, memory, file size and processes are not enforced";
   constexpr const char* kOnlyKept = "the value can be read again, and has no effect";
   return {row<sys_getpid>(SYS_getpid),
           row<sys_getppid>(SYS_getppid),
@@ -200,11 +206,11 @@ CallRows system_calls() {
           partial(row<sys_sysinfo>(SYS_sysinfo), "the free memory is constant"),
           partial(row<sys_getrusage>(SYS_getrusage), "all figures are 0"),
           partial(row<sys_times>(SYS_times), "no processor time is used"),
-          row<sys_prlimit>(SYS_prlimit64),
+          with_gaps(row<sys_prlimit>(SYS_prlimit64), kLimits),
           row<sys_getrlimit>(SYS_getrlimit),
-          row<sys_setrlimit>(SYS_setrlimit),
+          with_gaps(row<sys_setrlimit>(SYS_setrlimit), kLimits),
           row<sys_getrandom>(SYS_getrandom),
-          row<sys_prctl>(SYS_prctl),
+          with_gaps(row<sys_prctl>(SYS_prctl), "no seccomp, and none of the rarer options"),
           partial(row<returns<0>>(SYS_personality), kNoEffect),
           row<sys_getcpu>(SYS_getcpu),
           row<sys_sched_getaffinity>(SYS_sched_getaffinity),

@@ -98,7 +98,7 @@ long perform(Call& call) {
   try {
     const CallRow* const found = row_of_call(number);
     if (found == nullptr) call.lacks(name_of_call(number), ENOSYS);
-    if (found->support != CallRow::Support::complete) call.kernel.hooks().meets_limit(number);
+    if (found->support >= CallRow::Support::partial) call.kernel.hooks().meets_limit(number);
     result = call.thread.wait.has_failed ? -EINTR : found->perform(call);
   } catch (const CallFails& failure) {
     result = -failure.error;

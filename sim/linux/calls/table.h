@@ -4,7 +4,8 @@
 //   row<sys_dup>(SYS_dup)
 //
 // A row passes the registers as the arguments that its function declares. It is complete unless it
-// is wrapped in partial(), or only returns ENOSYS. sim/docs/calls.md is generated from the rows.
+// is wrapped in partial() or with_gaps(), or only returns ENOSYS. sim/docs/calls.md is generated
+// from the rows.
 #pragma once
 
 #include <sys/syscall.h>
@@ -18,7 +19,7 @@
 namespace quorate::sim::program {
 
 struct CallRow {
-  enum class Support : std::uint8_t { complete, partial, refused };
+  enum class Support : std::uint8_t { complete, with_gaps, partial, refused };
 
   long number = 0;
   long (*perform)(Call&) = nullptr;
@@ -51,6 +52,13 @@ CallRow row(long number) {
 
 inline CallRow partial(CallRow of, const char* note) {
   of.support = CallRow::Support::partial;
+  of.note = note;
+  return of;
+}
+
+// For a call whose usual forms are complete. Its function reports the others with Call::lacks().
+inline CallRow with_gaps(CallRow of, const char* note) {
+  of.support = CallRow::Support::with_gaps;
   of.note = note;
   return of;
 }

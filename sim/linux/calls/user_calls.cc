@@ -93,11 +93,11 @@ long sys_capset(Call& call, Address /*header*/, Address from) {
   return wants_none || call.process.credentials.is_privileged ? 0 : -EPERM;
 }
 
-// Entry scripts change their user with `chroot --userspec`.
 long sys_chroot(Call& call, Path path) {
+  const FileRef root = call.find_existing(AT_FDCWD, path, 0);
+  require(S_ISDIR(mode_of(call.disk, root)), ENOTDIR);
   require(call.process.credentials.is_privileged, EPERM);
-  if (call.find_existing(AT_FDCWD, path, 0).inode != FileSystem::kRoot)
-    call.lacks("chroot() to another folder than /", EPERM);
+  call.process.root = call.for_change(root);  // a later copy would be another file
   return 0;
 }
 

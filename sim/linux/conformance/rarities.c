@@ -4,6 +4,7 @@
 
 #include <arpa/inet.h>
 #include <sched.h>
+#include <sys/prctl.h>
 #include <sys/time.h>
 #include <time.h>
 
@@ -133,6 +134,33 @@ static void large_sizes(void) {
   SEE(status_of(child));
 }
 
+static long caught_soon(void) { return usleep(1000), take_caught(); }
+
+static void signal_driven_io(void) {
+  int ends[2];
+  SEE(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) + ioctl(ends[0], FIOASYNC, &(int){1}));
+  SEE(fcntl(ends[0], F_GETFL) & O_ASYNC);
+  SEE(fcntl(ends[0], F_SETOWN, 0x7fffffff));
+  SEE(fcntl(ends[0], F_SETOWN, getpid()));
+  SEE(fcntl(ends[0], F_GETOWN) == getpid());
+  SEE((write(ends[0], "out", 3), caught_soon()));
+  SEE((write(ends[1], "in", 2), caught_soon()));
+  SEE((write(ends[1], "more", 4), caught_soon()));
+  SEE((fcntl(ends[0], F_SETFL, 0), write(ends[1], "off", 3), caught_soon()));
+  SEE((fcntl(ends[0], F_SETFL, O_ASYNC), close(ends[1]), caught_soon() > 0));
+  SEE(ioctl(creat("plain", 0644), FIOASYNC, &(int){1}));
+}
+
+static void subreaper(void) {
+  int value = 0;
+  SEE(prctl(PR_SET_CHILD_SUBREAPER, 1));
+  SEE((prctl(PR_GET_CHILD_SUBREAPER, &value), value));
+  const pid_t child = fork();
+  if (child == 0) _exit(fork() == 0 ? 7 : (prctl(PR_GET_CHILD_SUBREAPER, &value), value));
+  SEE(status_of(child));
+  SEE(wait(&value) > 0 ? value : -1);
+}
+
 int main(void) {
   pipes();
   notices();
@@ -142,4 +170,6 @@ int main(void) {
   policies();
   devices();
   large_sizes();
+  signal_driven_io();
+  subreaper();
 }

@@ -27,8 +27,8 @@ std::string without_links(const ContainerImage& image, const fs::path& path) {
 std::string real_path_in(const Container& container, const std::string& asked) {
   const std::string path = without_links(*container.image, asked);
   TextsByName mounts{{std::string(kHereFolder), container.here}};
-  for (const auto& [target, source] : container.mounts)
-    mounts[without_links(*container.image, target)] = source;
+  for (const auto& [target, mount] : container.mounts)
+    if (!mount.source.empty()) mounts[without_links(*container.image, target)] = mount.source;
   for (auto mount = mounts.rbegin(); mount != mounts.rend(); ++mount)  // inner ones first
     if ((path + '/').starts_with(mount->first + '/'))
       return mount->second + path.substr(mount->first.size());

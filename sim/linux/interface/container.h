@@ -8,15 +8,25 @@
 
 namespace quorate::sim::program {
 
+// What hides the files at one path of a container.
+struct Mount {
+  enum class Kind : std::uint8_t {
+    host,    // a real file or folder. It belongs to the user, and the machine changes its own copy
+    image,   // the image's own folder, although it lies within another mount
+    memory,  // a tmpfs, which is empty at each start
+  };
+
+  Kind kind = Kind::host;
+  std::string source = {};  // the real path; if empty, the mount is an empty folder
+};
+
 struct Container {
   std::shared_ptr<const ContainerImage> image;
-  ImageUser user;      // these two: of each command
-  std::string folder;  // absolute
-  // Real files and folders, by where they show. They belong to `user`, and the machine changes only
-  // its own copy.
-  TextsByName mounts;
-  std::vector<std::string> volumes;  // folders that are made where the image lacks them
-  std::string here;                  // the real folder that shows at kHereFolder, read-only
+  ImageUser user;                       // these two: of each command
+  std::string folder;                   // absolute
+  std::map<std::string, Mount> mounts;  // by path, so an outer one comes first
+  std::vector<std::string> volumes;     // folders that are made where the image lacks them
+  std::string here;                     // the real folder that shows at kHereFolder, read-only
 };
 
 // Whether nothing can be mounted at that path, which is absolute and has no dots.

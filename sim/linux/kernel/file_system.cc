@@ -645,7 +645,9 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
 
 void FileSystem::reopen(InodeId directory) {
   Inode& opened = edit(directory);
-  if (opened.is_in_memory) opened.durable_entries.clear();
+  if (opened.is_in_memory)
+    std::erase_if(opened.durable_entries,
+                  [this](const auto& entry) { return !at(entry.second).is_mount_point; });
   opened.entries = opened.durable_entries;
   for (const auto& [name, id] : opened.entries) {
     Inode& inode = edit(id);

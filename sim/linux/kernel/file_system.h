@@ -85,6 +85,7 @@ struct Inode {
   const InstalledFile* under = nullptr;   // a real directory, whose names show where it has none
   const InstalledFile* origin = nullptr;  // that it is a copy of, and whose number it shows
   bool is_in_memory = false;              // as in /run: takes no room, and goes with the power
+  bool is_mount_point = false;            // it stays when the tmpfs above it is emptied
   bool copies_on_write = false;           // so the files of `under` can be changed
   std::set<std::string, std::less<>> copied;  // names of `under` that no longer show
 

@@ -160,9 +160,35 @@ void add_mount(FileSystem& disk, const std::string& place, const std::string& re
   disk.mount(id, *top, copies_on_write);
 }
 
+// Puts an empty folder in the place of the one that the path leads to.
+InodeId cover_folder(FileSystem& disk, const std::string& place, std::uint32_t mode,
+                     FileOwner owner) {
+  const Inode hidden = disk.at(make_folder(disk, place));
+  const InodeId id = make_entry(disk, hidden.parent, hidden.name, S_IFDIR | mode);
+  disk.edit(id).owner = owner;
+  return id;
+}
+
+void add_mounts(FileSystem& disk, const Container& container) {
+  const FileSystem of_image = disk;
+  for (const auto& [place, mount] : container.mounts) {
+    if (mount.kind == Mount::Kind::host) {
+      add_mount(disk, place, mount.source, container.user.ids, /*copies_on_write=*/true);
+    } else if (mount.kind == Mount::Kind::memory) {
+      disk.edit(cover_folder(disk, place, 01777, {})).is_in_memory = true;
+    } else if (const InstalledFile* const own =
+                   mount.source.empty() ? nullptr
+                                        : find_path(of_image, {}, place, true).file.installed) {
+      disk.mount(cover_folder(disk, place, own->mode, *own->owner), *own, /*copies_on_write=*/true);
+    } else {
+      cover_folder(disk, place, 0755, container.user.ids);
+    }
+  }
+}
+
 }  // namespace
 
-FileSystem fresh_disk(const Container& container) {
+FileSystem fresh_disk(const Container& container, const TextsByName& files) {
   const auto is_of_kernel = [](std::string_view path) {
     return !path.starts_with("/etc") && !path.starts_with("/var");
   };
@@ -183,13 +209,21 @@ FileSystem fresh_disk(const Container& container) {
   disk.mount(FileSystem::kRoot, *root, /*copies_on_write=*/true);
   if (root->find("tmp") == nullptr) make_directory(disk, "/tmp").mode |= 01777;
   add_mount(disk, std::string(kHereFolder), container.here, {}, /*copies_on_write=*/false);
-  for (const auto& [place, real] : container.mounts)
-    add_mount(disk, place, real, container.user.ids, /*copies_on_write=*/true);
+  add_mounts(disk, container);
   for (const std::string& volume : container.volumes) {
     const InodeId first_new = disk.end(), id = make_folder(disk, volume);
     if (id >= first_new && disk.at(id).origin == nullptr) disk.edit(id).owner = container.user.ids;
   }
   disk.sync_all({});
+  for (const auto& [path, text] : files) {
+    put_file(disk, path, text);
+    disk.edit(find_path(disk, {}, path, true).file.inode).owner =
+        path.starts_with("/etc/") ? FileOwner() : container.user.ids;
+  }
+  for (const auto& [place, mount] : container.mounts)
+    if (mount.kind == Mount::Kind::memory)
+      for (const auto& [name, id] : disk.at(make_folder(disk, place)).entries)
+        disk.edit(id).is_mount_point = true;
   return disk;
 }
 

@@ -21,8 +21,8 @@ FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders);
 
 // Of a machine with an image: only /dev, /proc and /sys are its own, and the rest is copied on
-// write. It needs System::files_of().
-FileSystem fresh_disk(const Container& container);
+// write. `files` has the texts of further files, by path.
+FileSystem fresh_disk(const Container& container, const TextsByName& files);
 
 // Makes a folder the disk's own, so that it takes new files. The real ones in it still show.
 InodeId make_folder(FileSystem& disk, std::string_view absolute_path);

@@ -43,6 +43,14 @@ void tell_main_process(Machine& machine, const Process& ended) {
       process.hidden = {*ended.status, ended.name};
 }
 
+// Returns the pid of the process that adopts the children of `ended`.
+int reaper_above(const Machine& machine, const Process& ended) {
+  const auto parent = machine.processes.find(ended.parent);
+  if (parent == machine.processes.end()) return Process::kInit;
+  const Process& above = parent->second;
+  return above.is_subreaper && !above.status ? above.pid : reaper_above(machine, above);
+}
+
 void note_orphan(Machine& machine, const Process& orphan) {
   if (orphan.status.value_or(0) != 0) tell_main_process(machine, orphan);
 }
@@ -106,7 +114,7 @@ void Kernel::attach(KernelHooks& hooks) {
 Machine& Kernel::add_machine(Party party, FileSystem disk) {
   Machine& machine = machines[party] = {};
   machine.party = party;
-  machine.name = host_name_of(party, network.roles);
+  machine.name = machine.host_name = host_name_of(party, network.roles);
   machine.disk = std::move(disk);
   machine.last_pid = kFirstPid - 1;
   constexpr unsigned kOfClients = 24;
@@ -196,6 +204,7 @@ void Kernel::close_file(Machine& machine, OpenFile& file) {
   const InodeId inode = file.as<DiskFile>() == nullptr ? 0 : file.as<DiskFile>()->file.inode;
   notify_of_file(*this, machine, inode,
                  (file.flags & O_ACCMODE) == O_RDONLY ? IN_CLOSE_NOWRITE : IN_CLOSE_WRITE);
+  machine.io_notices.erase(file.number);
   machine.files.erase(file.number);
   if (inode != 0) {
     machine.disk.close(inode, now());
@@ -396,8 +405,9 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   process.holds_parent = false;
   for (auto& [pid, child] : machine.processes) {
     if (child.parent != process.pid) continue;
-    child.parent = Process::kInit;
+    child.parent = reaper_above(machine, process);
     note_orphan(machine, child);
+    if (child.status) tell_parent(machine, child);
     if (child.parent_death_signal != 0)
       send_signal(*this, machine, child, {child.parent_death_signal, SI_USER, process.pid});
   }

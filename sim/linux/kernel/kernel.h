@@ -45,12 +45,20 @@ struct LastWrite {
   FileNumber advanced = 0;              // the open file whose position it has moved, if any
 };
 
+// The receiver of a file's SIGIO, and the file's state when it was last looked at.
+struct IoNotice {
+  int owner = 0;  // a pid, or the negative id of a process group
+  std::uint64_t news = 0;
+  unsigned events = 0;
+};
+
 // The most that the processes of a node have done with a socket of their own.
 enum class Serving : std::uint8_t { nothing, listens, accepts };
 
 struct Machine {
   Party party = 0;
-  std::string name;
+  std::string name;       // in reports
+  std::string host_name;  // as uname() gives it
   FileSystem disk;
   std::map<int, Process> processes;
   std::map<int, Thread> threads;
@@ -60,6 +68,7 @@ struct Machine {
   std::vector<FileLock> locks;
   std::map<int, FileLock> wanted_locks;  // by thread: the last one that it has waited for
   bool has_watches = false;              // of inotify or F_NOTIFY, ever
+  std::map<FileNumber, IoNotice> io_notices;
   std::map<InodeId, SharedSegment> segments;
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes
@@ -114,6 +123,11 @@ struct MachineSettings {
   std::optional<Duration> longest_short_hold = {};  // if set, a longer hold is a long hold
   // A command that ends well and leaves a descendant has started a daemon, which takes its place.
   bool follows_daemons = true;
+  // Any process may raise its hard limit of open files this far. That stands in for the operator
+  // or the container engine that would have raised it for a server.
+  std::uint64_t most_open_files = 1 << 20;
+  // Files of the project that are newer than the epoch seem to be from the second before it.
+  bool backdates_files = false;
 };
 
 // A counting loop that other processes of that program need not find again. Each new primary of

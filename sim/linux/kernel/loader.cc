@@ -244,7 +244,8 @@ std::vector<FileRef> files_to_load(const Machine& machine, FileRef directory, Co
 void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Command command) {
   if (command.words.empty()) command.words.emplace_back();
   const std::string name = command.path.substr(command.path.rfind('/') + 1, 15);
-  Parts parts = find_parts(machine, {process.directory, process.pid, &machine}, command);
+  Parts parts = find_parts(
+      machine, {process.directory, process.pid, &machine, nullptr, process.root}, command);
   Elf& program = parts.program;
   Elf& linker = parts.linker;
   std::string command_line = joined_by_zeros(command.words);

@@ -14,8 +14,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr FileRef kRootDirectory{FileSystem::kRoot};
-
 const Process& process_of(FileRef file, const Viewpoint& from) {
   require(from.machine != nullptr && from.machine->processes.contains(file.pid), ENOENT);
   return from.machine->processes.at(file.pid);
@@ -65,7 +63,7 @@ void tell_if_missing(const FileSystem& disk, const Viewpoint& from, const Found&
 
 FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view name,
                  const Viewpoint& from) {
-  if (name == ".") return directory;
+  if (name == "." || (name == ".." && directory == from.root)) return directory;
   if (directory.installed != nullptr) {
     if (name != "..") return {0, directory.installed->find(name)};
     if (const InstalledFile& above = *directory.installed->parent; disk.nearest_copy(above) != 0)
@@ -92,7 +90,7 @@ FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view nam
 Found walk(const FileSystem& disk, const Viewpoint& from, FileRef start, std::string_view path,
            bool follows, int& links) {
   require(!path.empty(), ENOENT);
-  if (path.front() == '/') start = kRootDirectory;
+  if (path.front() == '/') start = from.root;
   Found found{start, ".", start};
   for (std::size_t at = 0; (at = path.find_first_not_of('/', at)) != path.npos;) {
     const std::string_view name = path.substr(at, path.find('/', at) - at);

@@ -42,6 +42,7 @@ struct Viewpoint {
   int pid = 0;
   const Machine* machine = nullptr;  // null: /proc shows no processes
   KernelHooks* hooks = nullptr;      // hears of the paths that /proc and /sys lack
+  FileRef root{FileSystem::kRoot};   // where an absolute path begins
 };
 
 // `follows`: whether a symbolic link at the end is followed. Throws CallFails for what is wrong

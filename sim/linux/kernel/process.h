@@ -164,6 +164,7 @@ struct Process {
   std::vector<std::pair<int, Time>> ended_threads;  // only in a run that is traced
   int exit_signal = 0;
   int parent_death_signal = 0;
+  bool is_subreaper = false;  // it adopts the orphans among its descendants
   bool is_stopped = false;
   std::optional<int> change;  // its last stop or continuation as wait() gives it, until that has
   int barriers = 0;           // the commands of membarrier() that it has used
@@ -183,6 +184,7 @@ struct Process {
   std::string command_line, environment;  // each word ends with a zero byte
 
   Credentials credentials;
+  FileRef root{FileSystem::kRoot};
   FileRef directory;
   bool has_listed_its_folder = false;  // that of its Python script
   std::uint32_t umask = 022;

@@ -1,6 +1,7 @@
 #include "sim/linux/kernel/watches.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/stat.h>
 
 #include <array>
@@ -76,6 +77,23 @@ void notify_of_file(Kernel& kernel, Machine& machine, InodeId file, std::uint32_
 void end_watch(Watcher& watcher, int number) {
   queue_event(watcher, number, IN_IGNORED);
   watcher.watches.erase(number);
+}
+
+void send_io_signals(Kernel& kernel, Machine& machine) {
+  const Thread nobody;  // such files look the same to all threads
+  std::set<int> owners;
+  for (auto& [number, notice] : machine.io_notices) {
+    OpenFile& file = machine.files.at(number);
+    if ((file.flags & O_ASYNC) == 0) continue;
+    const IoNotice now{notice.owner, kernel.news_of(machine, nobody, file),
+                       kernel.poll(machine, nobody, file)};
+    const bool has_input = now.news != notice.news && (now.events & POLLIN) != 0;
+    if (has_input || (now.events & ~notice.events) != 0) owners.insert(notice.owner);
+    notice = now;
+  }
+  for (auto& [pid, process] : machine.processes)
+    if (!process.status && (owners.contains(pid) || owners.contains(-process.group)))
+      send_signal(kernel, machine, process, {SIGIO, SI_KERNEL});
 }
 
 }  // namespace quorate::sim::program

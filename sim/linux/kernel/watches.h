@@ -1,4 +1,4 @@
-// The events of inotify and of F_NOTIFY. Masks are inotify's IN_ constants.
+// The events of inotify, F_NOTIFY and O_ASYNC. Masks are inotify's IN_ constants.
 #pragma once
 
 #include <sys/inotify.h>
@@ -15,5 +15,8 @@ void notify(Kernel& kernel, Machine& machine, InodeId watched, std::uint32_t mas
 // Tells those who watch the file, or the directory of its latest name.
 void notify_of_file(Kernel& kernel, Machine& machine, InodeId file, std::uint32_t mask);
 void end_watch(Watcher& watcher, int number);
+
+// Sends SIGIO for each file with O_ASYNC that has got input or room since the last call.
+void send_io_signals(Kernel& kernel, Machine& machine);
 
 }  // namespace quorate::sim::program

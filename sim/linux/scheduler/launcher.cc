@@ -292,7 +292,7 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   Thread& thread = copy.threads.at(pid);
   Lookups lookups;
   const bool knows_host_name =
-      run_preparation(scratch, copy, process, thread, with_sockets, python, machine.name,
+      run_preparation(scratch, copy, process, thread, with_sockets, python, machine.host_name,
                       may_change_its_programs(machine, command) ? &lookups : nullptr);
   // The warm-up's snapshot makes an image of each node in turn.
   Image image = late == Duration() ? process.space->image(is_client(machine.party)) : Image();

@@ -10,6 +10,7 @@
 #include "sim/linux/kernel/limits.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/trapped_instructions.h"
+#include "sim/linux/kernel/watches.h"
 #include "sim/linux/scheduler/breakpoints.h"
 #include "sim/linux/scheduler/computing.h"
 #include "sim/linux/scheduler/holds.h"
@@ -150,6 +151,7 @@ class Turn {
   }
 
   Choosing choose_thread() {
+    if (!machine_.io_notices.empty()) send_io_signals(kernel_, machine_);
     const bool has_news = std::exchange(kernel_.agenda.has_news(machine_.party), false);
     Choosing chosen{.next = machine_.next_timer_at};
     machine_.has_dozers = false;

@@ -29,6 +29,18 @@ void copy_mount(const fs::path& from, const fs::path& to, FileOwner owner) {
       give_to(entry, owner);
 }
 
+// What the disk has in that folder are other mounts and `files`, which stay visible.
+void mount_tmpfs(const fs::path& place) {
+  fs::current_path(place);
+  must(::mount("tmpfs", place.c_str(), "tmpfs", 0, nullptr), "mount a tmpfs");
+  for (const fs::directory_entry& entry : fs::directory_iterator(".")) {
+    const fs::path name = entry.path().filename();
+    entry.is_directory() ? void(fs::create_directory(place / name)) : put_text(place / name, "");
+    bind_at(name, place / name);
+  }
+  fs::current_path("/");
+}
+
 }  // namespace
 
 ImageRoot::ImageRoot(const Container& container, TextsByName files, fs::path own, fs::path disk,
@@ -64,18 +76,19 @@ fs::path ImageRoot::mount() const {
   fs::create_directory(inner / "disk");
   bind_at(disk_, inner / "disk");
   int number = 0;
-  for (const auto& [place, real] : container_.mounts) {
+  for (const auto& [place, one] : container_.mounts) {
     const fs::path source = inner / std::to_string(number++);
-    fs::is_directory(real) ? void(fs::create_directory(source)) : put_text(source, "");
-    bind_at(real, source);
+    fs::is_regular_file(one.source) ? put_text(source, "") : void(fs::create_directory(source));
+    if (!one.source.empty()) bind_at(one.source, source);
   }
   return root;
 }
 
 // To give a file away copies it. A client starts often, and does as well with root's readable
 // files.
-void ImageRoot::give_owners() const {
+void ImageRoot::give_owners(const std::string& folder) const {
   for (const auto& [path, attributes] : container_.image->attributes) {
+    if (!(path + '/').starts_with(folder + '/')) continue;
     struct stat status {};
     if (is_machines_own(path) || ::lstat(path.c_str(), &status) != 0) continue;
     if (is_short_lived_ && S_ISREG(status.st_mode) && (attributes.permissions & S_IROTH) != 0)
@@ -85,14 +98,22 @@ void ImageRoot::give_owners() const {
   }
 }
 
+void ImageRoot::add_mount(const std::string& place, const Mount& one,
+                          const fs::path& source) const {
+  if (one.kind == Mount::Kind::host) return copy_mount(source, place, container_.user.ids);
+  copy_mount(source, fs::weakly_canonical(place),
+             one.source.empty() ? container_.user.ids : FileOwner());
+  give_owners(place);
+}
+
 void ImageRoot::furnish() const {
   const fs::path sources = kSources, mark = sources / "disk" / kFurnishedMark;
   if (!fs::exists(mark)) {
-    give_owners();
+    give_owners("");
     if (fs::create_directory("/tmp")) fs::permissions("/tmp", fs::perms(01777));
     int number = 0;
-    for (const auto& [place, real] : container_.mounts)
-      copy_mount(sources / std::to_string(number++), place, container_.user.ids);
+    for (const auto& [place, one] : container_.mounts)
+      add_mount(place, one, sources / std::to_string(number++));
     for (const std::string& volume : container_.volumes)
       if (fs::create_directories(volume)) give_to(volume, container_.user.ids);
     for (const auto& [path, text] : files_) {
@@ -103,6 +124,8 @@ void ImageRoot::furnish() const {
     put_text(mark, "");
     must(::syncfs(Fd(::open(mark.c_str(), O_RDONLY | O_CLOEXEC)).get()), "sync a disk");
   }
+  for (const auto& [place, one] : container_.mounts)
+    if (one.kind == Mount::Kind::memory) mount_tmpfs(place);
   must(::umount2(kSources, MNT_DETACH), "hide the sources of mounts");
 }
 

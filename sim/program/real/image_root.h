@@ -21,11 +21,12 @@ class ImageRoot {
   // In a new mount namespace. Returns the folder that is to be the root.
   fs::path mount() const;
   // Once that is the root, so that no link of the image can lead to the host: on a disk that is
-  // empty, adds the mounts and `files`, and gives all files their owners.
+  // empty, adds the mounts and `files`, and gives all files their owners. Then mounts each tmpfs.
   void furnish() const;
 
  private:
-  void give_owners() const;
+  void give_owners(const std::string& folder) const;
+  void add_mount(const std::string& place, const Mount& one, const fs::path& source) const;
 
   const Container& container_;
   TextsByName files_;

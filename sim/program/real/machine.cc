@@ -113,6 +113,7 @@ Machine::Machine(const System& system, Party of, bool can_lose_power)
       disk(fs::path(kWorkFolder) / std::to_string(of) / "disk", can_lose_power,
            system.container_of(of) == nullptr ? "" : kChangedFiles),
       root(system, of, disk.folder().parent_path() / "root", disk.folder()),
+      host_name_(system.own_name_of(of)),
       container_(system.container_of(of)),
       has_shared_folder_(system.has_shared_folder) {
   const fs::path pipe = root.outside(kAssertionsFile);
@@ -127,7 +128,7 @@ void Machine::boot(bool has_shared_folder) {
   must(::unshare(CLONE_NEWPID), "make a PID namespace");
   init = fork_into_machine(std::move(errors.writer), [&] {
     must(::unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS), "make a machine's namespaces");
-    must(::sethostname(name.data(), name.size()), "name a machine");
+    must(::sethostname(host_name_.data(), host_name_.size()), "name a machine");
     root.enter(has_shared_folder);
     std::signal(SIGCHLD, SIG_IGN);  // which reaps orphans
     ::syscall(SYS_close_range, 0, ~0U, 0);

@@ -54,6 +54,7 @@ class Machine {
  private:
   void boot(bool has_shared_folder);
 
+  std::string host_name_;
   const Container* container_;
   bool has_shared_folder_;
 };

@@ -18,17 +18,9 @@ namespace {
 
 FileSystem disk_of(const System& system, Party machine) {
   const Container* const container = system.container_of(machine);
-  if (container != nullptr) {
-    FileSystem disk = fresh_disk(*container);
-    for (const auto& [path, text] : system.files_of(machine)) {
-      put_file(disk, path, text);
-      disk.edit(find_path(disk, {}, path, true).file.inode).owner =
-          path.starts_with("/etc/") ? FileOwner() : container->user.ids;
-    }
-    return disk;
-  }
+  if (container != nullptr) return fresh_disk(*container, system.files_of(machine));
   const bool of_client = is_client(machine);
-  FileSystem disk = fresh_disk(of_client ? "client" : system.name_of(machine),
+  FileSystem disk = fresh_disk(of_client ? "client" : system.own_name_of(machine),
                                of_client ? system.client_hosts : system.hosts, system.folders);
   // Otherwise glibc finds only the first machine of a role.
   if (system.has_roles) put_file(disk, "/etc/host.conf", "multi on\n");
@@ -98,17 +90,24 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
 
 void empty_folder(Kernel& kernel, Machine& machine, InodeId folder) {
   for (const auto& [name, id] : Inode::Entries(machine.disk.at(folder).entries)) {
+    if (machine.disk.at(id).is_mount_point) continue;
     empty_folder(kernel, machine, id);
     machine.disk.unlink(folder, name, kernel.now());
     kernel.release_if_unused(machine, id);
   }
 }
 
-// An engine mounts a new one for each start of a container.
-void empty_shared_memory(Kernel& kernel, Machine& machine) try {
-  const InodeId folder = find_path(machine.disk, {}, "/dev/shm", true).file.inode;
+void empty_tmpfs(Kernel& kernel, Machine& machine, const std::string& path) try {
+  const InodeId folder = find_path(machine.disk, {}, path, true).file.inode;
   if (folder != 0 && machine.disk.at(folder).is_in_memory) empty_folder(kernel, machine, folder);
-} catch (const CallFails&) {  // a program has removed /dev
+} catch (const CallFails&) {  // a program has removed a folder above it
+}
+
+// An engine mounts each tmpfs anew for each start of a container.
+void empty_memory(Kernel& kernel, Machine& machine, const Container& container) {
+  empty_tmpfs(kernel, machine, "/dev/shm");
+  for (const auto& [path, mount] : container.mounts)
+    if (mount.kind == Mount::Kind::memory) empty_tmpfs(kernel, machine, path);
 }
 
 }  // namespace
@@ -151,6 +150,7 @@ void Testbed::set_up(Kernel& kernel) {
   kernel.network.shares_localhost = system.shares_localhost;
   for (Party node = 1; node <= count; ++node) {
     Machine& machine = kernel.add_machine(node, disk_of(system, node));
+    machine.host_name = system.own_name_of(node);
     first_new_files_[node] = machine.disk.end();
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
       launcher_.start(kernel, machine, command_on(system, node, command), {});
@@ -178,7 +178,8 @@ void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCom
   const bool is_empty = std::ranges::all_of(
       machine.processes, [](const auto& entry) { return entry.second.status.has_value(); });
   if (is_empty) machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
-  if (is_empty && system.container_of(node) != nullptr) empty_shared_memory(kernel, machine);
+  if (is_empty && system.container_of(node) != nullptr)
+    empty_memory(kernel, machine, *system.container_of(node));
   int number = 0;
   for (const SystemCommand& command : commands) {
     Command started = command_on(system, node, command);

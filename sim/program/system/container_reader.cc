@@ -25,17 +25,16 @@ std::string checked_place(const std::string& given, const Place& at) {
   return path;
 }
 
-TextsByName read_mounts(const Given& mounts, const fs::path& folder) {
-  TextsByName all;
-  if (!mounts) return all;
-  for (const auto& [place, source] : *mounts.value->object()) {
-    const fs::path real = host::resolved(folder / *source.text());
-    if (!host::exists(real))
-      mounts[place].at.complain("there is no file or folder " + in_quotes(*source.text()) + " in " +
-                                folder.string());
-    all[checked_place(place, mounts[place].at)] = real;
+Mount read_mount(const std::string& place, const Given& given, const Container& container) {
+  const std::string& source = *given.value->text();
+  if (source == "{image}") {
+    const std::string own = container.image->real_path(place);
+    return {Mount::Kind::image, host::is_folder(own) ? own : ""};
   }
-  return all;
+  const fs::path real = host::resolved(fs::path(container.here) / source);
+  if (!host::exists(real))
+    given.at.complain("there is no file or folder " + in_quotes(source) + " in " + container.here);
+  return {Mount::Kind::host, real};
 }
 
 }  // namespace
@@ -44,7 +43,7 @@ std::optional<Container> read_container(const std::function<Given(const char*)>&
                                         const fs::path& folder, std::set<std::string>& warnings) {
   const Given image = key("image"), user = key("user"), workdir = key("workdir");
   if (!image) {
-    for (const char* const other : {"user", "workdir", "mounts", "volumes"})
+    for (const char* const other : {"user", "workdir", "mounts", "volumes", "tmpfs"})
       if (key(other)) key(other).at.complain(R"(this needs "image")");
     return {};
   }
@@ -62,13 +61,19 @@ std::optional<Container> read_container(const std::function<Given(const char*)>&
   }
   container.folder =
       path_in_container(workdir ? *workdir.value->text() : container.image->working_folder);
-  container.mounts = read_mounts(key("mounts"), folder);
+  container.here = folder;
+  if (const Given mounts = key("mounts"))
+    for (const auto& [path, source] : *mounts.value->object()) {
+      const std::string place = checked_place(path, mounts[path].at);
+      container.mounts[place] = read_mount(place, mounts[path], container);
+    }
+  for (const std::string& path : key("tmpfs").texts())
+    container.mounts[checked_place(path, key("tmpfs").at)] = {Mount::Kind::memory};
   for (const std::string& volume : container.image->volumes)
     container.volumes.push_back(path_in_container(volume));
   for (const std::string& volume : key("volumes").texts())
     container.volumes.push_back(checked_place(volume, key("volumes").at));
   container.volumes.push_back(container.folder);
-  container.here = folder;
   if (!container.image->unreadable.empty())
     warnings.insert("you can't read " + shown(container.image->unreadable, 200) + " in " +
                     shown(name, 200) +

@@ -59,6 +59,8 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
         (can_be_escaped(name.substr(1)) || system_.choices.contains(name.substr(1)) ||
          std::ranges::count(late, name.substr(1)) > 0))
       value = '{' + std::string(name.substr(1)) + '}';
+    else if (name.starts_with("secret:") && system_.secrets.contains(name.substr(7)))
+      value = mark_of(name);
     else if (!result.ends_with('$'))
       value = value_of(name, id, at);
     result += value.value_or("{");
@@ -67,7 +69,9 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
   return result += text;
 }
 
-std::string Placeholders::with_folder(std::string text) const {
+std::string Placeholders::completed(std::string text) const {
+  for (const auto& [name, secret] : system_.secrets)
+    text = filled_late(std::move(text), "secret:" + name, secret.value);
   return filled_late(std::move(text), "here", container == nullptr ? folder_ : kHereFolder);
 }
 
@@ -92,6 +96,8 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
   if (subject != 0 && name == "address:subject") return value_of("address", subject, at);
   if (name.starts_with("address:")) return address_named(name.substr(8), own, at);
   if (std::optional<std::string> list = list_of(name, own, at)) return list;
+  if (name.starts_with("secret:") && !system_.secrets.empty())
+    near_misses.insert(in_braces(name) + " is not in `secrets`, and stays as it is");
   warn_of_near_miss(name);
   return {};
 }

@@ -21,10 +21,10 @@ class Placeholders {
   Placeholders(const System& system, std::string folder)
       : system_(system), folder_(std::move(folder)) {}
 
-  // For that node. Throws ScenarioError. The result needs with_folder(), which is a step of its own
-  // because the folder's name may have blanks and quotes that a command must not be split at.
+  // For that node. Throws ScenarioError. The result needs completed(), which is a step of its own
+  // because {here} and secrets may have blanks and quotes that a command must not be split at.
   std::string filled(std::string_view text, int id, const reading::Place& at);
-  std::string with_folder(std::string text) const;
+  std::string completed(std::string text) const;
 
   bool lists_spares = false;       // in {each} and {addresses}
   bool has_used_own_role = false;  // some address was not of a role that its placeholder names

@@ -204,6 +204,20 @@ class RoleReader {
   System& system_;
 };
 
+// Returns an empty string if the node has no `hostname`.
+std::string read_host_name(const Given& file, const Role& role, NodeId node) {
+  static const LinePattern valid("^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}$");
+  const std::string id = std::to_string(role.number_of(node));
+  const Given own = file["roles"][role.name].or_else(file)["node-" + id];
+  const Given given = own["hostname"].or_else(key_of_role(file, role, "hostname"));
+  if (!given) return {};
+  std::string name = *given.value->text();
+  if (const std::size_t at = name.find("{id}"); at != name.npos) name.replace(at, 4, id);
+  if (!valid.is_in(name))
+    given.at.complain("a host name has up to 64 letters, digits, dots, - and _");
+  return name;
+}
+
 }  // namespace
 
 std::vector<std::string> Given::texts() const {
@@ -226,10 +240,14 @@ void read_roles(const Given& file, std::int64_t founders, System& system) {
   for (Role& role : system.roles) {
     role.has_leader =
         !system.role_settings.at(role.name).leader.empty() || (role.is_asked && file["client"]);
-    for (const NodeId node : EachOf{role.nodes})
-      system.hosts += to_text(address_of(node.value())) + ' ' + role.name_of(node) +
+    for (const NodeId node : EachOf{role.nodes}) {
+      const std::string own = system.nodes[node.value() - 1].host_name =
+          read_host_name(file, role, node);
+      system.hosts += to_text(address_of(node.value())) + (own.empty() ? "" : ' ' + own) + ' ' +
+                      role.name_of(node) +
                       (system.has_roles && contains(role.founders, node) ? ' ' + role.name : "") +
                       '\n';
+    }
   }
 }
 

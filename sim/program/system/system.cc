@@ -62,6 +62,7 @@ class SystemReader {
 
   System read() {
     read_promises();
+    read_secrets();
     read_roles(file_, founders_, system_);
     add_with_linked_folders(folder_, system_.folders);
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) read_node(id);
@@ -94,6 +95,21 @@ class SystemReader {
   std::string text(std::string_view key) const { return *given(key)->text(); }
   int first_asked() const { return static_cast<int>(first_of(asked_nodes(system_.roles)).value()); }
   int end_of_asked() const { return first_asked() + std::popcount(asked_nodes(system_.roles)); }
+
+  void read_secrets() {
+    const Given all = file_["secrets"];
+    if (!all) return;
+    for (const auto& [name, path] : *all.value->object()) {
+      const fs::path file = host::resolved(folder_ / *path.text());
+      if (!host::is_file(file))
+        all[name].at.complain(
+            "there is no file " + in_quotes(*path.text()) +
+            "; write the secret's value into it, or run `quorate init` again with another --out");
+      std::string value = host::contents_of(file);
+      if (value.ends_with('\n')) value.pop_back();
+      system_.secrets[name] = {file, value};
+    }
+  }
 
   void check_settings() const {
     if (const std::string problem = LinePattern(system_.follow, LinePattern::kWithMatch).problem();
@@ -156,19 +172,19 @@ class SystemReader {
           "`survives_damage` has no effect: only three or more nodes have a minority");
   }
 
-  // Without Placeholders::with_folder().
+  // Without Placeholders::completed().
   std::string marked(std::string_view text, int id, const Place& at) {
     std::string result = placeholders_.filled(text, id, at);
     names_addresses_ = names_addresses_ || names_a_node(result);
     return result;
   }
   std::string filled(std::string_view text, int id, const Place& at) {
-    return placeholders_.with_folder(marked(text, id, at));
+    return placeholders_.completed(marked(text, id, at));
   }
   std::vector<std::string> words_of(const std::string& line, int id, const Place& at,
                                     bool is_request) {
     std::vector<std::string> words = split_command(marked(line, id, at), at, is_request);
-    for (std::string& word : words) word = placeholders_.with_folder(word);
+    for (std::string& word : words) word = placeholders_.completed(word);
     return words;
   }
 
@@ -279,7 +295,8 @@ class SystemReader {
     };
     node.container = read_container(nearest, folder_, system_.warnings);
     placeholders_.container = system_.container_of(id);
-    if (node.container) variables_[id]["HOSTNAME"] = system_.name_of(id);
+    if (node.container) variables_[id]["HOSTNAME"] = system_.own_name_of(id);
+    if (!node.host_name.empty()) names_addresses_ = true;
     for (const Given& keys : {file_, of_role, own}) {
       read_files(keys["files"], id, node.files);
       read_variables(keys["env"].value, id, keys["env"].at, variables_[id]);
@@ -643,10 +660,15 @@ System read_system(const JsonValue& file, const std::string& name, const std::st
   return system;
 }
 
+std::string System::own_name_of(Party machine) const {
+  const bool has_own = !is_client(machine) && !nodes[machine - 1].host_name.empty();
+  return has_own ? nodes[machine - 1].host_name : name_of(machine);
+}
+
 TextsByName System::files_of(Party machine) const {
   TextsByName all = is_client(machine) ? TextsByName() : nodes[machine - 1].files;
   all.emplace(kHostsFile, is_client(machine) ? client_hosts : hosts);
-  all.emplace("/etc/hostname", name_of(machine) + '\n');
+  all.emplace("/etc/hostname", own_name_of(machine) + '\n');
   all.emplace("/etc/host.conf", "multi on\n");  // or glibc finds only the first machine of a role
   all.emplace("/etc/resolv.conf", "");
   return all;

@@ -42,13 +42,20 @@ struct RoleSettings {
   std::set<DrillKind> drills{kDrillKinds.begin(), kDrillKinds.end()};
 };
 
+// A value that reports leave out.
+struct Secret {
+  std::string file;  // the real one that has the value
+  std::string value;
+};
+
 struct System {
   struct Node {
     std::vector<SystemCommand> setup, run, init;
     std::size_t one_time_runs = 0;  // with `once`, `init` begins with the commands of `run`
     std::vector<SystemCommand> join, upgraded_run, upgraded_join;  // empty: not given
     std::optional<SystemCommand> agree, ready;
-    TextsByName files;  // by absolute path
+    TextsByName files;      // by absolute path
+    std::string host_name;  // empty: it calls itself by name_of()
     // By name, one for each subject in its role. One without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
     Endpoint server;  // where built-in clients reach it
@@ -67,6 +74,7 @@ struct System {
   // What the file allows. As it is read, a system has the fewest founders, and no spares.
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
+  std::map<std::string, Secret, std::less<>> secrets;  // by name
   Choices choices;
   TextsByName chosen;  // as it is read: the first value of each
   // See resized().
@@ -124,6 +132,8 @@ struct System {
   System resized(std::int64_t founders, std::int64_t with_spares,
                  const TextsByName& values = {}) const;
   std::string name_of(Party machine) const { return host_name_of(machine, roles); }
+  // Returns the name by which the machine calls itself.
+  std::string own_name_of(Party machine) const;
   const Role& asked_role() const { return role_of(roles, first_of(asked_nodes(roles))); }
   const RoleSettings& settings_of(NodeId node) const {
     return role_settings.at(role_of(roles, node).name);

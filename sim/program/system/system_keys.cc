@@ -101,8 +101,15 @@ Fields<System> keys_of_nodes() {
             "programs together. The warm-up has the same limit, and is counted separately.")};
 }
 
-Fields<System> keys_of_images() {
+Fields<System> keys_of_machines() {
   return {
+      described("hostname", a_text(),
+                {"The name by which a machine calls itself, such as `kv{id}`. It also resolves to "
+                 "that machine.",
+                 kOfNode}),
+      described("secrets", map_of(a_text()),
+                "For each name a file, whose contents replace `{secret:NAME}`. "
+                "[Reports](reports.md#secrets) leave them out."),
       described(
           "image", a_text(),
           {"A [container image](images.md), which is then the node's whole file system.", kOfNode}),
@@ -116,6 +123,8 @@ Fields<System> keys_of_images() {
           {"With `image`: for each path, a file or folder of the host that shows there.", kOfNode}),
       described("volumes", some_texts(),
                 {"With `image`: folders that are made if it lacks them.", kOfNode}),
+      described("tmpfs", some_texts(),
+                {"With `image`: folders in memory, which are empty at each start.", kOfNode}),
       described("client_image", a_text(),
                 "The image for your own client, `test` and `finally`. By default these see the "
                 "host's files.")};
@@ -227,7 +236,7 @@ Fields<System> keys_of_roles() {
 std::vector<KeyShape> keys_within(Scope scope) {
   std::vector<KeyShape> keys;
   for (const Fields<System>& part :
-       {keys_of_nodes(), keys_of_images(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
+       {keys_of_nodes(), keys_of_machines(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
     for (const AnyField& one : part.fields)
       if ((one.key.use.scope & scope) != 0) keys.push_back(one.key);
   return keys;
@@ -236,9 +245,8 @@ std::vector<KeyShape> keys_within(Scope scope) {
 Field<System> first_node_key() {
   return described("node-1", object_with(keys_within(kOfNode)),
                    "Settings for node 1 alone; likewise `node-2` and so on. Its `run`, `setup`, "
-                   "`ready`, `join`, `upgrade` and keys of images replace the common ones. Its "
-                   "`files`, `env` and "
-                   "`init` are added to them.");
+                   "`ready`, `join`, `upgrade`, `hostname` and keys of images replace the common "
+                   "ones. Its `files`, `env` and `init` are added to them.");
 }
 
 // Requires that the keys have "node-1".
@@ -257,8 +265,8 @@ Shape object_with_all_nodes(std::vector<KeyShape> keys) {
 const Fields<System>& system_keys() {
   static const Fields<System> table = [] {
     Fields<System> all;
-    for (const Fields<System>& part :
-         {keys_of_nodes(), keys_of_images(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
+    for (const Fields<System>& part : {keys_of_nodes(), keys_of_machines(), keys_of_clients(),
+                                       keys_of_faults(), keys_of_roles()})
       all.fields.insert(all.fields.end(), part.fields.begin(), part.fields.end());
     all.add(
         described("roles", map_of(role_shape()), "[Different kinds of nodes](roles.md), by name."));

@@ -20,6 +20,7 @@ std::string page_of_calls() {
     const std::string name = name_of_call(number) + ' ';
     switch (found->support) {
       case CallRow::Support::complete: complete_names.insert(name); break;
+      case CallRow::Support::with_gaps:
       case CallRow::Support::partial: partial[found->note] += name; break;
       case CallRow::Support::refused: refused += name; break;
     }
@@ -32,9 +33,8 @@ std::string page_of_calls() {
 These are the system calls that [programs](programs.md) can make on [the simulated
 machine](machine.md). `sweep --details` names the partial and refused ones that yours have made.
 
-A call that is not on this page, such as `ptrace` or `io_uring_setup`, fails with ENOSYS. A rare
-command or flag of a complete call, as of `ioctl` or `prctl`, may fail, too. A sweep names both as
-calls that the simulator lacks.
+A call that is not on this page, such as `ptrace` or `io_uring_setup`, fails with ENOSYS. A sweep names
+it as a call that the simulator lacks, and likewise a missing command or flag of a partial call.
 
 ## Partial
 

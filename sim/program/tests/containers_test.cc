@@ -25,15 +25,19 @@ constexpr const char* kChangesFiles = R"sh(
     test $(stat -c %i .) = $before; rm group; test ! -e /etc/group; cat <&3
     test "$(cat /conf/a /one)" = "$(echo a; echo a)";
                echo b >/conf/a; rm /conf/a; test ! -e /srv/hidden/old
-    ! touch /here/check.sh; test -d /store)sh";
+    ! touch /here/check.sh; test -d /store
+    test -e /srv/hidden/own/lib; touch /srv/hidden/own/new /conf/empty/new
+    test "$(ls /run) $(stat -c %a /run)" = "key 1777"; cat /run/key)sh";
 
 struct Containers : Images {
   std::string keys_with_mounts() {
     run("ln -s ../../.. root/srv/up; mkdir conf root/srv/hidden; echo a >conf/a; touch "
         "root/srv/hidden/old");
+    run("mkdir root/srv/hidden/own root/run; touch root/srv/hidden/own/lib root/run/old");
     return kRoot + std::string(
-                       R"(, "volumes": "/store",
-               "mounts": {"/conf": "conf", "/one": "conf/a", "/srv/hidden": "conf"})");
+                       R"(, "volumes": "/store", "tmpfs": "/run",
+               "mounts": {"/conf": "conf", "/one": "conf/a", "/srv/hidden": "conf",
+                   "/srv/hidden/own": "{image}", "/conf/empty": "{image}", "/run/key": "conf/a"})");
   }
 };
 
@@ -83,12 +87,13 @@ TEST_CASE_FIXTURE(Containers,
   }
 }
 
-TEST_CASE_FIXTURE(Containers, "containers: /dev/shm is empty at each start" * Needs{"busybox"}) {
-  write("s.json",
-        R"({"about": "A test.", "faults": [{"at_ms": 100, "fault": "crash", "node": "node-1",
-      "kills": true, "restart_after_ms": 1}]})");
-  write("system.json", R"({"nodes": 1, "image": "./root", "finally": "sleep 1", "run":
-      "sh -c 'mkdir /dev/shm/lock && echo $$ >/dev/shm/lock/pid && exec sleep 999'"})");
+TEST_CASE_FIXTURE(Containers, "containers: each tmpfs is empty at each start" * Needs{"busybox"}) {
+  write("s.json", R"({"about": "A test.", "faults": [
+      {"at_ms": 100, "fault": "crash", "node": "node-1", "restart_after_ms": 1, "kills": true},
+      {"at_ms": 500, "fault": "crash", "node": "node-1", "restart_after_ms": 1}]})");
+  write("start", "mkdir /dev/shm/lock /run/lock; cat /run/key >/dev/shm/lock/a; sync; sleep 999");
+  write("system.json", R"({"nodes": 1, "image": "./root", "finally": "sleep 1", "tmpfs": "/run",
+      "mounts": {"/run/key": "s.json"}, "run": "sh -e {here}/start"})");
   CHECK_MESSAGE(run("$Q replay s.json system.json") == 0, out, err);
 }
 
@@ -149,12 +154,45 @@ TEST_CASE_FIXTURE(Containers, "containers: a mistake in their keys is named" * N
            {R"("image": "./root", "user": "www")", R"(/etc/passwd has no "www")"},
            {R"("image": "./root", "mounts": {"/a": "gone"})", R"(no file or folder "gone")"},
            {R"("image": "./root", "mounts": {"/dev/a": "tool"})", "is the machine's own"},
+           {R"("run": "true", "hostname": "a b")", "a host name has"},
+           {R"("run": "true", "secrets": {"a": "gone"})", R"(no file "gone")"},
            {R"("image": "./gone.tar")", "there is no such file"},
            {R"("run": "true", "user": "app")", R"(this needs "image")"}}) {
     write("system.json", R"({"finally": "true", )" + keys + '}');
     CHECK(run("$Q sweep system.json") == 2);
     CHECK(says(words));
   }
+}
+
+TEST_CASE_FIXTURE(Containers, "containers: chroot confines paths and programs" * Needs{"busybox"}) {
+  REQUIRE(run("cp -a root jail && mv jail root && touch root/jail/inside") == 0);
+  CHECK(check(kRoot, R"sh(busybox chroot /jail sh -ec 'test -e /../inside; test ! -e /jail
+      cd /srv; test $(pwd -P) = /srv; /bin/touch ../../made'
+      test -e /jail/made; su app -c '! busybox chroot /jail true')sh") == 0);
+}
+
+TEST_CASE_FIXTURE(Containers, "containers: any user may have many open files" * Needs{"busybox"}) {
+  CHECK(check(kRoot + std::string(R"(, "user": "app")"),
+              "ulimit -n 100028; ! (ulimit -n 2000000)") == 0);
+}
+
+TEST_CASE_FIXTURE(Programs, "containers: HAProxy in its jail serves from nginx's workers" *
+                                Needs{"/usr/sbin/nginx"} * Needs{"/usr/sbin/haproxy"} *
+                                Needs{"tini"} * Needs{"curl"}) {
+  make_root_for_host();
+  write("s.json", R"({"about": "A test.", "faults": [
+      {"at_ms": 10, "fault": "stop", "node": "web-1", "restart_after_ms": 1}]})");
+  write("nginx.conf", R"(daemon off; user www; worker_processes auto; pid /tmp/pid; events {}
+      http { access_log off; server { listen 80; return 200; } })");
+  write("haproxy.cfg",
+        "global\n chroot /jail\n user www\n maxconn 50000\n"
+        "listen front\n mode http\n bind :80\n server one web:80\n");
+  write("system.json", R"({"finally": "curl -fsS -m 5 --retry 3 http://proxy/", "roles": {
+      "web": {"run": "tini -s -- nginx -c {here}/nginx.conf", "volumes": "/var/lib/nginx"},
+      "proxy": {"run": "haproxy -W -db -f {here}/haproxy.cfg", "volumes": "/jail"}},
+      "files": {"/etc/passwd": ["www:x:33:33::/:"], "/etc/group": ["www:x:33:"]}, )" +
+                           std::string(kMountsOfHost) + '}');
+  CHECK_MESSAGE(run("$Q replay s.json system.json") == 0, out, err);
 }
 
 }  // namespace quorate::sim::program::containers_test

@@ -171,6 +171,7 @@ class GeneratedSystem {
       sound["test"] = {sound["test"], "touch {shared}/{id}"};
     if (is_drawn(12))
       add(sound, R"("image": "./root", "workdir": "/data", "user": "root", "volumes": "/store",
+          "tmpfs": "/run", "hostname": "box{id}", "secrets": {"script": "ping"},
           "mounts": {"/usr": "/usr", "/data/saboteur": "saboteur", "/data/ping": "ping"})");
     if (is_drawn(40)) sound["env"]["NOISY"] = "1";
     has_known_failure = is_drawn(30);
