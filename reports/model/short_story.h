@@ -26,9 +26,10 @@ struct ShortStory {
   std::string sentence = {};  // of this run's violation
   std::string cause = {};     // "not synced"; empty: it is not known
   std::string replay = {};    // the command that repeats this very run
-  // Both are empty unless the run is a shrunk one.
+  // These three are set only if the run is a shrunk one.
   std::string shrunk_to = {};  // "1 write and 1 fault"
-  std::string steps = {};      // that lead to it from the original run: the value of --shrunk
+  std::string scenario = {};   // a name that every command accepts
+  std::uint64_t seed = 0;
   // As in Violation, but of this run.
   std::vector<std::string> stack = {};
   Cycle cycle = {};
