@@ -7,6 +7,7 @@
 
 #include "reports/formats/json_parts.h"
 #include "reports/model/new_symptoms.h"
+#include "reports/model/summary.h"
 #include "reports/model/test_outcome.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/json/json_mapping.h"
@@ -406,6 +407,23 @@ void map_requests(const JsonMapping& json, RequestCount& count) {
   json["answered"].count(count.answered);
 }
 
+void map_summary(const JsonMapping& json, SweepResult& sweep) {
+  if (!json.reads()) {
+    const Summary summary = summarize(sweep);
+    JsonList reasons, warnings;
+    for (const Objection& one : summary.objections)
+      reasons.emplace_back(JsonObject{{"verdict", to_text(one.verdict)}, {"text", one.text}});
+    for (const Warning& one : summary.warnings)
+      warnings.emplace_back(JsonObject{{"name", to_text(one.name)}, {"text", one.text}});
+    json.derived("verdict", to_text(summary.verdict));
+    json.derived("reasons", reasons);
+    json.derived("warnings", warnings);
+  }
+  if (json.has("allow", !sweep.allowed_warnings.empty()))
+    json["allow"].texts(sweep.allowed_warnings);
+  if (json.has("deny", !sweep.denied_warnings.empty())) json["deny"].texts(sweep.denied_warnings);
+}
+
 void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["first_seed"].count(sweep.first_seed);
   json["last_seed"].count(sweep.last_seed);
@@ -423,7 +441,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   scenarios.require(!sweep.scenarios.empty(), "the list is empty");
   map_coverage(json, sweep);
   json["shown_by"].text_or_null(sweep.unshown.shown_by);
-  json.derived("verdict", to_text(verdict_of(sweep)));
+  map_summary(json, sweep);
   json["program"].text(sweep.program);
   if (json.has("system", !sweep.system.fingerprint.empty())) {
     const JsonMapping system = json["system"];

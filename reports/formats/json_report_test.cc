@@ -112,6 +112,8 @@ TEST_CASE("reports: an empty sweep in JSON, every member is there") {
   "probes": [],
   "shown_by": null,
   "verdict": "passed",
+  "reasons": [],
+  "warnings": [],
   "program": "",
   "commit": null,
   "plan": "",

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "reports/formats/xml.h"
 #include "reports/model/new_symptoms.h"
-#include "reports/text/drill_text.h"
+#include "reports/model/summary.h"
 #include "reports/text/failure_text.h"
 #include "reports/text/tests_text.h"
-#include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/text/words.h"
 
@@ -138,7 +138,7 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
   }
   test.output = scenario.about + (scenario.about.empty() ? "" : "\n") +
                 counted(scenario.runs, "run") + ", digest " + hex16(scenario.digest);
-  for (const FaultNotice& notice : scenario.notices) test.output += '\n' + notice_sentence(notice);
+  for (const FaultNotice& notice : scenario.notices) test.output += '\n' + notice.sentence();
   if (scenario.given_up.runs > 0) {
     test.outcome = "skipped";
     test.message = "seed " + std::to_string(scenario.given_up.seed) + " was given up";
@@ -208,27 +208,38 @@ TestCase drill_case(const SweepResult& sweep, const Drill& drill) {
   return test;
 }
 
+TestCase objection_case(const SweepResult& sweep, const Objection& objection) {
+  using enum SweepVerdict;
+  const SweepVerdict verdict = objection.verdict;
+  const bool is_open = verdict == incomplete || verdict == interrupted || verdict == undecided;
+  TestCase test{.name = objection.requirement,
+                .outcome = is_open ? "error" : "failure",
+                .message = objection.text};
+  if (objection.requirement == kAllRunsEnd)
+    for (const std::string& run : given_up_runs(sweep)) test.details += run + '\n';
+  return test;
+}
+
+// `nth` counts the warnings of this name from 1, since reporters merge cases with equal names.
+TestCase warning_case(const Warning& warning, int nth) {
+  const bool has_both = !warning.advice.empty() && !warning.command.empty();
+  return {.name = std::string(to_text(warning.name)) + (nth == 1 ? "" : ' ' + std::to_string(nth)),
+          .group = "warnings",
+          .outcome = warning.is_denied ? "failure" : "skipped",
+          .message = warning.text,
+          .output = warning.advice + (has_both ? "\n" : "") + warning.command};
+}
+
 std::vector<TestCase> cases_of(const SweepResult& sweep) {
   std::vector<TestCase> tests;
   for (std::size_t i = 0; i < sweep.scenarios.size(); ++i) tests.push_back(scenario_case(sweep, i));
   for (const KeptFailure& kept : sweep.kept) tests.push_back(kept_case(sweep, kept));
   for (const Drill& drill : sweep.drills) tests.push_back(drill_case(sweep, drill));
-  const auto object = [&tests](const char* name, const char* outcome, const std::string& why) {
-    if (!why.empty()) tests.push_back({.name = name, .outcome = outcome, .message = why});
-  };
-  object("all shards finish", "error", missing_shards_text(sweep.shards));
-  if (sweep.interrupted && sweep.shards.missing.empty())
-    object("the sweep finishes", "error", "the sweep was interrupted");
-  object("requests are answered", "failure", never_answered(sweep));
-  object("each promise is checked", "error", unjudged_text(sweep));
-  object("all runs end", "error", given_up_text(sweep));
-  for (const std::string& run : given_up_runs(sweep)) tests.back().details += run + '\n';
-  for (const std::string& run : unrepeated_runs(sweep)) {
-    const std::string line = run.substr(0, run.find('\n'));
-    tests.push_back({.name = line, .outcome = "skipped", .message = line, .details = run});
-  }
-  object("needed probes are reached", "failure", missed_probes_text(sweep));
-  if (sweep.drills.empty()) object("drills are made", "failure", demanded_drills_text(sweep));
+  const Summary summary = summarize(sweep);
+  for (const Objection& one : summary.objections) tests.push_back(objection_case(sweep, one));
+  std::map<WarningName, int> counts;
+  for (const Warning& one : summary.warnings)
+    tests.push_back(warning_case(one, ++counts[one.name]));
   return tests;
 }
 

@@ -7,4 +7,4 @@ reports_formats_cli_sources = files('cli_json.cc')
 
 reports_tests += {'reports/formats': [
   'check_report', 'history_lines', 'json_report', 'junit_report', 'scenarios_report',
-  'sweep_reports']}
+  'summary', 'sweep_reports']}

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/text/drill_text.h"
+#include "reports/model/summary.h"
 #include "reports/text/failure_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/endings/source_line.h"
@@ -148,18 +148,20 @@ class SarifRun {
 
   Json invocation() const {
     JsonList notes;
-    const std::string interrupted = sweep_.interrupted ? "the sweep was interrupted" : "";
-    for (const std::string& note :
-         {missing_shards_text(sweep_.shards), interrupted, never_answered(sweep_),
-          given_up_text(sweep_), unjudged_text(sweep_), missed_probes_text(sweep_),
-          needed_drills_text(sweep_), demanded_drills_text(sweep_)})
-      if (!note.empty())
-        notes.emplace_back(Json{{"level", "error"}, {"message", sarif_message(note)}});
-    const bool is_successful = notes.empty();
-    for (const auto& runs : {given_up_runs(sweep_), unrepeated_runs(sweep_)})
-      for (const std::string& run : runs)
-        notes.emplace_back(Json{{"level", "warning"}, {"message", sarif_message(run)}});
-    return {{"executionSuccessful", is_successful}, {"toolExecutionNotifications", notes}};
+    const Summary summary = summarize(sweep_);
+    const auto note = [](const char* level, const std::string& text) {
+      return Json{{"level", level}, {"message", sarif_message(text)}};
+    };
+    for (const Objection& objection : summary.objections)
+      notes.emplace_back(note("error", printable(objection.text)));
+    for (const std::string& run : given_up_runs(sweep_)) notes.emplace_back(note("note", run));
+    for (const Warning& warning : summary.warnings) {
+      Json named = note(warning.is_denied ? "error" : "warning", printable(warning.text));
+      named.push_back({"descriptor", Json{{"id", to_text(warning.name)}}});
+      notes.emplace_back(std::move(named));
+    }
+    return {{"executionSuccessful", summary.objections.empty()},
+            {"toolExecutionNotifications", notes}};
   }
 
   const SweepResult& sweep_;

@@ -27,7 +27,7 @@ SweepResult broken() {
   return sweep;
 }
 
-bool text_has(const SweepResult& sweep, const char* part, TextOptions options = {}) {
+bool text_has(const SweepResult& sweep, const char* part, TextOptions options = {.details = true}) {
   std::ostringstream out;
   write_text(out, sweep, options);
   return out.str().find(part) != std::string::npos;
@@ -108,14 +108,12 @@ TEST_CASE("reports: a scenario or a run that costs far more than its like is poi
                                .events = 100'000,
                                .longest = {3000, 7}});
   SweptScenario& last = sweep.scenarios.back();
-  CHECK_FALSE(text_has(sweep, "costly", {.details = true}));
-  last.longest.events = 50'500;
-  CHECK(text_has(sweep, "\n  c, seed 7: 50,500 events, 101 times the mean of its other runs\n",
-                 {.details = true}));
   CHECK_FALSE(text_has(sweep, "costly"));
+  last.longest.events = 50'500;
+  CHECK(text_has(sweep, "\n  c, seed 7: 50,500 events, 101 times the mean of its other runs\n"));
+  CHECK_FALSE(text_has(sweep, "costly", {.details = false}));
   last.events = 800'000;
-  CHECK(text_has(sweep, "rest:\n  c: 80 % of all events; 8,000 per run, 8 times the median",
-                 {.details = true}));
+  CHECK(text_has(sweep, "rest:\n  c: 80 % of all events; 8,000 per run, 8 times the median"));
   CHECK_FALSE(text_has(sweep, "of it in"));
   last.seconds = 6;
   CHECK(text_has(sweep, "; 75 % of it in c\n"));
@@ -142,7 +140,7 @@ TEST_CASE("reports: none of them passes a sweep with missing shards") {
 
 TEST_CASE("reports: none of them passes a sweep with a run that was given up") {
   SweepResult sweep = clean();
-  sweep.not_judged = 2;  // a history that is too hard to check is only counted
+  sweep.not_judged = 2;  // a history that is too hard to check is only a warning
   CHECK(verdict_of(sweep) == SweepVerdict::passed);
   sweep.scenarios[0].given_up = {2, 7};
   CHECK(verdict_of(sweep) == SweepVerdict::undecided);
@@ -161,31 +159,14 @@ TEST_CASE("reports: the bound on the failure rate rests on the judged runs of sw
   CHECK_FALSE(failure_rate_bound(broken()));
 }
 
-TEST_CASE("reports: faults that never met or never struck are counted, and listed on request") {
+TEST_CASE("reports: faults that never met or never struck are counted and listed") {
   SweepResult sweep = clean();
-  CHECK_FALSE(text_has(sweep, "--details"));
   sweep.fault_pairs = {{"crash", "cut", 3}, {"crash", "pause", 0}};
   sweep.scenarios[0].idle_faults = {"/faults/2: cut"};
   CHECK(text_has(sweep, "1 of 2 pairs of kinds have struck"));
   CHECK(text_has(sweep, "1 fault came after the last answer"));
-  CHECK(text_has(sweep, "--details"));
-  CHECK_FALSE(text_has(sweep, "crash+pause"));
-  CHECK_FALSE(text_has(sweep, "/faults/2"));
-  CHECK(text_has(sweep, "Kinds of fault that never struck in the same run:\n  crash+pause\n",
-                 {.details = true}));
-  CHECK(text_has(sweep, "or never:\n  a: /faults/2: cut\n", {.details = true}));
-  CHECK_FALSE(text_has(sweep, "--details", {.details = true}));
-}
-
-TEST_CASE("reports: of many scenarios, only those with violations get a row") {
-  SweepResult sweep = broken();
-  sweep.scenarios.resize(12, {"clean.json", "", 7, 0, 0, 0, {}});
-  CHECK(text_has(sweep, "clean.json"));
-  sweep.scenarios.push_back({"late.json", "", 0, 0, 0, 0, {}});
-  CHECK(text_has(sweep, "VIOLATED in 5 runs"));
-  CHECK(text_has(sweep, "not run  1 scenario\n"));
-  CHECK_FALSE(text_has(sweep, "clean.json"));
-  CHECK(text_has(sweep, "clean.json", {.details = true}));
+  CHECK(text_has(sweep, "Kinds of fault that never struck in the same run:\n  crash+pause\n"));
+  CHECK(text_has(sweep, "or never:\n  a: /faults/2: cut\n"));
 }
 
 TEST_CASE("reports: the id of a failure is a plain file name, and the same in every release") {

@@ -36,4 +36,11 @@ constexpr std::string_view to_text(Drill::Kind kind) {
   return kind == Drill::Kind::cut_off ? "cut_off" : "data_loss";
 }
 
+// Returns "db loses its data".
+std::string event_of(const Drill& drill);
+// Returns "noticed by `finally`", or "NOT NOTICED; `test` still exits with 0".
+std::string outcome_of(const Drill& drill);
+// Returns "no check would notice if db lost its data". Requires drill.is_missed().
+std::string missed_drill_text(const Drill& drill);
+
 }  // namespace quorate::reports

@@ -1,4 +1,4 @@
-// A notice that a part of a scenario's faults had no effect. It changes no verdict.
+// A notice that a part of a scenario's faults had no effect.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,8 @@ struct FaultNotice {
   std::string reason;      // a clause: "follower-1 sent no record ..."
   std::string correction;  // a sentence
   std::uint64_t seed = 0;  // the run that `reason` describes; in a sweep, the lowest seed
+
+  std::string sentence() const { return fault + " had no effect: " + reason + '.'; }
 };
 
 }  // namespace quorate::reports

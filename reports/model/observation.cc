@@ -25,8 +25,8 @@ constexpr KindRow kKindRows[] = {  // by Observation::Kind
     {"site", ""},
     {"caveat", ""}};
 
-std::string most_frequent(const Observations& all, Observation::Kind kind, const std::string& title,
-                          std::size_t most_lines) {
+std::string by_frequency(const Observations& all, Observation::Kind kind,
+                         const std::string& title) {
   std::multimap<std::uint64_t, const Observation*, std::greater<>> by_count;
   for (const auto& [one, count] : all)
     if (one.kind == kind) by_count.emplace(count, &one);
@@ -34,11 +34,9 @@ std::string most_frequent(const Observations& all, Observation::Kind kind, const
   std::uint64_t total = 0;
   for (const auto& [count, one] : by_count) {
     total += count;
-    if (lines.size() < most_lines)
-      lines.push_back(counted(count, "time") + ": " + one->text +
-                      (one->last_words.empty() ? "" : ": " + one->last_words));
+    lines.push_back(counted(count, "time") + ": " + one->text +
+                    (one->last_words.empty() ? "" : ": " + one->last_words));
   }
-  if (by_count.size() > lines.size()) lines.emplace_back("--details lists the rest");
   return listed(title + counted(total, "time") + ", which is no violation", lines);
 }
 
@@ -109,16 +107,10 @@ std::vector<std::string> unstruck_sites(const Observations& all) {
   return lines;
 }
 
-std::string excused_aborts_text(const Observations& all) {
-  std::uint64_t aborts = 0;
-  for (const auto& [one, count] : all) aborts += one.is_unprovoked_abort ? count : 0;
-  return aborts == 0 ? "" : "`restarts` has excused " + counted(aborts, "abort");
-}
-
-std::string ends_text(const Observations& all, std::size_t most_lines) {
+std::string ends_text(const Observations& all) {
   using enum Observation::Kind;
-  return most_frequent(all, client_failure, "The client ended with an error ", most_lines) +
-         most_frequent(all, excused_end, "The end of a process was excused ", most_lines);
+  return by_frequency(all, client_failure, "The client ended with an error ") +
+         by_frequency(all, excused_end, "The end of a process was excused ");
 }
 
 }  // namespace quorate::reports

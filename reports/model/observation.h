@@ -22,7 +22,7 @@ struct Observation {
     // These are counted each time.
     client_failure,  // text: the last words of a client that has ended with an error
     assertion,       // text: the message of one that must be met; with a count of 0 it is declared
-    failover,        // see failover_text.h
+    failover,        // with took_ms and stated_ms
     excused_end,     // text: why the end of a process is no violation
     site,            // text: its name; counted for each run in which `fault` has struck there
     // Its count does not matter.
@@ -60,10 +60,7 @@ std::string struck_sites_text(const Observations& all);
 // "crash: NAME"
 std::vector<std::string> unstruck_sites(const Observations& all);
 
-// "`restarts` has excused 7 aborts". Empty if it has excused none.
-std::string excused_aborts_text(const Observations& all);
-
-// Paragraphs on the most frequent ends of clients and of nodes. Empty if there are none.
-std::string ends_text(const Observations& all, std::size_t most_lines);
+// Paragraphs on the ends of clients and of nodes, the most frequent first. Empty if there are none.
+std::string ends_text(const Observations& all);
 
 }  // namespace quorate::reports

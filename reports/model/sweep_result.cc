@@ -5,6 +5,7 @@
 #include <cmath>
 #include <set>
 
+#include "reports/model/objections.h"
 #include "reports/model/test_outcome.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
@@ -68,27 +69,12 @@ std::vector<Probe> all_probes(std::vector<Probe> probes, const Observations& obs
   return probes;
 }
 
-bool misses_needed_drill(const SweepResult& sweep) {
-  const auto is_lacking = [](const Drill& drill) { return drill.is_needed && drill.is_missed(); };
-  return is_whole(sweep) && std::ranges::any_of(sweep.drills, is_lacking);
-}
-
-bool fails_need_drills(const SweepResult& sweep) {
-  if (!sweep.needs_drills || !is_whole(sweep) || sweep.violations > known_runs(sweep)) return false;
-  return sweep.drills.empty() || std::ranges::any_of(sweep.drills, &Drill::is_missed);
-}
-
 SweepVerdict verdict_of(const SweepResult& sweep) {
   if (sweep.violations > known_runs(sweep) ||
       std::ranges::any_of(sweep.kept, &KeptFailure::fails_sweep))
     return SweepVerdict::violated;
-  if (!sweep.shards.missing.empty()) return SweepVerdict::incomplete;
-  if (sweep.interrupted) return SweepVerdict::interrupted;
-  if (!never_answered(sweep).empty()) return SweepVerdict::worthless;
-  if (!given_up_text(sweep).empty() || !unjudged_text(sweep).empty() || misses_needed_drill(sweep))
-    return SweepVerdict::undecided;
-  if (!missed_probes(sweep).empty()) return SweepVerdict::probes_missed;
-  return fails_need_drills(sweep) ? SweepVerdict::drills_missed : SweepVerdict::passed;
+  const std::vector<Objection> objections = objections_to(sweep);
+  return objections.empty() ? SweepVerdict::passed : objections.front().verdict;
 }
 
 std::string_view to_text(SweepVerdict verdict) {
@@ -100,6 +86,7 @@ std::string_view to_text(SweepVerdict verdict) {
     case SweepVerdict::undecided: return "undecided";
     case SweepVerdict::probes_missed: return "probes_missed";
     case SweepVerdict::drills_missed: return "drills_missed";
+    case SweepVerdict::warnings_denied: return "warnings_denied";
     case SweepVerdict::passed: return "passed";
   }
   return "?";
@@ -264,21 +251,22 @@ std::string never_answered(const SweepResult& sweep) {
 
 std::string given_up_text(const SweepResult& sweep) {
   std::uint64_t runs = 0;
-  std::string first;
-  bool are_at_limit = true;
+  std::string first, reason;  // an empty reason stands for kAtLimit
   for (const KeptFailure& kept : sweep.kept) {
-    if (kept.is_given_up && ++runs == 1) first = kept.file;
-    are_at_limit = are_at_limit && kept.reason.empty();
+    if (!kept.is_given_up || ++runs > 1) continue;
+    first = kept.file;
+    reason = kept.reason;
   }
   for (const SweptScenario& scenario : sweep.scenarios) {
     if (runs == 0) first = scenario.file + ", seed " + std::to_string(scenario.given_up.seed);
+    if (runs == 0 && !scenario.given_up.named.empty())
+      reason = scenario.given_up.named.front().reason;
     runs += scenario.given_up.runs;
-    for (const GivenUp::Run& run : scenario.given_up.named)
-      are_at_limit = are_at_limit && run.reason == kAtLimit;
   }
   if (runs == 0) return {};
   const std::string which = (runs > 1 ? " (the first: " : " (") + printable(first) + ')';
-  if (!are_at_limit) return counted(runs, "run") + " without a verdict" + which;
+  if (!reason.empty() && reason != kAtLimit)
+    return counted(runs, "run") + " without a verdict" + which + ": " + printable(reason);
   return counted(runs, "run") + " reached " + kAtLimit + which +
          "; the nodes may loop, or the scenario is too large";
 }
@@ -304,22 +292,17 @@ std::string unjudged_text(const SweepResult& sweep) {
   return printable(text);
 }
 
-std::size_t count_notices(const SweepResult& sweep) {
-  std::size_t count = 0;
-  for (const SweptScenario& scenario : sweep.scenarios) count += scenario.notices.size();
-  return count;
-}
-
 std::optional<double> failure_rate_bound(const SweepResult& sweep) {
   const SweepVerdict verdict = verdict_of(sweep);
   if (verdict == SweepVerdict::violated || verdict == SweepVerdict::worthless ||
       verdict == SweepVerdict::undecided)
     return {};
   if (is_of_tests(sweep)) return bound_for_each_test(sweep);
-  if (count_notices(sweep) > 0) return {};
   std::uint64_t runs = 0;
-  for (const SweptScenario& scenario : sweep.scenarios)
+  for (const SweptScenario& scenario : sweep.scenarios) {
+    if (!scenario.notices.empty()) return {};
     if (scenario.is_swarm) runs += scenario.runs;
+  }
   if (runs == 0) runs = sweep.runs;
   const std::uint64_t unchecked = sweep.not_judged + sweep.violations;
   if (runs <= unchecked) return {};

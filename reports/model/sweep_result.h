@@ -238,15 +238,11 @@ enum class SweepVerdict {
   undecided,
   probes_missed,
   drills_missed,
+  warnings_denied,
   passed
 };
 SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
-
-// Returns whether a missed drill leaves the sweep undecided. False for a part of a sweep.
-bool misses_needed_drill(const SweepResult& sweep);
-// Returns whether the option --need-drills makes the sweep fail.
-bool fails_need_drills(const SweepResult& sweep);
 
 // How a kept failure has changed since the sweep before.
 // `changed`: it passes, but it was too rare, or the time too short, for that to show a fix.
@@ -286,8 +282,6 @@ bool is_passed_over(const Failure& failure, const SweepResult& sweep);
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario = {});
 // The runs of a scenario that a failure has ended. Passed-over assertions do not count.
 std::uint64_t ended_runs(const SweepResult& sweep, std::size_t scenario);
-
-std::size_t count_notices(const SweepResult& sweep);
 
 // All its shards have finished.
 bool is_whole(const SweepResult& sweep);

@@ -1,6 +1,9 @@
 #include "reports/model/test_outcome.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
+#include "sim/support/text/words.h"
 
 namespace quorate::reports {
 
@@ -46,6 +49,39 @@ std::uint64_t fewest_seeds_of_passed_tests(const SweepResult& sweep) {
     if (test.together_of == 0 && outcome_of(test, sweep) == TestOutcome::passed)
       fewest = std::min(fewest == 0 ? UINT64_MAX : fewest, test.runs - test.skipped);
   return fewest;
+}
+
+std::string count_of_tests(const SweepResult& sweep) {
+  constexpr const char* kWords[] = {"failed",
+                                    "without a verdict",
+                                    "with known failures",
+                                    "dependent on speed",
+                                    "not run",
+                                    "skipped",
+                                    "passed"};
+  std::map<TestOutcome, std::uint64_t> counts;
+  std::uint64_t tests = 0;
+  bool fails_together = false;
+  for (const SweptScenario& test : sweep.scenarios) {
+    const TestOutcome outcome = outcome_of(test, sweep);
+    if (test.together_of > 0) {
+      fails_together = fails_together || outcome == TestOutcome::failed;
+      continue;
+    }
+    ++counts[outcome];
+    ++tests;
+  }
+  std::string text = counted(sweep.runs, "run") + " of " + counted(tests, "test");
+  const char* separator = ": ";
+  if (fails_together && !counts.contains(TestOutcome::failed))
+    text += std::exchange(separator, "; alone ") + std::string("they fail together");
+  for (const auto& [outcome, count] : counts)
+    text += std::exchange(separator, ", ") + grouped(count) + ' ' +
+            kWords[static_cast<std::size_t>(outcome)];
+  if (sweep.stopped_early) text += "; stopped at the first failure";
+  if (std::ranges::any_of(sweep.kept, &KeptFailure::fails_sweep))
+    text += "; a kept failure still fails";
+  return text;
 }
 
 }  // namespace quorate::reports

@@ -33,4 +33,7 @@ const SweptScenario* together_with(const SweptScenario& test, const SweepResult&
 // Without the runs that were skipped. 0 if none has passed.
 std::uint64_t fewest_seeds_of_passed_tests(const SweepResult& sweep);
 
+// "1,100 runs of 12 tests: 1 failed, 2 skipped, 9 passed"
+std::string count_of_tests(const SweepResult& sweep);
+
 }  // namespace quorate::reports

@@ -23,6 +23,9 @@ enum class WarningName : std::uint8_t {
   printed_failure,
   unfinished_agree,
   long_values,
+  refused_bind,
+  wrong_address,
+  unreadable_answer,
   wrong_failover,
   unmet_assertion,
   unchecked_run,
@@ -32,9 +35,11 @@ enum class WarningName : std::uint8_t {
 
 // In the order of WarningName.
 inline constexpr std::string_view kWarningNames[] = {
-    "other",           "no_effect",       "missed_drill",     "known_drill",   "unobserved_role",
-    "tolerated_abort", "printed_failure", "unfinished_agree", "long_values",   "wrong_failover",
-    "unmet_assertion", "unchecked_run",   "depends_on_speed", "unmerged_shard"};
+    "other",           "no_effect",       "missed_drill",    "known_drill",
+    "unobserved_role", "tolerated_abort", "printed_failure", "unfinished_agree",
+    "long_values",     "refused_bind",    "wrong_address",   "unreadable_answer",
+    "wrong_failover",  "unmet_assertion", "unchecked_run",   "depends_on_speed",
+    "unmerged_shard"};
 
 constexpr std::string_view to_text(WarningName name) {
   return kWarningNames[static_cast<std::size_t>(name)];

@@ -7,37 +7,23 @@
 
 namespace quorate::reports {
 
-namespace {
-
-std::vector<std::string> named_runs(const SweepResult& sweep, GivenUp SweptScenario::*which,
-                                    const std::string& before_reason) {
+std::vector<std::string> given_up_runs(const SweepResult& sweep) {
   std::vector<std::string> texts;
   for (const SweptScenario& scenario : sweep.scenarios) {
-    const GivenUp& runs = scenario.*which;
+    const GivenUp& runs = scenario.given_up;
     for (const GivenUp::Run& run : runs.named)
-      texts.push_back(printable(scenario.file + ", seed " + std::to_string(run.seed) + ": " +
-                                before_reason + run.reason) +
-                      "\n    " + shown_command(run.repro) +
-                      (run.waits.empty() ? "" : '\n' + waits_text(run.waits)));
+      texts.push_back(
+          printable(scenario.file + ", seed " + std::to_string(run.seed) + ": " + run.reason) +
+          "\n    " + shown_command(run.repro) +
+          (run.waits.empty() ? "" : '\n' + waits_text(run.waits)));
     if (!runs.named.empty() && runs.runs > runs.named.size())
       texts.push_back(printable(scenario.file) + ": and " + grouped(runs.runs - runs.named.size()) +
                       " more");
   }
-  return texts;
-}
-
-}  // namespace
-
-std::vector<std::string> given_up_runs(const SweepResult& sweep) {
-  std::vector<std::string> texts = named_runs(sweep, &SweptScenario::given_up, "");
   for (const KeptFailure& kept : sweep.kept)
     if (kept.is_given_up && !kept.reason.empty())
       texts.push_back(printable(kept.file + ": " + kept.reason));
   return texts;
-}
-
-std::vector<std::string> unrepeated_runs(const SweepResult& sweep) {
-  return named_runs(sweep, &SweptScenario::unrepeated, "its second run could not be made: ");
 }
 
 std::string seeds_text(const BrokenSeeds& broken, std::size_t most) {
@@ -93,22 +79,6 @@ std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (state != KeptState::mended && state != KeptState::still_mended)
     return known + "; no seed of this sweep showed it";
   return known + R"(, but it no longer occurs; with "known": false its return would fail a sweep)";
-}
-
-std::string missing_shards_text(const Shards& shards) {
-  std::string list;
-  for (const std::uint64_t shard : shards.missing)
-    list += (list.empty() ? "" : ",") + std::to_string(shard);
-  if (list.empty()) return list;
-  return (shards.missing.size() == 1 ? "shard " : "shards ") + list + " of " +
-         std::to_string(shards.count) + " did not finish";
-}
-
-std::string missed_probes_text(const SweepResult& sweep) {
-  std::string text;
-  for (const std::string& name : missed_probes(sweep))
-    text += (text.empty() ? "no run reached " : ", ") + printable(name);
-  return text;
 }
 
 }  // namespace quorate::reports

@@ -18,15 +18,8 @@ std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep);
 // "known; 12 runs failed this way", or that it no longer occurs. Empty unless it is known.
 std::string known_text(const KeptFailure& kept, const SweepResult& sweep);
 
-// For each run without a verdict, and each whose second run could not be made: a line with its
-// scenario, its seed and the reason, and then an indented one with the command that replays it.
+// For each run without a verdict: a line with its scenario, its seed and the reason, and then an
+// indented one with the command that replays it.
 std::vector<std::string> given_up_runs(const SweepResult& sweep);
-std::vector<std::string> unrepeated_runs(const SweepResult& sweep);
-
-// "shards 3,7 of 16 did not finish"; the list is as sbatch --array takes it. Empty if all did.
-std::string missing_shards_text(const Shards& shards);
-
-// "no run reached sometimes_a, sometimes_b". Empty if all needed probes were reached.
-std::string missed_probes_text(const SweepResult& sweep);
 
 }  // namespace quorate::reports

@@ -1,6 +1,6 @@
-// A sweep as text: scenarios, totals, what was not tested, failures, and last the verdict.
+// The full report of a sweep: scenarios, totals, what was not tested, failures, and the verdict.
+// The report of `quorate test` is made of the same parts.
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 #include <set>
 #include <string>
@@ -9,45 +9,34 @@
 #include "reports/model/new_symptoms.h"
 #include "reports/model/test_outcome.h"
 #include "reports/text/cost_text.h"
-#include "reports/text/drill_text.h"
-#include "reports/text/failover_text.h"
 #include "reports/text/failure_text.h"
+#include "reports/text/summary_text.h"
+#include "reports/text/sweep_screen.h"
 #include "reports/text/tests_text.h"
 #include "reports/text/text_report.h"
 #include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::reports {
 namespace {
 
-constexpr std::size_t kMostScenarioRows = 12;
-constexpr std::size_t kMostEnds = 5;
-
 std::string reached_of(std::size_t all, std::size_t missed) {
   return grouped(all - missed) + " of " + grouped(all);
-}
-
-// "PROBES MISSED" for the verdict that JSON calls "probes_missed".
-std::string word_for(SweepVerdict verdict) {
-  std::string word(to_text(verdict));
-  for (char& letter : word) letter = letter == '_' ? ' ' : static_cast<char>(std::toupper(letter));
-  return word;
 }
 
 class SweepText {
   using Kind = Observation::Kind;
 
  public:
-  SweepText(const SweepResult& sweep, TextOptions options) : sweep_(sweep), options_(options) {
+  SweepText(const SweepResult& sweep, const Summary& summary, TextOptions options)
+      : sweep_(sweep), summary_(summary), options_(options) {
     for (const Probe& probe : all_probes(sweep.probes, sweep.observations))
       if (probe.count == 0) unreached_probes_.push_back(probe.name);
-    for (const auto& [one, count] : sweep.observations) {
+    for (const auto& [one, count] : sweep.observations)
       if (one.kind == Kind::remark) remarks_.push_back(counted(count, "run") + ": " + one.text);
-      if (one.kind == Kind::assertion && count == 0 && !sweep.stopped_early)
-        unmet_assertions_.push_back(one.text);
-    }
     for (const FaultPair& pair : sweep.fault_pairs)
       if (pair.runs == 0) unmet_pairs_.push_back(pair.one + '+' + pair.other);
     for (const SweptScenario& scenario : sweep.scenarios)
@@ -59,30 +48,28 @@ class SweepText {
   std::string of_tests() const {
     std::string text = failed_tests_text(sweep_) + kept_stories() +
                        named("Runs without a verdict", given_up_runs(sweep_)) +
-                       named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
                        skipped_tests_text(sweep_, options_.details) +
                        listed("Worth knowing", observed(Kind::remark)) + kept();
     if (options_.details)
       text += failures() + '\n' + rows() + totals() + details() + evidence() +
               listed("Calls that failed because the simulator lacks them",
                      observed(Kind::missing_call));
-    text += listed("Assertions that were declared, but met in no run", unmet_assertions_) +
-            objections() + '\n' + verdict_on_tests();
+    text += objections_text(summary_, options_) + warnings_text(summary_, options_) + '\n';
+    if (const std::optional<double> bound = failure_rate_bound(sweep_))
+      text += "Each test that has passed fails in fewer than 1 of " +
+              grouped(std::floor(1 / *bound), 0) + " such runs (95 % confidence).\n";
+    text += last_line_of(summary_, options_);
     return text.substr(text.find_first_not_of('\n'));
   }
 
   std::string whole() const {
-    return rows() + totals() + (options_.details ? details() : "") +
-           untested_text(sweep_, options_.columns) + evidence() +
+    return rows() + totals() + details() + untested_text(sweep_, options_.columns) + evidence() +
            listed("Calls that failed because the simulator lacks them",
                   observed(Kind::missing_call)) +
-           listed("Assertions that were declared, but met in no run", unmet_assertions_) +
-           listed("No violation, but worth knowing", remarks_) +
-           failover_text(sweep_.observations, options_.columns) +
-           ends_text(sweep_.observations, options_.details ? SIZE_MAX : kMostEnds) +
-           named("Not checked whether they repeat", unrepeated_runs(sweep_)) +
+           listed("No violation, but worth knowing", remarks_) + ends_text(sweep_.observations) +
            named("Runs without a verdict", given_up_runs(sweep_)) + failures() + kept_stories() +
-           kept() + drills() + objections() + '\n' + verdict();
+           kept() + drills() + objections_text(summary_, options_) +
+           warnings_text(summary_, options_) + '\n' + last_line_of(summary_, options_);
   }
 
  private:
@@ -118,83 +105,26 @@ class SweepText {
     return {is_unfinished ? "passed so far" : "passed", Paint::good};
   }
 
-  bool folds_rows() const {
-    return !options_.details && sweep_.scenarios.size() > kMostScenarioRows;
-  }
-
   std::string rows() const {
-    if (sweep_.scenarios.empty() || (folds_rows() && sweep_.violations == 0)) return {};
+    if (sweep_.scenarios.empty()) return {};
     Table table({Align::left, Align::right, Align::left, Align::left}, options_.colour);
     table.row({{sweep_.scenario_noun}, {"runs"}, {"verdict"}, {"digest"}});
     for (const SweptScenario& scenario : sweep_.scenarios)
-      if (!folds_rows() || scenario.violations > 0)
-        table.row({{scenario.file},
-                   {grouped(scenario.runs)},
-                   verdict_on(scenario),
-                   {scenario.runs == 0 ? "" : hex16(scenario.digest)}});
+      table.row({{scenario.file},
+                 {grouped(scenario.runs)},
+                 verdict_on(scenario),
+                 {scenario.runs == 0 ? "" : hex16(scenario.digest)}});
     return table.text(0) + '\n';
   }
 
   std::string drills() const {
-    return verdict_of(sweep_) == SweepVerdict::violated ? ""
-                                                        : drills_text(sweep_, options_.details);
-  }
-
-  std::string with_caveats(std::string line) const {
-    const char* joint = ", but ";
-    std::vector<std::string> caveats{new_symptoms_caveat(sweep_), missed_drills_text(sweep_),
-                                     excused_aborts_text(sweep_.observations)};
-    for (const std::string& text : observed(Kind::caveat)) caveats.push_back(printable(text));
-    if (const std::size_t notices = count_notices(sweep_); notices > 0)
-      caveats.push_back(counted(notices, "fault setting") + " had no effect");
-    if (!sweep_.system.fingerprint.empty() && sweep_.shards.included.size() < sweep_.shards.count)
-      caveats.emplace_back("only `merge` checks the drills and the evidence of all shards");
-    for (const std::string& caveat : caveats)
-      if (!caveat.empty()) line.insert(line.size() - 1, std::exchange(joint, "; and ") + caveat);
-    return line;
-  }
-
-  std::string verdict() const {
-    const std::string scenarios = counted(sweep_.scenarios.size(), printable(sweep_.scenario_noun));
-    const std::uint64_t known = known_runs(sweep_);
-    if (sweep_.violations > known) {
-      std::uint64_t violated = 0;
-      for (const SweptScenario& scenario : sweep_.scenarios)
-        violated += violations_in(scenario) > 0;
-      return alarm("VIOLATED") + grouped(sweep_.violations - known) + " of " +
-             counted(sweep_.runs, "run") + ", in " + grouped(violated) + " of " + scenarios +
-             (known == 0 ? "" : "; known failures in " + grouped(known) + " more") + '\n';
-    }
-    if (sweep_.runs == 0) return "nothing run: " + scenarios + '\n';
-    const std::string runs = counted(sweep_.runs, "run") + " of " + scenarios + ", no violation" +
-                             (known == 0 ? "" : " but known failures in " + grouped(known)) + '\n';
-    const std::string passed = painted("passed", Paint::good, options_.colour);
-    switch (verdict_of(sweep_)) {
-      case SweepVerdict::passed: return passed + ": " + with_caveats(runs);
-      case SweepVerdict::interrupted: return passed + " so far: " + with_caveats(runs);
-      case SweepVerdict::drills_missed: return alarm("DRILLS MISSED") + with_caveats(runs);
-      case SweepVerdict::violated: return alarm("VIOLATED") + "by a kept failure; in " + runs;
-      default: return alarm(word_for(verdict_of(sweep_))) + runs;
-    }
-  }
-
-  std::string verdict_on_tests() const {
-    const SweepVerdict verdict = verdict_of(sweep_);
-    const std::string passed = painted("passed", Paint::good, options_.colour);
+    if (summary_.verdict == SweepVerdict::violated) return {};
     std::string text;
-    if (const std::optional<double> bound = failure_rate_bound(sweep_))
-      text = "Each test that has passed fails in fewer than 1 of " +
-             grouped(std::floor(1 / *bound), 0) + " such runs (95 % confidence).\n";
-    return text +
-           (verdict == SweepVerdict::passed        ? passed + ": "
-            : verdict == SweepVerdict::interrupted ? passed + " so far: "
-            : verdict == SweepVerdict::violated    ? alarm("FAILED")
-                                                   : alarm(word_for(verdict))) +
-           count_of_tests(sweep_) + (sweep_.stopped_early ? "; stopped at the first failure" : "") +
-           (std::ranges::any_of(sweep_.kept, &KeptFailure::fails_sweep)
-                ? "; a kept failure still fails"
-                : "") +
-           '\n';
+    for (const Drill& drill : sweep_.drills)
+      text += (text.empty() ? "\ndrills  " : "        ") +
+              printable(event_of(drill) + ": " + outcome_of(drill)) + "\n          " +
+              shown_command(drill.repro) + '\n';
+    return text;
   }
 
   std::string totals() const {
@@ -227,21 +157,13 @@ class SweepText {
       table.row("speed", grouped(speed, speed < 1 ? 2 : 0) + " seeds per second" +
                              (is_merged ? " and shard" : ""));
     }
-    if (sweep_.not_judged > 0)
-      table.row("not judged",
-                counted(sweep_.not_judged, "run") +
-                    (given_up_runs(sweep_).empty() && unrepeated_runs(sweep_).empty()
-                         ? ": too many possible orders, no final reads, or too long a run"
-                         : ": see below"));
+    if (sweep_.not_judged > 0) table.row("not judged", counted(sweep_.not_judged, "run"));
     if (sweep_.runs > 0) table.row("digest", hex16(sweep_.digest));
     add_coverage(table);
     return table.text(0);
   }
 
   void add_coverage(Table& table) const {
-    std::uint64_t not_run = 0;
-    for (const SweptScenario& scenario : sweep_.scenarios) not_run += scenario.runs == 0;
-    if (folds_rows() && not_run > 0) table.row("not run", counted(not_run, sweep_.scenario_noun));
     const std::size_t probes = sweep_.probes.size() + observed(Kind::assertion).size();
     if (probes > 0) table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
     if (!sweep_.fault_pairs.empty())
@@ -256,10 +178,6 @@ class SweepText {
         bound && *bound < 0.5 && !is_of_tests(sweep_))
       table.row("bound", "fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
                              " such runs fail (95 % confidence)");
-    if (!folds_rows() && (options_.details || details().empty())) return;
-    table.row("more", "--details lists each " + sweep_.scenario_noun + ", and what no run reached");
-    if (!observed(Kind::known_limit).empty())
-      table.row("", "It also names the calls and files that are only partly simulated.");
   }
 
   std::string details() const {
@@ -367,30 +285,23 @@ class SweepText {
                 : "");
   }
 
-  // Why a sweep would not pass even without a violation.
-  std::string objections() const {
-    const auto line = [this](std::string_view word, const std::string& why) {
-      return why.empty() ? why : '\n' + alarm(word) + printable(why) + '\n';
-    };
-    return line("WORTHLESS", never_answered(sweep_)) + line("UNDECIDED", given_up_text(sweep_)) +
-           line("UNDECIDED", unjudged_text(sweep_)) +
-           line("PROBES MISSED", sweep_.stopped_early ? "" : missed_probes_text(sweep_)) +
-           line("UNDECIDED", needed_drills_text(sweep_)) +
-           line("DRILLS MISSED", demanded_drills_text(sweep_)) +
-           line("INCOMPLETE", missing_shards_text(sweep_.shards));
-  }
-
   const SweepResult& sweep_;
+  const Summary& summary_;
   TextOptions options_;
   std::vector<std::string> unreached_probes_, unmet_pairs_, idle_faults_;
-  std::vector<std::string> remarks_, unmet_assertions_;
+  std::vector<std::string> remarks_;
 };
 
 }  // namespace
 
 void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options) {
-  const SweepText text(sweep, options);
-  put(out, is_of_tests(sweep) ? text.of_tests() : text.whole());
+  const Summary summary = summarize(sweep);
+  if (is_of_tests(sweep))
+    put(out, SweepText(sweep, summary, options).of_tests());
+  else if (options.details)
+    put(out, SweepText(sweep, summary, options).whole());
+  else
+    put(out, sweep_screen(sweep, summary, options));
 }
 
 }  // namespace quorate::reports

@@ -171,34 +171,4 @@ std::string skipped_tests_text(const SweepResult& sweep, bool names_all) {
   return listed("Skipped", lines);
 }
 
-std::string count_of_tests(const SweepResult& sweep) {
-  constexpr const char* kWords[] = {"failed",
-                                    "without a verdict",
-                                    "with known failures",
-                                    "dependent on speed",
-                                    "not run",
-                                    "skipped",
-                                    "passed"};
-  std::map<TestOutcome, std::uint64_t> counts;
-  std::uint64_t tests = 0;
-  bool fails_together = false;
-  for (const SweptScenario& test : sweep.scenarios) {
-    const TestOutcome outcome = outcome_of(test, sweep);
-    if (test.together_of > 0) {
-      fails_together = fails_together || outcome == TestOutcome::failed;
-      continue;
-    }
-    ++counts[outcome];
-    ++tests;
-  }
-  std::string text = counted(sweep.runs, "run") + " of " + counted(tests, "test");
-  const char* separator = ": ";
-  if (fails_together && !counts.contains(TestOutcome::failed))
-    text += std::exchange(separator, "; alone ") + std::string("they fail together");
-  for (const auto& [outcome, count] : counts)
-    text += std::exchange(separator, ", ") + grouped(count) + ' ' +
-            kWords[static_cast<std::size_t>(outcome)];
-  return text;
-}
-
 }  // namespace quorate::reports

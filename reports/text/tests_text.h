@@ -19,7 +19,4 @@ std::string failed_tests_text(const SweepResult& sweep);
 // Tests with the same reason share a line, unless `names_all`. Empty without any.
 std::string skipped_tests_text(const SweepResult& sweep, bool names_all);
 
-// "1,100 runs of 12 tests: 1 failed, 2 skipped, 9 passed"
-std::string count_of_tests(const SweepResult& sweep);
-
 }  // namespace quorate::reports

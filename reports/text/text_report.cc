@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "reports/text/failure_screen.h"
 #include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/text/table.h"
@@ -49,6 +50,17 @@ std::string reached_by(const ReplayResult& run) {
   return "\nProbes reached, and how often:\n" + table.text(2);
 }
 
+// What the user has asked for, such as the result of `why`, follows the screen.
+std::string short_report_of(const ReplayResult& run, const TextOptions& options) {
+  Screen rows(options.screen_columns, kLabelColumns);
+  add_next_steps(run, rows);
+  if (!run.why) rows.verbatim("why", shown_command(run.explain));
+  rows.row("digest", hex16(run.digest));
+  return failure_screen(run, kScreenLines - rows.size(), options) + rows.text() +
+         untested_text(run, options.columns) + (run.why ? why_text(*run.why) : "") +
+         (run.real ? '\n' + confirmation_text(*run.real) : "");
+}
+
 // One line for each, with as much of its sentence as fits.
 std::string excerpt_text(const ScenariosResult& listed, std::size_t columns) {
   constexpr std::string_view kMore = " ...";
@@ -80,13 +92,17 @@ std::string full_list_text(const ScenariosResult& listed, std::size_t columns) {
 }  // namespace
 
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options) {
+  if (!run.violations.empty() && !options.details) return put(out, short_report_of(run, options));
   std::string text = run.violations.empty() ? painted("passed", Paint::good, options.colour)
                                             : painted("VIOLATED", Paint::bad, options.colour);
   if (run.is_given_up()) text = painted("UNDECIDED", Paint::bad, options.colour);
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
-  text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run) +
-          reached_by(run) + evidence_text(run.evidence, 1) + ends_text(run.observations, SIZE_MAX) +
-          untested_text(run, options.columns);
+  text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run);
+  if (options.details)
+    text += reached_by(run) + evidence_text(run.evidence, 1) + ends_text(run.observations);
+  else
+    text += listed("Worth knowing", texts_of(run.observations, Observation::Kind::remark));
+  text += untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
   if (run.other_run && run.other_run->outcome == OtherRun::Outcome::passes)
     text += '\n' + other_run_text(*run.other_run) + '\n';

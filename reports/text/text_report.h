@@ -1,15 +1,14 @@
-// What came out, for a person at a terminal?
+// Results as text for a person at a terminal.
 //
-// Calm and aligned; plain ASCII except for what users wrote themselves; colours on the verdict
-// words alone and only when asked for. A violated run ends with the command that shows it again, so
-// that it stands last on the screen. Counts have separators; seeds and digests, which one copies,
-// have none. A run plays one seed of one scenario, so runs a second are seeds a second.
+// The text is plain ASCII, except for what users wrote themselves. Only verdicts have colours.
+// Counts have separators; seeds and digests, which people copy, have none.
 #pragma once
 
 #include <iosfwd>
 
 #include "reports/model/result.h"
 #include "reports/model/sweep_result.h"
+#include "reports/text/screen.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::reports {
@@ -17,14 +16,14 @@ namespace quorate::reports {
 struct TextOptions {
   bool colour = false;
   std::size_t columns = kTextColumns;  // to which sentences are filled
-  bool details = false;                // a sweep lists what it otherwise only counts
+  bool details = false;                // the full report of a run or a sweep, not the short one
+  std::size_t screen_columns = kScreenColumns;  // the width of the short report
 };
 
-// The verdict and the figures, then what broke.
+// Begins with the verdict. The short report of a failure takes one screen.
 void write_text(std::ostream& out, const ReplayResult& run, TextOptions options = {});
 
-// A row for each scenario (if there are many, only for those with violations), the totals, what was
-// not tested, the failures, and the verdict as the last line.
+// Ends with the verdict. The short report has a screen for each failure, or a few lines for a pass.
 void write_text(std::ostream& out, const SweepResult& sweep, TextOptions options = {});
 
 // Each name with its sentence below it, then how to play one and where the files are.

@@ -23,7 +23,7 @@ std::string notices_text(const std::string& file, const std::vector<FaultNotice>
   constexpr std::size_t kMostShown = 10;
   std::string text;
   for (std::size_t i = 0; i < std::min(notices.size(), kMostShown); ++i)
-    text += printable(file) + ": " + notice_sentence(notices[i]) + "\n  " +
+    text += printable(file + ": " + notices[i].sentence()) + "\n  " +
             printable(notices[i].correction) + '\n';
   if (notices.size() > kMostShown)
     text += "--json lists " + grouped(notices.size() - kMostShown) + " more.\n";
@@ -31,10 +31,6 @@ std::string notices_text(const std::string& file, const std::vector<FaultNotice>
 }
 
 }  // namespace
-
-std::string notice_sentence(const FaultNotice& notice) {
-  return printable(notice.fault + " had no effect: " + notice.reason + '.');
-}
 
 std::vector<std::string> without_notice(std::vector<std::string> faults,
                                         const std::vector<FaultNotice>& notices) {
@@ -75,12 +71,8 @@ std::string untested_text(const ReplayResult& run, std::size_t columns) {
 }
 
 std::string untested_text(const SweepResult& sweep, std::size_t columns) {
-  std::string text;
-  for (const SweptScenario& scenario : sweep.scenarios)
-    text += notices_text(scenario.file, scenario.notices);
-  if (sweep.mistake.empty() || sweep.violations > 0 || sweep.runs == 0) return text;
-  return text +
-         unshown_text("The mistake " + sweep.mistake + " breaks no check in any of these runs.",
+  if (sweep.mistake.empty() || sweep.violations > 0 || sweep.runs == 0) return {};
+  return unshown_text("The mistake " + sweep.mistake + " breaks no check in any of these runs.",
                       sweep.unshown, columns);
 }
 

@@ -10,8 +10,6 @@
 
 namespace quorate::reports {
 
-// "/faults/0: corrupt had no effect: follower-1 sends no records."
-std::string notice_sentence(const FaultNotice& notice);
 // Those of the faults that have no notice.
 std::vector<std::string> without_notice(std::vector<std::string> faults,
                                         const std::vector<FaultNotice>& notices);

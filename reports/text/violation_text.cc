@@ -53,14 +53,6 @@ std::string needs_text(const Why& why) {
   return text;
 }
 
-std::string why_text(const Why& why) {
-  return chances_text(why) + needs_text(why) +
-         (why.without_verdict == 0 ? ""
-                                   : '\n' + counted(why.without_verdict, "run") +
-                                         " had no verdict, and counted as not failing.\n") +
-         (why.is_cut_short ? "\nThe search was cut short; --for gives it more time.\n" : "");
-}
-
 std::string clues_text(const std::string& title, const std::vector<Clue>& clues) {
   constexpr std::size_t kTimeColumns = 14;
   std::vector<std::string> lines;
@@ -85,6 +77,14 @@ std::string group_sentences(const FaultGroup& group) {
   if (group.failed.with == 0) return text + ". This run does not fail without them.";
   return text + ". The chance is " + percent_text(group.failed.with, group.failed.runs) +
          " with them, and " + percent_text(group.failed.without, group.failed.runs) + " without.";
+}
+
+std::string why_text(const Why& why) {
+  return chances_text(why) + needs_text(why) +
+         (why.without_verdict == 0 ? ""
+                                   : '\n' + counted(why.without_verdict, "run") +
+                                         " had no verdict, and counted as not failing.\n") +
+         (why.is_cut_short ? "\nThe search was cut short; --for gives it more time.\n" : "");
 }
 
 std::string waits_text(const std::vector<Clue>& waits) {

@@ -20,6 +20,9 @@ std::string holds_text(const std::vector<Clue>& holds);
 // Of a file's name with control characters the command is not exact: they become '?'.
 std::string violation_text(const ReplayResult& run);
 
+// Returns paragraphs on when the failure became likely, and on the faults that it needs.
+std::string why_text(const Why& why);
+
 // What the failure needs of these faults, and how often it happens with and without them.
 std::string group_sentences(const FaultGroup& group);
 

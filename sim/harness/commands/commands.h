@@ -35,6 +35,7 @@ struct ReplayRequest {
   RunArguments run;
   bool trace = false;
   bool goes_on = false;
+  bool details = default_details();
   bool json = false;
   std::string history;
   std::string picture;
@@ -56,6 +57,7 @@ struct WhyRequest {
   std::string lasts = "1m";
   std::string page;
   int jobs = default_jobs();
+  bool details = default_details();
   bool json = false;
 };
 void declare(Command& command, WhyRequest& request, const sim::NodeKind& kind);

@@ -6,6 +6,8 @@
 #include <iostream>
 #include <sstream>
 
+#include <algorithm>
+#include <cstdlib>
 #include "reports/formats/json_report.h"
 #include "reports/text/text_report.h"
 #include "sim/harness/commands/cli.h"
@@ -32,14 +34,30 @@ inline bool print_as(Report report, const std::string& text) {
   return true;
 }
 
+// The default of --details, which the variable QUORATE_DETAILS=1 turns on.
+inline bool default_details() {
+  const char* const value = std::getenv("QUORATE_DETAILS");
+  return value != nullptr && std::string_view(value) == "1";
+}
+inline constexpr const char* kDetailsHelp = "print the full report, in place of one screen";
+
+inline reports::TextOptions text_options(int descriptor, bool details) {
+  constexpr std::size_t kFewestColumns = 60;  // in which a row of a story can be read
+  reports::TextOptions options{has_colours(descriptor), text_columns(descriptor), details};
+  if (::isatty(descriptor) == 1)
+    options.screen_columns = std::clamp(static_cast<std::size_t>(terminal_columns(descriptor)),
+                                        kFewestColumns, reports::kScreenColumns);
+  return options;
+}
+
 template <class Result>
-bool print_result(const Result& result, Report report, bool details = false) {
+bool print_result(const Result& result, Report report, bool details = default_details()) {
   std::ostringstream out;
   const int descriptor = report == Report::text_on_standard_error ? STDERR_FILENO : STDOUT_FILENO;
   if (report == Report::json)
     reports::write_json(out, result);
   else
-    reports::write_text(out, result, {has_colours(descriptor), text_columns(descriptor), details});
+    reports::write_text(out, result, text_options(descriptor, details));
   return print_as(report, out.str());
 }
 template <class Result>

@@ -41,7 +41,7 @@ class Shell {
   // Returns the exit code; $Q is quorate.
   int run(const std::string& command) {
     const std::string line =
-        "cd '" + path_.string() + "' && Q='" QUORATE_BINARY "' && { " + command + "\n} >out 2>err";
+        std::string(has_details ? "export QUORATE_DETAILS=1" : "unset QUORATE_DETAILS") + "; cd '" + path_.string() + "' && Q='" QUORATE_BINARY "' && { " + command + "\n} >out 2>err";
     const int status = std::system(line.c_str());
     REQUIRE(WIFEXITED(status));
     out = text_of("out");
@@ -58,6 +58,7 @@ class Shell {
   const std::filesystem::path& path() const { return path_; }
 
   std::string out, err;  // of the last command line
+  bool has_details = true;  // commands print their full reports, as with --details
 
  private:
   // quorate starts a job for each processor that it may use, and tests run side by side. Keeping

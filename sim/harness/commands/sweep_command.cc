@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 
+#include "reports/model/sweep_warnings.h"
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/commands/history_folder.h"
 #include "sim/harness/commands/page_file.h"
@@ -82,6 +83,8 @@ void check_shard_needs_nothing(const ReportArguments& request) {
     throw BadInput("--need-probes: a shard sees only a part of the runs; give it to `merge`");
   if (request.needs_drills)
     throw BadInput("--need-drills: only one shard makes the drills; give it to `merge`");
+  if (!request.denied_warnings.empty())
+    throw BadInput("--deny: a shard sees only a part of the runs; give it to `merge`");
 }
 
 void check_needed_probes(const ReportArguments& request, const std::vector<std::string>& probes) {
@@ -239,8 +242,20 @@ void check_same_known_failures(const reports::SweepResult& merged, const std::st
 }
 
 void add_report_options(Command& command, ReportArguments& to) {
+  std::vector<std::string> names(std::begin(reports::kWarningNames),
+                                 std::end(reports::kWarningNames));
+  names.emplace_back(reports::kAllWarnings);
+  command.group("Verdict");
+  command.add("--allow NAME", &to.allowed_warnings, "accept the warning of this name")
+      .one_of(names)
+      .comma_separated();
+  command
+      .add("--deny NAME", &to.denied_warnings,
+           "exit with code 5 if there is this warning, or with `all` any")
+      .one_of(names)
+      .comma_separated();
   command.group("Output");
-  command.add("--details", &to.details, "show in full what the summary only counts");
+  command.add("--details", &to.details, kDetailsHelp);
   command.add("--json", &to.json, "print one JSON object");
   command.add("--junit FILE", &to.junit, "also write JUnit XML to this file");
   command.add("--sarif FILE", &to.sarif, "also write SARIF to this file");

@@ -20,6 +20,7 @@ int exit_code_of(reports::SweepVerdict verdict) {
     case reports::SweepVerdict::incomplete:
     case reports::SweepVerdict::undecided: return kUndecided;
     case reports::SweepVerdict::interrupted: return kInterrupted;
+    case reports::SweepVerdict::warnings_denied:
     case reports::SweepVerdict::drills_missed:
     case reports::SweepVerdict::probes_missed: return kProbesMissed;
     case reports::SweepVerdict::passed: return kFine;
@@ -27,13 +28,21 @@ int exit_code_of(reports::SweepVerdict verdict) {
   return kOurBug;
 }
 
-void add_needed_probes(const ReportArguments& arguments, reports::SweepResult& result) {
-  std::set<std::string> needed(result.needed_probes.begin(), result.needed_probes.end());
-  needed.insert(arguments.needed_probes.begin(), arguments.needed_probes.end());
+void add_names(std::vector<std::string>& to, const std::vector<std::string>& more) {
+  std::set<std::string> all(to.begin(), to.end());
+  all.insert(more.begin(), more.end());
+  to.assign(all.begin(), all.end());
+}
+
+// Records the options that decide the verdict, in addition to those that shards have recorded.
+void add_demands(const ReportArguments& arguments, reports::SweepResult& result) {
   if (arguments.needs_all_probes)
     for (const reports::Probe& probe : all_probes(result.probes, result.observations))
-      needed.insert(probe.name);
-  result.needed_probes.assign(needed.begin(), needed.end());
+      result.needed_probes.push_back(probe.name);
+  add_names(result.needed_probes, arguments.needed_probes);
+  add_names(result.allowed_warnings, arguments.allowed_warnings);
+  add_names(result.denied_warnings, arguments.denied_warnings);
+  result.needs_drills = result.needs_drills || arguments.needs_drills;
 }
 
 }  // namespace
@@ -76,8 +85,7 @@ int SweepOutputs::write(reports::SweepResult& result, const std::string& result_
 }
 
 bool SweepOutputs::write_files(reports::SweepResult& result, const std::string& result_file) {
-  add_needed_probes(arguments_, result);
-  result.needs_drills = result.needs_drills || arguments_.needs_drills;
+  add_demands(arguments_, result);
   const bool is_recorded = !failures_ || is_shard_ || failures_->record(result);
   if (result_file.empty()) return is_recorded;
   std::ostringstream json;

@@ -17,8 +17,9 @@ struct ReportArguments {
   std::string failures;
   bool needs_all_probes = false;
   bool needs_drills = false;
+  std::vector<std::string> allowed_warnings, denied_warnings;
   std::vector<std::string> needed_probes;
-  bool details = false;
+  bool details = default_details();
   bool json = false;
   std::string junit;
   std::string sarif;

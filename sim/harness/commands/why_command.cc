@@ -31,7 +31,9 @@ int run_why(const sim::NodeKind& sound, const WhyRequest& request) {
   result.explain.clear();
   const bool has_page = page && write_page(*page, sim::page_of(tested.kind, scenario, result));
   if (has_page) result.page = request.page;
-  const bool is_written = print_result(result, request.json) && (has_page || !page);
+  const bool is_written =
+      print_result(result, request.json ? Report::json : Report::text, request.details) &&
+      (has_page || !page);
   return exit_code(verdict_of(false, interrupted()), is_written);
 }
 
@@ -48,6 +50,7 @@ void declare(Command& command, WhyRequest& request, const sim::NodeKind& kind) {
   add_jobs_option(command, request.jobs);
   command.group("Output");
   command.add("--page FILE", &request.page, "also write the run and the result to this HTML file");
+  command.add("--details", &request.details, kDetailsHelp);
   command.add("--json", &request.json, "print one JSON object");
   command.footer = "Exit codes: 0 explained; 2 bad input, or the run does not fail.";
 }

@@ -1,8 +1,23 @@
 #include "sim/program/cluster/failover_clock.h"
-
-#include "reports/text/failover_text.h"
+#include <algorithm>
 
 namespace quorate::sim::program {
+
+namespace {
+
+// Rounds the time to one of a few values within the range of failover_ms, so that the counts add up
+// over runs and shards.
+reports::Observation failover_of(std::int64_t took_us, std::int64_t stated_ms) {
+  std::int64_t round_ms = 60'000;
+  for (std::int64_t unit = 1000; unit > 0; unit /= 10)
+    for (const std::int64_t step : {70, 50, 30, 20, 15, 10})
+      if (took_us <= step * unit * 1200) round_ms = std::min(round_ms, step * unit);
+  return {.kind = reports::Observation::Kind::failover,
+          .took_ms = static_cast<std::uint32_t>(round_ms),
+          .stated_ms = static_cast<std::uint32_t>(stated_ms)};
+}
+
+}  // namespace
 
 bool FailoverClock::reaches_majority(NodeId node) const {
   const World& world = run_.world;
@@ -57,7 +72,7 @@ void FailoverClock::tried_write(NodeId node, Time tried_at, bool is_confirmed) {
 }
 
 void FailoverClock::count(Time end) const {
-  ++run_.observations[reports::failover_of((end - lost_at_).us(), run_.system.failover_ms)];
+  ++run_.observations[failover_of((end - lost_at_).us(), run_.system.failover_ms)];
 }
 
 }  // namespace quorate::sim::program

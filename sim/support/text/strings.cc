@@ -49,4 +49,10 @@ std::deque<std::string> split_lines(std::string_view text) {
   return lines;
 }
 
+std::string join(const std::vector<std::string>& parts, std::string_view separator) {
+  std::string text;
+  for (std::size_t i = 0; i < parts.size(); ++i) text.append(i == 0 ? "" : separator) += parts[i];
+  return text;
+}
+
 }  // namespace quorate::sim

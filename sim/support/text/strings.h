@@ -6,6 +6,7 @@
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace quorate::sim {
 
@@ -33,5 +34,7 @@ std::string without_folder(std::string_view path);
 
 // Returns the lines without their line feeds. The last line need not end with one.
 std::deque<std::string> split_lines(std::string_view text);
+
+std::string join(const std::vector<std::string>& parts, std::string_view separator);
 
 }  // namespace quorate::sim

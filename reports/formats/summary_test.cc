@@ -1,0 +1,190 @@
+// The summary of a sweep, and that every format renders the same one.
+#include "reports/model/summary.h"
+
+#include <doctest/doctest.h>
+
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "reports/formats/json_report.h"
+#include "reports/formats/junit_report.h"
+#include "reports/formats/sarif_report.h"
+#include "reports/model/test_outcome.h"
+#include "reports/text/text_report.h"
+
+namespace quorate::reports::summary_test {
+
+using Names = std::vector<std::string>;
+
+SweepResult clean() {
+  SweepResult sweep;
+  sweep.runs = sweep.scenarios.emplace_back().runs = 100;
+  sweep.scenarios[0].file = "a";
+  return sweep;
+}
+
+Names names_of(const std::vector<Warning>& warnings) {
+  Names names;
+  for (const Warning& warning : warnings) names.emplace_back(to_text(warning.name));
+  return names;
+}
+
+bool has(const std::string& text, const std::string& part) { return text.find(part) != text.npos; }
+
+struct Rendered {
+  explicit Rendered(const SweepResult& sweep) {
+    std::ostringstream out;
+    const auto taken = [&out] { return std::exchange(out, std::ostringstream()).str(); };
+    write_text(out, sweep, {.screen_columns = 1000});
+    screen = taken();
+    write_text(out, sweep, {.details = true});
+    details = taken();
+    write_junit(out, sweep);
+    junit = taken();
+    write_json(out, sweep);
+    json = nlohmann::json::parse(taken());
+    write_sarif(out, sweep);
+    sarif = nlohmann::json::parse(taken())["runs"][0]["invocations"][0];
+  }
+
+  std::string screen, details, junit;
+  nlohmann::json json, sarif;
+};
+
+// Returns a sweep that has just this warning.
+SweepResult with_warning(WarningName name) {
+  using enum WarningName;
+  using Kind = Observation::Kind;
+  SweepResult sweep = clean();
+  Observations& seen = sweep.observations;
+  switch (name) {
+    case no_effect: sweep.scenarios[0].notices = {{"/faults/0: cut", "", "why", "Do so."}}; break;
+    case missed_drill: sweep.drills.emplace_back().outcome = Drill::Outcome::unnoticed; break;
+    case known_drill:
+      sweep.drills.emplace_back().outcome = Drill::Outcome::noticed;
+      sweep.drills[0].is_known_failure = true;
+      break;
+    case tolerated_abort: seen[{.kind = Kind::excused_end, .is_unprovoked_abort = true}] = 2; break;
+    case wrong_failover:
+      seen[{.kind = Kind::failover, .took_ms = 600, .stated_ms = 200}] = 10;
+      break;
+    case unmet_assertion: seen[{Kind::assertion, "a snapshot is sent"}] = 0; break;
+    case unchecked_run: sweep.not_judged = 1; break;
+    case depends_on_speed:
+      sweep.failures = {{kTestCheck, "slow", {{0, 1, {3}}}}};
+      sweep.violations = sweep.scenarios[0].violations = sweep.failures[0].extreme_runs = 1;
+      sweep.failures[0].first.emplace().violations.emplace_back().is_tolerated = true;
+      break;
+    case unmerged_shard:
+      sweep.system.fingerprint = "f";
+      sweep.shards.count = 2;
+      break;
+    default: warn(seen, name, "a run has raised it");
+  }
+  return sweep;
+}
+
+void check_warning_in_all_formats(SweepResult sweep, const std::string& name) {
+  const Summary summary = summarize(sweep);
+  CHECK(summary.verdict == SweepVerdict::passed);
+  REQUIRE(names_of(summary.warnings) == Names{name});
+  const std::string& text = summary.warnings[0].text;
+  Rendered warned(sweep);
+  for (const std::string& report : {warned.screen, warned.details}) {
+    CHECK(has(report, '[' + name + "]: " + text));
+    CHECK(report.ends_with(", 1 warning\n"));
+  }
+  CHECK(warned.json["warnings"] == nlohmann::json::array({{{"name", name}, {"text", text}}}));
+  CHECK(has(warned.junit, "<testcase name=\"" + name + '"'));
+  CHECK(has(warned.junit, "<skipped message=\"" + text));
+  CHECK(warned.sarif["executionSuccessful"] == true);
+  CHECK(warned.sarif["toolExecutionNotifications"][0]["descriptor"]["id"] == name);
+  CHECK(warned.sarif["toolExecutionNotifications"][0]["message"]["text"] == text);
+
+  sweep.denied_warnings = {kAllWarnings};
+  Rendered denied(sweep);
+  CHECK(denied.json["verdict"] == "warnings_denied");
+  CHECK(has(denied.junit, "<failure message=\"" + text));
+  CHECK(denied.sarif["executionSuccessful"] == false);
+
+  sweep.allowed_warnings = {name};
+  Rendered allowed(sweep);
+  CHECK(allowed.json["verdict"] == "passed");
+  CHECK(allowed.json["warnings"] == nlohmann::json::array());
+  CHECK_FALSE(has(allowed.screen + allowed.junit + allowed.sarif.dump(), text));
+}
+
+TEST_CASE("summary: each warning is the same in every format, and can be allowed or denied") {
+  CHECK(summarize(clean()).warnings.empty());
+  for (const std::string_view name : kWarningNames) {
+    CAPTURE(name);
+    SweepResult sweep = with_warning(*warning_named(name));
+    check_warning_in_all_formats(sweep, std::string(name));
+    sweep.scenario_noun = kTestNoun;
+    check_warning_in_all_formats(sweep, std::string(name));
+  }
+}
+
+TEST_CASE("summary: the manual describes each warning") {
+  std::ostringstream page;
+  page << std::ifstream(QUORATE_SOURCE_ROOT "/sim/docs/warnings.md").rdbuf();
+  for (const std::string_view name : kWarningNames)
+    CHECK_MESSAGE(has(page.str(), "\n| `" + std::string(name) + "` |"), name);
+}
+
+TEST_CASE("summary: a name takes precedence over all, and then denying over allowing") {
+  const auto passes = [](const Names& allowed, const Names& denied) {
+    SweepResult sweep = with_warning(WarningName::no_effect);
+    sweep.allowed_warnings = allowed;
+    sweep.denied_warnings = denied;
+    return summarize(sweep).verdict == SweepVerdict::passed;
+  };
+  CHECK(passes({}, {"long_values"}));
+  CHECK(passes({"no_effect"}, {"all"}));
+  CHECK_FALSE(passes({"all"}, {"no_effect"}));
+  CHECK_FALSE(passes({"no_effect"}, {"no_effect"}));
+}
+
+TEST_CASE("summary: the gravest objection decides the verdict, and ends the last line") {
+  SweepResult sweep = with_warning(WarningName::missed_drill);
+  const auto check_verdict = [&sweep](SweepVerdict verdict) {
+    const Summary summary = summarize(sweep);
+    REQUIRE(summary.verdict == verdict);
+    const std::string& reason = summary.objections.front().text;
+    Rendered all(sweep);
+    CHECK((all.screen.ends_with(reason + '\n') && all.details.ends_with(reason + '\n')));
+    CHECK(has(all.junit, reason));
+    CHECK(all.json["reasons"][0]["text"] == reason);
+    CHECK(all.sarif["toolExecutionNotifications"][0]["message"]["text"] == reason);
+  };
+  sweep.denied_warnings = {kAllWarnings};
+  check_verdict(SweepVerdict::warnings_denied);
+  sweep.needs_drills = true;
+  check_verdict(SweepVerdict::drills_missed);
+  sweep.needed_probes = {"sometimes_a"};
+  check_verdict(SweepVerdict::probes_missed);
+  sweep.drills[0].is_needed = true;
+  check_verdict(SweepVerdict::undecided);
+  sweep.scenarios[0].given_up = {1, 7, {{7, "node-1 spins", "quorate replay a"}}};
+  check_verdict(SweepVerdict::undecided);
+  CHECK(summarize(sweep).conclusion.ends_with("node-1 spins"));
+  sweep.requests = {{"DEL", 100, 0}};
+  check_verdict(SweepVerdict::worthless);
+  sweep.shards = {2, {1}, {2}};
+  check_verdict(SweepVerdict::incomplete);
+}
+
+TEST_CASE("summary: an unreadable answer is the cause of an outage, but not of a wrong value") {
+  SweepResult sweep = clean();
+  sweep.violations = sweep.scenarios[0].violations = 1;
+  sweep.failures = {{"", "", {{0, 1, {3}}}}};
+  ReplayResult& run = sweep.failures[0].first.emplace();
+  warn(run.observations, WarningName::unreadable_answer, "unreadable");
+  run.violations = {{"eventually_serves", "no write succeeds", 0, {}}};
+  CHECK(summarize(sweep).failures[0].cause == "unreadable");
+  run.violations = {{"always_linearizable", "a stale read", 0, {}}};
+  CHECK(summarize(sweep).failures[0].cause == "a stale read");
+}
+
+}  // namespace quorate::reports::summary_test

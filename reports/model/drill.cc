@@ -1,0 +1,36 @@
+#include "reports/model/drill.h"
+
+namespace quorate::reports {
+
+namespace {
+
+std::string target_name(const Drill& drill) {
+  return drill.role.empty() ? "the system" : drill.role;
+}
+
+}  // namespace
+
+std::string event_of(const Drill& drill) {
+  return target_name(drill) +
+         (drill.kind == Drill::Kind::cut_off ? " is cut off for good" : " loses its data");
+}
+
+std::string outcome_of(const Drill& drill) {
+  switch (drill.outcome) {
+    case Drill::Outcome::noticed: return "noticed by " + drill.detail;
+    case Drill::Outcome::unnoticed: return "NOT NOTICED; " + drill.detail;
+    case Drill::Outcome::no_data: return "left out, as it has written nothing to its disks";
+    case Drill::Outcome::not_made: break;
+  }
+  return "NOT MADE; " + drill.detail;
+}
+
+std::string missed_drill_text(const Drill& drill) {
+  if (drill.outcome == Drill::Outcome::not_made)
+    return "the drill in which " + event_of(drill) + " could not be made";
+  return (drill.promise.empty() ? "no check would" : drill.promise + " would not") + " notice if " +
+         target_name(drill) +
+         (drill.kind == Drill::Kind::cut_off ? " were cut off for good" : " lost its data");
+}
+
+}  // namespace quorate::reports

@@ -1,0 +1,66 @@
+#include "reports/model/objections.h"
+
+#include "reports/model/sweep_warnings.h"
+#include "sim/support/text/strings.h"
+
+namespace quorate::reports {
+
+namespace {
+
+// The list of numbers is in the form that `sbatch --array` takes.
+std::string missing_shards_text(const Shards& shards) {
+  std::vector<std::string> numbers;
+  for (const std::uint64_t shard : shards.missing) numbers.push_back(std::to_string(shard));
+  if (numbers.empty()) return {};
+  return (numbers.size() == 1 ? "shard " : "shards ") + sim::join(numbers, ",") + " of " +
+         std::to_string(shards.count) + " did not finish";
+}
+
+std::string missed_probes_text(const SweepResult& sweep) {
+  const std::vector<std::string> missed = missed_probes(sweep);
+  return missed.empty() || sweep.stopped_early ? "" : "no run reached " + sim::join(missed, ", ");
+}
+
+std::string missed_drills_text(const SweepResult& sweep, bool only_needed) {
+  std::vector<std::string> clauses;
+  for (const Drill& drill : sweep.drills)
+    if (drill.is_missed() && (drill.is_needed || !only_needed))
+      clauses.push_back(missed_drill_text(drill));
+  return sim::join(clauses, "; ");
+}
+
+std::string denied_warnings_text(const SweepResult& sweep) {
+  if (sweep.denied_warnings.empty()) return {};
+  std::vector<std::string> names;
+  for (const Warning& warning : warnings_of(sweep))
+    if (warning.is_denied && (names.empty() || names.back() != to_text(warning.name)))
+      names.emplace_back(to_text(warning.name));
+  return names.empty() ? "" : "--deny forbids " + sim::join(names, ", ");
+}
+
+}  // namespace
+
+std::vector<Objection> objections_to(const SweepResult& sweep) {
+  using enum SweepVerdict;
+  std::vector<Objection> all;
+  const auto add = [&all](SweepVerdict verdict, const char* requirement, std::string text) {
+    if (!text.empty()) all.push_back({verdict, requirement, std::move(text)});
+  };
+  add(incomplete, "all shards finish", missing_shards_text(sweep.shards));
+  if (sweep.interrupted && sweep.shards.missing.empty())
+    add(interrupted, "the sweep finishes", "the sweep was interrupted");
+  add(worthless, "requests are answered", never_answered(sweep));
+  add(undecided, kAllRunsEnd, given_up_text(sweep));
+  add(undecided, "each promise is checked", unjudged_text(sweep));
+  if (is_whole(sweep))
+    add(undecided, "needed drills are noticed", missed_drills_text(sweep, /*only_needed=*/true));
+  add(probes_missed, "needed probes are reached", missed_probes_text(sweep));
+  if (sweep.needs_drills && is_whole(sweep) && sweep.violations == known_runs(sweep)) {
+    if (sweep.drills.empty()) add(drills_missed, "drills are made", "no drill was made");
+    add(drills_missed, "all drills are noticed", missed_drills_text(sweep, /*only_needed=*/false));
+  }
+  add(warnings_denied, "no denied warning occurs", denied_warnings_text(sweep));
+  return all;
+}
+
+}  // namespace quorate::reports

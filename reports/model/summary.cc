@@ -1,0 +1,168 @@
+#include "reports/model/summary.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <map>
+
+#include "reports/model/test_outcome.h"
+#include "sim/support/text/words.h"
+
+namespace quorate::reports {
+
+namespace {
+
+// `group` is the name that the failure has in every run.
+std::string cause_of_failure(const std::string& group, const std::optional<ReplayResult>& run) {
+  if (!run || run->violations.empty()) return group;
+  if (std::string obstacle = obstacle_in(*run); !obstacle.empty()) return obstacle;
+  const std::optional<ShortStory>& story = run->short_story;
+  const std::string& sentence = story ? story->sentence : run->violations.front().sentence;
+  return story && !story->cause.empty() ? group : sentence;
+}
+
+std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
+  std::vector<FailureSummary> all;
+  for (const Failure& failure : sweep.failures) {
+    std::uint64_t runs = 0;  // that could have shown it
+    for (const auto& [scenario, rate] : rates_of(&failure, sweep)) runs += rate.runs;
+    all.push_back({.check = failure.check,
+                   .cause = cause_of_failure(failure.place, failure.first),
+                   .rate = grouped(runs_of(failure)) + " of " + counted(runs, "run"),
+                   .is_known = is_known(failure, sweep),
+                   .run = failure.first ? &*failure.first : nullptr,
+                   .failure = &failure,
+                   .kept = kept_of(failure, sweep)});
+  }
+  for (const KeptFailure& kept : sweep.kept)
+    if (kept.story && (kept.shows_another || failure_of(kept, sweep) == nullptr))
+      all.push_back({.check = kept.check,
+                     .cause = cause_of_failure(kept.place, kept.story),
+                     .rate = "kept",
+                     .is_known = !kept.fails_sweep(),
+                     .run = &*kept.story,
+                     .kept = &kept});
+  std::ranges::stable_sort(all, std::greater(), [](const FailureSummary& one) {
+    return std::pair(!one.is_known, one.failure == nullptr ? 0 : runs_of(*one.failure));
+  });
+  return all;
+}
+
+std::vector<std::string> what_was_checked(const SweepResult& sweep) {
+  std::vector<std::string> items;
+  for (const auto& [promise, evidence] : sweep.evidence)
+    if (evidence.judged > 0)
+      items.push_back(promise + ": " + counted(evidence.judged, evidence.unit));
+  std::uint64_t events = 0, noticed = 0;
+  for (const SweptScenario& scenario : sweep.scenarios) events += scenario.events;
+  if (sweep.evidence.empty() && events > 0) items.push_back(counted(events, "event"));
+  for (const Drill& drill : sweep.drills) noticed += drill.outcome == Drill::Outcome::noticed;
+  if (noticed > 0) items.push_back("the checks caught " + counted(noticed, "deliberate failure"));
+  if (const std::optional<double> bound = failure_rate_bound(sweep); bound && *bound < 0.5)
+    items.push_back("fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
+                    " such runs fail (95 % confidence)");
+  return items;
+}
+
+std::vector<std::string> what_was_tolerated(const SweepResult& sweep,
+                                            const std::vector<Warning>& allowed) {
+  std::map<std::string, std::uint64_t> exits, warnings;
+  for (const auto& [one, count] : sweep.observations) {
+    if (one.kind == Observation::Kind::excused_end) exits[one.text] += count;
+    if (one.kind == Observation::Kind::client_failure) exits["of a client with an error"] += count;
+  }
+  for (const Warning& warning : allowed) ++warnings[std::string(to_text(warning.name))];
+  std::vector<std::string> items;
+  for (const auto& [reason, count] : exits) items.push_back(counted(count, "exit") + ' ' + reason);
+  for (const auto& [name, count] : warnings)
+    items.push_back(counted(count, "allowed warning") + " (" + name + ')');
+  return items;
+}
+
+std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
+  std::vector<std::string> items;
+  std::uint64_t not_run = 0, unreached = 0;
+  for (const SweptScenario& scenario : sweep.scenarios) not_run += scenario.runs == 0;
+  if (not_run > 0) items.push_back(counted(not_run, sweep.scenario_noun));
+  for (const auto& [promise, evidence] : sweep.evidence)
+    if (evidence.judged == 0) items.push_back(promise);
+  // Stored results have these as "topic: explanation".
+  for (const std::string& gap : sweep.not_looked_at) items.push_back(gap.substr(0, gap.find(": ")));
+  for (const Probe& probe : sweep.probes) unreached += probe.count == 0;
+  if (unreached > 0)
+    items.push_back(grouped(unreached) + " of " + counted(sweep.probes.size(), "rare situation"));
+  return items;
+}
+
+// Returns "1,000 runs of 2 scenarios, no violation". Scripts read its beginning.
+std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
+  std::string scenarios = counted(sweep.scenarios.size(), sweep.scenario_noun);
+  const std::uint64_t known = known_runs(sweep);
+  if (sweep.violations > known) {
+    std::uint64_t violated = 0;
+    for (std::size_t i = 0; i < sweep.scenarios.size(); ++i)
+      violated += sweep.scenarios[i].violations > known_runs(sweep, i);
+    return grouped(sweep.violations - known) + " of " + counted(sweep.runs, "run") + ", in " +
+           grouped(violated) + " of " + scenarios +
+           (known == 0 ? "" : "; known failures in " + grouped(known) + " more");
+  }
+  if (sweep.runs == 0) return scenarios;
+  const std::string runs = counted(sweep.runs, "run") + " of " + scenarios;
+  if (verdict == SweepVerdict::violated) return "by a kept failure, and by none of " + runs;
+  return runs + ", no violation" + (known == 0 ? "" : " but known failures in " + grouped(known));
+}
+
+std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
+  std::string text =
+      is_of_tests(sweep) ? count_of_tests(sweep) : count_of_runs(sweep, summary.verdict);
+  if (!summary.warnings.empty()) text += ", " + counted(summary.warnings.size(), "warning");
+  if (summary.verdict != SweepVerdict::violated)
+    return summary.has_passed_so_far() ? text : text + "; " + summary.objections.front().text;
+  const auto failures = std::ranges::count(summary.failures, false, &FailureSummary::is_known);
+  if (failures == 0 || is_of_tests(sweep)) return text;
+  return text + ": " +
+         (failures == 1 ? summary.failures.front().cause
+                        : std::to_string(failures) + " different failures");
+}
+
+}  // namespace
+
+std::string word_for(SweepVerdict verdict) {
+  if (verdict == SweepVerdict::passed) return "passed";
+  if (verdict == SweepVerdict::interrupted) return "passed so far";
+  std::string word(to_text(verdict));
+  for (char& letter : word) letter = letter == '_' ? ' ' : static_cast<char>(std::toupper(letter));
+  return word;
+}
+
+std::string obstacle_in(const ReplayResult& run) {
+  if (run.violations.empty()) return {};
+  const std::string& check = run.violations.front().check;
+  const bool is_outage = check.starts_with("eventually_");
+  for (const auto& [one, count] : run.observations) {
+    using enum WarningName;
+    if (one.warning == refused_bind && (is_outage || check == "always_alive")) return one.text;
+    if ((one.warning == wrong_address || one.warning == unreadable_answer) && is_outage)
+      return one.text;
+  }
+  return {};
+}
+
+Summary summarize(const SweepResult& sweep) {
+  Summary summary;
+  summary.verdict = verdict_of(sweep);
+  summary.failures = summarize_failures(sweep);
+  summary.objections = objections_to(sweep);
+  for (Warning& warning : warnings_of(sweep))
+    (warning.is_allowed ? summary.allowed : summary.warnings).push_back(std::move(warning));
+  summary.checked = what_was_checked(sweep);
+  summary.tolerated = what_was_tolerated(sweep, summary.allowed);
+  summary.not_tested = what_was_not_tested(sweep);
+  summary.word = word_for(summary.verdict);
+  if (is_of_tests(sweep) && summary.verdict == SweepVerdict::violated) summary.word = "FAILED";
+  if (!is_of_tests(sweep) && sweep.runs == 0) summary.word = "nothing run";
+  summary.conclusion = conclusion_of(sweep, summary);
+  return summary;
+}
+
+}  // namespace quorate::reports

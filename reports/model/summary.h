@@ -1,0 +1,53 @@
+// What a sweep comes to: its verdict, the reasons, and its warnings. Text, JSON, JUnit, SARIF and
+// the index page all render this, so they can't disagree.
+//
+// The strings may contain text from users' programs. Each writer escapes them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/model/objections.h"
+#include "reports/model/sweep_result.h"
+#include "reports/model/sweep_warnings.h"
+
+namespace quorate::reports {
+
+// A failure that this sweep has found, or a kept one that still fails. The pointers lead into the
+// SweepResult.
+struct FailureSummary {
+  std::string check;
+  std::string cause;      // "a lost write (not synced)"; may be a long sentence
+  std::string rate;       // "3 of 140 runs", or "kept" if no seed of this sweep has shown it
+  bool is_known = false;  // it does not fail the sweep
+  const ReplayResult* run = nullptr;  // the run to show, with its command and page; may be null
+  const Failure* failure = nullptr;   // null if only the kept file has shown it
+  const KeptFailure* kept = nullptr;  // null if it has no file
+};
+
+struct Summary {
+  SweepVerdict verdict = SweepVerdict::passed;
+  std::vector<FailureSummary> failures;  // new ones first, and then the more frequent
+  std::vector<Objection> objections;     // the gravest first
+  std::vector<Warning> warnings;         // without the allowed ones
+  std::vector<Warning> allowed;
+  std::vector<std::string> checked, tolerated, not_tested;  // a phrase for each item
+  // The last line of the text is these two, joined by a colon.
+  std::string word;        // "passed", "VIOLATED"
+  std::string conclusion;  // "76 runs of 14 scenarios, no violation, 2 warnings"
+
+  bool has_passed_so_far() const {
+    return verdict == SweepVerdict::passed || verdict == SweepVerdict::interrupted;
+  }
+};
+
+Summary summarize(const SweepResult& sweep);
+
+// Returns "PROBES MISSED" for the verdict that JSON calls "probes_missed".
+std::string word_for(SweepVerdict verdict);
+
+// If the run has failed, and one of its warnings explains that, returns
+// the warning's text. Otherwise returns an empty string.
+std::string obstacle_in(const ReplayResult& run);
+
+}  // namespace quorate::reports

@@ -1,0 +1,113 @@
+#include "reports/model/sweep_warnings.h"
+
+#include <algorithm>
+
+#include "reports/model/test_outcome.h"
+#include "sim/support/text/words.h"
+
+namespace quorate::reports {
+
+namespace {
+
+void add_observed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
+  std::uint64_t aborts = 0;
+  for (const auto& [one, count] : sweep.observations) {
+    if (one.kind == Observation::Kind::caveat) to.push_back({one.warning, one.text});
+    if (one.kind == Observation::Kind::assertion && count == 0 && !sweep.stopped_early)
+      to.push_back({WarningName::unmet_assertion, "no run has met the assertion: " + one.text});
+    if (one.is_unprovoked_abort) aborts += count;
+  }
+  if (aborts > 0)
+    to.push_back(
+        {WarningName::tolerated_abort, "`restarts` has excused " + counted(aborts, "abort")});
+}
+
+void add_failover_warning(const Observations& observations, std::vector<Warning>& to) {
+  constexpr std::uint64_t kFewestFailovers = 10;  // for a median that means something
+  constexpr std::uint64_t kFarOffFactor = 3;
+  std::uint64_t all = 0, shorter = 0;
+  for (const auto& [one, count] : observations)
+    all += one.kind == Observation::Kind::failover ? count : 0;
+  if (all < kFewestFailovers) return;
+  for (const auto& [one, count] : observations) {
+    if (one.kind != Observation::Kind::failover) continue;
+    shorter += count;
+    if (shorter <= all / 2) continue;
+    const std::uint32_t median = one.took_ms, stated = one.stated_ms;
+    if (median >= kFarOffFactor * stated || kFarOffFactor * median <= stated)
+      to.push_back({WarningName::wrong_failover,
+                    "failover_ms is far off: it is " + std::to_string(stated) +
+                        ", but a failover takes about " + std::to_string(median) +
+                        " ms (the median of " + grouped(all) + "), so faults " +
+                        (median > stated ? "end too early" : "last too long"),
+                    "Write into the system file: \"failover_ms\": " + std::to_string(median)});
+    return;
+  }
+}
+
+void add_drill_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
+  for (const Drill& drill : sweep.drills) {
+    if (drill.is_missed())
+      to.push_back(
+          {WarningName::missed_drill, missed_drill_text(drill), drill.detail, drill.repro});
+    if (drill.is_known_failure)
+      to.push_back(
+          {WarningName::known_drill, "if " + event_of(drill) + ", that looks like a known failure",
+           "Such a bug would fail a sweep only by raising that failure's rate.", drill.repro});
+  }
+}
+
+void add_scenario_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
+  std::uint64_t reported = 0;  // runs that are not judged, and are reported in another way
+  for (const SweptScenario& scenario : sweep.scenarios) {
+    for (const FaultNotice& notice : scenario.notices)
+      to.push_back(
+          {WarningName::no_effect, scenario.file + ": " + notice.sentence(), notice.correction});
+    for (const GivenUp::Run& run : scenario.unrepeated.named)
+      to.push_back({.name = WarningName::unchecked_run,
+                    .text = scenario.file + ", seed " + std::to_string(run.seed) +
+                            ": its second run could not be made: " + run.reason,
+                    .command = run.repro});
+    reported += scenario.given_up.runs + scenario.unrepeated.named.size();
+  }
+  if (sweep.not_judged > reported)
+    to.push_back(
+        {WarningName::unchecked_run,
+         "a check could not be completed in " + counted(sweep.not_judged - reported, "run"),
+         "They had too many possible orders, no final reads, or no second run."});
+}
+
+// A name takes precedence over "all", and then --deny over --allow.
+void apply_policy(const SweepResult& sweep, Warning& warning) {
+  for (const std::string_view word : {to_text(warning.name), std::string_view(kAllWarnings)}) {
+    warning.is_denied = std::ranges::count(sweep.denied_warnings, word) > 0;
+    warning.is_allowed = !warning.is_denied && std::ranges::count(sweep.allowed_warnings, word) > 0;
+    if (warning.is_denied || warning.is_allowed) return;
+  }
+}
+
+}  // namespace
+
+std::vector<Warning> warnings_of(const SweepResult& sweep) {
+  std::vector<Warning> all;
+  add_observed_warnings(sweep, all);
+  add_failover_warning(sweep.observations, all);
+  add_drill_warnings(sweep, all);
+  add_scenario_warnings(sweep, all);
+  for (const Failure& failure : sweep.failures) {
+    if (!is_tolerated(failure)) continue;
+    std::string text = test_of(failure, sweep) + " fails after a long delay or at an extreme speed";
+    if (std::ranges::count(all, text, &Warning::text) == 0)
+      all.push_back({WarningName::depends_on_speed, std::move(text)});
+  }
+  const Shards& shards = sweep.shards;
+  if (!sweep.system.fingerprint.empty() && shards.included.size() < shards.count &&
+      shards.missing.empty())
+    all.push_back({WarningName::unmerged_shard,
+                   "only `merge` checks the drills and the evidence of all shards"});
+  for (Warning& warning : all) apply_policy(sweep, warning);
+  std::ranges::stable_sort(all, {}, &Warning::name);
+  return all;
+}
+
+}  // namespace quorate::reports

@@ -1,0 +1,27 @@
+// The warnings of a sweep: those that its runs have raised, and those that only their sum shows.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/model/sweep_result.h"
+#include "reports/model/warning.h"
+
+namespace quorate::reports {
+
+// In --allow and --deny, this stands for each warning that neither of them names.
+inline constexpr const char* kAllWarnings = "all";
+
+struct Warning {
+  WarningName name = WarningName::other;
+  std::string text;
+  std::string advice = {};   // an explanation, or what to change; may be empty
+  std::string command = {};  // replays a run that shows it; may be empty
+  bool is_allowed = false;
+  bool is_denied = false;
+};
+
+// Returns all of them, also the allowed ones, in the order of WarningName.
+std::vector<Warning> warnings_of(const SweepResult& sweep);
+
+}  // namespace quorate::reports

@@ -1,0 +1,24 @@
+// A failing run in a few lines: what went wrong, and the events that led to it.
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "reports/model/result.h"
+#include "reports/text/screen.h"
+#include "reports/text/text_report.h"
+
+namespace quorate::reports {
+
+// The width of the labels below a story, such as "replay".
+inline constexpr std::size_t kLabelColumns = 9;
+
+// Returns the headline, the violation and its story, and an empty line. The story is thinned out so
+// that all this takes `most_lines`, but always keeps a few events. Requires a violation.
+std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
+                           const TextOptions& options);
+
+// Adds the rows that go below the story: the check, the commands, and the files that were written.
+void add_next_steps(const ReplayResult& run, Screen& to);
+
+}  // namespace quorate::reports

@@ -1,0 +1,53 @@
+#include "reports/text/summary_text.h"
+
+#include <map>
+
+#include "reports/text/screen.h"
+#include "sim/support/text/shell_command.h"
+#include "sim/support/text/table.h"
+#include "sim/support/text/utf8.h"
+
+namespace quorate::reports {
+
+std::string warnings_text(const Summary& summary, const TextOptions& options) {
+  constexpr std::size_t kMostOfOneName = 3, kMostLines = 4;
+  Screen lines(options.details ? SIZE_MAX : options.screen_columns);
+  std::map<WarningName, std::size_t> counts;
+  std::uint64_t omitted = 0;
+  for (const Warning& warning : summary.warnings) {
+    if (++counts[warning.name] > kMostOfOneName && !options.details) {
+      ++omitted;
+      continue;
+    }
+    lines.row("warning[" + std::string(to_text(warning.name)) + "]: ", warning.text, kMostLines);
+    lines.row("  ", warning.advice, kMostLines);
+    lines.verbatim("  ", shown_command(warning.command));
+  }
+  if (omitted > 0) lines.row("", "--details lists " + counted(omitted, "more warning") + '.');
+  return lines.size() == 0 ? "" : '\n' + lines.text();
+}
+
+std::string objections_text(const Summary& summary, const TextOptions& options) {
+  std::string text;
+  for (const Objection& objection : summary.objections) {
+    if (objection.verdict == SweepVerdict::interrupted) continue;
+    const std::string word = word_for(objection.verdict);
+    Screen lines(options.details ? SIZE_MAX : options.screen_columns);
+    lines.row(word + ": ", objection.text, kScreenLines);
+    text += '\n' + painted(word, Paint::bad, options.colour) + lines.text().substr(word.size());
+  }
+  return text;
+}
+
+std::string last_line_of(const Summary& summary, const TextOptions& options) {
+  // Only the cause of a violation is cut. That happens at the same column on every terminal.
+  const bool is_cut = !options.details && summary.word == word_for(SweepVerdict::violated);
+  return painted(summary.word, summary.has_passed_so_far() ? Paint::good : Paint::bad,
+                 options.colour) +
+         ": " +
+         (is_cut ? fitted(summary.conclusion, kScreenColumns - summary.word.size() - 2)
+                 : printable(summary.conclusion)) +
+         '\n';
+}
+
+}  // namespace quorate::reports

@@ -1,0 +1,173 @@
+#include "reports/text/sweep_screen.h"
+
+#include <algorithm>
+#include <set>
+
+#include "reports/text/failure_screen.h"
+#include "reports/text/failure_text.h"
+#include "reports/text/summary_text.h"
+#include "reports/text/untested_text.h"
+#include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
+#include "sim/support/text/table.h"
+
+namespace quorate::reports {
+
+namespace {
+
+class SweepScreen {
+ public:
+  SweepScreen(const SweepResult& sweep, const Summary& summary, const TextOptions& options)
+      : sweep_(sweep), summary_(summary), options_(options) {
+    for (const FailureSummary& failure : summary.failures)
+      if (!failure.is_known) failures_.push_back(failure);
+  }
+
+  std::string with_failures() const {
+    constexpr std::size_t kMostStories = 5;
+    const std::string ending = ending_of_failures();
+    if (failures_.size() == 1 && has_story(failures_.front()))
+      return story(failures_.front(), sim::split_lines(ending).size()) + ending;
+    std::string text;
+    std::set<std::string> told;  // one run may have several failures
+    for (const FailureSummary& failure : failures_)
+      if (has_story(failure) && told.size() < kMostStories &&
+          told.insert(failure.run->repro).second)
+        text += story(failure, 0) + '\n';
+    return text + list_of_failures() + '\n' + ending;
+  }
+
+  std::string without_failures() const {
+    constexpr std::string_view kLongestLabel = "not tested  ";
+    Screen rows(options_.screen_columns, kLongestLabel.size());
+    rows.list("checked", summary_.checked);
+    rows.list("tolerated", summary_.tolerated);
+    rows.list("not tested", summary_.not_tested);
+    add_kept(rows);
+    add_notes(rows);
+    add_run_without_verdict(rows);
+    const Shards& shards = sweep_.shards;
+    rows.row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed) +
+                          (shards.count == 1 ? ""
+                                             : ", " + grouped(shards.included.size()) + " of " +
+                                                   counted(shards.count, "shard")) +
+                          " (--details prints the full report)");
+    rows.row("time", wall_time(sweep_.seconds));
+    if (sweep_.runs > 0) rows.row("digest", hex16(sweep_.digest));
+    return rows.text() + untested_text(sweep_, options_.screen_columns) +
+           objections_text(summary_, options_) + warnings_text(summary_, options_) + '\n' +
+           last_line_of(summary_, options_);
+  }
+
+ private:
+  static bool has_story(const FailureSummary& failure) {
+    return failure.run != nullptr && !failure.run->violations.empty();
+  }
+
+  std::string story(const FailureSummary& failure, std::size_t lines_below) const {
+    Screen rows(options_.screen_columns, kLabelColumns);
+    add_next_steps(*failure.run, rows);
+    if (const KeptFailure* const kept = failure.kept) {
+      rows.verbatim("kept", kept->file + " (" + std::string(words_for(state_of(*kept, sweep_))) +
+                                (kept->is_new ? R"(; "known": true accepts it))" : ")"));
+      rows.row("", kept->is_known ? known_text(*kept, sweep_) : nearby_text(*kept, sweep_), 3);
+    }
+    const std::size_t used = std::min(kScreenLines, rows.size() + lines_below);
+    return failure_screen(*failure.run, kScreenLines - used, options_) + rows.text();
+  }
+
+  std::string list_of_failures() const {
+    Table table({Align::right, Align::left, Align::left}, false);
+    for (const FailureSummary& one : failures_) {
+      if (one.failure == nullptr) {
+        table.row({one.rate, sim::without_folder(one.kept->file), one.cause});
+        continue;
+      }
+      const BrokenSeeds& first = one.failure->broken.front();
+      table.row({counted(runs_of(*one.failure), "run"),
+                 sim::without_folder(sweep_.scenarios[first.scenario].file) + ", seed " +
+                     std::to_string(first.told_seed()),
+                 one.cause});
+    }
+    Screen lines(options_.screen_columns);
+    for (const std::string& line : sim::split_lines(table.text(0))) lines.row("", line);
+    return lines.text();
+  }
+
+  // Beside a failure, all else gets one line at most.
+  std::string ending_of_failures() const {
+    Screen rows(options_.screen_columns, kLabelColumns);
+    std::vector<std::string> fixed_files, warnings;
+    for (const KeptFailure& kept : sweep_.kept)
+      if (state_of(kept, sweep_) == KeptState::mended) fixed_files.push_back(kept.file);
+    rows.row("fixed", sim::join(fixed_files, ", "));
+    for (const Objection& objection : summary_.objections) rows.row("besides", objection.text);
+    for (const Warning& warning : summary_.warnings)
+      warnings.push_back(std::string(to_text(warning.name)) + ": " + warning.text);
+    rows.row("warning", sim::join(warnings, "; "));
+    if (sweep_.runs > 0) rows.row("digest", hex16(sweep_.digest));
+    return rows.text() + '\n' + last_line_of(summary_, options_);
+  }
+
+  void add_kept(Screen& rows) const {
+    std::uint64_t still_fixed = 0;
+    for (const KeptFailure& kept : sweep_.kept) {
+      const KeptState state = state_of(kept, sweep_);
+      if (state == KeptState::still_mended && !kept.is_known) {
+        ++still_fixed;
+        continue;
+      }
+      const std::string known = known_text(kept, sweep_);
+      rows.verbatim("kept", kept.file + " (" + std::string(words_for(state)) + ')');
+      rows.row("", known.empty() ? nearby_text(kept, sweep_) : kept.place + ": " + known, 3);
+    }
+    if (still_fixed > 0) rows.row("kept", counted(still_fixed, "failure") + " (still fixed)");
+  }
+
+  void add_notes(Screen& rows) const {
+    constexpr std::size_t kMostNotes = 3;
+    std::size_t notes = 0;
+    for (const auto& [one, runs] : sweep_.observations)
+      if (one.kind == Observation::Kind::remark &&
+          std::ranges::count(summary_.warnings, one.text, &Warning::text) == 0 &&
+          ++notes <= kMostNotes)
+        rows.row("note", "in " + counted(runs, "run") + ": " + one.text, 3);
+    if (notes > kMostNotes) rows.row("", "and " + counted(notes - kMostNotes, "more note"));
+    if (const auto calls = texts_of(sweep_.observations, Observation::Kind::missing_call);
+        !calls.empty())
+      rows.row("note", "these calls failed, as the simulator lacks them: " + sim::join(calls, ", "),
+               2);
+  }
+
+  // The first one. The objection has its reason.
+  void add_run_without_verdict(Screen& rows) const {
+    constexpr std::size_t kMostThreadLines = 8;
+    for (const SweptScenario& scenario : sweep_.scenarios) {
+      if (scenario.given_up.named.empty()) continue;
+      const GivenUp::Run& run = scenario.given_up.named.front();
+      rows.verbatim("no verdict", shown_command(run.repro));
+      const std::size_t most_lines = rows.size() + kMostThreadLines;
+      for (const Clue& wait : run.waits) {
+        rows.row("", wait.words, 2);
+        for (const std::string& frame : wait.stack) rows.row("", "  " + frame);
+      }
+      return rows.truncate(most_lines);
+    }
+  }
+
+  const SweepResult& sweep_;
+  const Summary& summary_;
+  const TextOptions& options_;
+  std::vector<FailureSummary> failures_;  // those that fail the sweep
+};
+
+}  // namespace
+
+std::string sweep_screen(const SweepResult& sweep, const Summary& summary,
+                         const TextOptions& options) {
+  const SweepScreen screen(sweep, summary, options);
+  return summary.verdict == SweepVerdict::violated ? screen.with_failures()
+                                                   : screen.without_failures();
+}
+
+}  // namespace quorate::reports

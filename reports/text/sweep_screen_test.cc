@@ -1,0 +1,117 @@
+// The short reports. Their wording is pinned only by the files in snapshots/, which this test
+// rewrites if QUORATE_WRITE_PAGES is set.
+#include "reports/text/sweep_screen.h"
+
+#include <doctest/doctest.h>
+
+#include <cstdlib>
+#include <fstream>
+#include <sstream>
+
+#include "sim/support/text/strings.h"
+#include "sim/support/text/utf8.h"
+
+namespace quorate::reports::sweep_screen_test {
+
+std::string text_of(const auto& result, TextOptions options = {}) {
+  std::ostringstream out;
+  write_text(out, result, options);
+  return out.str();
+}
+
+void check_snapshot(const std::string& name, const std::string& text) {
+  const std::string path = QUORATE_SOURCE_ROOT "/reports/text/snapshots/" + name + ".txt";
+  if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) std::ofstream(path) << text;
+  std::ostringstream stored;
+  stored << std::ifstream(path).rdbuf();
+  CHECK_MESSAGE(stored.str() == text, "to accept this, run the test with QUORATE_WRITE_PAGES=1");
+}
+
+SweepResult passing() {
+  SweepResult sweep;
+  sweep.last_seed = 19;
+  sweep.runs = 40;
+  sweep.seconds = 28;
+  sweep.digest = 0xC0FFEE;
+  sweep.scenarios = {{"calm", "", 20, 0, 1, 1, {}}, {"dense", "", 20, 0, 2, 1, {}}};
+  sweep.evidence = {{"linearizable", {"answer", 5022, 3100, "", true, 40}}};
+  sweep.observations[{Observation::Kind::excused_end, "after SIGTERM", "bye"}] = 6;
+  sweep.not_looked_at = {"late timers: only one seed in 16 ends with 90 s of quiet"};
+  return sweep;
+}
+
+SweepResult failing() {
+  ReplayResult run;
+  run.scenario = "dense";
+  run.seed = 2;
+  run.violations = {{"always_linearizable", "a lost write of k7", 900'000, {"a line"}}};
+  run.repro = "quorate replay dense --seed 2";
+  run.shrink = "quorate shrink dense --seed 2 >smaller.json";
+  ShortStory& story = run.short_story.emplace();
+  story.rows = {{1'300, "node-1", "writes k0 to /data/store.log, without a sync"},
+                {1'500, "client-1", "SET k0 c1.1" + std::string(3000, '.') + ": OK"},
+                {100'000, "node-1", "LOSES POWER", 0, true},
+                {120'000, "client-1", "GET k0: not found"}};
+  story.sentence = "a lost write of k0";
+  story.cause = "not synced";
+  story.replay = run.repro + " --shrunk 1";
+  story.shrunk_to = "1 write and 1 fault";
+  SweepResult sweep = passing();
+  sweep.violations = sweep.scenarios[1].violations = 1;
+  sweep.failures = {{"always_linearizable", "a lost write (not synced)", {{1, 1, {2}}}, run}};
+  return sweep;
+}
+
+TEST_CASE("screen: the wording of a pass with a warning, and of an undecided sweep") {
+  SweepResult sweep = passing();
+  sweep.drills = {{Drill::Kind::data_loss, "db", false, "", Drill::Outcome::unnoticed,
+                   "`test` still exits with 0", 1, "quorate replay drill"}};
+  check_snapshot("passed", text_of(sweep));
+  check_snapshot("passed_in_full", text_of(sweep, {.details = true}));
+  sweep.drills.clear();
+  const Clue thread{.words = "node-1: kv [100] runs", .stack = {"load at kv.c:30"}};
+  sweep.scenarios[1].given_up = {
+      1, 7, {{7, "node-1 spins", "quorate replay dense --seed 7", {thread}}}};
+  check_snapshot("undecided", text_of(sweep));
+}
+
+TEST_CASE("screen: the wording of one failure, and of several") {
+  SweepResult sweep = failing();
+  check_snapshot("violated", text_of(sweep));
+  check_snapshot("violated_in_full", text_of(sweep, {.details = true}));
+  sweep.failures.push_back(
+      {"always_alive", "kv: Segmentation fault, in load", {{0, 3, {4, 5, 9}}}});
+  sweep.scenarios[0].violations = 3;
+  sweep.violations += 3;
+  check_snapshot("several_failures", text_of(sweep));
+}
+
+TEST_CASE("screen: a failure fits however long its parts are, and keeps its fault and command") {
+  std::string words = "\x1b[2J\n";
+  for (int i = 0; i < 200; ++i)
+    words += i % 50 == 0 ? " "
+                         : "\xC3\xBC"
+                           "ber";
+  SweepResult sweep = failing();
+  warn(sweep.observations, WarningName::long_values, words);
+  ReplayResult& run = *sweep.failures[0].first;
+  run.violations.resize(9, {"always_a", words, 0, {}});
+  ShortStory& story = *run.short_story;
+  story.sentence = sweep.failures[0].place = words;
+  story.rows.resize(40, {INT64_MAX, words, words});
+  story.stack.assign(30, words);
+  story.cycle.assign(30, {0, "T1", words, words, "rw", words});
+  story.replay += " --system " + std::string(200, '.');
+  for (const std::string& text : {text_of(sweep), text_of(run)}) {
+    CAPTURE(text);
+    CHECK(sim::split_lines(text).size() <= kScreenLines);
+    for (const std::string& line : sim::split_lines(text)) {
+      CHECK(printable(line) == line);
+      CHECK((columns_of(line) <= kScreenColumns || line.ends_with(story.replay)));
+    }
+    CHECK(text.find(story.replay) != text.npos);
+    CHECK(text.find("LOSES POWER") != text.npos);
+  }
+}
+
+}  // namespace quorate::reports::sweep_screen_test
