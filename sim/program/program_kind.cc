@@ -43,7 +43,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
   });
   checks_.insert(checks_.end(),
                  {kAnswersInTime, FinalReads::kEveryNode, FinalReads::kAgree, FinalReads::kInTime});
-  if (!system_.has_client)
+  if (!system_.has_client())
     std::erase_if(checks_, [](const About& check) {
       return std::ranges::count(reading::Words{"always_alive", "always_repeats"}, check.name) == 0;
     });
@@ -60,7 +60,7 @@ void ProgramKind::plan_drills() {
                                                       {kAgreesAtEnd.name, "`agree`"},
                                                       {kEventuallyUp.name, kEventuallyUp.name}};
   std::vector<std::string> passing;
-  if (system_.has_client) passing.emplace_back("the client's requests still succeed");
+  if (system_.has_client()) passing.emplace_back("the client's requests still succeed");
   if (system_.has_test() || system_.finally)
     passing.emplace_back(!system_.finally      ? "`test` still exits with 0"
                          : !system_.has_test() ? "`finally` still exits with 0"
@@ -110,7 +110,7 @@ const LearnedSites& ProgramKind::learned_sites() const {
 
 const ValueSizes& ProgramKind::value_sizes() const {
   const bool are_open =
-      system_.max_value_bytes == 0 && system_.has_registers() && system_.has_client;
+      system_.max_value_bytes == 0 && system_.has_registers() && system_.has_client();
   if (value_sizes_) return *value_sizes_;
   ValueSizes all{INT64_MAX};
   for (const Scenario& scenario : are_open ? with_each_choice(calm()) : std::vector<Scenario>()) {

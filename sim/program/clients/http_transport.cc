@@ -84,7 +84,8 @@ class HttpTransport final : public ClientTransport {
     if (!is_whole || !connection_.has_sent()) return connection_.give_up("the answer is cut off");
     connection_.consume(channel.received().size());
     connection_.close();
-    if (!request_->is_write() && is_among(system_.statuses.missing)) return with_literal({});
+    if (!request_->is_write() && is_among(system_.http_client().statuses.missing))
+      return with_literal({});
     const std::optional<HttpRequest> next =
         response_.redirect_of(http_, request_->is_write(), system_.roles);
     if (!next) return with_literal(system_.has_jobs() ? as_list_of_jobs(meaning()) : meaning());
@@ -119,17 +120,17 @@ class HttpTransport final : public ClientTransport {
   Reply meaning() const {
     const std::string body = response_.body.substr(0, response_.body.find_last_not_of("\r\n") + 1);
     const bool is_write = request_->is_write(), is_2xx = response_.status / 100 == 2;
-    if (is_among(system_.statuses.confirmed) ? is_write || is_2xx
-                                             : is_2xx && !response_.is_ambiguous()) {
+    if (is_among(system_.http_client().statuses.confirmed) ? is_write || is_2xx
+                                                           : is_2xx && !response_.is_ambiguous()) {
       if (is_write || body.empty() || body == "{}") return {};
-      if (system_.value_path.empty()) return {Reply::Kind::ok, body};
-      return value_at(filled_late(system_.value_path, "key", request_->key), body);
+      if (system_.http_client().value_path.empty()) return {Reply::Kind::ok, body};
+      return value_at(filled_late(system_.http_client().value_path, "key", request_->key), body);
     }
     const std::string why =
         response_.status_line + ": " +
         (response_.status / 100 == 3 ? "a redirect is not followed: " + response_.header("location")
                                      : body);
-    if (is_among(system_.statuses.refused)) return {Reply::Kind::fail, why};
+    if (is_among(system_.http_client().statuses.refused)) return {Reply::Kind::fail, why};
     return {Reply::Kind::unknown, why, is_write && response_.is_ambiguous() ? response_.status : 0};
   }
 

@@ -51,9 +51,9 @@ std::unique_ptr<ClientTransport> make_http_transport(Machines& machines, Party c
 std::unique_ptr<ClientTransport> make_program_transport(Machines& machines, Party client);
 
 inline std::unique_ptr<ClientTransport> make_transport(Machines& machines, Party client) {
-  if (machines.system().speaks_resp()) return make_resp_transport(machines, client);
-  if (machines.system().speaks_http) return make_http_transport(machines, client);
-  return make_program_transport(machines, client);
+  if (machines.system().has_client_program()) return make_program_transport(machines, client);
+  if (machines.system().speaks_http()) return make_http_transport(machines, client);
+  return make_resp_transport(machines, client);
 }
 
 }  // namespace quorate::sim::program

@@ -48,9 +48,9 @@ std::vector<WriteKind> other_writes_of(const System& system) {
 ClientMachines::ClientMachines(const ProgramRun& run)
     : run_(run),
       clients_(run.plan.clients),
-      is_preflight_(run.scenario.reads_at_end && !run.system.speaks_resp() &&
-                    run.plan.faults.empty() && !drill_of(run.scenario) &&
-                    run.plan.world.seed == run.scenario.seed) {
+      is_preflight_(run.scenario.reads_at_end && run.system.has_client() &&
+                    !run.system.speaks_resp() && run.plan.faults.empty() &&
+                    !drill_of(run.scenario) && run.plan.world.seed == run.scenario.seed) {
   for (const Role& role : run.system.roles)
     if (role.has_leader) failovers.emplace_back(run, role);
   has_slow_hardware_ = is_too_slow_to_time(run);
@@ -121,7 +121,7 @@ void ClientMachines::heard_from(Party machine, NodeId node) {
   constexpr std::uint64_t kMostPieces = 100'000;
   answerers_[machine] = node;
   const std::size_t number = machine - kFirstClient;
-  const bool is_built_in = system().speaks_resp() || system().speaks_http;
+  const bool is_built_in = !system().has_client_program();
   if (is_built_in && number < clients_.size() && clients_[number].request != nullptr &&
       ++clients_[number].pieces > kMostPieces)
     throw CannotRun("an answer of " + system().name_of(node.value()) +
@@ -218,9 +218,9 @@ bool ClientMachines::is_timed() const {
 bool ClientMachines::must_be_answered_in_time(const Client& client) {
   const Request& request = *client.request;
   const System::Node& aim = system().nodes[request.node.value() - 1];
-  const Ip asked = system().client_takes_node                    ? address_of(request.node.value())
-                   : system().speaks_http && !request.is_write() ? aim.http_read.server.ip
-                                                                 : aim.server.ip;
+  const Ip asked = system().client_takes_node() ? address_of(request.node.value())
+                   : system().speaks_http() && !request.is_write() ? aim.http_read.server.ip
+                                                                   : aim.server.ip;
   const bool may_be_anywhere =
       machine_at(asked, run_.world.node_count()) == 0 || client.transport->was_redirected();
   for (Party node = 1; node <= run_.world.node_count(); ++node)
@@ -299,7 +299,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
     throw FaultyClient("even without faults it reads " + reading::in_quotes(*reply.text) +
                        (write != written_.end() && write->first == request.key
                             ? " for a value like " + reading::in_quotes(write->second)
-                        : system().speaks_http
+                        : system().speaks_http()
                             ? " for a key that has no value"
                             : " for a key that has no value; the answer to that is a bare `ok`"));
   }
@@ -308,7 +308,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
 void ClientMachines::add_coverage(Coverage& to) const {
   if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
   if (is_preflight_ && has_abandoned_ && !run_.status.has_confirmed_write() &&
-      !system().client.words.empty())
+      system().has_client_program())
     to.observations[{Observation::Kind::remark,
                      "A client must flush its standard output after each answer"}] = 1;
 }

@@ -23,9 +23,9 @@ Drill::Drill(const ProgramRun& run, NodeLives& lives)
   for (const Role& role : system.roles)
     if (named.empty() || named == role.name) nodes_ |= role.founders;
   const bool is_turn_of_last = (run.plan.world.seed - run.scenario.seed) % 2 == 0;
-  is_last_ =
-      kind_ == DrillKind::data_loss && (system.has_test() ? system.finally && is_turn_of_last
-                                                          : !system.has_client || is_turn_of_last);
+  is_last_ = kind_ == DrillKind::data_loss &&
+             (system.has_test() ? system.finally && is_turn_of_last
+                                : !system.has_client() || is_turn_of_last);
   copies_work_until_ =
       Time() + failover_ +
       microseconds(run.world.choice().in(Range{0, failover_.us()}, Purpose::program_test, 2, 0));
@@ -42,7 +42,7 @@ bool Drill::has_data() const {
 // The system must have worked before, or a test would only find it down from the start.
 bool Drill::is_due(bool has_node_answered) const {
   const Evidence& evidence = run_.checker.evidence();
-  if (run_.system.has_client) {
+  if (run_.system.has_client()) {
     if (run_.status.has_final_read_begun()) return true;  // and no node has seen it yet
     return !is_last_ && run_.status.has_confirmed_write() &&
            (kind_ == DrillKind::cut_off || 2 * evidence.answers.ok >= run_.plan.writes);

@@ -233,7 +233,7 @@ bool NodeLives::is_steady(NodeId node, Time faults_over_at) const {
 // clients that choose their node themselves may never come back to this one.
 bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at) {
   // Several requests, even if each starts a program. A client only reads in the first failover.
-  const std::int64_t failovers = run_.system.has_client ? 3 : 2;
+  const std::int64_t failovers = run_.system.has_client() ? 3 : 2;
   Life& life = all_[node];
   if (!life.steadiness.has_failed()) return false;
   if (!is(node, NodeState::up)) return true;

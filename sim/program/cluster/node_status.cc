@@ -132,7 +132,7 @@ bool NodeStatus::is_newcomer(NodeId node) const {
 // on for a failover after the refusal does.
 bool NodeStatus::may_need_io_uring(NodeId node) const {
   if (io_uring_refused_at_ == Time::never() || has_confirmed_write_) return false;
-  return system_.has_client || !has_stayed_up(node) ||
+  return system_.has_client() || !has_stayed_up(node) ||
          world_.now() < io_uring_refused_at_ + milliseconds(system_.failover_ms);
 }
 

@@ -251,7 +251,7 @@ ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   using enum ExtraLoad::Next;
   // Further writes could bring back what a drill has just taken. And a node that fails because of a
   // cut must not end the run before the client has had its turn to notice that.
-  if (!system_.has_client || drill_.has_struck_last() || drill_.has_cut_off()) return {};
+  if (!system_.has_client() || drill_.has_struck_last() || drill_.has_cut_off()) return {};
   if (requests_after_idling_ > 0) return {--requests_after_idling_ > 0 ? read : write};
   const NodeSet nodes = recovery_.nodes_needing_load(faults_over_at);
   if (nodes == 0) return {};
@@ -467,7 +467,7 @@ void OwnChecks::add_coverage(Coverage& to) const {
         "`finally` that must succeed");
   if (idled_until_ == Time())
     to.not_looked_at.emplace_back("late timers: only one seed in 16 ends with 90 s of quiet");
-  if (system_.has_client) return;  // then its answers are the evidence for these
+  if (system_.has_client()) return;  // then its answers are the evidence for these
   const auto add = [&](const char* promise, std::uint64_t checks, Time from,
                        const std::string& fault) {
     const bool has_struck = from != Time::never();

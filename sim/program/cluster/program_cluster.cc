@@ -40,12 +40,12 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   const System& system = machines_->system();
   if (!system.serves_without_minority) checker().need_all_nodes();
   checker().judge_early();
-  if (system.has_client) checker().count_evidence(system.promises);
-  if (system.has_client) checker().check_each_kind(other_writes_of(system));
+  if (system.has_client()) checker().count_evidence(system.promises);
+  if (system.has_client()) checker().check_each_kind(other_writes_of(system));
   const bool needs_reads = system.promises.contains("keeps_writes") ||
                            system.promises.contains("every_node_serves") || !system.has_registers();
   checker().read_finally(
-      {.are_wanted = system.has_client && (needs_reads || run.scenario->reads_at_end),
+      {.are_wanted = system.has_client() && (needs_reads || run.scenario->reads_at_end),
        .must_be_answered = needs_reads,
        .need_no_majority = system.promises.contains("keeps_writes") && system.has_registers(),
        .every_node_serves = system.promises.contains("every_node_serves"),
@@ -83,7 +83,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
 void ProgramCluster::equip(ClientsSettings& clients) {
   clients_->equip(clients);
   own_checks_->begin(clients.clients);
-  if (system().has_client) return;
+  if (system().has_client()) return;
   clients.writes = 0;
   clients.manners.has_readers = false;
 }
@@ -170,8 +170,8 @@ bool ProgramCluster::goes_on_at_end(const Aftermath& aftermath) {
 }
 
 bool ProgramCluster::is_ending() const {
-  return system().has_client ? checker().evidence().first_settling != Time::never()
-                             : own_checks_->is_ending();
+  return system().has_client() ? checker().evidence().first_settling != Time::never()
+                               : own_checks_->is_ending();
 }
 
 void ProgramCluster::printed(Party machine, CommandId command, std::string_view process,
@@ -365,7 +365,7 @@ std::string ProgramCluster::asked_words(const Request& request, bool is_try) con
   const System& system = machines_->system();
   const Party node = request.node.value();
   const std::string whom =
-      system.client_takes_node ? system.name_of(node) : to_text(system.nodes[node - 1].server);
+      system.client_takes_node() ? system.name_of(node) : to_text(system.nodes[node - 1].server);
   return (whom.empty() ? "asks" : "asks " + whom) + ": " + shown(text_of(request));
 }
 

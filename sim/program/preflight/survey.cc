@@ -188,7 +188,8 @@ class Surveyor {
   bool confirms_write(const System& system) {
     return std::ranges::any_of(system.nodes, [&](const System::Node& node) {
       value_ = 'v' + std::to_string(++writes_);
-      if (!system.speaks_http) return ask_resp(node.server, {"SET", "k1", value_}).starts_with('+');
+      if (!system.speaks_http())
+        return ask_resp(node.server, {"SET", "k1", value_}).starts_with('+');
       last_write_ = ask_http(node.http_write, true);
       return last_write_.status / 100 == 2 || last_write_.is_ambiguous();
     });

@@ -57,9 +57,9 @@ class TrialRun {
       throw CannotRun(run.cannot_run() + " (" + calm_.file + ", seed " +
                       std::to_string(calm_.seed) + ')');
     const std::string message = explained(
-        (never_stays_up(run)  ? "even without faults a machine does not stay up and ready"
-         : system_.has_client ? "even without faults no write is confirmed"
-                              : "even without faults the run fails before a node has answered") +
+        (never_stays_up(run)    ? "even without faults a machine does not stay up and ready"
+         : system_.has_client() ? "even without faults no write is confirmed"
+                                : "even without faults the run fails before a node has answered") +
         (run.violated() ? ": " + run.violated()->sentence : ""));
     const auto missing = texts_of(run.coverage.observations, Observation::Kind::missing_call);
     if (!missing.empty())
@@ -81,7 +81,7 @@ class TrialRun {
     // A signal has struck machine code: unlike an exception, that rarely comes of a wrong command.
     const std::vector<CodeAddress>& crash = run.failure_details.crash_stack;
     if (!crash.empty() && !crash.front().file.empty()) return true;
-    if (system_.has_client || !run.cannot_run().empty()) return false;
+    if (system_.has_client() || !run.cannot_run().empty()) return false;
     return !run.violated() || is_answered_ || run.violated()->check != AlwaysAlive::kAbout.name;
   }
 

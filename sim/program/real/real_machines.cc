@@ -121,8 +121,10 @@ void RealMachines::pass_time() {
 // ---- processes
 
 std::unique_ptr<Channel> RealMachines::start_client(Party client, NodeId node) {
-  return start(client, filled_late(system_.client, "node", to_text(address_of(node.value()))),
-               command_id(CommandKind::client));
+  return start(
+      client,
+      filled_late(system_.client_program().command, "node", to_text(address_of(node.value()))),
+      command_id(CommandKind::client));
 }
 
 std::unique_ptr<Channel> RealMachines::start(Party machine, const SystemCommand& command,

@@ -55,8 +55,9 @@ std::string clients_step(const System& system, const RealPlan& plan) {
   return "start " + reports::counted(std::min(load.clients.max, system.max_clients), "client") +
          ": " +
          (system.speaks_resp() ? "RESP, at " + to_text(first.server)
-          : system.speaks_http ? http_words(first)
-                               : line_of(system.client) + ", which reads each request as a line");
+          : system.speaks_http()
+              ? http_words(first)
+              : line_of(system.client_program().command) + ", which reads each request as a line");
 }
 
 bool is_within_try(const RecordedRun& recorded, Time at) {
@@ -236,7 +237,7 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
       for (const SystemCommand& command : system.nodes[node - 1].upgraded_run)
         steps.push_back("note that after its upgrade " + system.name_of(node) +
                         " starts as: " + line_of(command));
-  if (system.has_client) steps.push_back(clients_step(system, plan));
+  if (system.has_client()) steps.push_back(clients_step(system, plan));
   for (const SystemCommand& test : system.tests) steps.push_back("run the test: " + line_of(test));
   std::multimap<Time, std::string> timed = fault_steps(system, plan);
   add_further_restarts(system, plan, timed);
@@ -249,7 +250,7 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
     steps.push_back(step->second + (times > 1 ? " (" + std::to_string(times) + " times)" : ""));
     step = other;
   }
-  if (system.has_client && !plan.paces_clients)
+  if (system.has_client() && !plan.paces_clients)
     steps.emplace_back("let the clients go on with such requests, at their own pace");
   if (system.finally) steps.push_back("run: " + line_of(*system.finally));
   return steps;

@@ -157,15 +157,15 @@ std::string curl_for(const ShellText& shell, const HttpRequest& request) {
 
 std::string ask_text(const System& system, const ShellText& shell) {
   const System::Node& node = system.nodes.front();
-  if (system.speaks_http)
+  if (system.speaks_http())
     return filled_in(kAskByHttp, {{"WRITE", curl_for(shell, node.http_write)},
                                   {"READ", curl_for(shell, node.http_read)}});
   if (system.speaks_resp())
     return filled_in(
         kAskByResp, {{"SERVER", to_text(node.server.ip) + '/' + std::to_string(node.server.port)}});
-  return filled_in(
-      kAskByProgram,
-      {{"CLIENT", shell.command(filled_late(system.client, "node", to_text(address_of(1))))}});
+  return filled_in(kAskByProgram,
+                   {{"CLIENT", shell.command(filled_late(system.client_program().command, "node",
+                                                         to_text(address_of(1))))}});
 }
 
 std::string is_up_text(const PlainRun& run) {
@@ -258,7 +258,7 @@ reports::Script framed(const PlainRun& run, const ScriptSteps& steps) {
   for (const auto& [is_needed, tool, package] : {std::tuple{traces, "strace", "strace"},
                                                  {kills, "pkill", "procps"},
                                                  {script.needs_root, "mkfs.ext4", "e2fsprogs"},
-                                                 {system.speaks_http, "curl", "curl"}})
+                                                 {system.speaks_http(), "curl", "curl"}})
     if (is_needed) (tools += ' ') += tool, (script.packages += ", ") += package;
   for (const SystemCommand& command : system.nodes.front().run)
     launches += "  launch " + shell.command(command) + '\n';
@@ -270,7 +270,7 @@ reports::Script framed(const PlainRun& run, const ScriptSteps& steps) {
                           {"LAUNCHES", launches},
                           {"COMMANDS", std::to_string(system.nodes.front().run.size())},
                           {"IS_UP", is_up_text(run)},
-                          {"ASK", system.has_client ? ask_text(system, shell) : ""},
+                          {"ASK", system.has_client() ? ask_text(system, shell) : ""},
                           {"SUCCESS", success_pattern(system)},
                           {"DISK", steps.disk}};
   std::string body = files_text(system, shell, steps) + filled_in(kBasics, fillings);

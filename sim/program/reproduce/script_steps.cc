@@ -96,7 +96,7 @@ class StepWriter {
     const Time end = strikes.empty() ? life.ended : strikes.front().call->at;
     for (const Try* const one : telling_tries(recorded_))
       if (one->end == TryEnd::succeeded && one->answered_at() < end)
-        return system_.speaks_resp() || system_.speaks_http ? nullptr : one;
+        return system_.has_client_program() ? one : nullptr;
     return nullptr;
   }
 
@@ -112,7 +112,7 @@ class StepWriter {
   // ---- requests and commands
 
   std::string request_words(const Request& request) const {
-    if (system_.speaks_http)
+    if (system_.speaks_http())
       return (request.is_write() ? "write " : "read ") +
              shell_.word(system_.has_jobs() ? workload::Jobs::submitted_by(request.value)
                                             : request.key) +
@@ -127,10 +127,11 @@ class StepWriter {
   // Of a refusal only the first word counts, and of HTTP only the status and the value.
   std::string answer_pattern(const Try& one) const {
     const std::string first_word = one.answer.substr(0, one.answer.find(' '));
-    if (one.end != TryEnd::succeeded || (system_.speaks_http && one.asked.is_write()) ||
-        (system_.speaks_http && !first_word.starts_with('2')))
+    if (one.end != TryEnd::succeeded || (system_.speaks_http() && one.asked.is_write()) ||
+        (system_.speaks_http() && !first_word.starts_with('2')))
       return shell_.pattern(first_word) + "'*'";
-    if (system_.value_path.empty() || system_.has_jobs()) return shell_.pattern(one.answer);
+    if (!system_.speaks_http() || system_.http_client().value_path.empty() || system_.has_jobs())
+      return shell_.pattern(one.answer);
     const auto with = [this](const std::string& value) {
       return "'*'" + shell_.pattern('"' + value + '"') + "'*'";
     };
@@ -507,9 +508,10 @@ std::set<std::string> folders_of_files(const System& system) {
 }
 
 std::string success_pattern(const System& system) {
-  if (!system.speaks_http) return system.speaks_resp() ? "[!-]*" : "@(ok|no)*";
+  if (!system.speaks_http()) return system.has_client_program() ? "@(ok|no)*" : "[!-]*";
   std::string pattern = "@(2";
-  for (const auto* const statuses : {&system.statuses.missing, &system.statuses.confirmed})
+  for (const auto* const statuses :
+       {&system.http_client().statuses.missing, &system.http_client().statuses.confirmed})
     for (const std::int64_t status : *statuses) pattern += '|' + std::to_string(status);
   return pattern + ")*";
 }

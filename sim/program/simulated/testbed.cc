@@ -213,7 +213,8 @@ Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& com
 
 Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
   Machine& machine = fresh_client(kernel, client);
-  const SystemCommand command = filled_late(system.client, "node", to_text(address_of(node)));
+  const SystemCommand command =
+      filled_late(system.client_program().command, "node", to_text(address_of(node)));
   return launcher_.start(kernel, machine, command_on(system, client, command),
                          command_id(CommandKind::client), node);
 }

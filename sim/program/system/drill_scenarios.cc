@@ -21,7 +21,7 @@ void set_member(JsonObject& object, const std::string& key, JsonValue value) {
 // The promise that can't be kept without the data of all machines. Empty: there is none, since
 // under the weaker isolation levels a read may be arbitrarily old.
 std::string promise_of_data(const System& system) {
-  if (!system.has_client) return {};
+  if (!system.has_client()) return {};
   if (system.is_linearizable) return "linearizable";
   if (system.workload == "log") return "log";
   for (const char* const promise : {"keeps_writes", "at_least_once"})
@@ -34,8 +34,8 @@ reports::Drill report_of(const System& system, DrillKind kind, const Role* role)
   reports::Drill drill{kind, role == nullptr ? "" : role->name, false, ""};
   if (kind == DrillKind::data_loss) {
     if (role == nullptr) drill.promise = promise_of_data(system);
-  } else if (system.has_client &&
-             (role == nullptr || (role->is_asked && system.client_takes_node))) {
+  } else if (system.has_client() &&
+             (role == nullptr || (role->is_asked && system.client_takes_node()))) {
     drill.promise = "eventually_serves";
   }
   drill.is_needed = !drill.promise.empty() || (kind == DrillKind::cut_off && role == nullptr);
@@ -61,7 +61,7 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
   if (!drill.role.empty()) set_member(keys, "drill_role", drill.role);
   if (has_hopeless_wait(system, drill) && !is_patient)
     set_member(keys, "recover_within_ms", kFailoversOfHopelessWait * system.failover_ms);
-  if (system.has_client) {
+  if (system.has_client()) {
     auto& workload =
         std::get<JsonObject>(std::ranges::find(keys, "workload", &JsonMember::key)->value.held);
     set_member(workload, "writes", std::min(kWritesOfDrill, system.max_writes));

@@ -125,7 +125,7 @@ Offers ProgramFormat::offers_of(const Role& role) const {
        "the system does not promise `survives_damage`");
   lack(!has_upgrade, {upgrade},
        system_.has_roles ? "it has no `upgrade`" : "the system has no `upgrade`");
-  lack(!system_.has_client, {client_crash}, "the system has no `client`");
+  lack(!system_.has_client(), {client_crash}, "the system has no `client`");
   lack(system_.answers_within_ms > 0, {client_pause, client_partition, client_crash},
        "the clients must be well to measure `answers_within_ms`");
   if (!system_.has_roles) return offers;

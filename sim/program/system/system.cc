@@ -72,12 +72,12 @@ class SystemReader {
       check_membership(role);
     }
     if (system_.promises.contains("every_node_serves")) require_each_node_can_be_asked();
-    if (!system_.has_client) refuse_what_needs_a_client();
+    if (!system_.has_client()) refuse_what_needs_a_client();
     read_date();
     leave_out(file_["without"].texts(), at_.key("without"), system_.offers);
     check_settings();
     system_.shares_localhost =
-        !system_.has_roles && !names_addresses_ && !system_.client_takes_node;
+        !system_.has_roles && !names_addresses_ && !system_.client_takes_node();
     if (!system_.shares_localhost && system_.nodes[first_asked() - 1].server.ip == Ip::localhost)
       system_.hints.insert(
           "The system names a node or its address, so each machine has its own 127.0.0.1. Let "
@@ -117,14 +117,14 @@ class SystemReader {
       at_.key("follow").complain("this is no POSIX extended regular expression: " + problem);
     if (system_.has_cas) check_operation("cas");
     if (system_.has_deletes) check_operation("deletes");
-    if (system_.speaks_http && !system_.has_registers() && !system_.has_jobs())
+    if (system_.speaks_http() && !system_.has_registers() && !system_.has_jobs())
       at_.key("workload").complain("this needs a client program");
   }
 
   void check_operation(const char* key) const {
     if (!system_.has_registers())
       at_.key(key).complain(R"(only the workload "registers" has this)");
-    if (system_.speaks_http) at_.key(key).complain("this needs a client program");
+    if (system_.speaks_http()) at_.key(key).complain("this needs a client program");
   }
 
   void refuse_choices_in_images() const {
@@ -154,7 +154,7 @@ class SystemReader {
       if (const Given exactly = file_["roles"][role.name]["agree_exactly"];
           exactly && !system_.nodes[first_of(role.nodes).value() - 1].agree)
         exactly.at.complain(R"(this needs "agree")");
-    if (system_.client_container && system_.client.words.empty() && !system_.has_test() &&
+    if (system_.client_container && !system_.has_client_program() && !system_.has_test() &&
         !system_.finally)
       at_.key("client_image").complain(R"(this needs a client program, "test" or "finally")");
     if (given("agree_exactly") != nullptr && !system_.has_agree())
@@ -351,10 +351,10 @@ class SystemReader {
     placeholders_.container = system_.container_of(kFirstClient);
     placeholders_.lists_spares = true;
     read_own_checks();
-    if (system_.has_client) read_client();
+    if (system_.has_client()) read_client();
     placeholders_.lists_spares = false;
     if (system_.roles.size() > 1 && !file_["clients_ask"] &&
-        (placeholders_.has_used_own_role || system_.has_client))
+        (placeholders_.has_used_own_role || system_.has_client()))
       at_.complain(R"(the key "clients_ask" is missing: the role that gets requests, and )"
                    R"(that {node} and {address} mean outside of a role)");
   }
@@ -411,12 +411,11 @@ class SystemReader {
   }
 
   void read_http_client(const JsonValue& client, const Place& at) {
-    HttpMeanings& statuses = system_.statuses;
+    auto& [statuses, value_path] = system_.client.emplace<System::HttpClient>();
     read_object(client, at, http_client_keys(), shape_of(http_client_keys()), "", statuses);
     for (const std::int64_t status : statuses.refused)
       if (std::ranges::count(statuses.confirmed, status) > 0)
         at.key("refused").complain(std::to_string(status) + R"( is also in "confirmed")");
-    system_.speaks_http = true;
     if (system_.has_jobs()) statuses.confirmed.push_back(202);
     if (system_.has_jobs() && find(*client.object(), "missing") == nullptr)
       statuses.missing.clear();
@@ -428,8 +427,8 @@ class SystemReader {
       node.server = node.http_write.server;
     }
     if (const JsonValue* const path = find(*client.object(), "value")) {
-      system_.value_path = filled(*path->text(), first_asked(), at.key("value"));
-      if (!system_.value_path.starts_with('/'))
+      value_path = filled(*path->text(), first_asked(), at.key("value"));
+      if (!value_path.starts_with('/'))
         at.key("value").complain(R"(this must be a path in the answer, such as "/node/value")");
     }
     placeholders_.late.clear();
@@ -449,8 +448,8 @@ class SystemReader {
       if (client.substr(0, client.find(' ')).find("://") != client.npos)
         at.complain(R"(built in are resp:// and, for HTTP, {"write": "PUT URL {value}", "read": )"
                     R"("GET URL"}; other protocols need a client program)");
-      system_.client = client_command_of(client, at, {"node"});
-      system_.client_takes_node = filled_late(system_.client, "node", "") != system_.client;
+      const SystemCommand command = client_command_of(client, at, {"node"});
+      system_.client = System::ClientProgram{command, filled_late(command, "node", "") != command};
       return;
     }
     for (int id = first_asked(); id < end_of_asked(); ++id) {
@@ -475,8 +474,8 @@ class SystemReader {
     if (file_["finally"]) system_.finally = check_of(text("finally"), at_.key("finally"));
     placeholders_.has_shared_folder = false;
     system_.has_shared_folder = placeholders_.has_used_shared_folder;
-    system_.has_client = given("client") != nullptr || !system_.has_own_checks();
-    if (system_.has_client && system_.has_test())
+    if (given("client") == nullptr && system_.has_own_checks()) system_.client = System::NoClient();
+    if (system_.has_client() && system_.has_test())
       at_.key("test").complain(R"(a system has either "test" or "client": remove one of them)");
   }
 
@@ -485,7 +484,6 @@ class SystemReader {
     for (const KeyShape& key : system_shape().keys)
       if ((key.use.scope & kWithClient) != 0 && given(key.key) != nullptr)
         at_.key(key.key).complain("this" + cause);
-    if (system_.has_requests) at_.key("actions").complain("a request needs a resp:// client");
     for (const std::string& word : file_["promises"].texts())
       if (!word.ends_with("_minority") && word != "survives_damage")
         at_.key("promises").complain(in_quotes(word) + cause);
@@ -554,9 +552,9 @@ class SystemReader {
     const Place at = at_.key("promises");
     if (!system_.aims_clients())
       at.complain("to ask each node, quorate needs {node} in the client's command");
-    if (!system_.has_client || system_.client_takes_node) return;
+    if (!system_.has_client() || system_.client_takes_node()) return;
     const auto reads_at = [this](const System::Node& node) {
-      return system_.speaks_http ? node.http_read.server : node.server;
+      return system_.speaks_http() ? node.http_read.server : node.server;
     };
     for (const System::Node& node : system_.nodes)
       if (node.server.is_set() && std::ranges::count(system_.nodes, reads_at(node), reads_at) > 1)

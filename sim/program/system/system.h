@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "sim/harness/spec/scenario.h"
@@ -49,6 +50,17 @@ struct Secret {
 };
 
 struct System {
+  struct NoClient {};  // only `test`, `finally` or `agree` check the system
+  struct RespClient {};
+  struct HttpClient {
+    HttpMeanings statuses;
+    std::string value_path;  // in the JSON that a read gets; empty: the body is the value
+  };
+  struct ClientProgram {
+    SystemCommand command;    // needs filled_late() for {node}
+    bool takes_node = false;  // the command has {node}
+  };
+
   struct Node {
     std::vector<SystemCommand> setup, run, init;
     std::size_t one_time_runs = 0;  // with `once`, `init` begins with the commands of `run`
@@ -85,19 +97,14 @@ struct System {
   std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that
 
   std::string follow;  // a POSIX extended regular expression
-  bool has_client = true;
+  std::variant<NoClient, RespClient, HttpClient, ClientProgram> client = RespClient();
   std::vector<SystemCommand> tests;  // these two need filled_late() for {id} and {node}
   std::optional<SystemCommand> finally;
   bool has_shared_folder = false;
   std::optional<Container> client_container;  // for all commands on clients' machines
-  SystemCommand client;            // without words: built in; needs filled_late() for {node}
-  bool client_takes_node = false;  // it has {node}
-  bool speaks_http = false;
-  HttpMeanings statuses;
-  std::string value_path;  // in the JSON that an HTTP read gets; empty: the body is the value
-  std::vector<std::string> folders;  // real ones that its programs are in
-  bool shares_localhost = false;     // it names no node's address
-  bool has_requests = false;         // among its actions
+  std::vector<std::string> folders;           // real ones that its programs are in
+  bool shares_localhost = false;              // it names no node's address
+  bool has_requests = false;                  // among its actions
   bool has_cas = false;
   bool has_deletes = false;
   bool corrupts = false;
@@ -139,9 +146,16 @@ struct System {
     return role_settings.at(role_of(roles, node).name);
   }
   bool may_lose_nodes() const { return std::ranges::any_of(roles, &Role::may_lose); }
-  bool speaks_resp() const { return client.words.empty() && !speaks_http; }
+  bool has_client() const { return !std::holds_alternative<NoClient>(client); }
+  bool speaks_resp() const { return std::holds_alternative<RespClient>(client); }
+  bool speaks_http() const { return std::holds_alternative<HttpClient>(client); }
+  bool has_client_program() const { return std::holds_alternative<ClientProgram>(client); }
+  // These two require a client of that kind.
+  const HttpClient& http_client() const { return std::get<HttpClient>(client); }
+  const ClientProgram& client_program() const { return std::get<ClientProgram>(client); }
+  bool client_takes_node() const { return has_client_program() && client_program().takes_node; }
   // Whether quorate decides which node a request goes to.
-  bool aims_clients() const { return client.words.empty() || client_takes_node; }
+  bool aims_clients() const { return !has_client_program() || client_takes_node(); }
   bool has_registers() const { return workload == "registers"; }
   bool has_jobs() const { return workload == "jobs"; }
   bool has_agree() const {
