@@ -18,7 +18,7 @@ void add_system_options(Command& command, SubjectOptions& to) {
   command.add("--system FILE", &to.system.file,
               "test the programs that this system file describes; the file alone will do, too");
   command
-      .add("--client", &to.system.client_program().command,
+      .add("--client", &to.system.client,
            "describe a system without a file: its client is resp://{address}:PORT, or a command")
       .excludes("--system");
   command

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "reports/model/warning.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/support/text/wording.h"
 
@@ -112,7 +113,8 @@ bool Agreement::compare(bool is_overdue) {
   } else if (is_overdue && failure.sentence.empty()) {
     of_any_role_.why_none = "a node ends each time before it is over, or is not there for it";
     run_.remark("`agree` was not judged: " + of_any_role_.why_none);
-    run_.observations[{Observation::Kind::caveat, "`agree` could not finish in some runs"}] = 1;
+    warn(run_.observations, reports::WarningName::unfinished_agree,
+         "`agree` could not finish in some runs");
   } else if (is_overdue) {
     has_hung_ = is_running;
     run_.violate(kAgreesAtEnd, failure);

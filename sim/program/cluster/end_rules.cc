@@ -14,7 +14,7 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   if (ending == Ending::memory_fault || ending == Ending::broken_pipe) return Judgement::violation;
   if (node.is_stopping && !is_assertion) return Judgement::sigterm;
   if (node.may_be_removed) return Judgement::removal;
-  const bool has_failed = ending != Ending::success || node.is_failed_server;
+  const bool has_failed = is_error(ending, node);
   if (node.may_need_more && owner == Owner::node && !node.had_disk_error &&
       (has_failed || !node.restarts))
     return Judgement::no_verdict;
@@ -28,6 +28,12 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
 }
 
 }  // namespace
+
+// A panic is an error whatever its exit code, which is 2 in Go.
+bool is_error(Ending ending, const Circumstances& now) {
+  return ending == Ending::failed_assertion || ending == Ending::memory_fault ||
+         !now.is_ok_exit.value_or(ending == Ending::success);
+}
 
 Judgement judge_end(const ProcessEnd& end, const Circumstances& now) {
   const bool is_memory_fault = end.ending == Ending::memory_fault;

@@ -1,8 +1,8 @@
-// The one rule by which the end of any process is judged (sim/docs/programs.md, "How a process may
-// end").
+// The one rule by which the end of any process is judged (sim/docs/verdicts.md).
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "sim/harness/check/check.h"
@@ -34,8 +34,8 @@ struct Circumstances {
   bool restarts = false;
   // It has not stayed up within `recover_within_ms` after the faults. This is no excuse.
   bool is_overdue = false;
-  // It has served on a socket, but not since its last start. So it is no periodic job.
-  bool is_failed_server = false;
+  // Whether the role's `ok_exits` has this exit. Nothing: only an exit with 0 is normal.
+  std::optional<bool> is_ok_exit = {};
   // A program was refused what the simulator lacks. For io_uring, until the system has shown that
   // it does without; for an option of sockets, until the next millisecond.
   bool may_need_more = false;
@@ -59,6 +59,9 @@ enum class Judgement : std::uint8_t {
   restarts,
   late_fault,
 };
+
+// Whether an end is one of those that, under `restarts`, must stop after the faults.
+bool is_error(Ending ending, const Circumstances& now);
 
 // No other code may excuse the end of a process.
 Judgement judge_end(const ProcessEnd& end, const Circumstances& now);

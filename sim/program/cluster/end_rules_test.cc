@@ -33,6 +33,8 @@ TEST_CASE("ends: the table") {
       {{.is_disturbed = true},                           "VVVVVVV", ".....VV", "......V",
                                                          ".lllllV"},
       {{.restarts = true, .is_overdue = true},           "xKKKVKV", ".....KV"},
+      {{.restarts = true, .is_overdue = true, .is_ok_exit = true},  "xxxxVKV", ".....KV"},
+      {{.restarts = true, .is_overdue = true, .is_ok_exit = false}, "KKKKVKV", ".....KV"},
       {{.restarts = true, .may_need_more = true},        "x???V?V", ".....xV"},
       {{.is_newcomer = true, .is_overdue = true},        "KKVVVVV", ".....VV"},
       {{.is_stopping = true, .may_need_more = true},     ".ss.V?V", ".....VV"},

@@ -174,20 +174,29 @@ void NodeLives::look() {
   }
 }
 
-// A server may end because nobody has asked it for a while.
-bool NodeLives::is_failed_server(NodeId node) const {
+// Without `ok_exits`, an exit with 0 is an error if the node used to serve on a socket, and has not
+// in this life. Existing system files rely on that guess: do not refine it, the key replaces it.
+bool NodeLives::is_ok_exit(NodeId node, const Exit& exit) const {
+  const RoleSettings& settings = run_.system.settings_of(node);
+  if (settings.ok_exits || exit.status != 0) return settings.is_ok_exit(exit.status);
+  // A server may end because nobody has asked it for a while.
   constexpr Duration kShortestIdleTimeout = milliseconds(100);
-  return run_.machines.has_given_up_serving(
+  return !run_.machines.has_given_up_serving(
       node, run_.world.now() >= run_.status.started_at(node) + kShortestIdleTimeout);
+}
+
+Circumstances NodeLives::circumstances_of(Party machine, const Exit& exit) const {
+  Circumstances now = run_.status.circumstances(machine);
+  now.may_need_more = now.may_need_more || run_.machines.has_just_refused_option(machine);
+  if (owner_of(exit) == Owner::node) now.is_ok_exit = is_ok_exit(NodeId(machine), exit);
+  return now;
 }
 
 Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput& output) {
   const ProcessEnd end = output.process_end(machine, exit);
   // The failure of a test has a check of its own.
   if (end.owner == Owner::test && end.ending != Ending::memory_fault) return Judgement::ordinary;
-  Circumstances now = run_.status.circumstances(machine);
-  now.may_need_more = now.may_need_more || run_.machines.has_just_refused_option(machine);
-  now.is_failed_server = end.owner == Owner::node && is_failed_server(NodeId(machine));
+  const Circumstances now = circumstances_of(machine, exit);
   const Judgement judgement = judge_end(end, now);
   if (judgement == Judgement::no_verdict)
     throw CannotRun(output.words_of(machine, exit) + run_.machines.caveat());
@@ -198,20 +207,23 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
                        " keeps ending, and has not stayed up within " +
                        std::to_string(run_.scenario.recover_within_ms) + " ms: " + crash.sentence;
     if (judgement == Judgement::keeps_ending && end.ending == Ending::success &&
-        now.is_failed_server)
+        is_error(end.ending, now) && !run_.system.settings_of(NodeId(machine)).ok_exits)
       crash.sentence += " (that is an error, as it used to serve on a socket and has not now)";
     if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
     run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash);
   } else if (judgement != Judgement::ordinary) {
     run_.count_excuse(judgement, output.summary_of(machine, exit),
                       judgement == Judgement::restarts && end.ending == Ending::failed_assertion);
-    if (end.ending != Ending::success) excused_errors_.insert(output.summary_of(machine, exit));
+    if (end.ending != Ending::success && is_error(end.ending, now))
+      excused_errors_.insert(output.summary_of(machine, exit));
   }
   return judgement;
 }
 
 void NodeLives::judge_exit(Party machine, Exit exit) {
-  if (owner_of(exit) == Owner::node && is(NodeId(machine), NodeState::up)) exit.uncover();
+  if (owner_of(exit) == Owner::node && is(NodeId(machine), NodeState::up) &&
+      !run_.system.settings_of(NodeId(machine)).ok_exits)
+    exit.uncover();
   const Judgement judgement = judge(machine, exit, run_.output);
   const NodeId node(machine);
   if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
@@ -271,7 +283,8 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
     run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
     return run_.machines.arm();
   }
-  const bool has_succeeded = exit.status == 0 && !is_failed_server(node);
+  const bool has_succeeded = !is_error(run_.output.process_end(node.value(), exit).ending,
+                                       circumstances_of(node.value(), exit));
   if (judgement == Judgement::restarts && !has_succeeded)
     life.failed_at = failed_at_ = run_.world.now();
   if (judgement == Judgement::restarts || judgement == Judgement::newcomer)

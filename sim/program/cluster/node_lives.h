@@ -48,7 +48,7 @@ class NodeLives {
   void judge_exit(Party machine, Exit exit);
   // The same without an effect on any life, as for the exits of the warm-up.
   Judgement judge(Party machine, const Exit& exit, const ObservedOutput& output);
-  // Whether its last life has ended with 0 under `restarts`.
+  // Whether its last life has ended normally under `restarts`.
   bool is_periodic_job(NodeId node) const { return all_[node].steadiness.is_job_since(Time()); }
   // Whether it has shown, after the faults that ended then, that it stays up or is a periodic job.
   bool is_steady(NodeId node, Time faults_over_at) const;
@@ -89,7 +89,8 @@ class NodeLives {
   void clear_for_next_life(NodeId node);
   void await_replacement(NodeId node);
   void enter(NodeId node, NodeState state, Duration lasts);
-  bool is_failed_server(NodeId node) const;
+  bool is_ok_exit(NodeId node, const Exit& exit) const;
+  Circumstances circumstances_of(Party machine, const Exit& exit) const;
   void end_life(NodeId node, Judgement judgement, const Exit& exit);
   void halt(NodeId node, const std::string& why);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/model/warning.h"
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/check/final_reads.h"
 #include "sim/program/cluster/client_machines.h"
@@ -152,7 +153,7 @@ void OwnChecks::tell_of_lost_failure(Party machine, CommandId command, const cha
   if (failure.empty()) return;
   const std::string sentence = std::string(command == kFinally ? "`finally`" : "`test`") +
                                " has printed a failure and then " + fate;
-  run_.observations[{Observation::Kind::caveat, sentence}] = 1;
+  warn(run_.observations, reports::WarningName::printed_failure, sentence);
   run_.remark(sentence + ": " + failure);
 }
 

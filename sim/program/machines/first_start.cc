@@ -133,7 +133,9 @@ Time FirstStart::end_of_wait(const Stage& stage, Time began_at) const {
 void FirstStart::end_try(Stage& stage, const Exit& exit) {
   Step& step = stage.steps.front();
   // A periodic job that has done its work has shown what `ready` was to show.
-  if (exit.status == 0 && (!exit.command.is_of_node() || step.key == kReadyKey)) {
+  if (exit.command.is_of_node()
+          ? step.key == kReadyKey && system_.settings_of(NodeId(step.node)).is_ok_exit(exit.status)
+          : exit.status == 0) {
     call_site->set_obstacle("");
     return stage.steps.pop_front();
   }
@@ -174,8 +176,9 @@ void FirstStart::pass_time(Time end) {
 
 void FirstStart::take_exit(Party node, Exit exit) {
   if (exit.command.is_of_node()) {
-    exit.uncover();
-    if (!system_.settings_of(NodeId(node)).restarts) {
+    const RoleSettings& settings = system_.settings_of(NodeId(node));
+    if (!settings.ok_exits) exit.uncover();
+    if (!settings.restarts) {
       const bool is_in_init =
           !stages_.empty() && !system_.has_roles && !system_.nodes[node - 1].ready;
       complain(node, (is_in_init ? "during `init`, " : "in the warm-up, ") +
@@ -184,7 +187,7 @@ void FirstStart::take_exit(Party node, Exit exit) {
     }
     Node& own = nodes_[node];
     reported_.exits.push_back({node, exit, own.output});
-    if (exit.status != 0) reported_.failed_after[node] = now() - own.started_at;
+    if (!settings.is_ok_exit(exit.status)) reported_.failed_after[node] = now() - own.started_at;
     std::erase(reported_.leaders, NodeId(node));
     kill(node);
     own.restarts_at = now() + milliseconds(system_.failover_ms / 2 << std::min(own.restarts++, 2));

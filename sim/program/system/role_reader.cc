@@ -95,6 +95,8 @@ class RoleReader {
     role.founders = first_nodes(static_cast<std::uint32_t>(founders)) << before;
     RoleSettings& settings = system_.role_settings[role.name];
     read(role, "restarts", settings.restarts);
+    if (settings.restarts && key_of_role(file_, role, "ok_exits"))
+      read(role, "ok_exits", settings.ok_exits.emplace());
     read(role, "agree_exactly", settings.agrees_exactly);
     if (const Given drills = key_of_role(file_, role, "drills")) read_drills(drills, settings);
     read(role, "rejoins", role.offers.rejoins);
@@ -130,7 +132,8 @@ class RoleReader {
   // Its work is done before the faults begin.
   void make_one_time_job(Role& role, RoleSettings& settings) const {
     const Given own = file_["roles"][role.name];
-    for (const char* const key : {"restarts", "ready", "agree", "actions", "upgrade", "drills"})
+    for (const char* const key :
+         {"restarts", "ok_exits", "ready", "agree", "actions", "upgrade", "drills"})
       if (own[key]) own[key].at.complain(R"(a role that is "once" can't have this)");
     if (count_of(role.nodes) > 1) own["once"].at.complain(R"(this needs "nodes": 1)");
     const Words faults = faults_to_leave_out();

@@ -1,5 +1,7 @@
 #include "sim/program/system/system.h"
 
+#include <sys/wait.h>
+
 #include <algorithm>
 #include <array>
 #include <ctime>
@@ -8,6 +10,7 @@
 #include <sstream>
 
 #include "core/base/bad_input.h"
+#include "reports/model/warning.h"
 #include "sim/harness/scenario/scenario_keys.h"
 #include "sim/harness/workload/jobs.h"
 #include "sim/linux/host/host_files.h"
@@ -74,6 +77,7 @@ class SystemReader {
     if (system_.promises.contains("every_node_serves")) require_each_node_can_be_asked();
     if (!system_.has_client()) refuse_what_needs_a_client();
     read_date();
+    read_allowed_warnings();
     leave_out(file_["without"].texts(), at_.key("without"), system_.offers);
     check_settings();
     system_.shares_localhost =
@@ -87,6 +91,7 @@ class SystemReader {
     system_.warnings.merge(placeholders_.near_misses);
     for (const fs::path& program : placeholders_.programs) add_folders_of(program, system_.folders);
     check_for_idle_keys();
+    check_ok_exits();
     return system_;
   }
 
@@ -170,6 +175,28 @@ class SystemReader {
                            : system_.sizes.max < 3))
       system_.warnings.insert(
           "`survives_damage` has no effect: only three or more nodes have a minority");
+  }
+
+  // At the top of the file, the key is for those roles that restart.
+  void check_ok_exits() const {
+    const auto check = [](const Given& key, bool restarts) {
+      if (key && !restarts) key.at.complain(R"(this needs "restarts": true)");
+    };
+    bool any_restarts = false;
+    for (const auto& [name, settings] : system_.role_settings) {
+      check(file_["roles"][name]["ok_exits"], settings.restarts);
+      any_restarts = any_restarts || settings.restarts;
+    }
+    check(file_["ok_exits"], any_restarts);
+  }
+
+  void read_allowed_warnings() {
+    const Words known(std::begin(reports::kWarningNames), std::end(reports::kWarningNames));
+    system_.allowed_warnings = file_["allow"].texts();
+    for (const std::string& name : system_.allowed_warnings)
+      if (std::ranges::count(known, name) == 0)
+        at_.key("allow").complain("there is no warning " + in_quotes(name) +
+                                  did_you_mean_one_of(name, known));
   }
 
   // Without Placeholders::completed().
@@ -661,6 +688,11 @@ System read_system(const JsonValue& file, const std::string& name, const std::st
 std::string System::own_name_of(Party machine) const {
   const bool has_own = !is_client(machine) && !nodes[machine - 1].host_name.empty();
   return has_own ? nodes[machine - 1].host_name : name_of(machine);
+}
+
+bool RoleSettings::is_ok_exit(int status) const {
+  if (!ok_exits) return status == 0;
+  return WIFEXITED(status) && std::ranges::count(*ok_exits, WEXITSTATUS(status)) > 0;
 }
 
 TextsByName System::files_of(Party machine) const {

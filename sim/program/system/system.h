@@ -37,10 +37,14 @@ inline constexpr std::array kSystemPromises{"survives_minority", "serves_without
 struct RoleSettings {
   std::string leader;  // a POSIX extended regular expression
   bool restarts = false;
+  std::optional<std::vector<std::int64_t>> ok_exits;
   bool agrees_exactly = false;
   bool is_once = false;  // its `run` is in Node::init, and its machine then idles
   NodeSet after = 0;     // these nodes are ready before its first start
   std::set<DrillKind> drills{kDrillKinds.begin(), kDrillKinds.end()};
+
+  // Whether that status, as wait() gives it, is an exit with one of `ok_exits`, by default with 0.
+  bool is_ok_exit(int status) const;
 };
 
 // A value that reports leave out.
@@ -115,6 +119,7 @@ struct System {
   std::int64_t max_value_bytes = 0;  // 0: it is tried out
   std::int64_t memory_mib = 2048;    // of each machine
   std::int64_t max_calls = kMostEvents;
+  std::int64_t max_busy_ms = 20'000;
   std::int64_t failover_ms = 300;
   std::int64_t recover_within_ms = 0;  // 0: each scenario has its own
   std::int64_t warm_up_ms = 0;
@@ -128,6 +133,7 @@ struct System {
   bool serves_without_minority = false;
   bool survives_damage = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
+  std::vector<std::string> allowed_warnings;
   Offers offers;  // by the `without` at the top, which decides the faults of clients
 
   bool starts_early = false;  // before time 0: it has roles, an image, a warm-up, `init` or `ready`

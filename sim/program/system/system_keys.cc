@@ -65,7 +65,7 @@ Fields<System> keys_of_nodes() {
       described("ready", a_text(),
                 {"A health check. After `init` it is retried on each node until it exits with 0, "
                  "with the same time limit as `init`. Only then do clients and faults begin. "
-                 "After the faults it [must succeed again](#after-the-faults).",
+                 "After the faults it [must succeed again](verdicts.md).",
                  kOfNode}),
       described(
           "env", map_of(a_text()),
@@ -74,9 +74,13 @@ Fields<System> keys_of_nodes() {
                 "[Settings that the seeds draw](#settings-that-vary): for each name a list of "
                 "values, one of which replaces `{name}`."),
       of_role("restarts", &RoleSettings::restarts, a_flag(),
-              {"`true`: a node that [exits or aborts](#how-a-process-may-end) is started again, as "
+              {"`true`: a node that [exits or aborts](verdicts.md) is started again, as "
                "by a supervisor. Otherwise its end violates `always_alive`.",
                kOfRole}),
+      described("ok_exits", list(whole(0, 255), 0, kUnlimited),
+                {"With `restarts`: the [exit codes that are normal](verdicts.md#the-keys), such as "
+                 "`[0, 124]`. All other ends must stop after the faults.",
+                 kOfRole}),
       of_role("leader", &RoleSettings::leader, a_text(),
               {"A POSIX extended regular expression for the line that a node prints when it "
                "becomes leader. Without it, the node that last confirmed a write counts as the "
@@ -93,12 +97,22 @@ Fields<System> keys_of_nodes() {
             "How long the nodes run after `init` before clients and faults begin. This warm-up is "
             "the same for every seed, and the disks are synced at its end."),
       field("date", &System::date, a_text(),
-            "The day on which the machines start. Certificates must be valid on it."),
+            "The day on which the machines start. Certificates must be valid on it.")};
+}
+
+Fields<System> keys_of_limits() {
+  return {
       field("memory_mib", &System::memory_mib, whole(16, 1 << 20),
             "The memory limit of each node and each client. Only pages that were touched count."),
       field("max_calls", &System::max_calls, whole(1000, 1'000'000'000'000),
             "The [limit](limits.md#runs-without-a-verdict) on the system calls of one run, for all "
-            "programs together. The warm-up has the same limit, and is counted separately.")};
+            "programs together. The warm-up has the same limit, and is counted separately."),
+      field("max_busy_ms", &System::max_busy_ms, whole(100, 86'400'000),
+            "The [limit](limits.md#runs-without-a-verdict) on the real processor time for which a "
+            "thread may compute without waiting. A machine may use ten times as much in one run."),
+      described("allow", some_texts(),
+                "The [warnings](warnings.md) of a sweep that you accept, as with `--allow`: one "
+                "name, or a list.")};
 }
 
 Fields<System> keys_of_machines() {
@@ -235,8 +249,8 @@ Fields<System> keys_of_roles() {
 // Those of the table that have one of these bits.
 std::vector<KeyShape> keys_within(Scope scope) {
   std::vector<KeyShape> keys;
-  for (const Fields<System>& part :
-       {keys_of_nodes(), keys_of_machines(), keys_of_clients(), keys_of_faults(), keys_of_roles()})
+  for (const Fields<System>& part : {keys_of_nodes(), keys_of_limits(), keys_of_machines(),
+                                     keys_of_clients(), keys_of_faults(), keys_of_roles()})
     for (const AnyField& one : part.fields)
       if ((one.key.use.scope & scope) != 0) keys.push_back(one.key);
   return keys;
@@ -265,8 +279,8 @@ Shape object_with_all_nodes(std::vector<KeyShape> keys) {
 const Fields<System>& system_keys() {
   static const Fields<System> table = [] {
     Fields<System> all;
-    for (const Fields<System>& part : {keys_of_nodes(), keys_of_machines(), keys_of_clients(),
-                                       keys_of_faults(), keys_of_roles()})
+    for (const Fields<System>& part : {keys_of_nodes(), keys_of_limits(), keys_of_machines(),
+                                       keys_of_clients(), keys_of_faults(), keys_of_roles()})
       all.fields.insert(all.fields.end(), part.fields.begin(), part.fields.end());
     all.add(
         described("roles", map_of(role_shape()), "[Different kinds of nodes](roles.md), by name."));
