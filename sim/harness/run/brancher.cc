@@ -57,6 +57,7 @@ void Brancher::begin(const RunOrder& order, const RunOptions& options) {
   seed_ = order.seed;
   prefix_us_ = 0;
   runner_.emplace(kind_).begin(scenario_, seed_, options);
+  call_site->set_obstacle("");
   if (std::exchange(is_warm_, true)) return;
   began_us_ = wall_us();
   cpu_before_us_ = cpu_us();

@@ -29,6 +29,16 @@ class Idleness {
   void has_waited(Time from, Time to) {
     polls_ -= std::min(polls_, (to - from).us());
     in_a_row_ = 0;
+    busy_us_ = 0;
+  }
+  // Adds real processor time, and returns the sum since the thread has last waited. A thread that
+  // makes calls often enough to earn naps begins a new sum now and then, as its run will end.
+  std::int64_t has_computed(std::int64_t us, std::uint64_t calls_of_kernel) {
+    if (busy_us_ == 0 || calls_of_kernel - busy_since_call_ > kFreeCalls) {
+      busy_us_ = 0;
+      busy_since_call_ = calls_of_kernel;
+    }
+    return busy_us_ += us;
   }
   void has_read_clock(std::int64_t times, Time from) {
     if (in_a_row_ == 0) since_ = from;
@@ -65,6 +75,8 @@ class Idleness {
   Time since_;               // the first of those
   std::int64_t pauses_ = 0;  // among those
   std::int64_t polls_ = 0;
+  std::int64_t busy_us_ = 0;
+  std::uint64_t busy_since_call_ = 0;
 };
 
 }  // namespace quorate::sim::program

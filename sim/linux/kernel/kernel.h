@@ -75,6 +75,7 @@ struct Machine {
   int last_pid = 0;
   int starts = 0;                      // of its node
   bool has_written = false;            // to its disk, since the set-up
+  bool has_data = false;               // it has written more than scratch files
   Serving serving = Serving::nothing;  // since the last start of its node
   Serving earlier_serving = Serving::nothing;
   std::optional<LastWrite> last_write;
@@ -97,6 +98,7 @@ struct Machine {
   Holding stall, preemption;
   std::optional<Computing> computing;  // nothing: it takes no time
   Time held_until;                     // the end of its last hold of a thread
+  std::int64_t computed_us = 0;        // real processor time in the code of its programs
   std::uint64_t draws = 0;
   std::uint64_t switches_drawn = 0;
 
@@ -123,6 +125,10 @@ struct MachineSettings {
   std::optional<Duration> longest_short_hold = {};  // if set, a longer hold is a long hold
   // A command that ends well and leaves a descendant has started a daemon, which takes its place.
   bool follows_daemons = true;
+  // The real processor time for which a thread may compute without waiting (scheduler/runaways.h),
+  // and what messages call that limit.
+  std::int64_t most_busy_ms = 120'000;
+  const char* busy_limit = "the simulator's limit";
   // Any process may raise its hard limit of open files this far. That stands in for the operator
   // or the container engine that would have raised it for a server.
   std::uint64_t most_open_files = 1 << 20;

@@ -25,13 +25,6 @@ void check_room_for_thread(const Machine& machine) {
                     " threads at once, which is the simulator's limit");
 }
 
-void throw_too_many_calls(const Kernel& kernel, const Machine& machine, const Thread& last) {
-  throw CannotRun("the programs make more than " + reports::grouped(kernel.calls - 1) +
-                  " system calls in " + (call_site->is_in_set_up ? "the warm-up" : "one run") +
-                  ", which is their limit (max_calls); the last is of " +
-                  machine.processes.at(last.pid).name + " on " + machine.name);
-}
-
 void check_memory(const Kernel& kernel, const Machine& machine) {
   std::vector<const Space*> spaces;
   for (const auto& [pid, process] : machine.processes)

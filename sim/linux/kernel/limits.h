@@ -12,8 +12,6 @@ namespace quorate::sim::program {
 void check_output_and_files(const Machine& machine);
 void check_room_for_thread(const Machine& machine);
 void check_memory(const Kernel& kernel, const Machine& machine);
-[[noreturn]] void throw_too_many_calls(const Kernel& kernel, const Machine& machine,
-                                       const Thread& last);
 
 // Space::run(), within the machine's memory, and at the cost of the process's program.
 inline Stop run_within_limit(const Kernel& kernel, const Machine& machine, const Process& process,

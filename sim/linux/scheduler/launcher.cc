@@ -18,6 +18,7 @@
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/kernel/limits.h"
 #include "sim/linux/kernel/trapped_instructions.h"
+#include "sim/linux/scheduler/runaways.h"
 #include "sim/linux/scheduler/scheduler.h"
 
 namespace quorate::sim::program {

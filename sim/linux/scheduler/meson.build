@@ -2,4 +2,4 @@
 scheduler_hot_sources = files('scheduler.cc')
 scheduler_sources = files(
   'breakpoints.cc', 'computing.cc', 'holds.cc', 'interpreter_lock.cc', 'launcher.cc',
-  'long_hold.cc', 'lookups.cc', 'meanwhile.cc', 'python_start.cc', 'runtimes.cc', 'snapshot.cc')
+  'long_hold.cc', 'lookups.cc', 'meanwhile.cc', 'python_start.cc', 'runaways.cc', 'runtimes.cc', 'snapshot.cc')

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cstring>
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/calls/timers.h"
 #include "sim/linux/kernel/limits.h"
@@ -16,6 +15,7 @@
 #include "sim/linux/scheduler/holds.h"
 #include "sim/linux/scheduler/interpreter_lock.h"
 #include "sim/linux/scheduler/meanwhile.h"
+#include "sim/linux/scheduler/runaways.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim::program {
@@ -37,16 +37,6 @@ constexpr std::uint64_t kSwitchesPerPriority = 32;  // on average, until a threa
 // Each counting loop that is found makes the run begin again, so their number is limited.
 constexpr std::size_t kMostCountingLoops = 8;
 constexpr std::uint64_t kMostCountedPasses = 50'000;  // then the loop is taken to be endless
-
-// FILE+OFFSET, which addr2line takes if code is at the same offset in the file as in memory.
-std::string place_of(const FileSystem& disk, const Process& process, const Thread& thread) {
-  const Address rip = thread.registers.rip;
-  const auto region = process.space->region_at(rip);
-  const bool is_in_file = region != process.space->regions().end() && !region->second.path.empty();
-  if (!is_in_file) return reports::hex_offset(rip);
-  return path_of_real(disk, region->second.path) + '+' +
-         reports::hex_offset(rip - region->first + region->second.offset);
-}
 
 bool is_nanosleep(const Thread& thread) {
   return thread.registers.rax == SYS_nanosleep || thread.registers.rax == SYS_clock_nanosleep;
@@ -243,9 +233,12 @@ class Turn {
       return computing ? computing->at_switch_point()
                        : (hold = holder.at_switch_point()).has_value();
     };
+    const std::int64_t computed_us = process.cost->own_code_us;
     Stop stop;
     do stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);
     while (stop.kind == Stop::Kind::switch_point && !ends_at_point());
+    if (process.cost->own_code_us != computed_us) [[unlikely]]
+      charge_processor_time(kernel_, machine_, thread, process.cost->own_code_us - computed_us);
     if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
       process.cost->clock_readings += read;
       thread.idleness.has_read_clock(read, now_);
@@ -414,12 +407,6 @@ class Turn {
 };
 
 }  // namespace
-
-void throw_spins(const Machine& machine, const Process& process, const Thread& thread) {
-  throw CannotRun(process.name + " on " + machine.name + " loops or computes for more than " +
-                  std::to_string(kSpinSeconds) + " seconds without a system call, at " +
-                  place_of(machine.disk, process, thread) + ", which is the simulator's limit");
-}
 
 Party step(Kernel& kernel) {
   Agenda& agenda = kernel.agenda;

@@ -21,7 +21,4 @@ struct CountingLoop {
 // and CountingLoop.
 Party step(Kernel& kernel);
 
-// The CannotRun for a thread that makes no more calls, and that no other thread will stop.
-[[noreturn]] void throw_spins(const Machine& machine, const Process& process, const Thread& thread);
-
 }  // namespace quorate::sim::program

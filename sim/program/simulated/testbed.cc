@@ -132,6 +132,7 @@ Kernel Testbed::make_warm_kernel() {
       kernel.counting_loops = loops;
       set_up(kernel);
       kernel.calls = kernel.installed_bytes_read = kernel.counted_passes = 0;
+      for (auto& [party, machine] : kernel.machines) machine.computed_us = 0;
       return kernel;
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;
@@ -145,6 +146,8 @@ void Testbed::set_up(Kernel& kernel) {
   kernel.mechanics = mechanics_;
   kernel.settings = {system.date_seconds, static_cast<std::uint64_t>(system.memory_mib) << 20,
                      system.max_calls};
+  kernel.settings.most_busy_ms = system.max_busy_ms;
+  kernel.settings.busy_limit = "its limit (max_busy_ms)";
   kernel.network.nodes = count;
   kernel.network.roles = system.roles;
   kernel.network.shares_localhost = system.shares_localhost;
@@ -158,7 +161,7 @@ void Testbed::set_up(Kernel& kernel) {
       kernel.kill_all(machine);
     }
     kernel.network.free_ports(node);
-    machine.has_written = false;
+    machine.has_written = machine.has_data = false;
     (blank_disks_[node] = machine.disk).sync_all(kernel.now());
   }
   if (system.starts_early) {

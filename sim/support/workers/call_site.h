@@ -26,7 +26,7 @@ struct CallSite {
   std::uint64_t slices = 0;       // the times that a thread of a program has run
   std::uint64_t message_bytes = 0;
   char message[kMostMessage] = {};   // the beginning of the message or request
-  char obstacle[kMostMessage] = {};  // what holds up the set-up, for the progress line
+  char obstacle[kMostMessage] = {};  // what holds up the run, for the progress line
 
   void set_obstacle(std::string_view words) {
     obstacle[words.copy(obstacle, kMostMessage - 1)] = 0;
