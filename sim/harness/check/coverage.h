@@ -21,7 +21,8 @@ using reports::Observations;
 enum class DrillFate : std::uint8_t {
   pending,  // or the run has none
   struck,
-  no_data,  // its machines have written nothing that they could lose
+  struck_scratch,  // a loss of data, on machines that had written only scratch files
+  no_data,         // its machines have written nothing that they could lose
 };
 
 struct Coverage {

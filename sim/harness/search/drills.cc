@@ -18,6 +18,7 @@ struct DrillFinding {
   DrillOutcome outcome;
   std::string detail = {};
   bool is_new_bug = false;  // which the sweep has missed
+  bool is_known_failure = false;
 };
 
 DrillFinding finding_of(const PlannedDrill& drill, const Scenario& scenario, const RunResult& run,
@@ -29,7 +30,7 @@ DrillFinding finding_of(const PlannedDrill& drill, const Scenario& scenario, con
                                kLongestQuote)};
   const std::optional<Violated> fresh =
       run.violated() ? known.first_new(*run.violated(), scenario) : std::nullopt;
-  if (run.coverage.drill != DrillFate::struck) {
+  if (run.coverage.drill == DrillFate::pending || run.coverage.drill == DrillFate::no_data) {
     if (fresh)
       return {DrillOutcome::not_made,
               "its run fails even without it: " + reading::shown(fresh->sentence, kLongestQuote),
@@ -37,26 +38,30 @@ DrillFinding finding_of(const PlannedDrill& drill, const Scenario& scenario, con
     if (run.coverage.drill == DrillFate::no_data) return {DrillOutcome::no_data};
     return {DrillOutcome::not_made, "a known failure ends its run too early"};
   }
-  if (!fresh)
-    return {DrillOutcome::unnoticed,
-            run.has_ended_by_failure()
-                ? "it shows only as a known failure of " + run.violated()->check
-                : drill.report.detail};
-  const auto own = drill.own_checks.find(fresh->check);
-  if (own == drill.own_checks.end()) return {DrillOutcome::noticed, fresh->check};
-  if (drill.report.promise.empty()) return {DrillOutcome::noticed, own->second};
+  if (!fresh && !run.has_ended_by_failure()) {
+    // Scratch files are wiped all the same, since Kafka and ZooKeeper keep their data in /tmp.
+    if (run.coverage.drill == DrillFate::struck_scratch && !drill.report.is_needed)
+      return {DrillOutcome::no_data};
+    return {DrillOutcome::unnoticed, drill.report.detail};
+  }
+  const std::string& check = fresh ? fresh->check : run.violated()->check;
+  const auto own = drill.own_checks.find(check);
+  if (own == drill.own_checks.end() || drill.report.promise.empty())
+    return {.outcome = DrillOutcome::noticed,
+            .detail = own == drill.own_checks.end() ? check : own->second,
+            .is_known_failure = !fresh};
   return {DrillOutcome::unnoticed, "only " + own->second + " fails, and no request of the client"};
 }
 
 // Which of the findings of several seeds is reported.
-int weight_of(DrillOutcome outcome) {
+int weight_of(DrillOutcome outcome, bool is_known_failure) {
   switch (outcome) {
     case DrillOutcome::no_data: return 0;
     case DrillOutcome::not_made: return 1;
     case DrillOutcome::unnoticed: return 2;
     case DrillOutcome::noticed: break;
   }
-  return 3;
+  return is_known_failure ? 3 : 4;
 }
 
 }  // namespace
@@ -92,14 +97,17 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailure
         return true;
       }
       if (++drill.runs == 1 || found.is_new_bug ||
-          weight_of(found.outcome) > weight_of(drill.outcome)) {
+          weight_of(found.outcome, found.is_known_failure) >
+              weight_of(drill.outcome, drill.is_known_failure)) {
         drill.outcome = found.outcome;
+        drill.is_known_failure = found.is_known_failure;
         drill.detail = found.detail;
         drill.repro = kind.repro(made.scenario.file, made.seed);
       }
       drill.is_needed = drill.is_needed || found.is_new_bug;
       // A run without a verdict may have taken minutes, and the next would too.
-      if (drill.is_missed() && !found.is_new_bug && !run.is_given_up()) open.push_back(round[i]);
+      if ((drill.is_missed() || drill.is_known_failure) && !found.is_new_bug && !run.is_given_up())
+        open.push_back(round[i]);
       return true;
     });
     for (const std::size_t one : impatient) {

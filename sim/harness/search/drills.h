@@ -9,8 +9,8 @@
 
 namespace quorate::sim {
 
-// Each drill is an ordinary run of its scenario, with a few seeds until a check notices it. Only a
-// failure that is not `known` does. The result is void if the jobs are interrupted.
+// Each drill is an ordinary run of its scenario, with a few seeds until a check notices it. A
+// `known` failure counts if no seed shows another. The result is void if the jobs are interrupted.
 std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailures& known,
                                         const Jobs& jobs);
 

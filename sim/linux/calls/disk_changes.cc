@@ -94,7 +94,7 @@ void name_changed(Call& call, const Found& place, InodeId file, std::uint32_t ev
   // A name can be data, too.
   const std::uint32_t mode = call.disk.at(file).mode;
   if (!call.disk.at(place.directory.inode).is_in_memory && !S_ISSOCK(mode) && !S_ISFIFO(mode))
-    call.machine.has_written = true;
+    note_write(call.machine, file);
   call.kernel.agenda.now = call.now() + call.kernel.hooks().name_time();
   touch(call, place.directory.inode);
   notify(call.kernel, call.machine, place.directory.inode,
@@ -109,11 +109,22 @@ void has_lost_name(Call& call, InodeId file) {
 void bytes_changed(Call& call, InodeId file) {
   touch(call, file);
   notify_of_file(call.kernel, call.machine, file, IN_MODIFY);
-  if (!call.disk.at(file).is_in_memory) call.machine.has_written = true;
+  if (!call.disk.at(file).is_in_memory) note_write(call.machine, file);
   call.did(Moment::append);
 }
 
 }  // namespace
+
+// Runtimes and start scripts write scratch files even for a program that keeps no data: the JVM
+// has /tmp/hsperfdata_USER, and Python its bytecode.
+void note_write(Machine& machine, InodeId file) {
+  machine.has_written = true;
+  if (machine.has_data) return;
+  const std::string path = machine.disk.path_of(file);
+  const bool is_scratch = path.starts_with("/tmp/") || path.starts_with("/var/tmp/") ||
+                          path.ends_with(".pid") || path.find("/__pycache__") != path.npos;
+  machine.has_data = !is_scratch;
+}
 
 void touch(Call& call, InodeId file) {
   call.disk.edit(file).modified_ns =

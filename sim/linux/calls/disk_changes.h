@@ -21,6 +21,8 @@ void resize_on_disk(Call& call, InodeId file, std::uint64_t size);
 void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end);
 // With `frees`, the whole pages of that range become a hole.
 void zero_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end, bool frees);
+// Updates Machine::has_written and Machine::has_data for a change of that file.
+void note_write(Machine& machine, InodeId file);
 // Sets its time to that of the wall clock.
 void touch(Call& call, InodeId file);
 

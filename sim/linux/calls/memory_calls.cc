@@ -83,7 +83,7 @@ long sys_mmap(Call& call, Address wish, std::uint64_t length, int protection, in
     // Stores into such a mapping are no calls, so the right to make them counts as a write.
     if (is_shared && (protection & PROT_WRITE) != 0 && file.inode != 0 &&
         !call.disk.at(file.inode).is_in_memory)
-      call.machine.has_written = true;
+      note_write(call.machine, file.inode);
     if (is_shared && file.inode != 0)
       call.disk.edit(file.inode).mapped_by = call.file(descriptor).number;
   }

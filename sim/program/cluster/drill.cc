@@ -31,12 +31,19 @@ Drill::Drill(const ProgramRun& run, NodeLives& lives)
       microseconds(run.world.choice().in(Range{0, failover_.us()}, Purpose::program_test, 2, 0));
 }
 
-bool Drill::has_data() const {
+bool Drill::has_written() const {
   for (const NodeId node : EachOf{nodes_})
     if (run_.status.role(node).offers.has_fault(FaultKind::crash) &&
         run_.machines.has_written(node))
       return true;
   return false;
+}
+
+DrillFate Drill::fate() const {
+  if (fate_ != DrillFate::struck || kind_ != DrillKind::data_loss) return fate_;
+  for (const NodeId node : EachOf{nodes_})
+    if (run_.machines.has_data(node)) return fate_;
+  return DrillFate::struck_scratch;
 }
 
 // The system must have worked before, or a test would only find it down from the start.
@@ -52,7 +59,7 @@ bool Drill::is_due(bool has_node_answered) const {
 }
 
 void Drill::look(bool has_node_answered) {
-  if (is_pending() && is_due(has_node_answered) && (kind_ == DrillKind::cut_off || has_data()))
+  if (is_pending() && is_due(has_node_answered) && (kind_ == DrillKind::cut_off || has_written()))
     strike();
   if (is_pending() && !has_node_answered)
     copies_work_until_ = std::max(
@@ -62,7 +69,7 @@ void Drill::look(bool has_node_answered) {
 
 void Drill::strike_at_last() {
   if (!is_pending()) return;
-  if (kind_ == DrillKind::data_loss && !has_data())
+  if (kind_ == DrillKind::data_loss && !has_written())
     fate_ = DrillFate::no_data;
   else
     strike();

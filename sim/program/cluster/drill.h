@@ -23,12 +23,12 @@ class Drill {
   bool has_cut_off() const { return kind_ == DrillKind::cut_off && fate_ == DrillFate::struck; }
   // 0 if it has not.
   Time struck_at() const { return struck_at_; }
-  DrillFate fate() const { return fate_; }
+  DrillFate fate() const;
 
  private:
   bool is_pending() const { return kind_ && fate_ == DrillFate::pending; }
   bool is_due(bool has_node_answered) const;
-  bool has_data() const;
+  bool has_written() const;
   void strike();
 
   const ProgramRun run_;

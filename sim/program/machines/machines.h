@@ -163,6 +163,8 @@ class Machines {
 
   // Whether the node's programs have changed its disk since the set-up.
   virtual bool has_written(NodeId node) const = 0;
+  // Whether the node has written more than scratch files.
+  virtual bool has_data(NodeId node) const { return has_written(node); }
   // Whether the node listened on a socket before its last start, but has not since. Unless it
   // `has_waited` for a connection, the same goes for accepting one. False if unknown.
   virtual bool has_given_up_serving(NodeId /*node*/, bool /*has_waited*/) const { return false; }

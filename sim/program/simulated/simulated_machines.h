@@ -35,6 +35,7 @@ class SimulatedMachines final : public Machines {
   bool is_trying_network(Party machine) override;
 
   bool has_written(NodeId node) const override { return at(node.value()).has_written; }
+  bool has_data(NodeId node) const override { return at(node.value()).has_data; }
   bool has_given_up_serving(NodeId node, bool has_waited) const override {
     const Machine& machine = at(node.value());
     return machine.serving < machine.earlier_serving &&
