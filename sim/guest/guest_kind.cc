@@ -24,7 +24,11 @@ bool is_rescaled(const Scenario& scenario) {
 
 GuestKind::GuestKind(Testing testing, std::string program,
                      std::optional<reports::SourceLine> source)
-    : NodeKind(std::move(program)), testing_(std::move(testing)), source_(std::move(source)) {
+    : NodeKind(std::move(program), {.source = std::move(source),
+                                    .any_majority_suffices = testing.any_majority_suffices,
+                                    .default_seeds = 5000,
+                                    .has_known_history = !testing.workload}),
+      testing_(std::move(testing)) {
   const workload::Entry& entry = workload::entry_named(testing_.workload_name);
   workload::check_promises(entry, {testing_.promises.begin(), testing_.promises.end()});
   const bool is_of_registers = &entry == &workload::catalogue().front();
@@ -96,8 +100,8 @@ std::unique_ptr<NodeKind> GuestKind::with_mistake(const std::string& name) const
   if (!mistake->switch_on) throw BadInput(named + " has no `switch_on`");
   Testing changed = testing_;
   mistake->switch_on(changed);
-  auto mistaken = std::make_unique<GuestKind>(std::move(changed), program(), source_);
-  mistaken->mistake_ = name;
+  auto mistaken = std::make_unique<GuestKind>(std::move(changed), program(), source());
+  mistaken->mutable_traits().mistake = name;
   mistaken->sound_ = this;
   return mistaken;
 }

@@ -16,31 +16,24 @@ class GuestKind final : public NodeKind {
   // `program`: as it was called. `source`: where it calls test_main(). Throws BadInput.
   GuestKind(Testing testing, std::string program, std::optional<reports::SourceLine> source = {});
 
-  std::optional<reports::SourceLine> source() const override { return source_; }
   std::unique_ptr<Cluster> make_cluster() const override;
-  bool any_majority_suffices() const override { return testing_.any_majority_suffices; }
   std::string describe(const Scenario& scenario, std::uint32_t nodes) const override;
   const ScenarioFormat& format() const override { return format_; }
   void fit(Scenario& scenario) const override;
   void pin(Scenario& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
   std::vector<NamedScenario> scenarios() const override;
-  std::uint64_t default_seeds() const override { return 5000; }
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
   std::span<const About> checks() const override { return checks_; }
-  bool has_known_history() const override { return !testing_.workload; }
 
   std::vector<KnownMistake> known_mistakes() const override;
   // This kind must outlive the result.
   std::unique_ptr<NodeKind> with_mistake(const std::string& name) const override;
-  std::string mistake() const override { return mistake_; }
   const NodeKind* without_mistake() const override { return sound_; }
 
  private:
   Testing testing_;
-  std::optional<reports::SourceLine> source_;
   std::vector<About> checks_;
-  std::string mistake_;
   const GuestKind* sound_ = nullptr;
   GuestFormat format_{testing_};
   mutable std::optional<Duration> failover_;  // once it is measured

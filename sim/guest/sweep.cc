@@ -57,8 +57,11 @@ std::string sweep_all(const sim::NodeKind& kind, const Sweep& wanted) {
   options.plan = {wanted.first, wanted.first + (wanted.seeds - 1)};
   options.jobs = {wanted.jobs > 0 ? static_cast<int>(wanted.jobs) : cli::default_jobs(),
                   &cli::interrupted()};
-  const reports::SweepResult result =
-      sim::sweep(kind, cli::UnderTest(kind, names, "").scenarios, options);
+  const reports::SweepResult result = sim::sweep(
+      kind,
+      sim::start_sweep(kind, cli::UnderTest(kind, names, "").scenarios, names.empty(), options)
+          .scenarios,
+      options);
   for (const reports::SweptScenario& scenario : result.scenarios)
     if (scenario.first) return story_of(*scenario.first);
   const std::string unanswered = never_answered(result);

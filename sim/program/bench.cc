@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/harness/run/cannot_run.h"
+#include "sim/harness/run/prepared.h"
 #include "sim/harness/run/runner.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
@@ -91,7 +92,7 @@ reports::SystemBenchResult bench_system(const NodeKind& kind,
   const RunResult first = run_one(kind, swarms.front(), 0, {.checks_repeats = false});
   result.set_up_seconds = ratio(first.warm_up_us + first.cpu_us, 1'000'000);
   tell("set-up, warm-up and a first run: " + reports::grouped(result.set_up_seconds, 1) + " s");
-  kind.try_out();
+  kind.prepare({});
   for (Scenario& swarm : swarms) kind.fit(swarm);
 
   std::int64_t spent_us = 0, virtual_us = 0;

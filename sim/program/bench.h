@@ -20,7 +20,7 @@ WriteCost cost_of_write(const System& system, std::int64_t writes);
 
 // Runs the default swarms in turn: in whole rounds for five processor seconds, but for at most a
 // minute. `tell` gets a line for each run of the first round. Requires a ProgramKind. Throws as
-// NodeKind::try_out() does, and CannotRun if a run has no verdict.
+// NodeKind::prepare() does, and CannotRun if a run has no verdict.
 reports::SystemBenchResult bench_system(const NodeKind& kind,
                                         const std::function<void(const std::string&)>& tell);
 

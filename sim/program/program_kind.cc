@@ -1,5 +1,6 @@
 #include "sim/program/program_kind.h"
 
+#include "reports/model/warning.h"
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/fault/site_faults.h"
 #include "sim/harness/run/cannot_run.h"
@@ -12,8 +13,21 @@
 #include "sim/program/system/program_format.h"
 #include "sim/program/system/scaled_swarms.h"
 #include "sim/support/text/words.h"
+#include "sim/support/workers/packing.h"
 
 namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::string_view kWhyProgramsMayDiffer =
+    "Or a program executes CPUID or RDRAND in code that it generates, or that has neither symbols "
+    "nor unwind tables: there the real processor answers";
+
+bool draws_large_values(const Scenario& scenario) {
+  return std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0;
+}
+
+}  // namespace
 
 struct ProgramKind::Size {
   Size(System of, Mechanics mechanics) : system(std::move(of)), testbed(system, mechanics) {}
@@ -23,7 +37,8 @@ struct ProgramKind::Size {
 };
 
 ProgramKind::ProgramKind(std::string program)
-    : NodeKind(std::move(program), {.code = KindTraits::Code::loaded}),
+    : NodeKind(std::move(program),
+               {.code = KindTraits::Code::loaded, .why_runs_may_differ = kWhyProgramsMayDiffer}),
       format_(std::make_unique<ProgramFormat>(system_, options_.warn)) {}
 ProgramKind::~ProgramKind() = default;
 
@@ -31,6 +46,8 @@ void ProgramKind::load(System system, ProgramOptions options) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   system_ = std::move(system);
   options_ = std::move(options);
+  if (!options_.file.empty()) mutable_traits().source = reports::SourceLine{options_.file, 1};
+  mutable_traits().any_majority_suffices = system_.survives_minority || system_.may_lose_nodes();
   installed_files_ = InstalledFile::share();
   for (const std::string& warning : std::exchange(system_.warnings, {})) options_.warn(warning);
   format_ = std::make_unique<ProgramFormat>(system_, options_.warn);
@@ -73,9 +90,23 @@ void ProgramKind::plan_drills() {
   for (auto& [scenario, report, patient] : drill_scenarios(system_, scenarios_.front())) {
     report.detail = unnoticed;
     drills_.push_back({scenario.name, report, own_checks, patient ? patient->name : ""});
+    if (report.kind == DrillKind::cut_off && !report.role.empty())
+      drills_.back().warnings_if_unnoticed =
+          warnings_if_unobserved(*std::ranges::find(system_.roles, report.role, &Role::name));
     scenarios_.push_back(std::move(scenario));
     if (patient) scenarios_.push_back(std::move(*patient));
   }
+}
+
+// For a role on which no request and no test depends.
+reports::Observations ProgramKind::warnings_if_unobserved(const Role& role) const {
+  const System::Node& node = system_.nodes[first_of(role.nodes).value() - 1];
+  reports::Observations warnings;
+  if (!node.ready && !node.agree && !(role.is_asked && system_.has_client()) &&
+      !system_.role_settings.at(role.name).is_once)
+    warn(warnings, reports::WarningName::unobserved_role,
+         "nothing checks that " + role.name + " works after a fault; give it a `ready` command");
+  return warnings;
 }
 
 const ScenarioFormat& ProgramKind::format() const { return *format_; }
@@ -95,56 +126,110 @@ std::vector<Scenario> ProgramKind::with_each_choice(const Scenario& scenario) co
   return all;
 }
 
-void ProgramKind::try_out() const {
-  for (const Scenario& scenario : with_each_choice(calm()))
+// ---- preparation
+
+Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
+  const Scenario without_faults = calm();
+  for (const Scenario& scenario : with_each_choice(without_faults))
     make_trial_run(*this, system_, scenario);
+  Prepared prepared{.drills = drills_, .allowed_warnings = system_.allowed_warnings};
+  for (const Role& role : system_.roles)
+    if (system_.roles.size() > 1 &&
+        !system_.role_settings.at(role.name).drills.contains(DrillKind::cut_off))
+      prepared.warnings.merge(warnings_if_unobserved(role));
+  if (std::ranges::none_of(scenarios, aims_at_sites) &&
+      std::ranges::none_of(scenarios, draws_large_values) &&
+      std::ranges::count(scenarios, without_faults.file, &Scenario::file) == 0)
+    return prepared;
+  const ValueSizes& sizes = find_value_sizes();
+  prepared.tours = plan_tours();
+  if (sizes.crashing) prepared.further_defaults.push_back(without_faults.file);
+  if (sizes.mangled)
+    warn(prepared.warnings, reports::WarningName::long_values,
+         "values of " + reports::counted(*sizes.mangled, "byte") +
+             " get wrong answers even without faults (see max_value_bytes)");
+  return prepared;
 }
 
-const LearnedSites& ProgramKind::learned_sites() const {
-  if (learned_sites_) return *learned_sites_;
-  const Swarm& swarm = *std::ranges::find(scenarios_, kTourOfSites, &Swarm::name);
-  Scenario tour = read_scenario(format(), swarm.text, swarm.name);
-  fit(tour);
-  return learned_sites_.emplace(learn_sites(*this, with_each_choice(tour)));
+// The tours take the combinations of the settings in turn.
+TourPlan ProgramKind::plan_tours() const {
+  const Swarm& swarm = *std::ranges::find(scenarios_, "tour", &Swarm::name);
+  const std::vector<TextsByName> all = combinations_of(system_.choices);
+  TourPlan plan{.scenario = read_scenario(format(), swarm.text, swarm.name),
+                .least_runs = all.size()};
+  fit(plan.scenario);
+  for (std::uint64_t seed = 0; plan.seeds.size() < std::max(all.size(), TourPlan::kUsualRuns);
+       ++seed)
+    if (chosen_in(system_.choices, plan.scenario, seed + plan.scenario.salt) ==
+        all[plan.seeds.size() % all.size()])
+      plan.seeds.push_back(seed);
+  return plan;
 }
 
-const ValueSizes& ProgramKind::value_sizes() const {
-  const bool are_open =
-      system_.max_value_bytes == 0 && system_.has_registers() && system_.has_client();
+std::vector<std::string> ProgramKind::learn(const Tours& tours) const {
+  sites_ = tours.sites();
+  if (tours.is_complete() && tours.have_verdicts()) cache_of_sites().store(packed(*sites_));
+  const NodeSet exposed = exposed_to(system_.roles, FaultKind::kill_process);
+  for (const Site& site : *sites_)
+    if (site.suits(FaultKind::kill_process) && (site.nodes & exposed) != 0)
+      return {"lost_processes"};
+  return {};
+}
+
+PreflightCache ProgramKind::cache(const std::string& question) const {
+  return {system_, options_.id, question + packed(known_assertions())};
+}
+
+PreflightCache ProgramKind::cache_of_sites() const {
+  return cache("sites, with values up to " + std::to_string(find_value_sizes().longest));
+}
+
+const std::vector<Site>& ProgramKind::find_sites() const {
+  if (sites_) return *sites_;
+  if (const std::optional<std::string> stored = cache_of_sites().load())
+    return sites_.emplace(unpacked<std::vector<Site>>(*stored));
+  const TourPlan plan = plan_tours();
+  Tours tours(plan);
+  const auto order = [&tours](std::size_t nth) { return tours.order(nth, /*is_reported=*/false); };
+  try {
+    run_all(*this, plan.seeds.size(), order, {}, [&tours](std::size_t, const RunResult& run) {
+      tours.add(run);
+      return !tours.is_complete();
+    });
+  } catch (const CannotRun&) {
+    return sites_.emplace();  // the next run says why
+  }
+  learn(tours);
+  return *sites_;
+}
+
+const ValueSizes& ProgramKind::find_value_sizes() const {
   if (value_sizes_) return *value_sizes_;
   ValueSizes all{INT64_MAX};
-  for (const Scenario& scenario : are_open ? with_each_choice(calm()) : std::vector<Scenario>()) {
+  if (system_.max_value_bytes > 0 || !system_.has_registers() || !system_.has_client())
+    return value_sizes_.emplace(all);
+  const PreflightCache entry = cache("value sizes");
+  if (const std::optional<std::string> stored = entry.load())
+    return value_sizes_.emplace(unpacked<ValueSizes>(*stored));
+  for (const Scenario& scenario : with_each_choice(calm())) {
     const ValueSizes own = try_value_sizes(*this, scenario);
     all = {std::min(all.longest, own.longest), all.crashing ? all.crashing : own.crashing,
-           all.mangled ? all.mangled : own.mangled};
+           all.mangled ? all.mangled : own.mangled, all.have_verdicts && own.have_verdicts};
   }
+  if (all.have_verdicts) entry.store(packed(all));
   return value_sizes_.emplace(all);
-}
-
-std::vector<std::string> ProgramKind::caveats() const {
-  if (!value_sizes_ || !value_sizes_->mangled) return {};
-  return {"values of " + reports::counted(*value_sizes_->mangled, "byte") +
-          " get wrong answers even without faults (see max_value_bytes)"};
-}
-
-bool ProgramKind::adds_to_default(const std::string& scenario) const {
-  if (scenario == kTourOfSites) return learned_sites().has_failed;
-  if (scenario == "lost_processes")
-    return std::ranges::any_of(learned_sites().sites, [this](const Site& site) {
-      return site.suits(FaultKind::kill_process) &&
-             (site.nodes & exposed_to(system_.roles, FaultKind::kill_process)) != 0;
-    });
-  return scenario == scenarios_.front().name && value_sizes().crashing;
 }
 
 void ProgramKind::fit(Scenario& scenario) const {
   if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
-  if (aims_at_sites(scenario)) scenario.offers.sites = learned_sites().sites;
-  if (scenario.file == scenarios_.front().name && value_sizes().crashing)
-    scenario.workload.value_bytes = {*value_sizes().crashing, *value_sizes().crashing};
-  if (std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0)
-    scenario.offers.most_value_bytes = value_sizes().longest;
+  if (aims_at_sites(scenario)) scenario.offers.sites = find_sites();
+  if (scenario.file == scenarios_.front().name)
+    if (const std::optional<std::int64_t> bytes = find_value_sizes().crashing)
+      scenario.workload.value_bytes = {*bytes, *bytes};
+  if (draws_large_values(scenario)) scenario.offers.most_value_bytes = find_value_sizes().longest;
 }
+
+// ---- runs
 
 void ProgramKind::pin(Scenario& scenario) const {
   extras_of(scenario).chosen = chosen_in(system_.choices, scenario, scenario.seed + scenario.salt);

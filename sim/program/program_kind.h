@@ -7,7 +7,8 @@
 #include <string>
 
 #include "sim/harness/run/node_kind.h"
-#include "sim/program/preflight/learn_sites.h"
+#include "sim/harness/run/prepared.h"
+#include "sim/program/preflight/preflight_cache.h"
 #include "sim/program/preflight/trial_run.h"
 #include "sim/program/system/system.h"
 #include "sim/swarms/swarms.h"
@@ -37,48 +38,40 @@ class ProgramKind final : public NodeKind {
   // Required before any run. Throws CannotRun if this machine can't run programs.
   void load(System system, ProgramOptions options);
   const System& system() const { return system_; }
-  // See trial_run.h.
-  void try_out() const override;
 
-  std::optional<reports::SourceLine> source() const override {
-    if (options_.file.empty()) return {};
-    return reports::SourceLine{options_.file, 1};
-  }
+  Prepared prepare(const std::vector<Scenario>& scenarios) const override;
+  std::vector<std::string> learn(const Tours& tours) const override;
+  // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.
+  // If a long value has crashed them, `calm` gets values of that size. The system's
+  // `recover_within_ms` replaces the scenario's. One that aims at sites gets them.
+  void fit(Scenario& scenario) const override;
+
   reports::ShellCommand arguments() const override { return {options_.arguments}; }
   reports::SystemId system_id() const override { return options_.id; }
   std::unique_ptr<Cluster> make_cluster() const override;
   // One that records each traced run, for a real run to follow.
   std::unique_ptr<Cluster> make_cluster(RunRecorder* run_recorder) const;
-  std::string why_runs_may_differ() const override {
-    return "Or a program executes CPUID or RDRAND in code that it generates, or that has neither "
-           "symbols nor unwind tables: there the real processor answers";
-  }
   bool allows_events(std::uint64_t count) const override;
-  bool any_majority_suffices() const override {
-    return system_.survives_minority || system_.may_lose_nodes();
-  }
   std::string remark_on(const Scenario& scenario, std::uint64_t seed,
                         const Violated& violated) const override;
   std::string followed_in(const std::string& sentence) const override;
   const ScenarioFormat& format() const override;
   std::vector<NamedScenario> scenarios() const override;
-  // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.
-  // If a long value has crashed them, `calm` gets values of that size, and the default sweep has
-  // it. The system's `recover_within_ms` replaces the scenario's. One that aims at sites gets them.
-  void fit(Scenario& scenario) const override;
-  bool adds_to_default(const std::string& scenario) const override;
   void pin(Scenario& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;
   std::span<const About> checks() const override { return checks_; }
-  std::vector<PlannedDrill> drills() const override { return drills_; }
-  std::vector<std::string> caveats() const override;
 
  private:
   struct Size;
 
   Scenario calm() const;
-  const ValueSizes& value_sizes() const;
-  const LearnedSites& learned_sites() const;
+  // These two make runs, unless this command or the cache has their results.
+  const ValueSizes& find_value_sizes() const;
+  const std::vector<Site>& find_sites() const;
+  PreflightCache cache(const std::string& question) const;
+  PreflightCache cache_of_sites() const;
+  TourPlan plan_tours() const;
+  reports::Observations warnings_if_unobserved(const Role& role) const;
   // That scenario, once for each combination of the settings.
   std::vector<Scenario> with_each_choice(const Scenario& scenario) const;
   void plan_drills();
@@ -93,7 +86,7 @@ class ProgramKind final : public NodeKind {
   std::vector<About> checks_;
   std::vector<PlannedDrill> drills_;
   mutable std::optional<ValueSizes> value_sizes_;  // once they have been tried out
-  mutable std::optional<LearnedSites> learned_sites_;
+  mutable std::optional<std::vector<Site>> sites_;
   // By nodes, spares and settings. Only in a worker.
   mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName>, std::unique_ptr<Size>>
       sizes_;

@@ -179,7 +179,8 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
             kernel.installed_bytes_read / kInstalledBytesPerCall;
   add_sites(to);
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(hooks_->kernel());
-  if (options_.files_to.empty() || run().scenario->file == kTrialOfValues) return;
+  if (options_.files_to.empty() || run().scenario->file == kTrialOfValues || run().lists_sites)
+    return;
   for (const auto& [party, machine] : hooks_->kernel().machines) {
     if (is_client(party)) continue;
     const std::filesystem::path folder = std::filesystem::path(options_.files_to) / machine.name;

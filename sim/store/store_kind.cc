@@ -80,9 +80,9 @@ StoreKind::StoreKind(const Rules& rules, std::string mistake)
                 .counted_probes = probe_names(),
                 .profiles = {to_text(Profile::ack_quorum), to_text(Profile::replicated_log)},
                 .remove_node = forget_when_it_stands,
-                .first_scenarios = kFirstScenarios}),
-      rules_(&rules),
-      mistake_(std::move(mistake)) {}
+                .first_scenarios = kFirstScenarios,
+                .mistake = std::move(mistake)}),
+      rules_(&rules) {}
 
 std::unique_ptr<Cluster> StoreKind::make_cluster() const {
   return std::make_unique<StoreCluster>(*this);

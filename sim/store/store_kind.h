@@ -33,12 +33,10 @@ class StoreKind final : public NodeKind {
 
   std::vector<KnownMistake> known_mistakes() const override;
   std::unique_ptr<NodeKind> with_mistake(const std::string& name) const override;
-  std::string mistake() const override { return mistake_; }
   const NodeKind* without_mistake() const override;
 
  private:
   const Rules* rules_;
-  std::string mistake_;
 };
 
 // The command that plays the shortest of these scenarios, each with its own seed, in which a check

@@ -18,7 +18,7 @@ struct SwarmRow {
   std::string_view name;
   std::int64_t shares = 0;    // in the default sweep of costly runs
   bool is_for_cheap = false;  // it is in the other default sweep
-  bool is_on_demand = false;  // see NodeKind::adds_to_default()
+  bool is_on_demand = false;  // it joins the default sweep only if the first runs call for it
 };
 
 // Simple ones come first: what they find is quickly read.

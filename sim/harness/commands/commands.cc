@@ -9,12 +9,14 @@ namespace {
 
 std::vector<sim::Scenario> find_all(const sim::NodeKind& kind,
                                     const std::vector<std::string>& words) {
-  if (words.empty()) return sim::default_scenarios(kind);
+  std::vector<sim::Scenario> scenarios;
+  if (words.empty())
+    for (const sim::NamedScenario& named : kind.scenarios())
+      if (named.is_default) scenarios.push_back(sim::unfitted_scenario(kind, named.name));
   for (const std::string& word : words)
     if (const auto kept = sim::read_if_failure_file(word))
       kind.add_known_assertions(kept->known_assertions);
-  std::vector<sim::Scenario> scenarios;
-  for (const std::string& word : words) scenarios.push_back(sim::find_scenario(kind, word));
+  for (const std::string& word : words) scenarios.push_back(sim::unfitted_scenario(kind, word));
   return scenarios;
 }
 
@@ -70,7 +72,9 @@ UnderTest::UnderTest(const sim::NodeKind& sound, const std::vector<std::string>&
 }
 
 UnderTest::UnderTest(const sim::NodeKind& sound, const RunArguments& run)
-    : UnderTest(sound, {file_once_checked(run)}, run.mistake) {}
+    : UnderTest(sound, {file_once_checked(run)}, run.mistake) {
+  sound.fit(scenarios.front());
+}
 
 std::uint64_t RunArguments::seed_of(const sim::Scenario& scenario) const {
   const std::uint64_t number = seed.empty() ? scenario.seed : parse_seed("--seed", seed);
@@ -105,7 +109,7 @@ void add_jobs_option(Command& command, int& to) {
 }
 
 void check_has_history(const sim::NodeKind& kind) {
-  if (!kind.has_known_history())
+  if (!kind.traits().has_known_history)
     throw BadInput(
         "--history: these clients have a workload of their own, which `quorate check` "
         "can't read; --trace shows their requests and answers");

@@ -149,8 +149,8 @@ void add_run_arguments(Command& command, const sim::NodeKind& kind, RunArguments
 
 // The scenarios that a command line names, and the nodes with the mistake that it names.
 struct UnderTest {
-  // Reads all of them before anything runs. Throws BadInput and ScenarioError. A scenario of
-  // programs may need runs that take minutes, so check the values of options first.
+  // Both throw BadInput and ScenarioError. The first leaves NodeKind::fit() to start_sweep(). The
+  // second may need runs that take minutes, so check the values of options before.
   UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
             const std::string& mistake);
   UnderTest(const sim::NodeKind& sound, const RunArguments& run);

@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "sim/harness/commands/commands.h"
+#include "sim/harness/run/prepared.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/scenario/scenario_names.h"
 #include "sim/harness/search/explore.h"
@@ -70,7 +71,7 @@ int run_explore(const sim::NodeKind& sound, const ExploreRequest& request) {
   sim::ExploreOptions how;
   how.kinds = kinds_of(sim::fault_kinds_of(sound), request.only);
   const UnderTest tested(sound, request.run);
-  tested.kind.try_out();
+  tested.kind.prepare({});
   const sim::Scenario& scenario = tested.scenarios.front();
   const std::uint64_t seed = request.run.seed_of(scenario);
   catch_interrupts();

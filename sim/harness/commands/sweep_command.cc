@@ -57,7 +57,8 @@ SeedRange seeds_of(const sim::NodeKind& kind, const SweepRequest& request,
   std::uint64_t offset = is_timed ? sim::first_seed_of(commit) : 0;
   if (is_open) offset = parse_seed("--seeds", seeds.substr(0, seeds.size() - 2));
   if (!request.first_seed.empty()) offset = parse_seed("--first-seed", request.first_seed);
-  const std::string usual = std::to_string(request.scenarios.empty() ? kind.default_seeds() : 1000);
+  const std::string usual =
+      std::to_string(request.scenarios.empty() ? kind.traits().default_seeds : 1000);
   const SeedRange range = is_timed ? SeedRange{} : parse_seeds(seeds.empty() ? usual : seeds);
   if (offset > sim::kLastSeed - range.last)
     throw BadInput("the seeds from " + std::to_string(offset) + " on go beyond the last one, " +
@@ -210,17 +211,22 @@ sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& requ
 }
 
 // Only where the sweep would otherwise pass. An interrupt leaves it unfinished.
-void add_drills(const sim::NodeKind& kind, const sim::SweepOptions& options,
+void add_drills(const sim::NodeKind& kind, const std::vector<sim::PlannedDrill>& planned,
+                const sim::SweepOptions& options,
                 const std::function<void(const std::string&)>& doing,
                 reports::SweepResult& result) {
-  if (kind.drills().empty() || options.plan.shard.number != 1 ||
+  if (planned.empty() || options.plan.shard.number != 1 ||
       verdict_of(result) != reports::SweepVerdict::passed)
     return;
   doing("making the drills");
-  result.drills = sim::make_drills(kind, options.known, options.jobs);
-  if (!options.jobs.is_interrupted()) return;
-  result.drills.clear();
-  result.interrupted = true;
+  result.drills = sim::make_drills(kind, planned, options.known, options.jobs);
+  if (options.jobs.is_interrupted()) {
+    result.drills.clear();
+    result.interrupted = true;
+  }
+  for (std::size_t i = 0; i < result.drills.size(); ++i)
+    if (result.drills[i].outcome == reports::Drill::Outcome::unnoticed)
+      result.observations.merge(reports::Observations(planned[i].warnings_if_unnoticed));
 }
 
 void announce_shrinking(const sim::SweepOptions& options, const reports::SweepResult& result) {
@@ -303,24 +309,27 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
       options.plan.lasts_us ||
       (request.seeds.empty() && std::ranges::any_of(tested.scenarios, sim::is_swarm));
   check_needed_probes(request.report, sound.probes_of(tested.scenarios));
-  if (request.report.needs_drills && sound.drills().empty())
-    throw BadInput("--need-drills: only a system of programs has drills");
   const HistoryFolder histories(request.history);
   make_folders(request);
   SweepOutputs outputs(request.report, request.scenarios, is_shard);
-  const std::string result_file = result_file_of(request, options.plan.shard);
+  std::string result_file = result_file_of(request, options.plan.shard);
   if (!request.strategy.empty() && request.strategy != "uniform")
     tell_strategies_are_gone("--strategy");
-  tested.kind.try_out();
+  options.progress = std::bind_front(&SweepProgress::ran, &progress);
+  const sim::SweepStart start =
+      sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
+  if (request.report.needs_drills && start.prepared.drills.empty())
+    throw BadInput("--need-drills: only a system of programs has drills");
+  // Without the sites an earlier result can't be continued, so it stays as it is.
+  if (start.is_all && interrupted_result(tested.kind, result_file)) result_file.clear();
   std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
   options.known = sim::KnownFailures(kept);
-  options.progress = std::bind_front(&SweepProgress::ran, &progress);
   options.checkpoint = [&](reports::SweepResult so_far) {
     so_far.kept = kept;
     outputs.save(so_far, result_file);
     progress.found(so_far);
   };
-  sim::Sweeper sweeper(tested.kind, tested.scenarios, options);
+  sim::Sweeper sweeper(tested.kind, start, options);
   if (!result_file.empty()) continue_or_clear(tested.kind, sweeper, result_file);
   outputs.save(sweeper.so_far(), /*result_file=*/{});  // or a killed sweep would leave old reports
 
@@ -332,11 +341,11 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
-  add_drills(tested.kind, options, doing, result);
+  add_drills(tested.kind, start.prepared.drills, options, doing, result);
   if (!request.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
     if (!is_reticent) announce_shrinking(options, result);
-    sim::shrink_failures(tested.kind, tested.scenarios, result, options, doing);
+    sim::shrink_failures(tested.kind, start.scenarios, result, options, doing);
   }
   if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
   end_progress();
@@ -413,7 +422,7 @@ void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind)
   add_need_options(command, request.report);
   command.footer =
       "Without --seeds or --for, programs are swept for two minutes, and other nodes\nwith " +
-      std::to_string(kind.default_seeds()) +
+      std::to_string(kind.traits().default_seeds) +
       " seeds. sweeps.md in the manual says how the scenarios share them.\n"
       "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
 }

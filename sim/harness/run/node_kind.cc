@@ -5,6 +5,7 @@
 #include "core/base/bad_input.h"
 #include "sim/harness/check/black_box_checker.h"
 #include "sim/harness/fault/pinned.h"
+#include "sim/harness/run/prepared.h"
 #include "sim/harness/run/warm_workers.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/scenario/scenario_json.h"
@@ -36,6 +37,8 @@ std::string NodeKind::describe(const Scenario& /*scenario*/, std::uint32_t nodes
 std::string NodeKind::repro(const std::string& file, std::uint64_t seed) const {
   return command_for(*this, "replay", file, seed).with({"--trace"}).line();
 }
+
+Prepared NodeKind::prepare(const std::vector<Scenario>& /*scenarios*/) const { return {}; }
 
 WarmWorkers& NodeKind::warm_workers() const {
   if (!warm_workers_) warm_workers_ = std::make_shared<WarmWorkers>(*this);

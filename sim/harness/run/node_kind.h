@@ -6,14 +6,12 @@
 
 #include <array>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "reports/model/drill.h"
 #include "reports/model/result.h"
 #include "reports/model/system_id.h"
 #include "sim/harness/check/checker.h"
@@ -24,7 +22,9 @@
 
 namespace quorate::sim {
 
+struct Prepared;       // prepared.h
 class Cluster;         // cluster.h
+class Tours;           // tours.h
 class WarmWorkers;     // warm_workers.h
 class ScenarioFormat;  // sim/harness/scenario/scenario_format.h
 
@@ -46,17 +46,6 @@ struct KnownMistake {
   bool needs_elections = false;
   std::function<Scenario()> swarm = {};  // in which to search for it; empty: the default sweep
   std::function<std::string()> shown_by = {};  // the command of a run in which a check catches it
-};
-
-// A drill that a sweep makes before it passes (sim/harness/search/drills.h).
-struct PlannedDrill {
-  std::string scenario;   // one of NodeKind::scenarios()
-  reports::Drill report;  // as it reads if no check notices
-  // The checks that the user has written, with the key of each. They run after Drill::promise has
-  // had its chance.
-  std::map<std::string, std::string> own_checks = {};
-  // If `scenario` saves time by a short wait, which may fail a slow system: one that does not.
-  std::string patient_scenario = {};
 };
 
 using ScenarioChange = std::function<void(Scenario&)>;
@@ -90,6 +79,15 @@ struct KindTraits {
   // The processor time without progress after which a run counts as endless. The default depends
   // on `code`.
   std::optional<std::int64_t> endless_after_cpu_ms = {};
+  // The line of the user's code to which reports link a failure that names none itself.
+  std::optional<reports::SourceLine> source = {};
+  bool any_majority_suffices = true;  // false: no fault leaves a node down for good
+  // A sentence for the report of always_repeats: what else may make two runs of these nodes differ.
+  std::string_view why_runs_may_differ = {};
+  // The number of seeds per scenario in a sweep that is given neither scenarios nor seeds.
+  std::uint64_t default_seeds = 1000;
+  bool has_known_history = true;  // `quorate check` can read the history of its clients
+  std::string mistake = {};       // the one of NodeKind::known_mistakes() that is switched on
 };
 
 class NodeKind {
@@ -100,8 +98,7 @@ class NodeKind {
 
   const std::string& program() const { return program_; }
   const KindTraits& traits() const { return traits_; }
-  // The line of the user's code to which reports link a failure that names none itself.
-  virtual std::optional<reports::SourceLine> source() const { return {}; }
+  std::optional<reports::SourceLine> source() const { return traits_.source; }
 
   // Returns the words by which a printed command names these nodes.
   virtual reports::ShellCommand arguments() const { return {}; }
@@ -111,6 +108,18 @@ class NodeKind {
 
   // What tells the shards of different systems apart. Empty for nodes that are compiled in.
   virtual reports::SystemId system_id() const { return {}; }
+
+  // ---- preparation
+
+  // Tries out the nodes before a search of these scenarios, which need not be fitted yet. Throws
+  // BadInput or CannotRun if no run could succeed.
+  virtual Prepared prepare(const std::vector<Scenario>& scenarios) const;
+  // Takes the finished runs of Prepared::tours. Returns the names of the further scenarios that the
+  // default sweep needs.
+  virtual std::vector<std::string> learn(const Tours& /*tours*/) const { return {}; }
+  // Completes a scenario that has been read with what only runs of these nodes can tell. Makes
+  // those runs, unless the two functions above have their results.
+  virtual void fit(Scenario& /*scenario*/) const {}
 
   // ---- runs
 
@@ -122,17 +131,11 @@ class NodeKind {
   // Returns whether a run may continue; asked at each event beyond kMostEvents. May throw a
   // CannotRun that names another limit.
   virtual bool allows_events(std::uint64_t /*count*/) const { return false; }
-  // False: no fault leaves a node down for good.
-  virtual bool any_majority_suffices() const { return true; }
-  // A sentence for the report of always_repeats: what else may make two runs of these nodes differ.
-  virtual std::string why_runs_may_differ() const { return {}; }
   RepeatSample& repeat_sample() const { return repeat_sample_; }
   WarmWorkers& warm_workers() const;
   // The messages of the assertions after which runs go on. A change replaces the warm workers.
   const std::vector<std::string>& known_assertions() const { return known_assertions_; }
   void add_known_assertions(const std::vector<std::string>& messages) const;
-  // Called before a sweep or an exploration. Throws BadInput or CannotRun if no run could succeed.
-  virtual void try_out() const {}
   // Ends the sentence of a violation that is reported in full: what further runs tell about it.
   virtual std::string remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/,
                                 const Violated& /*violated*/) const {
@@ -152,10 +155,6 @@ class NodeKind {
   virtual const ScenarioFormat& format() const;
   // Returns the named scenarios, in the order in which a sweep runs them.
   virtual std::vector<NamedScenario> scenarios() const = 0;
-  // Whether a run has shown that the default sweep needs this scenario, too.
-  virtual bool adds_to_default(const std::string& /*scenario*/) const { return false; }
-  // Returns the number of seeds per scenario in a sweep that is given neither scenarios nor seeds.
-  virtual std::uint64_t default_seeds() const { return 1000; }
   // Where a kind has several protocols: the name of this scenario's.
   std::string profile_name(const Scenario& scenario) const {
     return std::string(traits_.profiles[scenario.elects ? 1 : 0]);
@@ -167,8 +166,6 @@ class NodeKind {
   virtual std::optional<std::uint64_t> together_of(const Scenario& /*scenario*/) const {
     return {};
   }
-  // Completes a scenario that has been read with what only runs of these nodes can tell.
-  virtual void fit(Scenario& /*scenario*/) const {}
   // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.
   virtual void pin(Scenario& /*scenario*/) const {}
   // For `shrink`: each change puts a key back to its plainest value.
@@ -181,11 +178,6 @@ class NodeKind {
   virtual std::vector<std::string> probes_of(const std::vector<Scenario>& /*scenarios*/) const {
     return {};
   }
-  virtual std::vector<PlannedDrill> drills() const { return {}; }
-  // Returns the limits that fit() has found. The last line of a passing sweep names them.
-  virtual std::vector<std::string> caveats() const { return {}; }
-  // Whether `quorate check` can read the history of its clients.
-  virtual bool has_known_history() const { return true; }
 
   // ---- known mistakes, which --mistake switches on
 
@@ -195,8 +187,12 @@ class NodeKind {
     return nullptr;
   }
   // If a mistake is switched on, these return its name, and the same nodes without it.
-  virtual std::string mistake() const { return {}; }
+  std::string mistake() const { return traits_.mistake; }
   virtual const NodeKind* without_mistake() const { return nullptr; }
+
+ protected:
+  // For facts that are known only after the construction.
+  KindTraits& mutable_traits() { return traits_; }
 
  private:
   std::string program_;

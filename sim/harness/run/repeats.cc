@@ -109,7 +109,7 @@ std::optional<Violated> check_repeats(const NodeKind& kind, const Scenario& scen
     if (second.digest == first.digest) continue;
     kind.repeat_sample().has_failed = true;
     const Parting parting = find_parting(kind, scenario, run, first, second);
-    const std::string more = kind.why_runs_may_differ();
+    const std::string more(kind.traits().why_runs_may_differ);
     return Violated{
         about.name, about.clause,
         "two runs of this seed differ: " + parting.words + (more.empty() ? "" : ". ") + more,

@@ -107,7 +107,7 @@ bool Runner::set_up() {
 
 void Runner::plan_restarts(Plan& plan) const {
   constexpr std::int64_t kUsualMs = 1000;
-  if (!scenario_->restart_all_after_ms && kind_.any_majority_suffices()) return;
+  if (!scenario_->restart_all_after_ms && kind_.traits().any_majority_suffices) return;
   for (PlannedFault& fault : plan.faults)
     if (!fault.restart_after && row_of(fault.kind).takes("restart_after_ms"))
       fault.restart_after = milliseconds(scenario_->restart_all_after_ms.value_or(kUsualMs));

@@ -66,9 +66,8 @@ int weight_of(DrillOutcome outcome, bool is_known_failure) {
 
 }  // namespace
 
-std::vector<reports::Drill> make_drills(const NodeKind& kind, const KnownFailures& known,
-                                        const Jobs& jobs) {
-  std::vector<PlannedDrill> planned = kind.drills();
+std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<PlannedDrill> planned,
+                                        const KnownFailures& known, const Jobs& jobs) {
   std::vector<Scenario> scenarios;
   std::vector<reports::Drill> drills;
   std::vector<std::size_t> open;

@@ -108,8 +108,12 @@ std::vector<std::string> with_folders_expanded(const NodeKind& kind,
   return expanded;
 }
 
+Scenario unfitted_scenario(const NodeKind& kind, const std::string& word) {
+  return scenario_called(kind, word, 0);
+}
+
 Scenario find_scenario(const NodeKind& kind, const std::string& word) {
-  Scenario scenario = scenario_called(kind, word, 0);
+  Scenario scenario = unfitted_scenario(kind, word);
   kind.fit(scenario);
   return scenario;
 }
@@ -117,8 +121,7 @@ Scenario find_scenario(const NodeKind& kind, const std::string& word) {
 std::vector<Scenario> default_scenarios(const NodeKind& kind) {
   std::vector<Scenario> scenarios;
   for (const NamedScenario& named : kind.scenarios())
-    if (named.is_default || kind.adds_to_default(named.name))
-      scenarios.push_back(find_scenario(kind, named.name));
+    if (named.is_default) scenarios.push_back(find_scenario(kind, named.name));
   return scenarios;
 }
 

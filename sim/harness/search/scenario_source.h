@@ -14,6 +14,9 @@ namespace quorate::sim {
 // it has one, for its original run. Throws ScenarioError, with names that are like the word.
 Scenario find_scenario(const NodeKind& kind, const std::string& word);
 
+// The same before NodeKind::fit().
+Scenario unfitted_scenario(const NodeKind& kind, const std::string& word);
+
 // Replaces each word that names a folder by the folder's *.json files, in alphabetical order, but
 // for the system file. Subfolders are not searched. Throws ScenarioError for a folder without any.
 std::vector<std::string> with_folders_expanded(const NodeKind& kind,

@@ -31,6 +31,28 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
       tally_(kind, scenarios, options.known, options.history) {}
 
+Sweeper::Sweeper(const NodeKind& kind, const SweepStart& start, const SweepOptions& options)
+    : Sweeper(kind, start.scenarios, options) {
+  start_ = &start;
+}
+
+// Leaves out the runs that the interrupted sweep has counted.
+void Sweeper::take_first_runs() {
+  std::vector<std::uint64_t> seen(scenarios_.size());
+  bool has_news = false;
+  for (const auto& [planned, run] : start_->runs) {
+    if (earlier_ && ++seen[planned.scenario] <= earlier_->scenarios[planned.scenario].runs) continue;
+    has_news = tally_.add(planned, run) || has_news;
+    if (planned.scenario != start_->tour)
+      schedule_.played(planned, run.took_us, run.happenings + run.coverage.work);
+  }
+  is_spoiled_ = !start_->why_spoiled.empty();
+  if (is_spoiled_) tally_.add(start_->runs.back().planned, without_verdict(start_->why_spoiled));
+  for (std::size_t i = 0; i < scenarios_.size(); ++i)
+    if (start_->is_all || i == start_->tour) schedule_.drop(i);
+  if (has_news && options_.checkpoint) options_.checkpoint(so_far());
+}
+
 std::string Sweeper::continue_from(reports::SweepResult earlier) {
   const reports::SweepResult own = so_far();
   if (const std::string why = sweep_difference(earlier, own); !why.empty()) return why;
@@ -87,7 +109,8 @@ reports::SweepResult Sweeper::run() {
   constexpr double kLongestSeconds = 1e12;  // a damaged file may say more
   const auto earlier_us =
       static_cast<std::int64_t>(earlier_ ? std::min(earlier_->seconds, kLongestSeconds) * 1e6 : 0);
-  const std::int64_t began_us = options_.wall_us();
+  const std::int64_t began_us = options_.wall_us() - (start_ ? start_->took_us : 0);
+  if (start_) take_first_runs();
   const auto elapsed_us = [&] {
     took_us_ = options_.wall_us() - began_us;
     return earlier_us + took_us_;
@@ -103,8 +126,11 @@ reports::SweepResult Sweeper::run() {
     const PlannedRun& planned = round[nth];
     const bool is_costly = plan_.has_costly_runs;
     const bool is_news = tally_.add(planned, outcome);
-    const bool stops =
+    bool stops =
         !options_.keep_going && (fails(outcome) || (outcome.is_given_up() && !is_costly));
+    // A run that meets a limit takes long, and leaves the sweep undecided anyway. So the time is
+    // then up even for scenarios that have had no run yet.
+    if (is_costly && outcome.is_given_up() && !kind_.traits().most_undecided_runs && elapsed_us() >= plan_.lasts_us.value_or(INT64_MAX)) stops = true;
     if (stops) schedule_.wind_down(planned.scenario);
     schedule_.played(planned, outcome.took_us, outcome.happenings + outcome.coverage.work);
     const bool is_over = schedule_.is_out_of_time(elapsed_us());
@@ -144,6 +170,12 @@ reports::SweepResult Sweeper::run() {
 reports::SweepResult Sweeper::result(bool is_interrupted) {
   const SweepPlan& plan = plan_;
   reports::SweepResult sum = tally_.sum();
+  if (start_) {
+    sum.observations.merge(reports::Observations(start_->prepared.warnings));
+    sum.allowed_warnings = start_->prepared.allowed_warnings;
+    // The tours are the same whatever the seeds, and what they show is in the other runs' digests.
+    if (start_->tour) sum.digest -= sum.scenarios[*start_->tour].digest;
+  }
   sum.interrupted = is_interrupted;
   const bool stops_undecided = !plan.has_costly_runs && !given_up_text(sum).empty();
   sum.stopped_early = (sum.violations > known_runs(sum) || stops_undecided) && !options_.keep_going;

@@ -15,6 +15,7 @@
 #include "sim/harness/search/schedule.h"
 #include "sim/harness/search/tally.h"
 #include "sim/support/workers/wall_clock.h"
+#include "sim/harness/search/sweep_start.h"
 
 namespace quorate::sim {
 
@@ -41,6 +42,8 @@ class Sweeper {
  public:
   Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
           const SweepOptions& options);
+  // One that continues after start_sweep().
+  Sweeper(const NodeKind& kind, const SweepStart& start, const SweepOptions& options);
 
   // Takes over the runs of an interrupted sweep, and the time that they took, after it has repeated
   // some of them. Returns why it does not; empty if it does. Call it before run().
@@ -56,12 +59,14 @@ class Sweeper {
 
  private:
   bool repeats(reports::SweepResult& earlier) const;
+  void take_first_runs();
   bool fails(const RunResult& run);
   reports::SweepResult result(bool is_interrupted);
 
   const NodeKind& kind_;
   const std::vector<Scenario>& scenarios_;
   const SweepOptions& options_;
+  const SweepStart* start_ = nullptr;
   SweepPlan plan_;
   Schedule schedule_;
   Tally tally_;

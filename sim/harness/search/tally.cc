@@ -47,8 +47,6 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
   result_.version = QUORATE_VERSION;
   result_.grouping = FailureFile::kPresentGrouping;
   result_.mistake = kind.mistake();
-  for (const std::string& text : kind.caveats())
-    result_.observations[{reports::Observation::Kind::caveat, text}] = 0;
   for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});
   for (const Scenario& scenario : scenarios) {
     reports::SweptScenario& swept = result_.scenarios.emplace_back();

@@ -220,6 +220,8 @@ std::set<std::string> missed_files() {
   return missed;
 }
 
+bool is_for_pack() { return view().notes || view().packed; }
+
 void replace_by(SeenFiles seen, const std::string& root) {
   view() = {{}, {}, {}, std::move(seen), root};
 }

@@ -72,4 +72,7 @@ std::set<std::string> missed_files();  // hidden ones that somebody has looked f
 // From now on there are only these files. `root` has the contents of those that were read.
 void replace_by(SeenFiles seen, const std::string& root);
 
+// Whether take_notes() or replace_by() has been called.
+bool is_for_pack();
+
 }  // namespace quorate::sim::program::host

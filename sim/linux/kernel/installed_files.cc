@@ -19,6 +19,8 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr std::uint64_t kLargestKeptFile = 1 << 20;
+// The beginnings of keys in the memo, before a path.
+const std::string kStatusKey = "status ", kNamesKey = "names ";
 
 // Without st_ctime, which a new hard link changes.
 struct FileStatus {
@@ -40,8 +42,16 @@ SharedMemo& first_seen() {
 std::string real_status(const std::string& path) {
   const std::optional<host::Status> status = host::status_of(host::original_path(path));
   if (!status) return {};
+  if (S_ISDIR(status->mode)) return as_string(FileStatus{status->mode, 0, 4096, {}});
   return as_string(FileStatus{status->mode, status->inode, status->size, status->modified}) +
          status->target;
+}
+
+// With a slash after each.
+std::string real_names(const std::string& folder) {
+  std::string all;
+  for (const std::string& name : host::names_in(host::original_path(folder))) all += name + '/';
+  return all;
 }
 
 }  // namespace
@@ -56,7 +66,7 @@ std::shared_ptr<void> InstalledFile::share() {
 std::unique_ptr<InstalledFile> InstalledFile::look_at(const std::string& path, const Tree& tree,
                                                       const InstalledFile* parent) {
   const std::string_view seen =
-      first_seen().get("status " + path, [&] { return real_status(path); });
+      first_seen().get(kStatusKey + path, [&] { return real_status(path); });
   if (seen.empty()) return nullptr;
   FileStatus status{};
   std::memcpy(&status, seen.data(), sizeof status);
@@ -64,8 +74,8 @@ std::unique_ptr<InstalledFile> InstalledFile::look_at(const std::string& path, c
   file->status_ = seen;
   file->path = path;
   file->mode = static_cast<mode_t>(status.mode) & ~static_cast<mode_t>(S_ISUID | S_ISGID);
-  file->size = S_ISDIR(status.mode) ? 4096 : status.size;
-  file->modified_s = S_ISDIR(status.mode) ? 0 : status.modified.tv_sec;
+  file->size = status.size;
+  file->modified_s = status.modified.tv_sec;
   file->target = seen.substr(sizeof status);
   file->parent = parent;
   file->tree_ = &tree;
@@ -123,6 +133,26 @@ void InstalledFile::require_unchanged() {
   for (const InstalledFile* const file : watched_files()) file->require_same();
 }
 
+std::vector<std::string> InstalledFile::seen_paths() {
+  const auto memo = std::static_pointer_cast<SharedMemo>(share());
+  std::vector<std::string> paths;
+  for (const std::string_view key : memo->keys()) {
+    if (key.starts_with(kStatusKey)) paths.emplace_back(key.substr(kStatusKey.size()));
+    if (key.starts_with(kNamesKey)) paths.emplace_back(key.substr(kNamesKey.size())) += '/';
+  }
+  return paths;
+}
+
+bool InstalledFile::are_as_first_seen() {
+  const auto memo = std::static_pointer_cast<SharedMemo>(share());
+  return std::ranges::all_of(seen_paths(), [&memo](std::string seen) {
+    const bool is_listing = seen.ends_with('/');
+    if (is_listing) seen.pop_back();
+    std::string now = is_listing ? real_names(seen) : real_status(seen);
+    return memo->get((is_listing ? kNamesKey : kStatusKey) + seen, [&now] { return now; }) == now;
+  });
+}
+
 void InstalledFile::watch() const {
   if (is_watched_) return;
   host::path_to_read(host_path());
@@ -140,11 +170,7 @@ const InstalledFile* InstalledFile::find(std::string_view name) const {
 
 const InstalledFile::Entries& InstalledFile::entries() const {
   if (listed_) return *listed_;
-  std::string_view names = first_seen().get("names " + path, [&] {
-    std::string all;
-    for (const std::string& name : host::names_in(host_path())) all += name + '/';
-    return all;
-  });
+  std::string_view names = first_seen().get(kNamesKey + path, [&] { return real_names(path); });
   for (listed_.emplace(); !names.empty(); names.remove_prefix(names.find('/') + 1)) {
     const std::string_view name = names.substr(0, names.find('/'));
     listed_->emplace(name, find(name));

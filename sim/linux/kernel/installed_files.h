@@ -37,6 +37,11 @@ class InstalledFile {
   static std::shared_ptr<void> share();
   // Throws CannotRunAny if one that is watched has changed since it was first seen.
   static void require_unchanged();
+  // Returns the paths that the processes which share the files have looked at, even in vain. A
+  // folder that they have listed is also there with a slash at its end.
+  static std::vector<std::string> seen_paths();
+  // Returns whether programs would see no change in any of those.
+  static bool are_as_first_seen();
   // From now on the runs depend on the real file. Throws likewise.
   void watch() const;
   // Of a directory. Null: there is none of that name.

@@ -140,16 +140,18 @@ bool has_further_excuse(const RunResult& run, const RunResult& other) {
 ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
   constexpr std::int64_t kMargin = 3;  // a `cas` has two values
   calm.file = kTrialOfValues;
+  ValueSizes sizes;
   const auto run_with = [&](std::int64_t bytes) {
     calm.workload.value_bytes = {bytes, bytes};
-    return run_one(kind, calm, calm.seed, {.checks_repeats = false});
+    RunResult run = run_one(kind, calm, calm.seed, {.checks_repeats = false});
+    sizes.have_verdicts = sizes.have_verdicts && !run.is_given_up();
+    return run;
   };
   // judge_end() has not excused the end of a process, or a program's own assertion has failed.
   const auto has_crashed = [](const RunResult& run) {
     return run.has_ended_by_failure() && (run.violated()->check == AlwaysAlive::kAbout.name ||
                                           run.violated()->check == kAssertionsHold.name);
   };
-  ValueSizes sizes;
   try {
     for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
       const RunResult run = run_with(kMargin * bytes);
@@ -160,14 +162,14 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
       }
       const RunResult plain = run_with(1);
       if ((has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain))
-        return {kLargeValueBytes, kMargin * bytes};
+        return {kLargeValueBytes, kMargin * bytes, {}, sizes.have_verdicts};
       if (run.has_ended_by_failure() && !plain.has_ended_by_failure() &&
           !run.violated()->check.starts_with("eventually_"))
         sizes.mangled = kMargin * bytes;
       break;
     }
   } catch (const CannotRun&) {
-    return sizes;  // the next run says why
+    sizes.have_verdicts = false;  // the next run says why
   }
   return sizes;
 }

@@ -16,6 +16,7 @@ struct ValueSizes {
   std::int64_t longest = 16;                  // that the swarms may draw; at most kLargeValueBytes
   std::optional<std::int64_t> crashing = {};  // a size that has crashed a program
   std::optional<std::int64_t> mangled = {};   // a size that was not refused, but read wrongly
+  bool have_verdicts = true;                  // false: a trial has met a limit, or was interrupted
 };
 
 // From runs of `calm` with much longer values. A program that was never meant for those may refuse

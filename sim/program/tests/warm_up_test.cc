@@ -1,6 +1,7 @@
 // A worker warms a system up once, for all of its runs.
 #include <pthread.h>
 
+#include "sim/harness/run/prepared.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/program/program_kind.h"
@@ -21,7 +22,7 @@ TEST_CASE("warm-ups: one worker makes the trials and a run of every swarm") {
   ProgramKind kind("quorate");
   kind.load(read_system(json, "s", programs.path()), {});
   ::pthread_atfork([] { ++workers; }, nullptr, nullptr);
-  kind.try_out();
+  kind.prepare({});
   for (const NamedScenario& swarm : kind.scenarios()) {
     Scenario scenario = read_scenario(kind.format(), swarm.text, swarm.name);
     kind.fit(scenario);

@@ -1,0 +1,46 @@
+// Tours: the few runs from which the sites of programs are learned.
+//
+// They are the same in every command, so a run that aims at sites still depends only on its
+// scenario and seed. They may be made in parallel, as their results are taken in order.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/harness/run/runs.h"
+
+namespace quorate::sim {
+
+struct TourPlan {
+  static constexpr std::size_t kUsualRuns = 4;
+
+  Scenario scenario;
+  std::vector<std::uint64_t> seeds = {};
+  std::size_t least_runs = 1;  // the later seeds are run only if tours are cheap
+};
+
+class Tours {
+ public:
+  // The plan must outlive it.
+  explicit Tours(const TourPlan& plan) : plan_(plan) {}
+
+  // `is_reported`: the run gets the further checks of any run of a sweep.
+  RunOrder order(std::size_t nth, bool is_reported) const;
+  // Takes the result of the next tour. Requires !is_complete().
+  void add(const RunResult& run);
+  bool is_complete() const { return is_complete_; }
+  // False: a tour has met a limit, which it might not on a faster machine.
+  bool have_verdicts() const { return have_verdicts_; }
+  // Returns the sites so far, sorted by name.
+  std::vector<Site> sites() const;
+
+ private:
+  const TourPlan& plan_;
+  std::map<std::string, Site> by_name_;
+  std::size_t runs_ = 0;
+  std::uint64_t work_ = 0;
+  bool is_complete_ = false, have_verdicts_ = true;
+};
+
+}  // namespace quorate::sim

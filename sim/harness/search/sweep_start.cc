@@ -1,0 +1,101 @@
+#include "sim/harness/search/sweep_start.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/harness/fault/site_faults.h"
+#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/search/scenario_source.h"
+#include "sim/harness/search/sweep.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// Inserts each scenario at its place among the kind's.
+void add_defaults(const NodeKind& kind, const std::vector<std::string>& names, SweepStart& start) {
+  const std::vector<NamedScenario> all = kind.scenarios();
+  const auto rank = [&all](const std::string& name) {
+    return std::ranges::find(all, name, &NamedScenario::name);
+  };
+  for (const std::string& name : names) {
+    const auto before = std::ranges::count_if(
+        start.scenarios, [&](const Scenario& one) { return rank(one.file) < rank(name); });
+    start.scenarios.insert(start.scenarios.begin() + before, unfitted_scenario(kind, name));
+    const auto shift = [before](std::size_t& index) {
+      if (std::cmp_greater_equal(index, before)) ++index;
+    };
+    for (SweepStart::Run& run : start.runs) shift(run.planned.scenario);
+    if (start.tour) shift(*start.tour);
+  }
+}
+
+std::vector<PlannedRun> runs_before_sites(const std::vector<Scenario>& scenarios, SweepPlan plan) {
+  plan.has_costly_runs = true;
+  const auto first = std::ranges::find_if(scenarios, aims_at_sites) - scenarios.begin();
+  std::vector<PlannedRun> runs = Schedule(scenarios, plan, 1).next_round(0);
+  std::erase_if(runs,
+                [&](const PlannedRun& run) { return std::cmp_greater_equal(run.scenario, first); });
+  return runs;
+}
+
+void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& tours,
+                     SweepStart& start) {
+  const std::vector<PlannedRun> early = runs_before_sites(start.scenarios, options.plan);
+  const std::vector<std::uint64_t>& tour_seeds = start.prepared.tours->seeds;
+  const bool counts_tours = start.tour && options.plan.shard.number == 1;
+  const std::int64_t began_us = options.wall_us();
+  std::uint64_t violations = 0;
+  const auto order = [&](std::size_t nth) {
+    return nth < early.size() ? RunOrder{start.scenarios[early[nth].scenario], early[nth].seed}
+                              : tours.order(nth - early.size(), counts_tours);
+  };
+  const auto take = [&](std::size_t nth, const RunResult& run) {
+    const bool is_tour = nth >= early.size();
+    if (is_tour) tours.add(run);
+    if (is_tour && !counts_tours) return !tours.is_complete();
+    start.runs.push_back(
+        {is_tour ? PlannedRun{*start.tour, tour_seeds[nth - early.size()]} : early[nth], run});
+    start.took_us = options.wall_us() - began_us;
+    violations += run.has_failed() ? 1 : 0;
+    if (options.progress) options.progress(start.runs.size(), 0, violations);
+    // Shards must agree on their scenarios, so each of them finishes the tours.
+    const bool is_hopeless =
+        run.is_given_up() && start.took_us >= options.plan.lasts_us.value_or(INT64_MAX);
+    start.is_all = !options.keep_going && (run.has_failed() || is_hopeless);
+    return !start.is_all && !tours.is_complete();
+  };
+  try {
+    run_all(kind, early.size() + tour_seeds.size(), order, options.jobs, take);
+  } catch (const CannotRun& why) {
+    if (start.runs.empty()) throw;
+    start.why_spoiled = why.what();
+  }
+  start.is_all = start.is_all || !tours.is_complete();
+}
+
+}  // namespace
+
+SweepStart start_sweep(const NodeKind& kind, std::vector<Scenario> scenarios, bool is_default,
+                       const SweepOptions& options) {
+  SweepStart start{kind.prepare(scenarios), std::move(scenarios)};
+  if (is_default) add_defaults(kind, start.prepared.further_defaults, start);
+  const std::optional<TourPlan>& plan = start.prepared.tours;
+  if (plan && (is_default || std::ranges::any_of(start.scenarios, aims_at_sites))) {
+    for (Scenario& scenario : start.scenarios)
+      if (!aims_at_sites(scenario)) kind.fit(scenario);
+    if (is_default) {
+      start.tour = start.scenarios.size();
+      start.scenarios.push_back(plan->scenario);
+    }
+    Tours tours(*plan);
+    make_first_runs(kind, options, tours, start);
+    if (start.is_all) return start;
+    const std::vector<std::string> further = kind.learn(tours);
+    if (is_default) add_defaults(kind, further, start);
+  }
+  for (Scenario& scenario : start.scenarios) kind.fit(scenario);
+  return start;
+}
+
+}  // namespace quorate::sim
