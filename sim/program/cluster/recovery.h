@@ -1,4 +1,17 @@
 // The check that follows the faults: every healthy node stays up, and its `ready` succeeds again.
+//
+// No finite run can show that errors have stopped for good. How long a node is watched is a matter
+// of effort: a longer watch finds more, and each violation still rests on an error, or a failure of
+// `ready`, that comes later than `recover_within_ms` after the faults.
+//
+// - A node has come back once it has stayed up for `failover_ms`. After an error that came at an
+//   age of t, it needs 1.5 * t more. A job that has failed after n successes needs 1.5 * n + 2 in a
+//   row. Steadiness has the reasons and the caps.
+// - A node may fail only under load. So after an error, requests or copies of `test` go on until it
+//   has outlasted them for a few failovers (NodeLives::needs_load()), and `finally` and `agree` are
+//   repeated if a node fails while they run.
+// - The first few ends under `restarts` count as faults, so each puts off the time limit
+//   (NodeLives::end_life()).
 #pragma once
 
 #include <map>
