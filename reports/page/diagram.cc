@@ -1,235 +1,215 @@
 #include "reports/page/diagram.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 
 #include "reports/formats/xml.h"
+#include "reports/page/diagram_layout.h"
+#include "reports/page/page_files.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::reports {
 
-using xml::attribute;
-using xml::escaped;
-
 namespace {
 
-// All lengths in pixels. A letter is taken to be as wide as in the widest of the fonts.
-constexpr int kLine = 15;
-constexpr int kMargin = 16;
-constexpr int kGutter = 104;  // for the times
-constexpr int kGap = 9;       // between rows
-constexpr int kStub = 16;     // so far down goes an arrow that ends nowhere
-constexpr std::size_t kFewestColumns = 16;
-constexpr std::size_t kMostColumns = 30;
-
-constexpr int letters(std::size_t count) { return static_cast<int>(count * 73 / 10); }
-
-constexpr std::string_view kStyle = R"(<style>
-  text { font: 12px ui-monospace, Menlo, "DejaVu Sans Mono", Consolas, monospace; fill: #1f2328 }
-  .h { font-weight: bold } .t { fill: #656d76; text-anchor: end } .a { fill: #656d76 }
-  .n { paint-order: stroke; stroke: #fff; stroke-width: 5px; stroke-linejoin: round }
-  .m { fill: #0969da } .x { fill: #cf222e } .f { fill: #7d4e00 }
-  line { stroke: #0969da; stroke-width: 1.2 } .l { stroke: #d0d7de }
-  .d { stroke: #cf222e } .u { stroke-dasharray: 4 3 } .b { fill: #57606a }
-</style>
-<defs>
-  <marker id="m" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto">
-    <path d="M0 0 8 4 0 8z" fill="#0969da"/></marker>
-  <marker id="d" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto">
-    <path d="M0 0 8 4 0 8z" fill="#cf222e"/></marker>
-</defs>
-)";
-
-std::vector<std::string> lines_of(std::string_view text, std::size_t columns) {
-  std::vector<std::string> lines;
-  const std::string filled = wrapped(printable(text), 0, columns);
-  for (std::size_t at = 0; at < filled.size();) {
-    const std::size_t end = filled.find('\n', at);
-    lines.push_back(filled.substr(at, end - at));
-    at = end + 1;
-  }
-  return lines;
-}
-
-std::string text_at(int x, int y, std::string_view style, std::string_view text) {
-  return "<text" + attribute("x", std::to_string(x)) + attribute("y", std::to_string(y)) +
-         attribute("class", style) + '>' + escaped(text) + "</text>\n";
-}
-
-std::string line_at(int x1, int y1, int x2, int y2, const std::string& more) {
-  return "<line" + attribute("x1", std::to_string(x1)) + attribute("y1", std::to_string(y1)) +
-         attribute("x2", std::to_string(x2)) + attribute("y2", std::to_string(y2)) + more + "/>\n";
-}
-
-std::string box_at(int x, int y, int width, int height, const std::string& more) {
-  return "<rect" + attribute("x", std::to_string(x)) + attribute("y", std::to_string(y)) +
-         attribute("width", std::to_string(width)) + attribute("height", std::to_string(height)) +
-         more + "/>\n";
-}
-
-class Canvas {
+// Draws a diagram from back to front. The classes are those of diagram.css.
+class DiagramPainter {
  public:
-  explicit Canvas(const Diagram& diagram) : diagram_(diagram), blocks_(diagram.moments.size()) {
-    measure();
-    fill_blocks();
-    place();
-  }
+  explicit DiagramPainter(const Diagram& diagram)
+      : diagram_(diagram), layout_(layout_of(diagram)) {}
 
-  std::string svg() const {
-    const std::string width = std::to_string(width_);
-    const std::string height = std::to_string(height_);
-    std::string boxes, arrows, notes;  // from the back to the front
-    for (std::size_t i = 0; i < blocks_.size(); ++i) draw(i, boxes, notes);
-    for (const Diagram::Message& message : diagram_.messages) draw(message, arrows, notes);
-    return "<svg xmlns=\"http://www.w3.org/2000/svg\"" + attribute("width", width) +
-           attribute("height", height) + attribute("viewBox", "0 0 " + width + ' ' + height) +
-           ">\n<title>" + escaped(printable(diagram_.title)) + "</title>\n" + std::string(kStyle) +
-           box_at(0, 0, width_, height_, attribute("fill", "#fff")) + head() + boxes + arrows +
-           notes + "</svg>\n";
+  std::string svg(bool stands_alone) && {
+    const int top = stands_alone ? draw_title() : 0;
+    out_ += "<g transform=\"translate(" + point(0, top) + ")\">\n";
+    draw_lifelines();
+    for (std::size_t i = 0; i < diagram_.items.size(); ++i) draw_flight(i);
+    for (std::size_t i = 0; i < diagram_.items.size(); ++i)
+      draw_item(diagram_.items[i], layout_.boxes[i]);
+    draw_margins();
+    const int height = top + draw_legend();
+    draw_heads();
+    return "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"diagram\"" +
+           number("width", layout_.width) + number("height", height) +
+           xml::attribute("viewBox", "0 0 " + point(layout_.width, height)) + ">\n" + out_ +
+           "</g>\n</svg>\n";
   }
 
  private:
-  struct Text {
-    std::string words;
-    std::string_view style;
-  };
-  struct Block {  // what stands beside a lane at one moment
-    std::vector<Text> texts;
+  using Box = DiagramLayout::Box;
+  using Item = Diagram::Item;
+  using enum Diagram::Shape;
+
+  static constexpr int kLine = DiagramLayout::kLineHeight;
+  static constexpr int kMargin = DiagramLayout::kMargin;
+  static constexpr int kPadding = DiagramLayout::kPadding;
+  static constexpr int kAscent = 11;  // from the top of a line to its baseline
+  static constexpr std::array kShapes{"note", "message", "message", "band", "pause"};
+  static constexpr std::array kTones{"plain", "faint", "fault", "needed", "evidence", "wrong"};
+  static constexpr std::array kStates{"leading", "down", "waiting"};
+
+  static std::string point(int x, int y) { return std::to_string(x) + ' ' + std::to_string(y); }
+  static std::string number(std::string_view name, int value) {
+    return xml::attribute(name, std::to_string(value));
+  }
+
+  void rect(std::string_view style, const Box& box) {
+    out_ += "<rect" + xml::attribute("class", style) + number("x", box.left) +
+            number("y", box.top) + number("width", box.width) + number("height", box.height) +
+            " rx=\"3\"/>\n";
+  }
+
+  void path(std::string_view style, int x, int y, const std::string& moves) {
+    out_ += "<path" + xml::attribute("class", style) + " d=\"M" + point(x, y) + moves + "\"/>\n";
+  }
+
+  // Other characters than ASCII may come from a font of another width, so their length is set.
+  void text(std::string_view style, int left, int top, const Diagram::Line& line) {
+    out_ += "<text" + number("x", left) + number("y", top + kAscent);
+    if (!style.empty()) out_ += xml::attribute("class", style);
+    if (line.event != 0) out_ += xml::attribute("data-event", std::to_string(line.event));
+    if (columns_of(line.text) != line.text.size())
+      out_ += number("textLength", text_width(line.text)) + " lengthAdjust=\"spacingAndGlyphs\"";
+    out_ += '>' + xml::escaped(line.text) + "</text>\n";
+  }
+
+  // Returns its height.
+  int draw_title() {
+    out_ += "<title>" + xml::escaped(printable(diagram_.title)) + "</title>\n<style>\n";
+    out_.append(kPageColours).append(kDiagramStyle);
+    out_ += "</style>\n<rect class=\"paper\" width=\"100%\" height=\"100%\"/>\n";
     int top = 0;
-    bool shows_time = false;
-    int bottom() const { return top + static_cast<int>(texts.size()) * kLine; }
-  };
-
-  int x_of(std::size_t lane) const {
-    return kGutter + kMargin + static_cast<int>(lane) * lane_width_;
-  }
-  std::size_t lane_of(std::size_t moment) const { return *diagram_.moments[moment].lane; }
-
-  void measure() {
-    columns_ = kFewestColumns;
-    const auto fit = [this](std::string_view text) {
-      columns_ = std::min(kMostColumns, std::max(columns_, columns_of(text)));
-    };
-    for (const std::string& lane : diagram_.lanes) fit(lane);
-    for (const Diagram::Message& message : diagram_.messages) fit(message.text);
-    for (const Diagram::Moment& moment : diagram_.moments)
-      for (const std::string& line : moment.lines) fit(line);
-    lane_width_ = letters(columns_) + kMargin;
-    width_ = x_of(diagram_.lanes.size()) + kMargin;
+    for (const std::string& line : lines_within(diagram_.title, layout_.width - 2 * kMargin))
+      text("name", kMargin, top += kLine, {line});
+    for (const std::string& line : lines_within(diagram_.about, layout_.width - 2 * kMargin))
+      text("aside", kMargin, top += kLine, {line});
+    return top + kLine;
   }
 
-  // What came, and then what was made of it.
-  void fill_blocks() {
-    for (const Diagram::Message& message : diagram_.messages)
-      if (message.came)
-        add(*message.came, message.text, columns_, message.is_damaged ? "n x" : "n m");
-    for (std::size_t i = 0; i < blocks_.size(); ++i) {
-      const Diagram::Moment& moment = diagram_.moments[i];
-      const std::size_t columns = moment.lane ? columns_ : columns_ * diagram_.lanes.size();
-      for (const std::string& line : moment.lines)
-        add(i, line, columns, moment.is_broken ? "h x" : moment.lane ? "n" : "f");
+  void draw_heads() {
+    constexpr int kTop = 12, kHeight = 25;
+    out_ += "<g class=\"heads\">\n";
+    rect("paper", {0, 0, layout_.width, kTop + kHeight});
+    for (std::size_t i = 0; i < diagram_.lanes.size(); ++i) {
+      const std::string name = printable(diagram_.lanes[i].name);
+      const int left = layout_.lanes[i] - text_width(name) / 2;
+      rect(diagram_.lanes[i].is_node ? "node" : "client",
+           {left - kPadding, kTop, text_width(name) + 2 * kPadding, kHeight});
+      text("name", left, kTop + (kHeight - kLine) / 2, {name});
     }
-  }
-  void add(std::size_t moment, std::string_view text, std::size_t columns, std::string_view style) {
-    for (std::string& line : lines_of(text, columns))
-      blocks_[moment].texts.push_back({std::move(line), style});
+    out_ += "</g>\n";
   }
 
-  // Moments of one time stand beside each other, if none follows from another.
-  void place() {
-    about_ = lines_of(diagram_.about, static_cast<std::size_t>(width_ - 2 * kMargin) * 10 / 73);
-    std::vector<std::size_t> after(blocks_.size());  // so many moments, the first ones, it follows
-    std::vector<int> stub(blocks_.size());
-    for (const Diagram::Message& message : diagram_.messages) {
-      if (message.came)
-        after[*message.came] = std::max(after[*message.came], message.said + 1);
-      else
-        stub[message.said] = kStub;
-    }
-    int top = 0;  // of the present row, which begins with the moment `first`
-    int bottom = kMargin + (static_cast<int>(about_.size()) + 4) * kLine;
-    std::size_t first = 0;
-    std::vector<bool> taken(diagram_.lanes.size(), true);
-    for (std::size_t i = 0; i < blocks_.size(); ++i) {
-      const Diagram::Moment& moment = diagram_.moments[i];
-      blocks_[i].shows_time = i == 0 || moment.at_us != diagram_.moments[i - 1].at_us;
-      if (blocks_[i].shows_time || !moment.lane || taken[*moment.lane] || after[i] > first) {
-        first = i;
-        top = bottom + kGap;
-        taken.assign(taken.size(), !moment.lane);
-      }
-      if (moment.lane) taken[*moment.lane] = true;
-      blocks_[i].top = top;
-      bottom = std::max(bottom, std::max(blocks_[i].bottom(), top + kLine / 2) + stub[i]);
-    }
-    height_ = bottom + kMargin;
+  // Returns the height at which an item meets its lifeline.
+  int y_of(std::size_t item) const {
+    const Box& box = layout_.boxes[item];
+    return diagram_.items[item].shape == arrow ? box.bottom() : box.top + box.height / 2;
   }
 
-  std::string head() const {
-    int y = kMargin + kLine;
-    std::string out = text_at(kMargin, y, "h", printable(diagram_.title));
-    for (const std::string& line : about_) out += text_at(kMargin, y += kLine, "a", line);
-    y += 2 * kLine;
-    for (std::size_t lane = 0; lane < diagram_.lanes.size(); ++lane)
-      out += text_at(x_of(lane) - 4, y, "h", printable(diagram_.lanes[lane])) +
-             line_at(x_of(lane), y + kLine / 2, x_of(lane), height_ - kMargin / 2,
-                     attribute("class", "l"));
-    return out;
+  void draw_state(Diagram::State state, int x, int top, int bottom) {
+    rect(kStates[static_cast<std::size_t>(state)], {x - 3, top, 6, std::max(bottom - top, 0)});
   }
 
-  void draw(const Diagram::Message& message, std::string& arrows, std::string& notes) const {
-    const int from = x_of(lane_of(message.said));
-    const int to = x_of(message.to);
-    const int side = to > from ? 1 : -1;
-    const int begin = std::max(blocks_[message.said].bottom() - 3, blocks_[message.said].top + 4);
-    const bool is_bad = message.is_damaged || message.is_lost;
-    const std::string style = attribute("class", is_bad ? "d" : "m");
-    if (message.came) {
-      const Block& block = blocks_[*message.came];
-      // One from the right ends above the words that stand there.
-      arrows += line_at(from + 4 * side, begin, to - 4 * side, block.top + 4 * side,
-                        style + attribute("marker-end", is_bad ? "url(#d)" : "url(#m)"));
-      return;
-    }
-    const int end = from + (to - from) * 2 / 5;
-    arrows += line_at(from + 4 * side, begin, end, begin + kStub - 2,
-                      attribute("class", is_bad ? "d u" : "u"));
-    notes += text_at(end + 4, begin + kStub + 2, is_bad ? "n x" : "n a",
-                     (message.is_lost ? "\xC3\x97 " : "") + message.text);
+  void draw_lifelines() {
+    for (const int x : layout_.lanes)
+      path("lifeline", x, DiagramLayout::kHeadHeight / 2, 'V' + std::to_string(layout_.height));
+    for (const Diagram::Span& span : diagram_.spans)
+      draw_state(span.state, layout_.lanes[span.lane], y_of(span.first), y_of(span.last));
   }
 
-  void draw(std::size_t moment, std::string& boxes, std::string& notes) const {
-    const Block& block = blocks_[moment];
-    const Diagram::Moment& said = diagram_.moments[moment];
-    if (block.shows_time)
-      notes += text_at(kGutter - 4, block.top + 11, "t", virtual_time(said.at_us));
-    const int height = std::max(block.bottom() - block.top, 6);
-    if (said.lane)
-      boxes += box_at(x_of(*said.lane) - 2, block.top + 1, 4, height - 2,
-                      attribute("class", "b") + attribute("rx", "2"));
+  // A message that arrives in a later row runs down beside its sender's lifeline.
+  void draw_flight(std::size_t index) {
+    const Item& item = diagram_.items[index];
+    if (!item.departure) return;
+    const int aside = item.to > item.lane ? 9 : -9;
+    path("flight", layout_.lanes[item.lane], y_of(*item.departure),
+         'h' + std::to_string(aside) + 'V' + std::to_string(y_of(index)));
+  }
+
+  void draw_arrow(const Item& item, int y) {
+    const int side = item.to > item.lane ? 1 : -1;
+    const bool has_arrived = item.fate == Diagram::Fate::arrived;
+    const int from = layout_.lanes[item.lane] + side * (item.departure ? 9 : 3);
+    const int to = layout_.lanes[item.to] - side * (has_arrived ? 3 : 24);
+    path(has_arrived ? "shaft" : "shaft unfinished", from, y, 'H' + std::to_string(to - 4 * side));
+    if (item.fate == Diagram::Fate::lost)
+      path("cross", to - 4, y - 4, "l8 8m0 -8l-8 8");
     else
-      boxes += box_at(kGutter, block.top - 2, width_ - kGutter - kMargin, height + 2,
-                      attribute("fill", said.is_broken ? "#ffebe9" : "#fff8c5"));
-    const int x = said.lane ? x_of(*said.lane) + 8 : kGutter + 8;
-    int y = block.top + 11;
-    for (const Text& text : block.texts) {
-      notes += text_at(x, y, text.style, text.words);
-      y += kLine;
+      path("tip", to, y, 'l' + point(-9 * side, -4) + "v8z");
+  }
+
+  void draw_item(const Item& item, const Box& box) {
+    out_.append("<g class=\"").append(kShapes[static_cast<std::size_t>(item.shape)]);
+    out_.append(" ").append(kTones[static_cast<std::size_t>(item.tone)]).append("\">\n");
+    if (item.shape == note || item.shape == band) rect("box", box);
+    if (item.shape == departure)
+      rect("tip", {box.left - 3, box.top + box.height / 2 - 3, 6, 6});
+    if (item.shape == pause)
+      path("break", box.left, box.top + box.height / 2, 'h' + std::to_string(box.width));
+    int top = box.top + (box.height - static_cast<int>(box.lines.size()) * kLine) / 2;
+    for (const Diagram::Line& line : box.lines) {
+      const int width = text_width(line.text);
+      const bool is_centred = item.shape == band || item.shape == pause;
+      const int left = box.left + (is_centred ? (box.width - width) / 2 : kPadding);
+      if (item.shape == arrow || item.shape == pause)
+        rect("paper", {left - 3, top, width + 6, kLine});
+      text("", left, top, line);
+      top += kLine;
     }
+    if (item.shape == arrow) draw_arrow(item, box.bottom());
+    out_ += "</g>\n";
+  }
+
+  // Times are on the left, and the counts of omitted steps on the right.
+  void draw_margins() {
+    std::optional<std::int64_t> shown_us;
+    for (std::size_t i = 0; i < diagram_.items.size(); ++i) {
+      const Item& item = diagram_.items[i];
+      const Box& box = layout_.boxes[i];
+      if (item.left_out > 0)
+        text("aside", layout_.right + kPadding, box.top - kLine * 2 / 3,
+             {'+' + grouped(item.left_out)});
+      if (!diagram_.has_clock || !box.begins_row || item.shape == pause || shown_us == item.at_us)
+        continue;
+      shown_us = item.at_us;
+      const std::string time = virtual_time(item.at_us);
+      text("aside", layout_.left - kPadding - text_width(time), box.top + 2, {time});
+    }
+  }
+
+  // Explains only the marks that occur. Returns its bottom.
+  int draw_legend() {
+    using enum Diagram::State;
+    const int top = layout_.height + kPadding;
+    int x = layout_.left;
+    for (const Diagram::State state : {leading, down, waiting}) {
+      if (std::ranges::count(diagram_.spans, state, &Diagram::Span::state) == 0) continue;
+      const std::string name = kStates[static_cast<std::size_t>(state)];
+      draw_state(state, x + 3, top, top + kLine);
+      text("aside", x + 2 * kPadding, top, {name});
+      x += text_width(name) + 2 * kMargin;
+    }
+    if (diagram_.left_out > 0) {
+      const std::string words = "+N: steps left out, " + grouped(diagram_.left_out) + " in all";
+      text("aside", layout_.width - kMargin - text_width(words), top, {words});
+    }
+    return top + kLine + kPadding;
   }
 
   const Diagram& diagram_;
-  std::vector<Block> blocks_;  // by moment
-  std::vector<std::string> about_;
-  std::size_t columns_ = 0;  // of a lane's text
-  int lane_width_ = 0;
-  int width_ = 0;
-  int height_ = 0;
+  const DiagramLayout layout_;
+  std::string out_;
 };
 
 }  // namespace
 
-void write_svg(std::ostream& out, const Diagram& diagram) { put(out, Canvas(diagram).svg()); }
+void write_svg(std::ostream& out, const Diagram& diagram) {
+  put(out, DiagramPainter(diagram).svg(/*stands_alone=*/true));
+}
+
+std::string inline_svg(const Diagram& diagram) {
+  return DiagramPainter(diagram).svg(/*stands_alone=*/false);
+}
 
 }  // namespace quorate::reports

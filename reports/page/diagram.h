@@ -1,8 +1,7 @@
-// Who did what, and who made them do it? A run as a picture: time runs down, each party has a line,
-// messages go from one to the other.
+// A sequence diagram as data, and its SVG writer. Each party has a lane, and time runs down.
 //
-// Data, and its writer. The picture is an SVG by itself: no script, no font of its own, nothing to
-// load; its size follows from what is on it.
+// The vertical axis is order, not duration: each item gets the room that its text needs, so labels
+// never overlap. The SVG has no script and loads nothing.
 #pragma once
 
 #include <cstddef>
@@ -15,30 +14,60 @@
 namespace quorate::reports {
 
 struct Diagram {
-  // What one party does at one time.
-  struct Moment {
-    std::int64_t at_us = 0;
-    std::optional<std::size_t> lane;  // whose; nothing: it befalls them all
-    std::vector<std::string> lines;
-    bool is_broken = false;  // here a check was violated
+  // Notes that are closer in time than this may share a box or a row, which shows the first time.
+  static constexpr std::int64_t kInstantUs = 1000;
+
+  enum class Shape : std::uint8_t {
+    note,       // a box on its lane
+    arrow,      // a message from `lane` to `to`
+    departure,  // the sending of a message whose arrow comes later
+    band,       // across all lanes: a fault or a violation
+    pause,      // time passes
   };
-  // From one moment to a later one of another lane.
-  struct Message {
+  enum class Tone : std::uint8_t { plain, faint, fault, needed, evidence, wrong };
+  enum class Fate : std::uint8_t { arrived, lost, under_way };
+  enum class State : std::uint8_t { leading, down, waiting };
+
+  struct Lane {
+    std::string name;
+    bool is_node = false;
+  };
+  struct Line {
     std::string text;
-    std::size_t said = 0;             // the moment
-    std::size_t to = 0;               // the lane
-    std::optional<std::size_t> came;  // the moment; nothing: it never did, or is still under way
-    bool is_lost = false;
-    bool is_damaged = false;
+    std::uint64_t event = 0;  // to which the page links it; 0: none
+  };
+  struct Item {
+    Shape shape = Shape::note;
+    Tone tone = Tone::plain;
+    std::int64_t at_us = 0;
+    std::size_t lane = 0;  // bands and pauses have none
+    std::size_t to = 0;
+    std::vector<Line> lines = {};
+    Fate fate = Fate::arrived;
+    std::optional<std::size_t> departure = {};  // of an arrow: an earlier item
+    std::size_t left_out = 0;                   // steps between the previous item and this one
+  };
+  // A lane is in a state from one item to another.
+  struct Span {
+    State state = State::leading;
+    std::size_t lane = 0;
+    std::size_t first = 0;
+    std::size_t last = 0;
   };
 
   std::string title;
   std::string about;
-  std::vector<std::string> lanes;
-  std::vector<Moment> moments;  // in order
-  std::vector<Message> messages;
+  bool has_clock = true;  // false: times only give the order
+  std::vector<Lane> lanes;
+  std::vector<Item> items;
+  std::vector<Span> spans;
+  std::size_t left_out = 0;  // steps, in all
 };
 
+// Writes a picture that stands by itself, with title and style.
 void write_svg(std::ostream& out, const Diagram& diagram);
+
+// Returns an <svg> element without title and style, for a page that has both.
+std::string inline_svg(const Diagram& diagram);
 
 }  // namespace quorate::reports

@@ -1,10 +1,16 @@
-#include <doctest/doctest.h>
-
-#include <sstream>
-
 #include "reports/page/diagram.h"
 
+#include <doctest/doctest.h>
+
+#include <random>
+#include <sstream>
+
+#include "reports/page/diagram_layout.h"
+
+namespace diagram_test {
+
 using namespace quorate::reports;
+using enum Diagram::Shape;
 
 namespace {
 
@@ -14,114 +20,85 @@ std::string svg_of(const Diagram& diagram) {
   return out.str();
 }
 
-// What is drawn, without what stands in front of every picture.
-std::string drawn(const Diagram& diagram) {
-  const std::string svg = svg_of(diagram);
-  const std::string_view end = "</defs>\n";
-  return svg.substr(svg.find(end) + end.size());
-}
-
-// Where does that text stand?
-struct Place {
-  int x = 0;
-  int y = 0;
-};
-Place place_of(const Diagram& diagram, const std::string& text) {
-  const std::string svg = svg_of(diagram);
-  const std::size_t end = svg.find('>' + text + "</text>");
-  REQUIRE_MESSAGE(end != std::string::npos, svg);
-  const std::string tag = svg.substr(svg.rfind("<text", end), 60);
-  return {std::stoi(tag.substr(tag.find("x=\"") + 3)), std::stoi(tag.substr(tag.find("y=\"") + 3))};
-}
-
-// A leader that ships a record to two followers, of which one has it at once.
-Diagram shipped() {
+Diagram with_lanes(std::size_t count) {
   Diagram diagram;
-  diagram.title = "a.json, seed 1";
-  diagram.about = "One record.";
-  diagram.lanes = {"leader", "follower-1", "follower-2"};
-  diagram.moments = {{1000, 0, {"appended LSN=1"}, false}, {5000, 1, {"took it"}, false}};
-  diagram.messages = {{"LSN=1", 0, 1, 1, false, false}};
+  for (std::size_t n = 1; n <= count; ++n) diagram.lanes.push_back({"node-" + std::to_string(n)});
   return diagram;
+}
+
+Diagram random_diagram(std::uint64_t seed) {
+  std::mt19937_64 random(seed);
+  const std::size_t lanes = 2 + random() % 10;
+  Diagram diagram = with_lanes(lanes);
+  for (std::int64_t i = 0; i < 30; ++i) {
+    std::string text(random() % (1U << random() % 9), 'x');
+    for (char& c : text) c = random() % 12 == 0 ? ' ' : c;
+    const std::size_t lane = random() % lanes;
+    diagram.items.push_back({.shape = random() % 2 == 0 ? note : Diagram::Shape(random() % 5),
+                             .at_us = i * 200,
+                             .lane = lane,
+                             .to = (lane + 1 + random() % (lanes - 1)) % lanes,
+                             .lines = {{text}}});
+  }
+  return diagram;
+}
+
+bool overlap(const DiagramLayout::Box& one, const DiagramLayout::Box& other) {
+  return one.left < other.right() && other.left < one.right() && one.top < other.bottom() &&
+         other.top < one.bottom();
 }
 
 }  // namespace
 
-TEST_CASE("diagram: a message that came, is an arrow from one moment to the other") {
-  const std::string wanted = R"svg(<rect x="0" y="0" width="532" height="170" fill="#fff"/>
-<text x="16" y="31" class="h">a.json, seed 1</text>
-<text x="16" y="46" class="a">One record.</text>
-<text x="116" y="76" class="h">leader</text>
-<line x1="120" y1="83" x2="120" y2="162" class="l"/>
-<text x="248" y="76" class="h">follower-1</text>
-<line x1="252" y1="83" x2="252" y2="162" class="l"/>
-<text x="380" y="76" class="h">follower-2</text>
-<line x1="384" y1="83" x2="384" y2="162" class="l"/>
-<rect x="118" y="101" width="4" height="13" class="b" rx="2"/>
-<rect x="250" y="125" width="4" height="28" class="b" rx="2"/>
-<line x1="124" y1="112" x2="248" y2="128" class="m" marker-end="url(#m)"/>
-<text x="100" y="111" class="t">1.000 ms</text>
-<text x="128" y="111" class="n">appended LSN=1</text>
-<text x="100" y="135" class="t">5.000 ms</text>
-<text x="260" y="135" class="n m">LSN=1</text>
-<text x="260" y="150" class="n">took it</text>
-</svg>
-)svg";
-  CHECK(drawn(shipped()) == wanted);
+TEST_CASE("diagram: each text is within its box, and no two boxes overlap") {
+  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+    CAPTURE(seed);
+    const Diagram diagram = random_diagram(seed);
+    const DiagramLayout layout = layout_of(diagram);
+    for (std::size_t i = 0; i < layout.boxes.size(); ++i) {
+      const DiagramLayout::Box& box = layout.boxes[i];
+      REQUIRE((box.left >= layout.left && box.right() <= layout.right));
+      for (const Diagram::Line& line : box.lines) REQUIRE(text_width(line.text) < box.width);
+      for (std::size_t j = 0; j < i; ++j) REQUIRE(!overlap(box, layout.boxes[j]));
+      if (diagram.items[i].shape != note) continue;
+      for (const int x : layout.lanes)
+        REQUIRE((x >= box.left && x <= box.right()) == (x == layout.lanes[diagram.items[i].lane]));
+    }
+  }
 }
 
-TEST_CASE("diagram: what was lost or is under way, ends between the lanes") {
-  Diagram diagram = shipped();
-  diagram.messages.push_back({"LSN=2", 0, 2, {}, true, false});
-  CHECK(drawn(diagram).find("\xC3\x97 LSN=2</text>") != std::string::npos);
-  const Place lost = place_of(diagram, "\xC3\x97 LSN=2");
-  CHECK((lost.x > place_of(diagram, "leader").x && lost.x < place_of(diagram, "follower-2").x));
-  CHECK(lost.y > place_of(diagram, "appended LSN=1").y);
-  CHECK(lost.y < place_of(diagram, "took it").y);
-  diagram.messages.back().is_lost = false;
-  CHECK(place_of(diagram, "LSN=2").x == lost.x);
+TEST_CASE("diagram: notes of one instant share a row, and an hour takes no more room than 1 ms") {
+  Diagram diagram = with_lanes(2);
+  diagram.items = {{.lane = 0, .lines = {{"one"}}}, {.lane = 1, .lines = {{"two"}}}};
+  const auto second_top = [&diagram](std::int64_t at_us) {
+    diagram.items[1].at_us = at_us;
+    return layout_of(diagram).boxes[1].top;
+  };
+  const int first_top = layout_of(diagram).boxes[0].top;
+  CHECK(second_top(10) == first_top);
+  CHECK(second_top(1000) > first_top);
+  CHECK(second_top(3'600'000'000) == second_top(1000));
 }
 
-TEST_CASE("diagram: moments of one time, stand side by side unless one follows from the other") {
-  Diagram diagram = shipped();
-  diagram.moments.push_back({5000, 2, {"took it, too"}, false});
-  CHECK(place_of(diagram, "took it, too").y == place_of(diagram, "LSN=1").y);
-  diagram.messages.push_back({"pass it on", 1, 2, 2, false, false});
-  CHECK(place_of(diagram, "pass it on").y > place_of(diagram, "took it").y);
+TEST_CASE("diagram: a line is broken between words, and a long word between characters") {
+  using Lines = std::vector<std::string>;
+  CHECK(lines_within("one two three", text_width("one two")) == Lines{"one two", "three"});
+  CHECK(lines_within("/data/wal", text_width("/data")) == Lines{"/data", "/wal"});
+  CHECK(lines_within("日本語", text_width("four")) == Lines{"日本", "語"});
+  CHECK(lines_within("ab", 0) == Lines{"a", "b"});
 }
 
-TEST_CASE("diagram: a lane that does two things at once, does them one below the other") {
-  Diagram diagram = shipped();
-  diagram.moments.push_back({5000, 1, {"and then that"}, false});
-  CHECK(place_of(diagram, "and then that").y > place_of(diagram, "took it").y);
-}
-
-TEST_CASE("diagram: what befalls them all, has a row of its own, and the time is written once") {
-  Diagram diagram = shipped();
-  diagram.moments.push_back({5000, {}, {"the power is gone"}, false});
-  diagram.moments.push_back({5000, 2, {"is surprised"}, false});
-  CHECK(place_of(diagram, "the power is gone").y > place_of(diagram, "took it").y);
-  CHECK(place_of(diagram, "is surprised").y > place_of(diagram, "the power is gone").y);
-  const std::string svg = svg_of(diagram);
-  CHECK(svg.find("5.000 ms") == svg.rfind("5.000 ms"));
-}
-
-TEST_CASE("diagram: a long line, is filled into its lane") {
-  Diagram diagram = shipped();
-  diagram.moments[0].lines = {"one two three four five six seven eight nine ten"};
-  const Place first = place_of(diagram, "one two three four five six");
-  const Place second = place_of(diagram, "seven eight nine ten");
-  CHECK((second.x == first.x && second.y == first.y + 15));
-}
-
-TEST_CASE("diagram: what users call things, can't break the picture") {
-  Diagram diagram = shipped();
+TEST_CASE("diagram: users' text can't break the picture") {
+  Diagram diagram = with_lanes(1);
   diagram.title = "a<b>&\"c\".json\x01";
-  diagram.lanes[0] = "<script>";
+  diagram.lanes[0].name = diagram.about = "<script>";
+  diagram.items = {{.lines = {{"<script>"}}}};
   CHECK(svg_of(diagram).find("a&lt;b&gt;&amp;&quot;c&quot;.json?") != std::string::npos);
   CHECK(svg_of(diagram).find("<script>") == std::string::npos);
 }
 
-TEST_CASE("diagram: of nothing, is a picture all the same") {
-  CHECK(svg_of({}).starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" width="));
+TEST_CASE("diagram: an empty one is still a picture") {
+  CHECK(svg_of({}).starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\""));
 }
+
+}  // namespace diagram_test

@@ -69,10 +69,14 @@ function listenToControls(place) {
     box.onchange = () => place.toggle(box.value);
   }
   document.addEventListener('click', (click) => {
-    const target = /** @type {HTMLElement} */ (click.target).closest('[data-event], [data-lane]');
-    if (!(target instanceof HTMLElement)) return;
-    if (target.dataset.lane) place.toggle(target.dataset.lane);
-    else place.select(place.run.event(Number(target.dataset.event)));
+    const target =
+      /** @type {Element} */ (click.target).closest('[data-event], [data-lane], [data-view]');
+    if (!(target instanceof HTMLElement || target instanceof SVGElement)) return;
+    const {event, lane, view = 'timeline'} = target.dataset;
+    if (view !== place.view) history.pushState(null, '');  // so that Back returns to this view
+    place.turnTo(view);
+    if (lane) place.toggle(lane);
+    if (event) place.select(place.run.event(Number(event)));
   });
 
   /** @type {(direction: 1 | -1) => (key: KeyboardEvent) => void} */
@@ -99,7 +103,7 @@ function listenToControls(place) {
   keysWithin.set(byId('list'), {...keys, ArrowUp: move(-1), ArrowDown: move(1)});
   document.addEventListener('keydown', (key) => {
     const act = (keysWithin.get(key.target) || keys)[key.key];
-    if (!act || key.ctrlKey || key.metaKey || key.altKey) return;
+    if (!act || place.view !== 'timeline' || key.ctrlKey || key.metaKey || key.altKey) return;
     key.preventDefault();
     act(key);
   });
@@ -110,13 +114,18 @@ function start() {
   let frame = 0;
   let addressTimer = 0;
   const keepAddress = () => history.replaceState(null, '', `#${place.toAddress()}`);
-  const draw = () => {
-    frame = 0;
+  const drawTimeline = () => {
     timeline.width = byId('lanes').clientWidth;
     for (const id of /** @type {const} */ (['overview', 'ruler', 'lanes'])) {
       new Painter(timeline, /** @type {HTMLCanvasElement} */ (byId(id)))[id]();
     }
     panels.update();
+  };
+  const draw = () => {
+    frame = 0;
+    showView(place.view);
+    if (place.view === 'timeline') drawTimeline();
+    else panels.forget();
     clearTimeout(addressTimer);
     addressTimer = setTimeout(keepAddress, addressDelayMs);
   };
@@ -126,6 +135,7 @@ function start() {
   const place = new Place(loadRun(byId('data').textContent || ''), changed);
   const timeline = new Timeline(place);
   const panels = new Panels(timeline);
+  prepareViews();
   listenToPointer(timeline);
   listenToControls(place);
   addEventListener('hashchange', () => place.fromAddress(location.hash.slice(1)));

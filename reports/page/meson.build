@@ -1,13 +1,16 @@
 # reports/page: a run as an HTML page, or as an SVG diagram.
-reports_page_sources = files('diagram.cc', 'page.cc')
+reports_page_sources = files(
+  'diagram.cc', 'diagram_layout.cc', 'page.cc', 'run_diagram.cc', 'step_choice.cc', 'steps.cc')
 
 # The page's files are compiled in. Each script stands on those before it.
 page_scripts = []
-foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'cycle', 'panels', 'main']
+foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'cycle', 'panels', 'views', 'main']
   page_scripts += 'R"page(@0@)page",'.format(fs.read(name + '.js'))
 endforeach
-configure_file(input: 'page_files.h.in', output: 'page_files.h',
-  configuration: {'markup': fs.read('page.html'), 'style': fs.read('page.css'),
-                  'scripts': '\n'.join(page_scripts)})
+page_texts = {'markup': fs.read('page.html'), 'scripts': '\n'.join(page_scripts)}
+foreach name : ['colours', 'diagram', 'page']
+  page_texts += {name: fs.read(name + '.css')}
+endforeach
+configure_file(input: 'page_files.h.in', output: 'page_files.h', configuration: page_texts)
 
 reports_tests += {'reports/page': ['cycle', 'diagram']}

@@ -4,6 +4,7 @@
 
 #include "reports/formats/json_parts.h"
 #include "reports/page/page_files.h"
+#include "reports/page/run_diagram.h"
 
 namespace quorate::reports {
 
@@ -88,6 +89,7 @@ JsonObject head_of(const Page& page) {
           {"violated_at_us", page.violated_at_us},
           {"focus", page.focus},
           {"story", page.story},
+          {"standings", page.standings},
           {"stack", page.stack},
           {"holds", sim::mapped_json(page.holds, map_clues)},
           {"waits", sim::mapped_json(page.waits, map_clues)},
@@ -97,13 +99,37 @@ JsonObject head_of(const Page& page) {
           {"why", page.why ? why_json(*page.why) : JsonValue()}};
 }
 
+std::string figures_of(const Page& page) {
+  const auto figure = [](const std::string& view, const Diagram& diagram) {
+    return "<figure id=\"" + view + "-diagram\" tabindex=\"0\" hidden>\n" + inline_svg(diagram) +
+           "</figure>\n";
+  };
+  const Diagram story = diagram_of(page);
+  const bool has_more = page.tells_story && story.left_out > 0;
+  return figure("story", story) + (has_more ? figure("steps", detailed_diagram_of(page)) : "");
+}
+
 }  // namespace
 
+Page::Need Page::need_of(std::uint64_t fault) const {
+  if (!why) return Need::unknown;
+  for (const FaultNeed& found : why->faults) {
+    if (found.event != fault) continue;
+    if (found.is_needed) return Need::needed;
+    if (found.group != 0) return Need::replaceable;
+    if (found.failed.runs > 0) return Need::unneeded;
+  }
+  return why->fails_without_faults ? Need::unneeded : Need::unknown;
+}
+
 void write_html(std::ostream& out, const Page& page) {
+  constexpr std::string_view kFigures = "<!-- The diagrams follow here. -->\n";
   constexpr std::string_view kPlace = "<!-- The style, the data and the scripts follow here. -->";
   const std::size_t place = kPageMarkup.find(kPlace);
   std::string html(kPageMarkup.substr(0, place));
-  html.append("<style>\n").append(kPageStyle).append("</style>\n");
+  html.replace(html.find(kFigures), kFigures.size(), figures_of(page));
+  html.append("<style>\n").append(kPageColours).append(kPageStyle).append(kDiagramStyle);
+  html += "</style>\n";
   html +=
       "<script type=\"application/json\" id=\"data\">{\"head\":" + json_for_script(head_of(page));
   html += ",\n\"events\":" + EventColumns(page.events).json() + "}</script>\n";

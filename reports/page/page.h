@@ -1,13 +1,14 @@
 // A run or a history as a page: one HTML file that needs no network.
 //
 // Data, and its writer. The markup, style and scripts are in reports/page, whose run.js reads what
-// is written here. All texts travel as JSON, and the scripts show them only as text.
+// is written here. Texts travel as JSON or as escaped SVG, and are shown only as text.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <iosfwd>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,13 +23,22 @@ struct Page {
   static constexpr std::size_t kMostEvents = 300'000;
   static constexpr int kNoLane = -1;
 
+  // How readily a diagram draws an event.
+  enum class Weight : std::uint8_t {
+    minor,     // only if the story depends on it
+    observed,  // unless its node describes that turn in its own words
+    usual,
+  };
+  // Whether the failure needs a fault.
+  enum class Need : std::uint8_t { unknown, needed, replaceable, unneeded };
+
   struct Event {
     std::string_view type;  // a literal: the name of a RunEvent::Type
     std::int64_t at_us = 0;
     int lane = kNoLane;
     int peer = kNoLane;
     std::string words = {};
-    std::string label = {};  // of a send: the message alone
+    std::string label = {};  // shorter, for a diagram; of a send, the message alone
     std::string lesson = {};
     std::uint64_t cause = 0;
     std::uint64_t step = 0;
@@ -38,11 +48,14 @@ struct Page {
     std::string_view outcome = {};  // of an answer, a literal: "ok", "refused" or "unknown"
     bool is_routine = false;
     bool is_damaged = false;
+    bool is_harm = false;  // it reports the damage that a fault has done
+    Weight weight = Weight::usual;
   };
 
   std::string verdict;  // "passed", "VIOLATED"
   bool has_failed = false;
   std::string title;
+  std::string about;               // the scenario's
   std::string sentence;            // what was violated, or else what the scenario is about
   std::vector<std::string> facts;  // "always_one_leader", "3 nodes"
   std::string command;             // that repeats it
@@ -63,6 +76,16 @@ struct Page {
   std::string followed;  // as in Violation
   std::optional<Why> why;
   Cycle cycle;  // a step leads to the events whose `request` is its operation + 1
+  std::vector<std::string> standings;  // as in Violation
+
+  // For the diagrams.
+  bool tells_story = false;  // the first diagram has only the steps that explain the failure
+  std::set<std::uint64_t> disputed;            // the requests that contradict each other
+  std::optional<std::int64_t> drawn_until_us;  // a check may find a violation long after it
+  std::optional<Clue> ending;  // the violation that has ended the run, and so has no event
+
+  // Returns what `why` has found about the fault with this event number.
+  Need need_of(std::uint64_t fault) const;
 };
 
 void write_html(std::ostream& out, const Page& page);

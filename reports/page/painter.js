@@ -25,7 +25,7 @@ class Painter {
 
   // ---- strokes
 
-  /** @param {string} name A colour of page.css. */
+  /** @param {string} name A colour of colours.css. */
   use(name) {
     this.pen.fillStyle = this.pen.strokeStyle = this.style.getPropertyValue(`--${name}`);
     return this.pen;

@@ -107,7 +107,10 @@ class Panels {
     if (rows.length > 0) {
       byId('story').append(heading('What led to it', head.has_clock ? 'times in ms' : ''), ...rows);
     }
-    byId('story-panel').hidden = byId('story-panel').querySelector('h2') === null;
+    if (head.standings.length > 0) {
+      byId('ending').append(heading('The nodes at the violation'),
+        ...head.standings.map((words) => element('p', 'row', words)));
+    }
   }
 
   /** @param {string} title @param {Clue[]} clues */
@@ -165,6 +168,11 @@ class Panels {
   }
 
   // ---- what follows the place
+
+  /** Makes the next update() fill all panels, since a hidden list loses its size. */
+  forget() {
+    this.shown = {};
+  }
 
   update() {
     const {place, shown} = this;

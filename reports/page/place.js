@@ -1,4 +1,4 @@
-// The reader's place in the run: window, cursor, selection and filters. It is kept in the address.
+// The reader's place in the run: view, window, cursor, selection and filters. The address keeps it.
 /* exported Place */
 'use strict';
 
@@ -11,11 +11,17 @@ const filterOfType = {
   store: 'disks', sync: 'disks', note: 'notes', state: 'notes',
 };
 
+/** @param {string} view */
+function hasView(view) {
+  return view === 'timeline' || document.getElementById(`${view}-diagram`) !== null;
+}
+
 class Place {
   /** @param {Run} run @param {() => void} changed */
   constructor(run, changed) {
     this.run = run;
     this.changed = changed;
+    this.view = 'story';
     this.from = run.from;
     this.to = run.to;
     this.cursor = run.from;
@@ -37,6 +43,12 @@ class Place {
      * @type {RunEvent[]}
      */
     this.listed = [];
+  }
+
+  /** @param {string} view 'story', 'steps' or 'timeline'. */
+  turnTo(view) {
+    this.view = hasView(view) ? view : 'story';
+    this.changed();
   }
 
   /** @param {RunEvent} event */
@@ -158,9 +170,10 @@ class Place {
     return flights.length > 0 ? flightsInSight * flights[flights.length >> 1] : Infinity;
   }
 
-  /** "from=1000&to=2000&event=17&hide=folded" */
+  /** "view=timeline&from=1000&to=2000&event=17&hide=folded" */
   toAddress() {
     return new URLSearchParams({
+      view: this.view,
       from: String(Math.floor(this.from)),
       to: String(Math.ceil(this.to)),
       ...(this.selected ? {event: String(this.selected.number)} : {cursor: String(this.cursor)}),
@@ -178,6 +191,7 @@ class Place {
     const number = (/** @type {string} */ key) => parseInt(keys.get(key) || '', 10);
     const hidden = keys.has('hide') ? keys.get('hide') || '' : 'folded';
     this.hidden = new Set(hidden.split('.').filter((filter) => filter !== ''));
+    this.turnTo(keys.get('view') || (address ? 'timeline' : 'story'));
     this.find(keys.get('find') || '');
     this.open();
     if (Number.isFinite(number('cursor'))) this.moveCursor(number('cursor'));

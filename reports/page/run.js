@@ -15,12 +15,14 @@
  *   facts: string[], command: string, debugger: string, lanes: string[], nodes: number,
  *   has_clock: boolean, first: number, is_cut_short: boolean, violated_at_us: number | null,
  *   focus: number, story: number[], stack: string[], waits: Clue[], trail: Clue[],
- *   holds: Clue[], followed: string, cycle: CycleStep[], why: Why | null}} Head
+ *   holds: Clue[], followed: string, standings: string[], cycle: CycleStep[],
+ *   why: Why | null}} Head
  * @typedef {{words: string, event: number, at_us?: number, stack: string[]}} Clue
  */
 
 /**
- * @typedef {object} RunEvent As in sim/harness/run/run_event.h. Times are microseconds; lane -1 is none.
+ * @typedef {object} RunEvent As in sim/harness/run/run_event.h. Times are microseconds;
+ *   lane -1 is none.
  * @property {number} number
  * @property {string} type
  * @property {number} at

@@ -11,10 +11,12 @@
 #include <random>
 #include <sstream>
 
+#include "reports/page/run_diagram.h"
 #include "reports/text/text_report.h"
 #include "sim/guest/guest_format.h"
 #include "sim/guest/guest_kind.h"
 #include "sim/harness/explain/replay.h"
+#include "sim/harness/explain/run_page.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/explore.h"
 #include "sim/harness/search/found_scenario.h"
@@ -310,10 +312,10 @@ TEST_CASE("guests: the report of a crash has the replica's stack, and not the si
 
 TEST_CASE("guests: the picture of a run whose process dies ends with that death") {
   const sim::Scenario quiet = scenario_of(R"({"about": "x"})", "quiet.json");
-  reports::Diagram diagram;
-  sim::replay(kind_of(testing<Mistake::aborts>()), quiet, 1, {.picture = &diagram});
+  const auto kind = kind_of(testing<Mistake::aborts>());
+  const reports::Page page = sim::page_of(kind, quiet, sim::replay(kind, quiet, 1));
   std::ostringstream out;
-  reports::write_svg(out, diagram);
+  reports::write_svg(out, reports::diagram_of(page));
   const std::string svg = out.str();
   CHECK(has(svg, "0 SET k0"));
   CHECK(has(svg, "(always_alive)"));

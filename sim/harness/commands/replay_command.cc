@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "reports/page/run_diagram.h"
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/commands/debugger.h"
 #include "sim/harness/commands/kept_replay.h"
@@ -96,10 +97,8 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
   const bool is_taken =
       (history && history->is_standard_output()) || (picture && picture->is_standard_output());
   TracePrinter printer(report_as(request.json, is_taken));
-  reports::Diagram diagram;
   sim::ReplayOptions how{.goes_on = request.goes_on,
                          .history = history.has_value(),
-                         .picture = picture ? &diagram : nullptr,
                          .filter = filter_of(request, scenario, seed),
                          .window = window};
   if (request.trace)
@@ -119,13 +118,15 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
     is_written = history->close();
     if (is_written && !history->is_standard_output()) result.history = request.history;
   }
+  if (page) add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json);
+  reports::Page shown;
+  if (page || picture) shown = sim::page_of(tested.kind, scenario, result, how.goes_on, window);
   if (picture) {
-    reports::write_svg(picture->text(), diagram);
+    reports::write_svg(picture->text(), reports::diagram_of(shown));
     is_written = picture->close() && is_written;
   }
   if (page) {
-    add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json);
-    if (write_page(*page, sim::page_of(tested.kind, scenario, result, how.goes_on, how.window)))
+    if (write_page(*page, std::move(shown)))
       result.page = request.page;
     else
       is_written = false;
@@ -168,7 +169,7 @@ void declare(Command& command, ReplayRequest& request, const sim::NodeKind& kind
   command.add("--history FILE", &request.history,
               "write the clients' requests and answers to this file, for `quorate check`");
   command.add("--picture FILE", &request.picture,
-              "draw the run, with the messages between clients and nodes, as this SVG file");
+              "draw the run as a sequence diagram in this SVG file");
   command.group("Debugger");
   command.add("--gdb", &request.gdb, "run under gdb, and stop in the node's code at the violation")
       .excludes("--trace", "--history", "--picture", "--page", "--json");

@@ -1,6 +1,6 @@
-# sim/harness/explain: the story, the picture and the page of a run.
+# sim/harness/explain: the story and the page of a run.
 explain_sources = files(
-  'crash_stack.cc', 'fault_notices.cc', 'hold_words.cc', 'needed_holds.cc', 'picture.cc',
+  'crash_stack.cc', 'fault_notices.cc', 'hold_words.cc', 'needed_holds.cc',
   'replay.cc', 'run_page.cc', 'source_frames.cc', 'storyteller.cc')
 
 harness_tests += {'sim/harness/explain': ['source_frames', 'storyteller']}

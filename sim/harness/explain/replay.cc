@@ -7,8 +7,8 @@
 #include "sim/harness/explain/crash_stack.h"
 #include "sim/harness/explain/fault_notices.h"
 #include "sim/harness/explain/needed_holds.h"
-#include "sim/harness/explain/picture.h"
 #include "sim/harness/explain/storyteller.h"
+#include "sim/harness/fault/plan.h"
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/run/repeats.h"
 #include "sim/harness/run/runs.h"
@@ -107,27 +107,6 @@ reports::ReplayResult summary_of(const NodeKind& kind, const Scenario& scenario,
   return result;
 }
 
-// A check may find a violation long after it happened; the window ends there.
-reports::Diagram draw(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
-                      const Plan& plan, bool goes_on, TimeWindow window) {
-  Painter painter(scenario, plan);
-  RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
-  std::size_t drawn = 0;  // violations
-  options.on_event = [&](const RunEvent& event) {
-    drawn += event.type == RunEvent::Type::violation ? 1 : 0;
-    if (window.has(event.at)) painter.add(event);
-  };
-  const RunResult run = run_one(kind, scenario, seed, options);
-  std::optional<Violated> last;  // one that the run did not survive has no event
-  if (run.violated() && window.has(run.violated()->at) && drawn <= run.further_violations().size())
-    last = drawn == 0 ? *run.violated() : run.further_violations().back();
-  reports::Diagram diagram = painter.finish(last);
-  diagram.title = scenario.file + ", seed " + std::to_string(seed) +
-                  (kind.mistake().empty() ? "" : ", with the mistake " + kind.mistake());
-  diagram.about = scenario.about;
-  return diagram;
-}
-
 }  // namespace
 
 void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t seed,
@@ -215,10 +194,6 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
   if (differs && !run.has_ended_by_failure()) run.outcome = RunResult::Passed();
   if (differs) run.add_violation(*differs);
   if (run.violated()) add_violations(kind, scenario, run, options.goes_on, result);
-  TimeWindow drawn = options.window;
-  if (run.violated() && !options.goes_on) drawn.to = std::min(drawn.to, run.violated()->at);
-  if (options.picture != nullptr)
-    *options.picture = draw(kind, scenario, seed, plan, options.goes_on, drawn);
   return result;
 }
 

@@ -6,7 +6,6 @@
 #include <string>
 
 #include "reports/model/result.h"
-#include "reports/page/diagram.h"
 #include "sim/harness/run/failure_details.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/run_result.h"
@@ -18,9 +17,8 @@ struct ReplayOptions {
   bool goes_on = false;  // after a violation
   bool history = false;  // what the clients asked and were told, for `quorate check`
   std::function<void(const std::string&)> on_line = {};  // gets the trace during the run
-  reports::Diagram* picture = nullptr;                   // is drawn there
   TraceFilter filter = {};
-  TimeWindow window = {};  // of the trace and the picture
+  TimeWindow window = {};  // of the trace
 };
 
 // Code that is not trusted runs several times: if the runs differ, that is a violation.

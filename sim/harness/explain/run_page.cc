@@ -20,18 +20,34 @@ constexpr auto kTypeNames = std::to_array<std::string_view>(
      "request", "answer", "send", "receive", "loss"});
 static_assert(kTypeNames.size() == static_cast<std::size_t>(RunEvent::Type::loss) + 1);
 
+Page::Weight diagram_weight(const RunEvent& event) {
+  using enum RunEvent::Type;
+  using enum Page::Weight;
+  switch (event.type) {
+    case note:
+      if (event.is_logged || event.salience == RunEvent::Salience::high) return usual;
+      return event.caption.empty() || event.step == 0 ? minor : usual;
+    case state: return event.caption.empty() || event.step == 0 ? minor : usual;
+    case lead: return event.term == 0 || event.step == 0 ? minor : observed;
+    case up: return event.step == 0 ? minor : observed;
+    case store:
+    case sync: return observed;
+    default: return usual;
+  }
+}
+
 Page::Event page_event(const RunEvent& event, std::size_t nodes) {
-  constexpr std::size_t kLongestLabel = 40;  // bytes
+  constexpr std::size_t kLongestLabel = 200;  // bytes
   const auto lane_of = [nodes](Party party) {
     return static_cast<int>(is_client(party) ? nodes + party - kFirstClient : party - 1);
   };
-  const bool is_send = event.type == RunEvent::Type::send;
+  const bool has_label = event.type == RunEvent::Type::send || event.type == RunEvent::Type::note;
   return {.type = kTypeNames[static_cast<std::size_t>(event.type)],
           .at_us = event.at.us(),
           .lane = event.party == 0 ? Page::kNoLane : lane_of(event.party),
           .peer = event.peer == 0 ? Page::kNoLane : lane_of(event.peer),
           .words = event.words(),
-          .label = is_send ? reading::shown(event.caption, kLongestLabel) : "",
+          .label = has_label ? reading::shown(event.caption, kLongestLabel) : "",
           .lesson = event.lesson,
           .cause = event.cause,
           .step = event.step,
@@ -43,14 +59,17 @@ Page::Event page_event(const RunEvent& event, std::size_t nodes) {
                      : event.outcome == Outcome::error    ? "refused"
                                                           : "unknown",
           .is_routine = event.is_routine,
-          .is_damaged = event.is_damaged};
+          .is_damaged = event.is_damaged,
+          .is_harm = event.salience == RunEvent::Salience::high,
+          .weight = diagram_weight(event)};
 }
 
 void add_verdict(const reports::ReplayResult& result, Page& page) {
   page.has_failed = !result.violations.empty();
   page.verdict = page.has_failed ? "VIOLATED" : result.is_given_up() ? "UNDECIDED" : "passed";
   page.title = result.scenario + ", seed " + std::to_string(result.seed);
-  page.sentence = result.about;
+  if (!result.mistake.empty()) page.title += ", with the mistake " + result.mistake;
+  page.sentence = page.about = result.about;
   page.why = result.why;
   if (page.has_failed) {
     const reports::Violation& violation = result.violations.front();
@@ -68,10 +87,29 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
     page.waits = violation.waits;
     page.trail = violation.trail;
     page.followed = violation.followed;
+    page.standings = violation.standings;
     page.cycle = violation.cycle;
   }
   page.facts.push_back(result.cluster);
-  if (!result.mistake.empty()) page.facts.push_back("with the mistake " + result.mistake);
+}
+
+// A cluster with a fixed leader gets ready in the same way each time.
+void play_down_start(Page& page) {
+  const auto first = std::ranges::find_if(page.events, [](const Page::Event& event) {
+    return event.type == "request" || event.type == "fault";
+  });
+  if (first == page.events.end() || page.first > 1) return;
+  for (auto event = page.events.begin(); event != first; ++event)
+    event->weight = Page::Weight::minor;
+}
+
+// `survived`: the number of violations after which the run has gone on.
+void add_ending(const RunResult& run, std::size_t survived, TimeWindow window, Page& page) {
+  if (!run.violated()) return;
+  for (const std::uint32_t request : run.violated()->requests) page.disputed.insert(request + 1);
+  if (survived > run.further_violations().size()) return;
+  const Violated& last = survived == 0 ? *run.violated() : run.further_violations().back();
+  if (window.has(last.at)) page.ending = {last.sentence + " (" + last.check + ')', 0, last.at.us()};
 }
 
 }  // namespace
@@ -94,7 +132,10 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
     page.lanes.push_back(name_of(kFirstClient + n, scenario));
 
   RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
+  std::size_t survived = 0;
+  std::uint64_t last_fault = 0;
   options.on_event = [&](const RunEvent& event) {
+    if (event.type == RunEvent::Type::violation) ++survived;
     while (event.party >= kFirstClient + plan.clients)  // one of the cluster's own
       page.lanes.push_back(name_of(kFirstClient + plan.clients++, scenario));
     const bool is_full = page.events.size() == Page::kMostEvents;
@@ -103,9 +144,17 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
     if (page.is_cut_short || (page.events.empty() && event.at < window.from)) return;
     if (is_full) page.events.pop_front();
     page.events.push_back(page_event(event, page.nodes));
+    if (event.type == RunEvent::Type::fault) last_fault = event.number;
+    if (event.type == RunEvent::Type::store && last_fault != 0 && event.cause == last_fault)
+      page.events.back().is_harm = true;
     page.first = event.number + 1 - page.events.size();
   };
-  run_one(kind, scenario, result.seed, options);
+  const RunResult run = run_one(kind, scenario, result.seed, options);
+  add_ending(run, survived, window, page);
+  if (!scenario.elects) play_down_start(page);
+  if (!goes_on) page.drawn_until_us = page.violated_at_us;
+  const bool is_whole = window.from == Time() && window.to == Time::never();
+  page.tells_story = page.has_failed && is_whole && !goes_on;
   return page;
 }
 

@@ -1,4 +1,5 @@
-// The page of a run: a view of its events, with its verdict and story.
+// The page of a run: a view of its events, with its verdict and story. Its picture is a view of
+// this.
 #pragma once
 
 #include "reports/model/result.h"

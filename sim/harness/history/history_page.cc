@@ -75,7 +75,7 @@ reports::Page page_of(const HistoryFile& file, const reports::CheckResult& resul
   const reports::CheckedKey* const bad =
       result.contradictions.empty() ? nullptr : &result.contradictions.front();
   reports::Page page;
-  page.has_failed = result.is_violated();
+  page.has_failed = page.tells_story = result.is_violated();
   page.verdict = result.verdict();
   page.title = file.name;
   page.command = "quorate check " + reports::shell_word(file.name);
@@ -122,6 +122,7 @@ reports::Page page_of(const HistoryFile& file, const reports::CheckResult& resul
                                       : fate == Fate::failed ? "refused"
                                                              : "unknown"});
     if (!contradicting.contains(file.told[event.op].begin_event)) continue;
+    page.disputed.insert(page.events.back().request);
     page.story.push_back(page.focus = number);
     page.violated_at_us = page.events.back().at_us;
   }

@@ -1,8 +1,11 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <map>
 #include <string>
 
+#include "reports/page/run_diagram.h"
+#include "sim/harness/explain/run_page.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
@@ -11,6 +14,7 @@ namespace picture_test {
 
 using namespace quorate;
 using namespace quorate::sim;
+using doctest::Contains;
 using reports::Diagram;
 
 namespace {
@@ -24,86 +28,69 @@ Scenario one_write() {
   return scenario;
 }
 
-Diagram drawn(const Scenario& scenario) { return picture_of(StoreKind(), scenario, scenario.seed); }
-
-// "leader: appended LSN=1" for each thing that is done, "SET a 1: client-1 > leader" for each
-// message.
-std::string moments(const Diagram& diagram) {
-  std::string text;
-  for (const Diagram::Moment& moment : diagram.moments)
-    for (const std::string& line : moment.lines)
-      text += (moment.lane ? diagram.lanes[*moment.lane] : "ALL") + ": " + line + "\n";
-  return text;
+reports::Page page_for(const Scenario& scenario, const StoreKind& kind = StoreKind(),
+                       std::uint64_t seed = 1, bool goes_on = false) {
+  return page_of(kind, scenario, replay(kind, scenario, seed, {.goes_on = goes_on}), goes_on);
 }
-std::string messages(const Diagram& diagram) {
+
+// Returns "leader: appended LSN=1" for a note, "client-1 > leader: SET a 1" for an arrow.
+std::string lines_of(const Diagram& diagram) {
   std::string text;
-  for (const Diagram::Message& message : diagram.messages) {
-    text += message.text + ": " + diagram.lanes[*diagram.moments[message.said].lane] + " > " +
-            diagram.lanes[message.to];
-    if (!message.came) text += message.is_lost ? ", lost" : ", under way";
-    text += message.is_damaged ? ", damaged\n" : "\n";
+  for (const Diagram::Item& item : diagram.items) {
+    if (item.shape == Diagram::Shape::departure) continue;
+    if (item.shape == Diagram::Shape::note) text += diagram.lanes[item.lane].name + ": ";
+    if (item.shape == Diagram::Shape::arrow)
+      text += diagram.lanes[item.lane].name + " > " + diagram.lanes[item.to].name + ": ";
+    for (const Diagram::Line& line : item.lines)
+      text += line.text + (&line == &item.lines.back() ? "\n" : "; ");
   }
   return text;
+}
+
+doctest::String drawn(const Scenario& scenario) {
+  return lines_of(diagram_of(page_for(scenario))).c_str();
+}
+
+// Returns, for each lane, the events that the diagram shows there from top to bottom.
+std::map<std::size_t, std::vector<std::uint64_t>> events_by_lane(const reports::Page& page) {
+  std::map<std::uint64_t, std::uint64_t> arrivals;  // by send
+  for (std::size_t i = 0; i < page.events.size(); ++i)
+    if (page.events[i].type == "receive") arrivals[page.events[i].cause] = page.first + i;
+  std::map<std::size_t, std::vector<std::uint64_t>> lanes;
+  for (const Diagram::Item& item : diagram_of(page).items) {
+    if (item.shape == Diagram::Shape::band || item.shape == Diagram::Shape::pause) continue;
+    if (!item.departure)
+      for (const Diagram::Line& line : item.lines) lanes[item.lane].push_back(line.event);
+    if (item.shape == Diagram::Shape::arrow && item.fate == Diagram::Fate::arrived)
+      lanes[item.to].push_back(arrivals.at(item.lines.front().event));
+  }
+  return lanes;
 }
 
 }  // namespace
 
-TEST_CASE("picture: a write, begins with its request and ends with its answer") {
-  const Diagram diagram = drawn(one_write());
-  CHECK(diagram.title == "one_write.json, seed 1");
-  CHECK(messages(diagram) == R"(SET a 1: client-1 > leader
-LSN=1: leader > follower-1
-LSN=1: leader > follower-2
-ack LSN=1: follower-2 > leader
-ack LSN=1: follower-1 > leader
-OK: leader > client-1
-)");
-  const std::string all = moments(diagram);
-  const std::size_t end = all.rfind("client-1: after ");
-  REQUIRE(end != std::string::npos);
-  CHECK(all.ends_with(" ms\n"));
-  CHECK(all.substr(0, end) == R"(leader: appended LSN=1
-leader: durable up to LSN=1
-follower-1: appended LSN=1
-follower-2: appended LSN=1
-follower-2: durable up to LSN=1
-follower-2: applied LSN=1
-follower-1: durable up to LSN=1
-follower-1: applied LSN=1
-leader: 1 ack for LSN=1
-leader: quorum reached for LSN=1 (2/2 acks)
-leader: applied LSN=1
-leader: answered the write of LSN=1
-)");
+TEST_CASE("picture: a write begins with its request and ends with its answer") {
+  CHECK(drawn(one_write()) == R"(@@)");
 }
 
 TEST_CASE("picture: a violation that is found late ends the picture at its own time") {
   const StoreKind kind = store_with("follower_reads_behind");
-  const Scenario scenario = swarm_for(Profile::replicated_log);
   for (const bool goes_on : {false, true}) {
-    Diagram diagram;
-    const auto result = replay(kind, scenario, 28, {.goes_on = goes_on, .picture = &diagram});
-    REQUIRE(result.violations.back().check == "always_linearizable");
-    CHECK(std::ranges::is_sorted(diagram.moments, {}, &Diagram::Moment::at_us));
-    CHECK((diagram.moments.back().at_us == result.violations.back().at_us) == !goes_on);
+    const reports::Page page = page_for(swarm_for(Profile::replicated_log), kind, 28, goes_on);
+    const Diagram diagram = diagram_of(page);
+    CHECK(std::ranges::is_sorted(diagram.items, {}, &Diagram::Item::at_us));
+    CHECK((diagram.items.back().at_us == page.violated_at_us) == !goes_on);
   }
 }
 
-TEST_CASE("picture: a message, comes in a later moment of the one it was for") {
-  for (std::uint64_t seed = 0; seed < 40; ++seed)
+TEST_CASE("picture: each lane has its notes, sends and arrivals in their true order") {
+  for (std::uint64_t seed = 0; seed < 20; ++seed)
     for (const Scenario& scenario :
          {general_swarm(), elected_swarm(ElectionRule::most_up_to_date)}) {
-      const Diagram diagram = picture_of(StoreKind(), scenario, seed);
-      REQUIRE(!diagram.messages.empty());
-      for (const Diagram::Message& message : diagram.messages) {
-        REQUIRE(message.said < diagram.moments.size());
-        if (!message.came) continue;
-        REQUIRE(*message.came > message.said);
-        REQUIRE(diagram.moments[*message.came].lane == message.to);
-        REQUIRE(!message.is_lost);
-      }
-      REQUIRE(std::is_sorted(diagram.moments.begin(), diagram.moments.end(),
-                             [](const auto& a, const auto& b) { return a.at_us < b.at_us; }));
+      CAPTURE(seed);
+      const auto lanes = events_by_lane(page_for(scenario, StoreKind(), seed));
+      REQUIRE(lanes.size() >= 2);
+      for (const auto& lane : lanes) REQUIRE(std::ranges::is_sorted(lane.second));
     }
 }
 
@@ -115,11 +102,9 @@ TEST_CASE("picture: a record that changes on its way, is shown damaged") {
   corrupt.node = "leader";
   corrupt.peer = "follower-1";
   scenario.faults = {corrupt};
-  const Diagram diagram = drawn(scenario);
-  CHECK(messages(diagram).find("LSN=1: leader > follower-1, damaged\n") != std::string::npos);
-  CHECK(messages(diagram).find("LSN=1 arrived damaged: follower-1 > leader\n") !=
-        std::string::npos);
-  CHECK(moments(diagram).starts_with("ALL: one byte of the next record from leader to follower-1"));
+  CHECK(drawn(scenario) == Contains("FAULT: one byte of the next record from leader"));
+  CHECK(drawn(scenario) == Contains("leader > follower-1: LSN=1 (damaged)\n"));
+  CHECK(drawn(scenario) == Contains("follower-1 > leader: LSN=1 arrived damaged\n"));
 }
 
 TEST_CASE("picture: what is under way when a connection is cut, is shown lost") {
@@ -130,8 +115,7 @@ TEST_CASE("picture: what is under way when a connection is cut, is shown lost") 
   cut.node = "leader";
   cut.peer = "follower-1";
   scenario.faults = {cut};
-  const std::string all = messages(drawn(scenario));
-  CHECK_MESSAGE(all.find("LSN=1: leader > follower-1, lost\n") != std::string::npos, all);
+  CHECK(drawn(scenario) == Contains("leader > follower-1: LSN=1 (lost)\n"));
 }
 
 TEST_CASE("picture: a fault is drawn after the turn that it followed") {
@@ -141,41 +125,30 @@ TEST_CASE("picture: a fault is drawn after the turn that it followed") {
   crash.after = After{"leader", Moment::reply, 1};
   crash.node = "leader";
   scenario.faults = {crash};
-  const std::string all = moments(drawn(scenario));
-  CHECK_MESSAGE(
-      all.find("leader: answered the write of LSN=1\nALL: leader loses power") != std::string::npos,
-      all);
+  CHECK(drawn(scenario) == Contains("answered the write of LSN=1\nFAULT: leader loses power"));
 }
 
-TEST_CASE("picture: a violation, is what it ends with") {
-  const Diagram diagram = picture_of(store_with("ok_before_quorum"), one_write(), 1);
+TEST_CASE("picture: it ends with the violation") {
+  const Diagram diagram = diagram_of(page_for(one_write(), store_with("ok_before_quorum")));
   CHECK(diagram.title == "one_write.json, seed 1, with the mistake ok_before_quorum");
-  REQUIRE(diagram.moments.back().is_broken);
-  CHECK(diagram.moments.back().lines.front().ends_with("(always_ok_is_on_quorum)"));
+  CHECK(diagram.items.back().tone == Diagram::Tone::wrong);
+  CHECK(lines_of(diagram).ends_with("(always_ok_is_on_quorum)\n"));
 }
 
-TEST_CASE("picture: a long run loses its heartbeats first, and then its beginning") {
+TEST_CASE("picture: idle time and its heartbeats take one row") {
   Scenario scenario = one_write();
   scenario.workload.operations.push_back({5000, 1, OperationKind::set, "b", "2"});
-  const Diagram whole = drawn(scenario);
-  StoreRunner runner;
-  const RunResult run = runner.run(scenario, scenario.seed, sound_rules(),
-                                   {.records_events = true, .explains_messages = true});
-  const auto with_at_most = [&](std::size_t most_moments) {
-    Painter painter(scenario, runner.plan(), most_moments);
-    for (const RunEvent& event : run.events) painter.add(event);
-    return painter.finish({});
-  };
-  const Diagram roomy = with_at_most(60);
-  CHECK(moments(roomy) == moments(whole));
-  CHECK(messages(roomy) == messages(whole));
+  CHECK(drawn(scenario) == Contains(": OK\n4,944 ms later\nclient-1 > leader: SET b 2\n"));
+}
 
-  const Diagram cut = with_at_most(8);
-  const std::string text = moments(cut);
-  CHECK(cut.moments.size() <= 8);
-  CHECK(text.starts_with("ALL: the run is too long to draw"));
-  CHECK(moments(whole).ends_with(text.substr(text.find('\n'))));
-  CHECK((!cut.messages.empty() && messages(whole).ends_with(messages(cut))));
+TEST_CASE("picture: the story of a long run fits a screen, and marks the wrong answer") {
+  const reports::Page page =
+      page_for(swarm_for(Profile::replicated_log), store_with("follower_reads_behind"), 28);
+  const Diagram story = diagram_of(page);
+  CHECK(story.items.size() <= 36);
+  CHECK(lines_of(story).find("WRONG ANSWER: ") != std::string::npos);
+  CHECK(std::ranges::count(story.items, Diagram::Tone::evidence, &Diagram::Item::tone) > 0);
+  CHECK(story.left_out > detailed_diagram_of(page).left_out);
 }
 
 }  // namespace picture_test

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/harness/explain/picture.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/run/trace.h"
 #include "sim/harness/scenario/scenario_format.h"
@@ -31,13 +30,6 @@ inline std::vector<std::string> trace_of(const RunResult& run, const Scenario& s
   for (const RunEvent& event : run.events)
     if (!event.text.empty()) lines.push_back(trace_line(event, scenario));
   return lines;
-}
-
-inline reports::Diagram picture_of(const NodeKind& kind, const Scenario& scenario,
-                                   std::uint64_t seed) {
-  reports::Diagram diagram;
-  replay(kind, scenario, seed, {.picture = &diagram});
-  return diagram;
 }
 
 }  // namespace quorate::sim

@@ -1,0 +1,44 @@
+// The geometry of a sequence diagram: the position of each lane, and a box for each item's text.
+//
+// Lengths are in pixels. Text is monospaced, so its size is known without a browser.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "reports/page/diagram.h"
+
+namespace quorate::reports {
+
+struct DiagramLayout {
+  static constexpr int kLineHeight = 15;
+  static constexpr int kMargin = 16;
+  static constexpr int kPadding = 7;      // between a box's side and its text
+  static constexpr int kHeadHeight = 40;  // the names of the lanes are above this
+
+  // No two boxes overlap. An arrow runs along the bottom of its box.
+  struct Box {
+    int left = 0, top = 0, width = 0, height = 0;
+    std::vector<Diagram::Line> lines = {};  // wrapped to fit
+    bool begins_row = true;
+
+    int right() const { return left + width; }
+    int bottom() const { return top + height; }
+  };
+
+  int left = 0, right = 0;  // of the lanes; times and counts are outside
+  int width = 0, height = 0;
+  std::vector<int> lanes;  // the x of each lifeline
+  std::vector<Box> boxes;  // by item
+};
+
+DiagramLayout layout_of(const Diagram& diagram);
+
+// Returns the width of a printable text in the widest of the diagram's fonts.
+int text_width(std::string_view text);
+
+// Returns the text as printable lines of at most `width`. Words are broken only if they are longer.
+std::vector<std::string> lines_within(std::string_view text, int width);
+
+}  // namespace quorate::reports

@@ -1,0 +1,22 @@
+// The choice of the steps that a diagram draws, if it has no room for all.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+
+#include "reports/page/page.h"
+#include "reports/page/steps.h"
+
+namespace quorate::reports {
+
+// Returns the steps that explain a failure, and fit on about one screen. In order of precedence:
+// the contradicting requests, the needed faults and their damage, the clues, the causes of the
+// violation, and the story. A short run is returned whole.
+std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps);
+
+// Returns about ten screens of steps: those of the story, the faults and changes of leader, and
+// then all that lead up to the violation. Of a run that has passed, the first ones.
+std::set<std::uint64_t> steps_in_detail(const Page& page, const RunSteps& steps);
+
+}  // namespace quorate::reports

@@ -1,0 +1,115 @@
+#include "reports/page/steps.h"
+
+#include <algorithm>
+#include <set>
+
+namespace quorate::reports {
+
+RunSteps::RunSteps(const Page& page) : page_(page) {
+  for (const Page::Event& one : page.events) {
+    if (page.drawn_until_us && one.at_us > *page.drawn_until_us) break;
+    entries_.push_back({end(), 0, one.weight != Page::Weight::minor && !one.is_routine});
+  }
+  link_messages();
+  link_requests();
+  for (std::uint64_t from = first(), to = from; from < end(); from = to) {
+    while (to < end() && event(to).step == event(from).step) ++to;
+    link_turn(from, to);
+  }
+  keep_routine_with_effects();
+}
+
+std::uint64_t RunSteps::last_try_of(std::uint64_t request) const {
+  const auto found = last_tries_.find(request);
+  return found == last_tries_.end() ? 0 : step_of(found->second);
+}
+
+std::int64_t RunSteps::usual_flight_us() const {
+  std::vector<std::int64_t> flights;
+  for (std::uint64_t n = first(); n < end(); ++n)
+    if (event(n).type == "receive") flights.push_back(event(n).at_us - event(step_of(n)).at_us);
+  std::ranges::sort(flights);
+  return flights.empty() ? 0 : flights[flights.size() / 2];
+}
+
+// Makes an event a part of another's step.
+void RunSteps::join(std::uint64_t number, std::uint64_t other) {
+  entry(number) = {step_of(other), 0, false};
+}
+
+void RunSteps::link_messages() {
+  for (std::uint64_t n = first(); n < end(); ++n) {
+    const Page::Event& one = event(n);
+    if (!has(one.cause)) continue;
+    const std::string_view cause = event(one.cause).type;
+    const bool is_end = one.type == "receive" || one.type == "loss";
+    if (is_end) entry(one.cause).link = n;
+    if (is_end || (one.type == "delivery" && cause == "receive") ||
+        (one.type == "down" && cause == "fault"))
+      join(n, one.cause);
+  }
+}
+
+// A try is shown by the first message that its client sends after it.
+void RunSteps::link_requests() {
+  struct Client {
+    std::vector<std::uint64_t> unsent;
+    std::uint64_t last_reply = 0;
+  };
+  std::map<int, Client> clients;
+  for (std::uint64_t n = first(); n < end(); ++n) {
+    const Page::Event& one = event(n);
+    Client& client = clients[one.lane];
+    if (one.type == "request") {
+      if (last_tries_.contains(one.request)) entry(n).is_notable = false;
+      last_tries_[one.request] = n;
+      client.unsent.push_back(n);
+      client.last_reply = 0;
+    } else if (one.type == "send" && !client.unsent.empty()) {
+      const std::uint64_t request = event(client.unsent.front()).request;
+      std::erase_if(client.unsent, [&](std::uint64_t tried) {
+        if (event(tried).request == request) join(tried, n);
+        return event(tried).request == request;
+      });
+    } else if (one.type == "receive") {
+      client.last_reply = step_of(n);
+    } else if (one.type == "answer") {
+      std::erase_if(client.unsent,
+                    [&](std::uint64_t tried) { return event(tried).request == one.request; });
+      entry(n).link = client.last_reply;
+      const bool repeats_reply = client.last_reply != 0 && one.outcome == "ok" &&
+                                 one.words.find(event(client.last_reply).label) != one.words.npos;
+      if (repeats_reply) entry(n).is_notable = false;
+    }
+  }
+}
+
+// Removes the repetitions among the events [from, to) of one turn.
+void RunSteps::link_turn(std::uint64_t from, std::uint64_t to) {
+  std::set<int> narrated;                              // lanes
+  std::map<std::pair<int, int>, std::uint64_t> sends;  // by lane and peer
+  for (std::uint64_t n = from; n < to; ++n) {
+    const Page::Event& one = event(n);
+    if (one.type == "note" && !one.label.empty()) narrated.insert(one.lane);
+    if (one.type == "send") sends[{one.lane, one.peer}] = n;
+  }
+  for (std::uint64_t n = from; n < to; ++n) {
+    const Page::Event& one = event(n);
+    if (one.weight == Page::Weight::observed && narrated.contains(one.lane) && !one.is_harm)
+      entry(n).is_notable = false;
+    if (const auto send = sends.find({one.lane, one.peer});
+        one.type == "note" && send != sends.end())
+      join(n, send->second);
+  }
+}
+
+// A heartbeat is notable if something notable comes of it.
+void RunSteps::keep_routine_with_effects() {
+  for (std::uint64_t n = end(); n-- > first();) {
+    const std::uint64_t cause = event(n).cause;
+    if (is_notable(n) && has(cause) && event(cause).type == "receive")
+      entry(step_of(cause)).is_notable = true;
+  }
+}
+
+}  // namespace quorate::reports

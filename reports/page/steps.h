@@ -1,0 +1,59 @@
+// The steps of a run: its events, grouped into the things that a sequence diagram draws.
+//
+// For example, a request, its message, that message's arrival and its delivery are a single step.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "reports/page/page.h"
+
+namespace quorate::reports {
+
+// A step is known by the number of its main event, which for a message is the send.
+class RunSteps {
+ public:
+  // The page must outlive it.
+  explicit RunSteps(const Page& page);
+
+  // The numbers of the events that may be drawn are [first(), end()).
+  std::uint64_t first() const { return page_.first; }
+  std::uint64_t end() const { return page_.first + entries_.size(); }
+  bool has(std::uint64_t number) const { return number >= first() && number < end(); }
+
+  // Each of these requires has(number).
+  const Page::Event& event(std::uint64_t number) const { return page_.events[number - first()]; }
+  // Returns the step that shows an event.
+  std::uint64_t step_of(std::uint64_t number) const { return entry(number).step; }
+  // Returns the arrival or loss of a message, the reply that led to an answer, or else 0.
+  std::uint64_t link_of(std::uint64_t number) const { return entry(number).link; }
+  // Whether it is a step that is worth drawing even if no story asks for it.
+  bool is_notable(std::uint64_t number) const { return entry(number).is_notable; }
+
+  // Returns the step of a request's last try, or 0.
+  std::uint64_t last_try_of(std::uint64_t request) const;
+  // Returns the median time for which messages are under way.
+  std::int64_t usual_flight_us() const;
+
+ private:
+  struct Entry {
+    std::uint64_t step = 0;
+    std::uint64_t link = 0;
+    bool is_notable = false;
+  };
+
+  const Entry& entry(std::uint64_t number) const { return entries_[number - first()]; }
+  Entry& entry(std::uint64_t number) { return entries_[number - first()]; }
+  void join(std::uint64_t number, std::uint64_t other);
+  void link_messages();
+  void link_requests();
+  void link_turn(std::uint64_t from, std::uint64_t to);
+  void keep_routine_with_effects();
+
+  const Page& page_;
+  std::vector<Entry> entries_;                         // by event
+  std::map<std::uint64_t, std::uint64_t> last_tries_;  // by request
+};
+
+}  // namespace quorate::reports

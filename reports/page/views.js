@@ -1,0 +1,33 @@
+// Switches between the sequence diagrams, which come ready drawn, and the timeline.
+/* exported prepareViews, showView */
+'use strict';
+
+/** Offers only the views that this page has, and keeps the names of the lanes in sight. */
+function prepareViews() {
+  for (const button of byId('views').querySelectorAll('button')) {
+    button.hidden = !hasView(button.dataset.view || '');
+  }
+  for (const figure of document.querySelectorAll('figure')) {
+    const heads = /** @type {Element} */ (figure.querySelector('.heads'));
+    figure.onscroll = () => heads.setAttribute('transform', `translate(0 ${figure.scrollTop})`);
+  }
+}
+
+/** @param {string} view */
+function showView(view) {
+  for (const button of byId('views').querySelectorAll('button')) {
+    button.setAttribute('aria-pressed', String(button.dataset.view === view));
+  }
+  const showsDiagram = view !== 'timeline';
+  const headings = `:scope > :not(${showsDiagram ? '#story' : '#ending'}) h2`;
+  const hasPanel = byId('story-panel').querySelector(headings) !== null;
+  byId('story-panel').hidden = !hasPanel;
+  document.body.classList.toggle('has-panel', hasPanel);
+  document.body.classList.toggle('shows-diagram', showsDiagram);
+  for (const figure of document.querySelectorAll('figure')) {
+    const wasHidden = figure.hidden;
+    figure.hidden = figure.id !== `${view}-diagram`;
+    const wrong = figure.querySelector('.wrong');
+    if (wasHidden && view === 'steps' && wrong) wrong.scrollIntoView({block: 'center'});
+  }
+}
