@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Opens pages in headless Chromium, uses them as a person would, and compares with the run's JSON.
 
-page_test.py QUORATE. Without chromium on the PATH the test is skipped.
+page_test.py QUORATE [CLASS or CLASS.CASE]...: without chromium on the PATH the test is skipped.
 """
 import json
 import os
@@ -36,6 +36,22 @@ while True:
         client.sendall(answer.encode() + b"\n")
 """
 RELAY = "bash -c 'exec 3<>/dev/tcp/{node}/7000; while read x; do echo $x >&3; head -1 <&3; done'"
+
+# The labels of the visible diagrams that overlap another or leave their box, as the browser has
+# drawn them.
+MISPLACED_LABELS = """[...document.querySelectorAll('svg')].flatMap((svg) => {
+  const labels = [...svg.querySelectorAll(':not(.heads) > text')].map((text) => ({
+    words: text.textContent,
+    at: text.getBoundingClientRect(),
+    room: (text.parentNode.querySelector(':scope > .box') || svg).getBoundingClientRect(),
+  }));
+  const overlap = (one, other) => one !== other && one.left < other.right &&
+    other.left < one.right && one.top + 1 < other.bottom && other.top + 1 < one.bottom;
+  const isWithin = (at, room) => at.left >= room.left && at.right <= room.right &&
+    at.top >= room.top && at.bottom <= room.bottom;
+  return labels.filter(({at, room}) => !isWithin(at, room) ||
+    labels.some((other) => overlap(at, other.at))).map((label) => label.words);
+})"""
 
 
 class Browser:
@@ -98,7 +114,8 @@ class Browser:
         self.call("Page.navigate", url="about:blank")
         self.call("Page.navigate", url=url)
         deadline = time.monotonic() + 60
-        is_ready = {"expression": "document.readyState === 'complete' && location.hash !== ''"}
+        is_ready = {"expression": "document.readyState === 'complete' && "
+                    "(document.scripts.length ? location.hash : document.title) !== ''"}
         while not self.call("Runtime.evaluate", **is_ready)["result"].get("value"):
             assert time.monotonic() < deadline and not self.errors, self.errors
             time.sleep(0.02)
@@ -143,7 +160,7 @@ class Line:
         self.who, self.words = parts[4], parts[5]
 
 
-class Pages(unittest.TestCase):
+class PageTest(unittest.TestCase):
     quorate: str
     folder: pathlib.Path
     browser: Browser
@@ -157,15 +174,44 @@ class Pages(unittest.TestCase):
     def tearDown(self) -> None:
         self.assertEqual(self.browser.errors, [])
 
-    def show(self, *words: str, address: str = "") -> Any:
-        """Opens the page of that command, and returns its JSON."""
-        page = self.folder / "page.html"
-        done = subprocess.run([self.quorate, *words, "--json", "--page", page], cwd=self.folder,
+    def json_of(self, *words: str) -> Any:
+        done = subprocess.run([self.quorate, *words, "--json"], cwd=self.folder,
                               stdout=subprocess.PIPE, check=False)
         self.assertIn(done.returncode, (0, 1))
-        self.browser.open(page.as_uri() + address)
         return json.loads(done.stdout)
 
+    def open(self, file: str, address: str = "") -> None:
+        self.browser.open((self.folder / file).as_uri() + address)
+        self.assertEqual(self.browser.value(MISPLACED_LABELS), [])
+
+    def show(self, *words: str, address: str = "") -> Any:
+        """Opens the page of that command, and returns its JSON."""
+        result = self.json_of(*words, "--page", "page.html")
+        self.open("page.html", address)
+        return result
+
+    def drawn(self, selector: str) -> str:
+        """The text of these items of the first diagram."""
+        return " ".join(self.browser.texts(f"#story-diagram {selector} text"))
+
+
+class Smoke(PageTest):
+    def test_it_opens_on_the_whole_story_and_a_click_leads_to_the_timeline(self) -> None:
+        run = self.show("why", "general_swarm", "--seed=3", "--mistake=skips_crc", "--runs=8",
+                        "--jobs=1")
+        browser = self.browser
+        needed, = (fault for fault in run["why"]["faults"] if fault["needed"])
+        self.assertEqual(self.drawn(".needed"), "NEEDED FAULT: " + needed["words"])
+        self.assertIn("(damaged)", self.drawn(".message"))
+        self.assertIn(run["violations"][0]["sentence"], self.drawn(".band.wrong"))
+        self.assertLessEqual(browser.box("svg")["height"], browser.box("figure")["height"])
+        self.assertEqual(browser.box("#lanes")["width"], 0)
+        browser.click("#story-diagram .needed text")
+        self.assertEqual(browser.texts("#selected p")[0], needed["words"])
+        self.assertGreater(browser.box("#lanes")["width"], 0)
+
+
+class Rest(PageTest):
     def replay(self, *words: str, address: str = "") -> list[Line]:
         run = self.show("replay", *words, "--trace", "--show", "all", "--numbers", address=address)
         return [Line(text) for text in run["trace"]]
@@ -179,9 +225,42 @@ class Pages(unittest.TestCase):
         box = self.browser.box(f'[data-lane="{self.browser.texts("[data-lane]").index(name)}"]')
         return box["y"] + box["height"] / 2
 
-    def test_it_opens_at_the_violation_with_its_story(self) -> None:
+    def test_the_lesson_has_six_labelled_arrows_for_each_write(self) -> None:
+        self.show("replay", "five_records", "--picture", "five.svg")
+        browser = self.browser
+        self.assertEqual(self.drawn(".heads"), "client-1 leader follower-1 follower-2")
+        arrows = []
+        for n, value in enumerate(("one", "two", "three", "four", "five"), 1):
+            arrows += [f"SET record-{n} {value}", *[f"LSN={n}"] * 2, *[f"ack LSN={n}"] * 2, "OK"]
+        self.assertCountEqual(browser.texts(".message text"), arrows)
+        self.assertEqual(len(browser.texts(".pause")), 4)
+        self.assertEqual(browser.texts("#views :not([hidden])"), ["Story", "Timeline"])
+        self.open("five.svg")
+        self.assertCountEqual(browser.texts(".message text"), arrows)
+
+    def test_a_long_run_has_more_steps_and_back_returns_to_its_story(self) -> None:
+        self.show("why", "elected_swarm", "--seed=28", "--mistake=follower_reads_behind",
+                  "--runs=8", "--jobs=1")
+        browser = self.browser
+        self.assertIn("WRONG ANSWER", self.drawn(".note.wrong"))
+        browser.click('[data-view="steps"]')
+        self.assertEqual(browser.place()["view"], "steps")
+        self.assertEqual(browser.value(MISPLACED_LABELS), [])
+        self.assertGreater(len(browser.texts("#steps-diagram .message")),
+                           len(browser.texts("#story-diagram .message")))
+        browser.value("new Promise((go) => { onhashchange = () => go(); history.back(); })")
+        self.assertEqual(browser.place()["view"], "story")
+
+    def test_no_labels_overlap_in_random_runs(self) -> None:
+        for swarm in ("general_swarm", "elected_swarm", "large_values_swarm"):
+            with self.subTest(swarm):
+                self.show("replay", swarm)
+                self.assertGreater(len(self.browser.texts(".message")), 10)
+
+    def test_the_timeline_opens_at_the_violation_with_its_story(self) -> None:
         run = self.show("why", "crc_failure_reship", "--mistake=counts_crc_failure", "--runs=8")
         violation, browser = run["violations"][0], self.browser
+        browser.click('[data-view="timeline"]')
         self.assertEqual(browser.texts("#sentence"), [violation["sentence"]])
         self.assertEqual(int(browser.place()["event"]), violation["event"])
         story = browser.texts("#story .words")
@@ -260,7 +339,7 @@ class Pages(unittest.TestCase):
         self.assertEqual(browser.texts("#selected p")[0], following.words)
 
     def test_filters_and_search_narrow_the_list(self) -> None:
-        trace = self.replay("slow_ack_500ms")
+        trace = self.replay("slow_ack_500ms", address="#view=timeline")
         browser = self.browser
 
         def listed() -> int:
@@ -285,7 +364,8 @@ class Pages(unittest.TestCase):
         self.assertEqual(self.browser.texts("#sentence"), [HOSTILE])
         self.assertEqual(self.browser.texts("#rows .words"), [f"asks to set {key} to <img src=x>"])
         self.assertEqual(self.browser.value("document.title"), "passed: hostile.json, seed 1")
-        self.assertEqual(self.browser.texts("img"), [])
+        self.assertIn(key, self.drawn(".message"))
+        self.assertEqual(self.browser.texts("img, svg script"), [])
 
     @unittest.skipUnless(os.uname().machine == "x86_64", "programs run only there")
     def test_a_cycle_is_drawn_and_leads_to_its_transactions(self) -> None:
@@ -313,6 +393,8 @@ class Pages(unittest.TestCase):
         result = self.show("check", "stale.jsonl")
         self.assertEqual(self.browser.texts("#sentence"), [result["contradictions"][0]["sentence"]])
         self.assertEqual(self.browser.texts("[data-lane]"), ["process 0", "process 1"])
+        self.assertEqual(self.drawn(".wrong"), "WRONG ANSWER: read: gets null (line 4)")
+        self.browser.click('[data-view="timeline"]')
         self.assertEqual(self.browser.texts("#selected p"), ["read: gets null (line 4)"])
 
 
@@ -320,5 +402,5 @@ if __name__ == "__main__":
     if shutil.which("chromium") is None:
         print("all tests of pages (skipped: chromium is not installed)")
         sys.exit(SKIPPED)
-    Pages.quorate = os.path.abspath(sys.argv.pop(1))
+    PageTest.quorate = os.path.abspath(sys.argv.pop(1))
     unittest.main()

@@ -82,6 +82,7 @@ alias_target('all_tests', stamps)
 note_skips = find_program('note_skips')
 foreach name, entry : script_tests
   tier = 'nightly' in entry['suite'] ? 'nightly' : 'quick'
+  tier = 'slow' in entry['suite'] ? 'slow' : tier
   test(name, note_skips, kwargs: entry, priority: 2, timeout: hang_s,
     env: {'QUORATE_SKIPS': skips / tier / name.underscorify()})
 endforeach
