@@ -384,6 +384,29 @@ class Rest(PageTest):
             asked = re.sub(r" = [^;]*|;", "", step["words"])
             self.assertIn(asked, "\n".join(browser.texts("#selected .words")))
 
+    def test_an_index_has_the_warnings_and_keeps_text_as_text(self) -> None:
+        (self.folder / "<img src=x>.json").write_text(json.dumps({
+            "about": HOSTILE, "faults": [{"fault": "corrupt", "at_ms": 1, "node": "follower-1"}]}))
+        self.json_of("sweep", "<img src=x>.json", "--seeds=2", "--jobs=1", "--pages=sound")
+        self.open("sound/index.html")
+        self.assertEqual(self.browser.texts("header strong"), ["passed"])
+        self.assertEqual(self.browser.texts(".doubtful .rate"), ["no_effect"])
+        self.assertEqual(self.browser.texts("td"), ["<img src=x>.json", "2", "0", HOSTILE])
+        self.assertEqual(self.browser.texts("img, script"), [])
+
+    def test_the_index_of_merged_shards_leads_to_the_pages_that_are_there(self) -> None:
+        for shard in ("1/2", "2/2"):
+            self.json_of("sweep", "five_records", "--mistake=ok_before_quorum", "--seeds=4",
+                         "--jobs=1", "--shard", shard, "--results=results", "--pages=written")
+        (self.folder / "written").rename(self.folder / "collected")
+        for pages, links in (("empty", 0), ("collected", 1)):
+            self.json_of("merge", "results", "--pages", pages)
+            self.open(pages + "/index.html")
+            self.assertEqual(self.browser.texts(".failed .rate"), ["4 of 4 runs"])
+            self.assertEqual(len(self.browser.texts("a")), links)
+        self.browser.open(self.browser.value("document.links[0].href"))
+        self.assertIn("always_ok_is_on_quorum", self.drawn(".band.wrong"))
+
     def test_a_history_has_the_same_page(self) -> None:
         events = [(0, "invoke", "write", 1), (0, "ok", "write", 1),
                   (1, "invoke", "read", None), (1, "ok", "read", None)]

@@ -118,9 +118,18 @@ TEST_CASE("pages: a sweep writes one for each failure, and for one that is kept"
                     "--pages " +
                     folder) == 1);
     CHECK(has(shell.out, folder + "/always_ok_is_on_quorum"));
-    CHECK(shell.run("grep -l 'was answered OK when no follower' " + folder + "/*.html") == 0);
+    CHECK(shell.run("grep -l 'was answered OK when no follower' " + folder + "/always*.html") == 0);
     CHECK(std::ranges::count(shell.out, '\n') == 1);
+    CHECK(has(shell.text_of(folder + "/index.html"), "href=\"./always_ok_is_on_quorum"));
   }
+}
+
+TEST_CASE("pages: a sweep that can't start leaves no index of an earlier one") {
+  Shell shell;
+  CHECK(shell.run("$Q sweep five_records --seeds 1 --pages p") == 0);
+  CHECK(has(shell.text_of("p/index.html"), "<title>passed: 1 run"));
+  CHECK(shell.run("$Q sweep missing.json --pages p") == 2);
+  CHECK(shell.run("test -e p/index.html") == 1);
 }
 
 }  // namespace explain_test

@@ -95,7 +95,6 @@ struct SweepRequest {
   std::string shard;
   std::string results;
   std::string history;
-  std::string pages;
   ReportArguments report;
 };
 void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind);

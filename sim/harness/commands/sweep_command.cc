@@ -163,11 +163,6 @@ void set_default_time(const sim::NodeKind& kind, SweepRequest& request, bool is_
              "; with --seeds N it makes the same runs each time");
 }
 
-void make_folders(const SweepRequest& request) {
-  if (!request.pages.empty()) make_folder("--pages", request.pages);
-  if (!request.results.empty()) make_folder("--results", request.results);
-}
-
 // A failure that is marked as known needs no confirmation.
 void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
                       reports::SweepResult& result) {
@@ -265,6 +260,9 @@ void add_report_options(Command& command, ReportArguments& to) {
   command.add("--json", &to.json, "print one JSON object");
   command.add("--junit FILE", &to.junit, "also write JUnit XML to this file");
   command.add("--sarif FILE", &to.sarif, "also write SARIF to this file");
+  command.add(
+      "--pages FOLDER", &to.pages,
+      "also write the result to index.html in this folder; a sweep adds a page for each failure");
 }
 
 void add_need_options(Command& command, ReportArguments& to) {
@@ -310,7 +308,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
       (request.seeds.empty() && std::ranges::any_of(tested.scenarios, sim::is_swarm));
   check_needed_probes(request.report, sound.probes_of(tested.scenarios));
   const HistoryFolder histories(request.history);
-  make_folders(request);
+  if (!request.results.empty()) make_folder("--results", request.results);
   SweepOutputs outputs(request.report, request.scenarios, is_shard);
   std::string result_file = result_file_of(request, options.plan.shard);
   if (!request.strategy.empty() && request.strategy != "uniform")
@@ -352,7 +350,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
   const bool has_pages =
-      sweeper.is_spoiled() || write_pages(request.pages, tested.kind, result, is_reticent);
+      sweeper.is_spoiled() || write_pages(request.report.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
   const int verdict = outputs.write(result, result_file);
   return {exit_code(verdict, is_written), std::move(result), outputs.failure_files()};
@@ -388,9 +386,6 @@ void add_seed_options(Command& command, SweepRequest& request, const std::string
 
 void add_result_options(Command& command, SweepRequest& request) {
   add_report_options(command, request.report);
-  command.group("Output");
-  command.add("--pages FOLDER", &request.pages,
-              "write an HTML page for each failure, new or kept, to this folder");
   command.group("Kept failures and shards");
   command.add("--failures FOLDER", &request.report.failures,
               "keep new failures in this folder, and first replay those that are there");

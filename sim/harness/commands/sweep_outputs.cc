@@ -1,12 +1,14 @@
 #include "sim/harness/commands/sweep_outputs.h"
 
 #include <cstdlib>
+#include <filesystem>
 #include <set>
 #include <sstream>
 #include <utility>
 
 #include "reports/formats/junit_report.h"
 #include "reports/formats/sarif_report.h"
+#include "reports/page/index_page.h"
 #include "sim/harness/search/repository_path.h"
 
 namespace quorate::cli {
@@ -45,11 +47,25 @@ void add_demands(const ReportArguments& arguments, reports::SweepResult& result)
   result.needs_drills = result.needs_drills || arguments.needs_drills;
 }
 
+std::string index_in(const std::string& folder) {
+  return (std::filesystem::path(folder) / "index.html").string();
+}
+
+std::set<std::string> file_names_in(const std::string& folder) {
+  std::set<std::string> names;
+  std::error_code unreadable;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, unreadable))
+    names.insert(entry.path().filename().string());
+  return names;
+}
+
 }  // namespace
 
 void remove_old_reports(const ReportArguments& arguments) {
   remove_old_file("--junit", arguments.junit, "<testsuites");
   remove_old_file("--sarif", arguments.sarif, "/sarif-");
+  if (!arguments.pages.empty())
+    remove_old_file("--pages", index_in(arguments.pages), R"("generator" content="quorate")");
 }
 
 SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs,
@@ -60,6 +76,11 @@ SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> i
   if (!arguments_.junit.empty()) junit_.emplace("--junit", arguments_.junit, inputs);
   inputs.push_back(arguments_.junit);
   if (!arguments_.sarif.empty()) sarif_.emplace("--sarif", arguments_.sarif, inputs);
+  if (!arguments_.pages.empty()) {
+    inputs.push_back(arguments_.sarif);
+    make_folder("--pages", arguments_.pages);
+    index_.emplace("--pages", index_in(arguments_.pages), inputs);
+  }
   if (arguments_.failures.empty()) return;
   failures_.emplace(arguments_.failures);
   if (!is_shard) make_folder("--failures", arguments_.failures);
@@ -105,6 +126,10 @@ bool SweepOutputs::write_reports(const reports::SweepResult& result, bool to_str
   if (sarif_ && sarif_->is_stream() == to_streams) {
     reports::write_sarif(sarif_->text(), result, sim::repository_path);
     is_written = sarif_->close() && is_written;
+  }
+  if (index_ && index_->is_stream() == to_streams) {
+    reports::write_index(index_->text(), result, file_names_in(arguments_.pages));
+    is_written = index_->close() && is_written;
   }
   return is_written;
 }

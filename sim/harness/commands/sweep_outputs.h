@@ -1,4 +1,5 @@
-// Everything that `sweep` and `merge` write: the report, JUnit, SARIF and the failure folder.
+// Everything that `sweep` and `merge` write: the report, JUnit, SARIF, the index of the pages, and
+// the failure folder.
 #pragma once
 
 #include <optional>
@@ -23,6 +24,7 @@ struct ReportArguments {
   bool json = false;
   std::string junit;
   std::string sarif;
+  std::string pages;  // a folder
 };
 
 // Before anything else can fail, so that no report of an earlier sweep passes for this one's.
@@ -53,6 +55,7 @@ class SweepOutputs {
   Report report_;
   std::optional<OutFile> junit_;
   std::optional<OutFile> sarif_;
+  std::optional<OutFile> index_;
   std::optional<sim::FailureFolder> failures_;
 };
 

@@ -1,0 +1,140 @@
+#include "reports/page/index_page.h"
+
+#include <string_view>
+#include <vector>
+
+#include "reports/formats/xml.h"
+#include "reports/model/summary.h"
+#include "reports/page/page_files.h"
+#include "sim/support/text/shell_command.h"
+#include "sim/support/text/words.h"
+
+namespace quorate::reports {
+
+namespace {
+
+// All text goes through text() or link(), which escape it.
+namespace index_html {
+
+constexpr std::string_view kHead = R"(<!DOCTYPE html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="generator" content="quorate">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+)";
+
+std::string element(const std::string& tag, const std::string& markup,
+                    std::string_view style = "") {
+  return '<' + tag + (style.empty() ? "" : xml::attribute("class", style)) + '>' + markup + "</" +
+         tag + ">\n";
+}
+
+std::string text(const std::string& tag, std::string_view words, std::string_view style = "") {
+  return element(tag, xml::escaped(words), style);
+}
+
+std::string link(const std::string& file, std::string_view words) {
+  return "<a" + xml::attribute("href", "./" + file) + '>' + xml::escaped(words) + "</a>";
+}
+
+std::string section(std::string_view title, const std::string& markup) {
+  return markup.empty() ? "" : element("section", text("h2", title) + markup);
+}
+
+std::string command(const std::string& line) {
+  return line.empty() ? "" : text("code", shown_command(line));
+}
+
+std::string header(const SweepResult& sweep, const Summary& summary) {
+  const char* const tone = summary.verdict == SweepVerdict::passed     ? "passed"
+                           : summary.verdict == SweepVerdict::violated ? "failed"
+                                                                       : "doubtful";
+  std::string facts;
+  if (!sweep.mistake.empty()) facts += text("li", "with the mistake " + sweep.mistake);
+  if (!sweep.commit.empty()) facts += text("li", "commit " + sweep.commit);
+  if (sweep.shards.count > 1)
+    facts += text("li", grouped(sweep.shards.included.size()) + " of " +
+                            counted(sweep.shards.count, "shard"));
+  facts += text("li", wall_time(sweep.seconds)) + text("li", "digest " + hex16(sweep.digest));
+  return element("header", text("strong", summary.word, tone) + text("h1", summary.conclusion) +
+                               element("ul", facts));
+}
+
+std::string failure(const FailureSummary& found, const std::set<std::string>& neighbours) {
+  const ReplayResult* const run = found.run;
+  const std::string page = run == nullptr ? "" : run->page.substr(run->page.rfind('/') + 1);
+  std::string markup = text("span", (found.is_known ? "known, " : "") + found.rate, "rate");
+  markup +=
+      neighbours.contains(page) ? element("h3", link(page, found.cause)) : text("h3", found.cause);
+  if (run != nullptr && !run->violations.empty()) {
+    const std::optional<ShortStory>& story = run->short_story;
+    const std::string& sentence = story ? story->sentence : run->violations.front().sentence;
+    if (sentence != found.cause) markup += text("p", sentence);
+    std::string origin = found.check + "; " + run->scenario + ", seed " + std::to_string(run->seed);
+    if (story && !story->shrunk_to.empty()) origin += ", shrunk to " + story->shrunk_to;
+    markup += text("p", origin, "aside") + command(story ? story->replay : run->repro);
+  }
+  if (found.kept != nullptr && !found.kept->known_reason.empty())
+    markup += text("p", found.kept->known_reason, "aside");
+  return element("article", markup, found.is_known ? "known" : "failed");
+}
+
+std::string warning(const Warning& raised) {
+  const std::string name = std::string(to_text(raised.name)) + (raised.is_denied ? ", denied" : "");
+  return element("article",
+                 text("span", name, "rate") + text("p", raised.text) +
+                     (raised.advice.empty() ? "" : text("p", raised.advice, "aside")) +
+                     command(raised.command),
+                 "doubtful");
+}
+
+std::string coverage(const Summary& summary) {
+  std::string markup;
+  const auto add = [&markup](std::string_view term, const std::vector<std::string>& phrases) {
+    if (!phrases.empty()) markup += text("dt", term);
+    for (const std::string& phrase : phrases) markup += text("dd", phrase);
+  };
+  add("checked", summary.checked);
+  add("tolerated", summary.tolerated);
+  add("not tested", summary.not_tested);
+  return markup.empty() ? "" : element("dl", markup);
+}
+
+// Those that have failed come first.
+std::string scenarios(const SweepResult& sweep) {
+  std::string failed, others;
+  for (const SweptScenario& scenario : sweep.scenarios) {
+    const bool has_failed = scenario.violations > 0;
+    (has_failed ? failed : others) += element(
+        "tr",
+        text("td", scenario.file) + text("td", grouped(scenario.runs), "count") +
+            text("td", grouped(scenario.violations), "count") + text("td", scenario.about, "aside"),
+        has_failed ? "failed" : "");
+  }
+  const std::string head = text("th", sweep.scenario_noun) + text("th", "runs", "count") +
+                           text("th", "failed", "count") + text("th", "about");
+  return element("table", element("tr", head) + failed + others);
+}
+
+}  // namespace index_html
+
+}  // namespace
+
+void write_index(std::ostream& out, const SweepResult& sweep,
+                 const std::set<std::string>& neighbours) {
+  using namespace index_html;
+  const Summary summary = summarize(sweep);
+  std::string failures, objections, warnings;
+  for (const FailureSummary& found : summary.failures) failures += failure(found, neighbours);
+  for (const Objection& objection : summary.objections)
+    objections += text("article", objection.text, "doubtful");
+  for (const Warning& raised : summary.warnings) warnings += warning(raised);
+  put(out, std::string(kHead) + text("title", summary.word + ": " + summary.conclusion) +
+               element("style", std::string(kPageColours).append(kIndexStyle)) +
+               header(sweep, summary) + section("Failures", failures) +
+               section("Unmet requirements", objections) + section("Warnings", warnings) +
+               section("What was covered", coverage(summary) + scenarios(sweep)) + "</html>\n");
+}
+
+}  // namespace quorate::reports
