@@ -1,5 +1,6 @@
 #include "sim/cli/init_compose.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <sstream>
@@ -7,33 +8,63 @@
 #include "core/base/config/config.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
+#include "sim/linux/host/host_files.h"
 #include "sim/program/system/compose.h"
+#include "sim/program/system/compose_secrets.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
+#include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::cli {
 
 bool is_compose_file(const std::string& word) {
-  return word.ends_with(".yaml") || word.ends_with(".yml") || word.ends_with(".json");
+  const std::string name = sim::ascii_lower(word);
+  return name.ends_with(".yaml") || name.ends_with(".yml") || name.ends_with(".json");
 }
 
 #if QUORATE_RUNS_PROGRAMS
 
 namespace {
 
+namespace fs = std::filesystem;
+
+// Beside the system file.
+constexpr const char* kSecretsFolder = ".quorate-secrets";
+
+struct ComposeProject {
+  sim::reading::JsonValue resolved;
+  std::optional<sim::reading::JsonValue> written = {};  // without the values of variables
+  std::string override_file = {};
+};
+
+// Returns the file that `docker compose up` would merge with this one, or an empty string.
+std::string override_for(const fs::path& file) {
+  if (file.stem() != "compose" && file.stem() != "docker-compose") return {};
+  for (const char* const name : {"compose.override.yml", "compose.override.yaml",
+                                 "docker-compose.override.yml", "docker-compose.override.yaml"})
+    if (std::error_code none; fs::exists(file.parent_path() / name, none))
+      return file.parent_path() / name;
+  return {};
+}
+
 // Only compose knows all of its format: short forms, `extends`, profiles and variables.
-std::string compose_as_json(const std::string& file) {
+ComposeProject read_compose(const std::string& file) {
   using Command = std::vector<std::string>;
-  std::string bytes = sim::reading::bytes_of_json_file(file);
-  if (file.ends_with(".json")) return bytes;
+  using sim::reading::parse_json;
+  const std::string bytes = sim::reading::bytes_of_json_file(file);
+  if (sim::ascii_lower(file).ends_with(".json")) return {parse_json(bytes, file)};
+  const std::string second = override_for(file);
   for (Command words : {Command{"docker", "compose"}, Command{"docker-compose"}}) {
     Command probe = words;
     probe.emplace_back("version");
     if (!sim::run_tool(probe).has_succeeded) continue;
-    words.insert(words.end(), {"--file", file, "config", "--format", "json"});
+    words.insert(words.end(), {"--file", file});
+    if (!second.empty()) words.insert(words.end(), {"--file", second});
+    words.insert(words.end(), {"config", "--format", "json"});
     const auto result = sim::run_tool(words);
     if (!result.has_succeeded)
       throw BadInput(file + ": `" + words.front() +
@@ -41,7 +72,11 @@ std::string compose_as_json(const std::string& file) {
     // Such as that a variable is not set.
     std::istringstream warnings(result.errors);
     for (std::string line; std::getline(warnings, line);) complain(reports::printable(line));
-    return result.output;
+    ComposeProject project{.resolved = parse_json(result.output, file), .override_file = second};
+    words.emplace_back("--no-interpolate");
+    if (const auto raw = sim::run_tool(words); raw.has_succeeded)
+      project.written = parse_json(raw.output, file);
+    return project;
   }
   throw BadInput(
       file +
@@ -50,23 +85,57 @@ std::string compose_as_json(const std::string& file) {
       "and name that file");
 }
 
+// Only this user can read the folder, and git ignores it. Returns false after a complaint.
+bool write_secrets(const fs::path& folder, const sim::program::TextsByName& secrets) {
+  if (secrets.empty()) return true;
+  ::mkdir(folder.c_str(), 0700);  // if that fails, so does the next line
+  if (!write_file("init", folder / ".gitignore", "*\n")) return false;
+  for (const auto& [name, value] : secrets) {
+    const std::string file = folder / name, old = sim::program::host::contents_of(file);
+    if (!old.empty() && old != value + '\n')
+      complain("warning: the secret " + name + " gets a new value");
+    if (!write_file("init", file, value + '\n')) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 int init_from_compose(const std::string& compose_file, const std::string& out) {
-  namespace fs = std::filesystem;
   using namespace sim::reading;
-  const sim::program::Translation made = sim::program::translate_compose(
-      parse_json(compose_as_json(compose_file), compose_file), Place(compose_file),
-      fs::absolute(out).lexically_normal().parent_path());
-  if (!write_file("--out", out, json_text(made.system))) return kNotWritten;
+  using namespace sim::program;
+  ComposeProject project = read_compose(compose_file);
+  const fs::path folder = fs::absolute(out).lexically_normal().parent_path();
+  const fs::path dotenv = fs::path(compose_file).replace_filename(".env");
+  const TextsByName secrets =
+      take_secrets(project.resolved,
+                   project.written ? *project.written
+                                   : guess_written(project.resolved, host::contents_of(dotenv)));
+  JsonObject files;
+  Words names;
+  for (const auto& [name, value] : secrets) {
+    files.push_back({name, kSecretsFolder + ('/' + name)});
+    names.push_back(name);
+  }
+  const Translation made = translate_compose(project.resolved, Place(compose_file), folder, files);
+  if (!write_secrets(folder / kSecretsFolder, secrets) ||
+      !write_file("--out", out, json_text(made.system)))
+    return kNotWritten;
 
   std::string text;
   const auto say = [&](const std::string& sentence, std::size_t indent = 0) {
     text += reports::wrapped(reports::printable(sentence), indent, text_columns(STDOUT_FILENO));
   };
-  say("Wrote " + out +
-      ". It has the values of the services' variables, also those from .env, so "
-      "look at it before you commit it.");
+  say("Wrote " + out + ", from " + compose_file +
+      (project.override_file.empty() ? "" : " and " + project.override_file) + '.');
+  if (!names.empty())
+    say("These values came from your shell or a file such as .env, so they are in " +
+        std::string(kSecretsFolder) + ", which git ignores: " + joined(names) + '.');
+  if (!project.written)
+    say("Compose has not said where each value came from, so look for secrets in " + out +
+        " before you commit it.");
+  text += "\nGuessed:\n";
+  for (const std::string& line : made.guesses) say(line, 2);
   if (!made.left_out.empty()) text += "\nNot carried over:\n";
   for (const std::string& line : made.left_out) say(line, 2);
   for (const std::string& note : made.notes) text += '\n', say(note);

@@ -1,7 +1,9 @@
 #include "sim/program/system/compose.h"
 
+#include "sim/program/system/compose_services.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/program/system/role_reader.h"
+#include "sim/support/json/json_text.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -56,26 +58,15 @@ constexpr std::string_view kImagesOfStores[] = {"redis",
                                                 "clickhouse",
                                                 "clickhouse-server",
                                                 "memcached"};
-constexpr const char* kTmpfsIsOnDisk =
-    "these folders are on the disk, and keep their files when the service restarts";
+// Images that publish a port, but only for an administrator.
+constexpr std::string_view kImagesOfConsoles[] = {
+    "adminer", "pgadmin", "phpmyadmin", "mongo-express", "kafka-ui", "ui", "grafana", "kibana"};
 // A kill can leave these files empty, and then PostgreSQL refuses to start.
 constexpr const char* kBeforePostgres =
     R"(sh -c 'rm -f "$PGDATA/postmaster.pid" /var/run/postgresql/.s.PGSQL.*.lock; exec "$@"' sh )";
 
-const JsonObject& members_of(const JsonValue* object) {
-  static const JsonObject kNone;
-  return object == nullptr || object->object() == nullptr ? kNone : *object->object();
-}
-
-const JsonList& elements_of(const JsonValue* list) {
-  static const JsonList kNone;
-  return list == nullptr || list->list() == nullptr ? kNone : *list->list();
-}
-
-// compose doubles each dollar sign.
-std::string literal_of(std::string text) {
-  for (std::size_t at = 0; (at = text.find("$$", at)) != text.npos; ++at) text.erase(at, 1);
-  return without_placeholders(text);
+std::string literal_of(const std::string& text) {
+  return without_placeholders(with_single_dollars(text));
 }
 
 std::string line_of_words(const std::vector<std::string>& words) {
@@ -92,37 +83,74 @@ bool is_among_images(const std::string& image, std::span<const std::string_view>
   return std::ranges::count(names, name.substr(0, name.find_last_not_of("0123456789-_") + 1)) > 0;
 }
 
-std::int64_t replicas_in(const JsonValue* service) {
-  for (const JsonValue* const count :
-       {member_of(member_of(service, "deploy"), "replicas"), member_of(service, "scale")})
-    if (count != nullptr && count->number() != nullptr)
-      return std::clamp<std::int64_t>(count->number()->as_int64().value_or(1), 0, kMaxNodes);
-  return 1;
+// Removes the keys that have the same value in all objects, and returns them.
+JsonObject take_common(std::vector<JsonObject>& objects) {
+  JsonObject common;
+  for (const JsonMember& member : JsonObject(objects.front())) {
+    const auto is_same = [&](const JsonMember& one) {
+      return one.key == member.key && json_line(one.value) == json_line(member.value);
+    };
+    const auto has_it = [&](const JsonObject& object) {
+      return std::ranges::any_of(object, is_same);
+    };
+    if (!std::ranges::all_of(objects, has_it)) continue;
+    for (JsonObject& object : objects) std::erase_if(object, is_same);
+    common.push_back(member);
+  }
+  return common;
+}
+
+// Returns one role with a node for each of `members`, which may differ only in keys of nodes.
+JsonObject merged_role(std::vector<JsonObject> members) {
+  JsonObject role = take_common(members);
+  if (members.size() == 1) return role;
+  role.push_back({"nodes", members.size()});
+  std::vector<JsonObject> variables;
+  for (JsonObject& member : members) {
+    variables.push_back(members_of(find(member, "env")));
+    std::erase_if(member, [](const JsonMember& one) { return one.key == "env"; });
+  }
+  if (const JsonObject common = take_common(variables); !common.empty())
+    role.push_back({"env", common});
+  for (std::size_t nth = 0; nth < members.size(); ++nth) {
+    if (!variables[nth].empty()) members[nth].push_back({"env", variables[nth]});
+    role.push_back({"node-" + std::to_string(nth + 1), members[nth]});
+  }
+  return role;
 }
 
 class ComposeTranslator {
  public:
-  ComposeTranslator(const JsonValue& project, const Place& at, fs::path folder)
+  ComposeTranslator(const JsonValue& project, const Place& at, fs::path folder, JsonObject secrets)
       : project_(project),
-        services_(members_of(member_of(&project, "services"))),
+        services_{members_of(member_of(&project, "services"))},
         at_(at),
-        folder_(std::move(folder)) {}
+        folder_(std::move(folder)),
+        secrets_(std::move(secrets)) {}
 
   Translation translate() {
-    for (const auto& [name, service] : services_)
+    for (const auto& [name, service] : services_.all)
       if (replicas_in(&service) == 0) leave_out("every key", name, "the service has no replicas");
-    std::erase_if(services_, [](const JsonMember& one) { return replicas_in(&one.value) == 0; });
-    if (services_.empty()) at_.complain("there are no services");
-    for (const auto& [name, service] : services_) name_role(name);
+    std::erase_if(services_.all,
+                  [](const JsonMember& one) { return replicas_in(&one.value) == 0; });
+    if (services_.all.empty()) at_.complain("there are no services");
+    for (const auto& [stem, members] : services_.clusters()) add_cluster(stem, members);
+    for (const auto& [name, service] : services_.all)
+      if (!roles_.contains(name)) add_single(name);
     JsonObject roles;
-    for (const auto& [name, service] : services_)
-      roles.push_back({roles_.at(name), role_for(name, service)});
+    for (const auto& [name, service] : services_.all) {
+      if (name != peers_of(name).front()) continue;
+      std::vector<JsonObject> members;
+      for (const std::string& member : peers_of(name)) members.push_back(role_for(member));
+      roles.push_back({roles_.at(name), merged_role(members)});
+    }
     if (machines_ > kMaxNodes)
       made_.notes.push_back("That makes " + std::to_string(machines_) +
                             " machines, but a system has at most " + std::to_string(kMaxNodes) +
                             ". Remove the roles that your test does not need.");
     made_.system = {{"roles", std::move(roles)}, {"clients_ask", roles_.at(front_service())}};
     if (!hosts_.empty()) made_.system.push_back({"files", JsonObject{{"/etc/hosts", hosts_}}});
+    if (!secrets_.empty()) made_.system.push_back({"secrets", secrets_});
     for (const auto& [source, services] : users_)
       if (written_.contains(source) && (services.size() > 1 || replicas_of(*services.begin()) > 1))
         for (const std::string& service : services)
@@ -130,6 +158,7 @@ class ComposeTranslator {
                     "machines share no disks, so each has its own copy");
     for (const auto& [what, services] : left_out_)
       made_.left_out.push_back(what.first + " of " + names_of(services) + ": " + what.second);
+    add_guesses();
     add_notes();
     return made_;
   }
@@ -145,56 +174,79 @@ class ComposeTranslator {
     left_out_[{key, reason.empty() ? kHasNoEquivalent : reason}].insert(service);
   }
 
-  void name_role(const std::string& service) {
+  // Returns the role's name, which is `wanted` if that is valid and free.
+  std::string add_role(const std::string& wanted, const std::vector<std::string>& members) {
     std::string name;
-    for (const unsigned char letter : service.substr(0, 20))
+    for (const unsigned char letter : wanted.substr(0, 20))
       name += std::isalnum(letter) != 0 ? static_cast<char>(std::tolower(letter)) : '_';
     if (name.empty() || name[0] < 'a') name.insert(0, "s_");
-    if (can_name_role(service)) name = service;
+    if (can_name_role(wanted)) name = wanted;
     const auto is_taken = [&] {
-      return std::ranges::any_of(roles_, [&](const auto& one) { return one.second == name; }) ||
-             (name != service && std::ranges::count(services_, name, &JsonMember::key) > 0);
+      return members_.contains(name) ||
+             (name != members.front() && find(services_.all, name) != nullptr);
     };
-    while (!can_name_role(name) || is_taken()) name += '_';
-    roles_[service] = name;
-    if (name == service) return;
-    add_host_name(service, service);
-    made_.notes.push_back("The service " + service + " is the role " + name +
-                          "; its old name still leads to it.");
+    const std::string stem = name.substr(0, 22) + '_';
+    for (int nth = 1; !can_name_role(name) || is_taken(); ++nth)
+      name = stem + (nth == 1 ? "" : std::to_string(nth));
+    members_[name] = members;
+    for (const std::string& member : members) roles_[member] = name;
+    for (const std::string& member : members) add_host_name(member, member);
+    return name;
+  }
+
+  void add_single(const std::string& service) {
+    if (const std::string name = add_role(service, {service}); name != service)
+      made_.notes.push_back("The service " + service + " is the role " + name +
+                            "; its old name still leads to it.");
+  }
+
+  // Machines count from 1, so the role of kafka-0 and kafka-1 can't be called kafka.
+  void add_cluster(const std::string& stem, const std::vector<std::string>& members) {
+    const bool counts_alike = number_of_service(members.front()) == 1 &&
+                              number_of_service(members.back()) == std::ssize(members);
+    const std::string name = add_role(counts_alike ? stem : stem + "_node", members);
+    made_.guesses.push_back(
+        joined(Words(members.begin(), members.end())) + " are one cluster, the role " + name +
+        ", and get all faults. If they are independent, give each a role of its own.");
+  }
+
+  // Returns all services of that service's role.
+  const std::vector<std::string>& peers_of(const std::string& service) const {
+    return members_.at(roles_.at(service));
   }
 
   std::int64_t replicas_of(const std::string& service) const {
-    return replicas_in(find(services_, service));
+    return replicas_in(find(services_.all, service));
+  }
+
+  // Returns an empty string if the machine keeps the name that quorate gives it.
+  std::string own_name_of(const std::string& service) const {
+    const std::string given = text_member(find(services_.all, service), "hostname");
+    return given.empty() && peers_of(service).size() > 1 ? service : given;
   }
 
   void add_host_name(const std::string& service, const std::string& name) {
-    if (name.empty() || !roles_.contains(service) || name == roles_.at(service)) return;
+    if (name.empty() || !roles_.contains(service) || name == roles_.at(service) ||
+        name == own_name_of(service))
+      return;
+    const std::int64_t before =
+        std::ranges::find(peers_of(service), service) - peers_of(service).begin();
     for (std::int64_t nth = 1; nth <= replicas_of(service); ++nth) {
       const std::string line =
-          "{address:" + roles_.at(service) + '-' + std::to_string(nth) + "} " + name;
+          "{address:" + roles_.at(service) + '-' + std::to_string(before + nth) + "} " + name;
       if (std::ranges::count(hosts_, line) == 0) hosts_.push_back(line);
     }
-  }
-
-  // How the others wait for it. Empty: none does.
-  std::set<std::string> conditions_on(const std::string& service) const {
-    std::set<std::string> all;
-    for (const auto& [name, keys] : services_)
-      if (const JsonValue* const need = member_of(member_of(&keys, "depends_on"), service))
-        all.insert(text_member(need, "condition"));
-    return all;
-  }
-  bool is_one_time(const std::string& service) const {
-    return conditions_on(service).contains("service_completed_successfully");
   }
 
   // The one that the outside world most likely asks.
   std::string front_service() const {
     const auto rank = [this](const JsonMember& one) {
-      return std::tuple(!is_one_time(one.key), !stores_.contains(one.key),
-                        member_of(&one.value, "ports") != nullptr, conditions_on(one.key).empty());
+      return std::tuple(!services_.is_one_time(one.key),
+                        !is_among_images(text_member(&one.value, "image"), kImagesOfConsoles),
+                        !stores_.contains(one.key), member_of(&one.value, "ports") != nullptr,
+                        services_.conditions_on(one.key).empty());
     };
-    return std::ranges::max_element(services_, {}, rank)->key;
+    return std::ranges::max_element(services_.all, {}, rank)->key;
   }
 
   // Marks the key as carried over. Null: it is missing.
@@ -214,9 +266,9 @@ class ComposeTranslator {
     if (!is_empty) role_.push_back({key, std::move(value)});
   }
 
-  JsonObject role_for(const std::string& name, const JsonValue& service) {
+  JsonObject role_for(const std::string& name) {
     name_ = name;
-    service_ = &service;
+    service_ = find(services_.all, name);
     role_.clear();
     taken_.clear();
     refuse_raw_forms();
@@ -227,7 +279,8 @@ class ComposeTranslator {
     if (!fs::exists(folder_ / image, none) || !contains_ignoring_case(image, "."))
       (is_built ? built_ : pulled_).insert(image);
     // With another entry point, such an image is only used for its tools.
-    const bool is_stock = !is_built && !is_one_time(name) && take("entrypoint") == nullptr;
+    const bool is_stock =
+        !is_built && !services_.is_one_time(name) && take("entrypoint") == nullptr;
     const bool is_postgres = is_stock && is_among_images(image, kImagesOfPostgres);
     if (is_postgres || (is_stock && is_among_images(image, kImagesOfStores))) stores_.insert(name);
     add("image", image);
@@ -239,6 +292,7 @@ class ComposeTranslator {
     add("user", take_text("user"));
     add("workdir", take_text("working_dir"));
     add_storage();
+    add_order();
     add_life();
     add_host_names();
     for (const auto& [key, value] : members_of(service_))
@@ -285,9 +339,40 @@ class ComposeTranslator {
     return relative.empty() || relative.starts_with("../../") ? path : relative;
   }
 
+  // Adds the service's `configs` or `secrets`.
+  void add_single_files(const std::string& kind, JsonObject& mounts, JsonObject& files) {
+    for (const JsonValue& use : elements_of(take(kind))) {
+      const std::string source = text_member(&use, "source"), target = text_member(&use, "target");
+      const fs::path place =
+          fs::path(kind == "secrets" ? "/run/secrets" : "/") / (target.empty() ? source : target);
+      const JsonValue* const definition = member_of(member_of(&project_, kind), source);
+      if (const std::string file = text_member(definition, "file"); !file.empty()) {
+        mounts.push_back({place, source_of(file)});
+        // Reports know the usual folder of secrets.
+        if (kind == "secrets" && place.parent_path() != "/run/secrets" &&
+            find(secrets_, place.string()) == nullptr)
+          secrets_.push_back({place, source_of(file)});
+      } else if (member_of(definition, "content") != nullptr) {
+        files.push_back({place, literal_of(text_member(definition, "content"))});
+      } else {
+        leave_out(kind + '.' + source, name_,
+                  "it is not in a file; put it in one, and add that to `mounts`");
+      }
+    }
+  }
+
+  // Returns whether another mount of the service hides the image's files at that path.
+  bool is_covered(const std::string& path) const {
+    return std::ranges::any_of(
+        elements_of(member_of(service_, "volumes")), [&](const JsonValue& outer) {
+          return text_member(&outer, "type") != "volume" &&
+                 path.starts_with((fs::path(text_member(&outer, "target")) / "").string());
+        });
+  }
+
   void add_storage() {
     JsonObject mounts, files;
-    std::vector<std::string> volumes;
+    std::vector<std::string> volumes, in_memory;
     std::error_code none;
     for (const JsonValue& volume : elements_of(take("volumes"))) {
       const std::string source = text_member(&volume, "source"),
@@ -302,52 +387,52 @@ class ComposeTranslator {
                   "it is a part of the host, or of the machine itself");
       else if (fs::exists(status))
         mounts.push_back({target, shown_source});
+      else if (text_member(&volume, "type") == "tmpfs")
+        in_memory.push_back(target);
+      else if (!is_bind && is_covered(target))
+        mounts.push_back({target, "{image}"});
       else
         volumes.push_back(target);
       if (is_bind && !fs::exists(status)) empty_folders_.insert(shown_source);
-      if (text_member(&volume, "type") == "tmpfs") leave_out("tmpfs", name_, kTmpfsIsOnDisk);
+      if (member_of(member_of(&volume, "volume"), "nocopy") != nullptr)
+        leave_out("volumes.nocopy", name_, "a volume begins with the image's files");
       if (!source.empty() && !fs::is_regular_file(status)) users_[shown_source].insert(name_);
       if (member_of(&volume, "read_only") == nullptr)
         written_.insert(shown_source);
       else
         leave_out("volumes.read_only", name_, "the machine may change its own copy");
     }
-    for (const std::string kind : {"configs", "secrets"})
-      for (const JsonValue& use : elements_of(take(kind))) {
-        const std::string source = text_member(&use, "source"),
-                          target = text_member(&use, "target");
-        const fs::path place =
-            fs::path(kind == "secrets" ? "/run/secrets" : "/") / (target.empty() ? source : target);
-        const JsonValue* const definition = member_of(member_of(&project_, kind), source);
-        if (const std::string file = text_member(definition, "file"); !file.empty())
-          mounts.push_back({place, source_of(file)});
-        else if (member_of(definition, "content") != nullptr)
-          files.push_back({place, literal_of(text_member(definition, "content"))});
-        else
-          leave_out(kind + '.' + source, name_, "it is not in a file; add it to `files`");
-      }
-    for (const std::string& folder : texts_in(member_of(service_, "tmpfs")))
-      if (!is_machines_own(folder)) volumes.push_back(folder.substr(0, folder.find(':')));
-    if (take("tmpfs") != nullptr) leave_out("tmpfs", name_, kTmpfsIsOnDisk);
+    for (const char* const kind : {"configs", "secrets"}) add_single_files(kind, mounts, files);
+    for (const std::string& folder : texts_in(take("tmpfs")))
+      if (!is_machines_own(folder)) in_memory.push_back(folder.substr(0, folder.find(':')));
     add("mounts", mounts);
     add("volumes", volumes);
+    add("tmpfs", in_memory);
     add("files", files);
   }
 
-  void add_life() {
-    std::vector<std::string> after;
+  void add_order() {
+    std::set<std::string> after;
+    for (const std::string& peer : peers_of(name_))
+      for (const std::string& other : services_.awaited_by(peer)) after.insert(roles_.at(other));
+    if (after.erase(roles_.at(name_)) > 0)
+      leave_out("depends_on", name_, "the members of a cluster start together");
     for (const auto& [other, need] : members_of(take("depends_on")))
-      if (roles_.contains(other)) after.push_back(roles_.at(other));
-    add("after", after);
+      if (roles_.contains(other) && roles_.at(other) != roles_.at(name_) &&
+          !after.contains(roles_.at(other)))
+        impatient_.insert(name_);
+    add("after", JsonList(after.begin(), after.end()));
+  }
+
+  void add_life() {
     const JsonValue *const deploy = take("deploy"), *const health = take("healthcheck");
-    const JsonValue* const policy = member_of(deploy, "restart_policy");
-    const std::string restart = take_text("restart");
+    take("restart");
     take("scale");
     for (const auto& [key, value] : members_of(deploy))
       if (key != "replicas" && key != "restart_policy" &&
           (value.object() == nullptr || !value.object()->empty()))
         leave_out("deploy." + key, name_);
-    if (is_one_time(name_)) {
+    if (services_.is_one_time(name_)) {
       ++machines_;
       if (health != nullptr)
         leave_out("healthcheck", name_, "a one-time job is ready when it has succeeded");
@@ -362,21 +447,22 @@ class ComposeTranslator {
       if (key != "test")
         leave_out("healthcheck." + key, name_,
                   key == "disable" ? "" : "`ready` is tried until it succeeds");
-    if (policy != nullptr ? text_member(policy, "condition") != "none"
-                          : !restart.empty() && restart != "no")
+    if (restart_policy_of(service_) != "no")
       add("restarts", true);
     else if (!stores_.contains(name_))
       unsupervised_.insert(name_);
-    if ((policy != nullptr ? text_member(policy, "condition") : restart).starts_with("on-failure"))
-      leave_out("on-failure", name_, "`restarts` also starts a service that has exited with 0");
-    if (stores_.contains(name_)) add("without", JsonList{"power_loss", "disk_full"});
+    if (restart_policy_of(service_) == "on-failure")
+      leave_out("on-failure", name_,
+                R"(`restarts` also follows exit code 0; for a one-time job, write "once" instead)");
+    if (!stores_.contains(name_) || peers_of(name_).size() > 1) return;
+    dependencies_.insert(name_);
+    add("without", JsonList{"power_loss", "disk_full"});
   }
 
   void add_host_names() {
     add_host_name(name_, take_text("container_name"));
-    add_host_name(name_, text_member(service_, "hostname"));
-    if (!take_text("hostname").empty())
-      leave_out("hostname", name_, "that name leads to the machine, but it calls itself ROLE-1");
+    take("hostname");
+    add("hostname", own_name_of(name_));
     for (const std::string& link : texts_in(take("links")))
       add_host_name(link.substr(0, link.find(':')), link.substr(link.find(':') + 1));
     for (const auto& [network, settings] : members_of(take("networks"))) {
@@ -388,6 +474,19 @@ class ComposeTranslator {
     }
   }
 
+  void add_guesses() {
+    for (const auto& [name, service] : services_.all)
+      if (services_.looks_like_job(name))
+        made_.guesses.push_back(name +
+                                " is a one-time job. If it keeps running, remove its `once`.");
+    if (!dependencies_.empty())
+      made_.guesses.push_back(
+          "These are dependencies, whose disks get no faults: " + names_of(dependencies_) +
+          ". Remove their `without` to test that, too.");
+    made_.guesses.push_back("Requests go to " + roles_.at(front_service()) +
+                            ". If that is wrong, change `clients_ask`.");
+  }
+
   void add_notes() {
     const auto note = [&](const std::set<std::string>& names, const char* before,
                           const char* after) {
@@ -397,8 +496,9 @@ class ComposeTranslator {
          ", or put the path of an archive into each `image`.");
     note(built_, "Build ",
          " with `docker compose build`, or put the path of an archive into each `image`.");
-    note(stores_, "These are taken for dependencies, whose disks get no faults: ",
-         ". Remove their `without` to test that, too.");
+    note(impatient_,
+         "As with Compose, a plain `depends_on` does not wait until the other service is ready: ",
+         ". If one can't cope with that, give it an `after`.");
     note(
         unsupervised_,
         "These have no restart policy, so it is a violation if one ends, even when its database is "
@@ -409,18 +509,21 @@ class ComposeTranslator {
   }
 
   const JsonValue& project_;
-  JsonObject services_;
+  ComposeServices services_;
   const Place& at_;
   const fs::path folder_;
+  JsonObject secrets_;
   Translation made_;
-  std::map<std::string, std::string> roles_;  // by service
-  std::vector<std::string> hosts_;            // lines of /etc/hosts
+  std::map<std::string, std::vector<std::string>> members_;  // services, by role
+  std::map<std::string, std::string> roles_;                 // by service
+  std::vector<std::string> hosts_;                           // lines of /etc/hosts
   std::int64_t machines_ = 0;
   std::map<std::pair<std::string, std::string>, std::set<std::string>>
       left_out_;                                        // by key and reason
   std::map<std::string, std::set<std::string>> users_;  // by volume
   std::set<std::string> written_;  // those volumes that some service may change
-  std::set<std::string> pulled_, built_, stores_, unsupervised_, empty_folders_;
+  std::set<std::string> pulled_, built_, stores_, dependencies_, impatient_, unsupervised_,
+      empty_folders_;
   // Of the present service:
   std::string name_;
   const JsonValue* service_ = nullptr;
@@ -430,8 +533,9 @@ class ComposeTranslator {
 
 }  // namespace
 
-Translation translate_compose(const JsonValue& project, const Place& at, const fs::path& folder) {
-  return ComposeTranslator(project, at, folder).translate();
+Translation translate_compose(const JsonValue& project, const Place& at, const fs::path& folder,
+                              JsonObject secrets) {
+  return ComposeTranslator(project, at, folder, std::move(secrets)).translate();
 }
 
 }  // namespace quorate::sim::program

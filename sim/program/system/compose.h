@@ -14,11 +14,13 @@ namespace quorate::sim::program {
 struct Translation {
   reading::JsonObject system;         // it lacks a client or a test
   std::vector<std::string> left_out;  // "ports of api, web: ...", one for each key and reason
-  std::vector<std::string> notes;     // what was assumed, and what the user must do
+  std::vector<std::string> notes;     // what the user must know or do
+  std::vector<std::string> guesses;   // each says how to correct it
 };
 
-// Paths become relative to `folder`, which is to have the system file. Throws ScenarioError.
+// Paths become relative to `folder`, which is to have the system file. `secrets` has the file of
+// each {secret:NAME} in the project. Throws ScenarioError.
 Translation translate_compose(const reading::JsonValue& project, const reading::Place& at,
-                              const std::filesystem::path& folder);
+                              const std::filesystem::path& folder, reading::JsonObject secrets);
 
 }  // namespace quorate::sim::program

@@ -1,6 +1,7 @@
 # sim/program/system: the system file, and the scenarios that suit it.
 system_sources = files(
-  'choices.cc', 'compose.cc', 'container_reader.cc', 'drill_scenarios.cc', 'http.cc',
+  'choices.cc', 'compose.cc', 'compose_secrets.cc', 'compose_services.cc',
+  'container_reader.cc', 'drill_scenarios.cc', 'http.cc',
   'line_pattern.cc', 'placeholders.cc', 'program_format.cc', 'role_files.cc', 'role_reader.cc',
   'scaled_swarms.cc', 'system.cc', 'system_keys.cc')
 

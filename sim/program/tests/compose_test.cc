@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(Compose, "compose: so is a key that is carried over only in pa
              "volumes": [{"type": "volume", "source": "v", "target": "/v"}]},
       "off": {"image": "off", "deploy": {"replicas": 0}}}})") == 0);
   for (const char* const words :
-       {"on-failure of a", "healthcheck.disable of a", "tmpfs of a", "volumes.read_only of b",
+       {"on-failure of a", "healthcheck.disable of a", "volumes.read_only of b",
         "the volume . of a, b", "the volume v of c", "every key of off"})
     CHECK(says(words));
   CHECK(run("grep -E 'without|off|postmaster' system.json") == 1);
@@ -104,6 +104,75 @@ TEST_CASE_FIXTURE(Compose, "compose: YAML is read by docker's own tool") {
              echo '{"services": {"a": {"image": "b"}}}')");
   CHECK(run("chmod +x tools/*; " + init) == 0);
   CHECK(Json::parse(text_of("system.json"))["roles"]["a"]["image"] == "b");
+}
+
+TEST_CASE_FIXTURE(Compose, "compose: an override file counts, and outside values stay outside") {
+  // The tool's answers are in the forms of Compose 5.
+  write("resolved",
+        R"json({"services": {"a": {"image": "x", "command": ["sh", "-c", "x hush$$1 $$y"],
+      "environment": {"FILE": "hush2", "OWN": "a$$b", "SH": "hush3", "URL": "p://hush$$1@h:80"},
+      "healthcheck": {"test": ["CMD-SHELL", "ping hush$$1"]}, "configs": [{"source": "c"}]}},
+      "configs": {"c": {"content": "a hush$$1"}}})json");
+  write("written", R"json({"services": {"a": {"image": "x", "command": "sh -c 'x ${PW} $$y'",
+      "environment": ["URL=p://${PW:?no}@h:${PORT:-80}", "SH", "OWN=a$$b"],
+      "healthcheck": {"test": "ping $PW"}}}, "configs": {"c": {"content": "a ${PW}"}}})json");
+  write("docker-compose", R"(#!/bin/sh
+      case $* in *--no-interpolate) /bin/cat written;;
+                 '--file compose.yaml --file compose.override.yaml '*) /bin/cat resolved;; esac)");
+  run("chmod +x docker-compose; echo 'services:' | tee compose.yaml compose.override.yaml");
+  REQUIRE(run("PATH=$PWD COLUMNS=999 $Q init compose.yaml") == 0);
+  CHECK((says("and compose.override.yaml") && says("FILE, PW, SH")));
+  CHECK((out + err + text_of("system.json")).find("hush") == std::string::npos);
+  CHECK(Json::parse(text_of("system.json"))["roles"]["a"] == Json::parse(R"json({"image": "x",
+      "run": "{entrypoint} sh -c 'x {secret:PW} $y'", "ready": "/bin/sh -c 'ping {secret:PW}'",
+      "env": {"FILE": "{secret:FILE}", "OWN": "a$b", "SH": "{secret:SH}",
+              "URL": "p://{secret:PW}@h:80"}, "files": {"/c": "a {secret:PW}"}})json"));
+  run("cd .quorate-secrets; stat -c %a .; cat .gitignore PW");
+  CHECK(out == "700\n*\nhush$1\n");
+}
+
+TEST_CASE_FIXTURE(Compose, "compose: numbered services of one image are one role") {
+  REQUIRE(init(R"({"services": {"admin": {"image": "adminer", "ports": [{"target": 80}]},
+      "kv1": {"image": "etcd", "environment": {"ALL": "x", "ID": "1"}},
+      "kv2": {"image": "etcd", "environment": {"ALL": "x", "ID": "2"}, "hostname": "two",
+              "depends_on": {"kv1": {"condition": "service_healthy"}}},
+      "v1": {"image": "redis:6"}, "v2": {"image": "redis:7"}}})") == 0);
+  const Json system = Json::parse(text_of("system.json"));
+  CHECK(system["roles"].size() == 4);
+  CHECK(system["roles"]["kv"] == Json::parse(R"({"image": "etcd", "nodes": 2, "env": {"ALL": "x"},
+      "node-1": {"hostname": "kv1", "env": {"ID": "1"}},
+      "node-2": {"hostname": "two", "env": {"ID": "2"}}})"));
+  CHECK(system["files"]["/etc/hosts"] == Json::array({"{address:kv-2} kv2"}));
+  CHECK((says("kv1, kv2 are one cluster") && says("Requests go to kv.") && says("start together")));
+}
+
+TEST_CASE_FIXTURE(Compose, "compose: order, jobs and volumes are as its specification says") {
+  REQUIRE(init(R"({"services": {"db": {"image": "x", "tmpfs": ["/run:size=1m"]},
+      "web": {"image": "x", "depends_on": {"db": {"condition": "service_healthy"}},
+              "volumes": [{"type": "volume", "target": "/app/lib"},
+                          {"type": "bind", "source": "HERE", "target": "/app"}]},
+      "seed": {"image": "x", "restart": "on-failure",
+               "depends_on": {"web": {"condition": "service_started"}}},
+      "worker": {"image": "x", "restart": "on-failure",
+                 "depends_on": {"db": {"condition": "service_started"}}}}})") == 0);
+  CHECK(Json::parse(text_of("system.json"))["roles"] == Json::parse(R"({
+      "db": {"image": "x", "tmpfs": ["/run"]}, "worker": {"image": "x", "restarts": true},
+      "web": {"image": "x", "after": ["db"], "mounts": {"/app": ".", "/app/lib": "{image}"}},
+      "seed": {"image": "x", "after": ["db"], "once": true}})"));
+  CHECK(says("seed is a one-time job"));
+}
+
+TEST_CASE_FIXTURE(Images,
+                  "compose: members that count from 0 keep their names" * Needs{"busybox"}) {
+  write("root/start",
+        "sleep 2.5; echo $HOSTNAME $(cat /etc/hostname; busybox hostname; "
+        "busybox grep -w kv-1 /etc/hosts).; sleep 99");
+  write("compose.json", R"({"services": {"kv-0": {"image": "./root", "command": ["sh", "/start"]},
+      "kv-1": {"image": "./root", "command": ["sh", "/start"]}}})");
+  REQUIRE(run(R"($Q init compose.json &&
+             sed -i 's/"clients_ask"/"finally": "true", &/' system.json)") == 0);
+  CHECK(run("$Q replay s.json system.json --trace") == 0);
+  CHECK(says("kv-0 kv-0 kv-0 127.0.1.2 kv-1 kv_node-2 kv_node."));
 }
 
 TEST_CASE_FIXTURE(Images, "compose: its words reach the programs as they are" * Needs{"busybox"}) {

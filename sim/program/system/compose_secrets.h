@@ -1,0 +1,18 @@
+// Finds the values that Compose has taken from the shell, from .env or from an `env_file`.
+#pragma once
+
+#include "sim/linux/interface/system_command.h"
+#include "sim/support/json/json_value.h"
+
+namespace quorate::sim::program {
+
+// Replaces each such value with {secret:NAME}, in variables, commands, health checks and configs.
+// `project` is the output of `docker compose config`, and `written` that with --no-interpolate.
+// Returns the values by name. A name is also fit for a file.
+TextsByName take_secrets(reading::JsonValue& project, const reading::JsonValue& written);
+
+// Returns a substitute for `written`: the project with ${NAME} for each value that can be
+// recognised in this process's environment, or in `dotenv`, the text of a file .env.
+reading::JsonValue guess_written(reading::JsonValue project, const std::string& dotenv);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,42 @@
+// The services of a compose file: how they wait for each other, and which of them form clusters.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/support/json/json_value.h"
+
+namespace quorate::sim::program {
+
+// Both return an empty range if the value is missing or of another type.
+const reading::JsonObject& members_of(const reading::JsonValue* object);
+const reading::JsonList& elements_of(const reading::JsonValue* list);
+
+// Compose writes each dollar sign twice.
+std::string with_single_dollars(std::string text);
+
+std::int64_t replicas_in(const reading::JsonValue* service);
+// Returns "no", "on-failure" or "always".
+std::string restart_policy_of(const reading::JsonValue* service);
+// Returns the number at the end of a service's name, or -1.
+int number_of_service(const std::string& service);
+
+struct ComposeServices {
+  // Returns the conditions with which others depend on the service.
+  std::set<std::string> conditions_on(const std::string& service) const;
+  // Returns the services that must be healthy or complete before this one starts. A plain
+  // `depends_on` waits only for the other's start, and so for whatever the other waits for.
+  std::set<std::string> awaited_by(const std::string& service) const;
+  // Guesses whether the service is a one-time job, although no other waits for its end.
+  bool looks_like_job(const std::string& service) const;
+  bool is_one_time(const std::string& service) const;
+  // Returns the services that differ in a final number, and have the same image and restart
+  // policy: in the order of their numbers, by the rest of their name.
+  std::map<std::string, std::vector<std::string>> clusters() const;
+
+  reading::JsonObject all;
+};
+
+}  // namespace quorate::sim::program
