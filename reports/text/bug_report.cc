@@ -181,7 +181,7 @@ std::string bug_report_text(const BugReport& report) {
     versions += (versions.empty() ? "" : "; ") + printable(version);
   return "# " + title_of(report) + '\n' + damage_text(report) + script_section(report.script) +
          steps_section(report.real) + evidence_section(report) + "\n## Configuration\n" +
-         exhibit("The files", files) +
+         exhibit("The files", files) + exhibit("The variables", logs_text(report.variables)) +
          exhibit("The programs also read these, which are binary or large",
                  as_lines(report.files_left_out)) +
          exhibit("The versions", versions);

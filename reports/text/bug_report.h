@@ -33,7 +33,8 @@ struct BugReport {
   bool has_alarm = false;  // one of those has an error or a warning that is new
   Confirmation real = {};
   Script script = {};
-  std::map<std::string, std::string> files = {};  // by title
+  std::map<std::string, std::string> files = {};                   // by title
+  std::map<std::string, std::vector<std::string>> variables = {};  // NAME=VALUE, by machine
   std::vector<std::string> files_left_out = {};
   std::vector<std::string> versions = {};
 };

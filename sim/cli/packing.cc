@@ -116,11 +116,11 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
   const sim::NodeKind& kind = *subject.kind;
   const sim::Scenario named = UnderTest(kind, arguments).scenarios.front();
   const KeptReplay kept(kind, named, arguments.seed_of(named));
+  const std::string hint = subject.is_test ? subject.variables : "";
   PinnedRun run(kind, kept.scenario, kept.seed);
   const sim::Violated* const failure = run.result.violated();
   if (!failure)
-    throw BadInput("--pack: the run does not fail, so there is nothing to pack. " +
-                   subject.variables);
+    throw BadInput("--pack: the run does not fail, so there is nothing to pack. " + hint);
   if (!original || original->digest == run.result.digest) return run;
   sim::SoughtFailure sought = sought_by(kind, arguments.file, *original);
   if (sought.record.find_in(*failure, run.scenario) || sought.is_as_shrunk(kind, *failure))
@@ -134,7 +134,7 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
     if (PinnedRun near(kind, found->scenario, found->scenario.seed); near.result.violated())
       return near;
   throw BadInput("--pack: the run has another failure than the kept one: " +
-                 reports::printable(failure->sentence) + ". " + subject.variables);
+                 reports::printable(failure->sentence) + ". " + hint);
 }
 
 // The run as a kept failure, and its sentence.

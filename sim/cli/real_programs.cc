@@ -1,6 +1,7 @@
 #include "sim/cli/real_programs.h"
 
 #include <filesystem>
+#include <iostream>
 
 #include "reports/text/bug_report.h"
 #include "sim/harness/commands/kept_replay.h"
@@ -12,6 +13,9 @@
 #include "sim/linux/host/host_files.h"
 #include "sim/program/reproduce/confirm.h"
 #include "sim/program/reproduce/gather.h"
+#include "sim/support/text/utf8.h"
+#include "sim/support/text/wording.h"
+#include "sim/support/text/words.h"
 
 namespace quorate::cli {
 
@@ -20,6 +24,31 @@ namespace {
 sim::program::ConfirmOptions confirm_options(const RealArguments& given, WaitProgress& progress) {
   return {static_cast<unsigned>(given.tries), &interrupted(),
           [&progress](const std::string& what) { progress.doing(what); }, complain};
+}
+
+using sim::program::Redaction;
+
+// Returns what the user should know before passing the report on.
+std::string contents_of_report(const reports::BugReport& report, const Redaction& redaction) {
+  std::set<std::string> files, variables;
+  for (const auto& [title, text] : report.files) files.insert(title);
+  for (const auto& [machine, all] : report.variables)
+    for (const std::string& variable : all)
+      if (variable.find("={secret:") == variable.npos)
+        variables.insert(variable.substr(0, variable.find('=')));
+  const auto sentence = [](const char* words, const std::set<std::string>& names) {
+    return names.empty()
+               ? ""
+               : words + sim::reading::joined(sim::reading::Words(names.begin(), names.end())) +
+                     '.';
+  };
+  return reports::wrapped(
+      reports::printable(
+          "The report has the programs' commands, and parts of their output." +
+          sentence(" It has these files: ", files) +
+          sentence(" It has the values of these variables: ", variables) +
+          sentence(" Without --report-secrets it leaves out these secrets: ", redaction.names())),
+      0, reports::kTextColumns);
 }
 
 // The report of --report, and the script beside it.
@@ -37,10 +66,11 @@ class ReportFiles {
   bool is_standard_output() const { return report_.is_standard_output(); }
 
   // False: that has failed, and has been said.
-  bool write(reports::BugReport report) {
+  bool write(reports::BugReport report, const Redaction& redaction) {
     const bool has_file = !script_.empty() && !report.script.text.empty();
     if (has_file) report.script.file = std::filesystem::path(script_).filename();
-    report_.text() << bug_report_text(report);
+    report_.text() << redaction.of_text(bug_report_text(report));
+    std::cerr << contents_of_report(report, redaction);
     return report_.close() && (!has_file || write_file("--report", script_, report.script.text));
   }
 
@@ -73,12 +103,13 @@ int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& req
   const sim::program::ConfirmOptions options = confirm_options(given, *progress);
   const sim::program::PlainRun plain = plain_run(kind, kept.scenario, kept.seed, options);
   const reports::Confirmation& real = result.real.emplace(confirm(kind, plain, options));
+  const Redaction redaction = given.reports_secrets ? Redaction() : Redaction(plain.system);
   reports::BugReport report;
-  if (files && !interrupted()) report = bug_report_on(kind, plain, real, options);
+  if (files && !interrupted()) report = bug_report_on(kind, plain, real, options, redaction);
   progress.reset();
   end_progress();
   if (interrupted()) return kInterrupted;
-  const bool is_saved = !files || files->write(report);
+  const bool is_saved = !files || files->write(report, redaction);
   std::string text = confirmation_text(real, request.trace);
   if (files && real.has_failure) text += script_sentences(report.script) + '\n';
   if (!kept.caveat().empty()) text += "The simulated run has " + kept.caveat() + '\n';

@@ -155,7 +155,12 @@ void add_replay(Program& program) {
   for (Option* const option : {&real, &report})
     option->excludes("--mistake", "--who", "--show", "--numbers", "--from", "--to", "--calls",
                      "--go-on", "--history", "--picture", "--page", "--gdb", "--files", "--pack");
+  command
+      .add("--report-secrets", &given.real.reports_secrets,
+           "leave the system's secrets in the report")
+      .needs("--report");
   command.footer =
+      "A pack runs its maker's programs without a sandbox: replay only one you trust.\n"
       "Exit codes: 0 passed; 1 a check was violated, or --real gave another result;\n"
       "2 bad input; 4 undecided, or --real can't run this scenario; 130 interrupted.";
 }

@@ -20,7 +20,7 @@ struct SystemArguments {
 
 struct TestArguments {
   bool is_whole = false, any_speed = false;
-  std::string time_limit, hold;
+  std::string time_limit, hold, date;
   std::uint64_t memory_mib = 0;  // 0 means the default
   std::string variables;         // the fingerprint that the sweep has printed
   std::string folder;
@@ -56,6 +56,7 @@ struct RealArguments {
   bool is_on = false;
   int tries = 0;
   std::string report;
+  bool reports_secrets = false;
 
   bool is_wanted() const { return is_on || !report.empty(); }
 };

@@ -9,10 +9,12 @@
 #include "sim/cli/file_type.h"
 #include "sim/cli/packing.h"
 #include "sim/harness/commands/cli.h"
+#include "sim/linux/image/open_image.h"
 #include "sim/program/reproduce/pack.h"
 #include "sim/program/system/role_files.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -139,6 +141,34 @@ std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject
   return kind;
 }
 
+// Adds the keys of each object that is the value of `key`, anywhere in a system file.
+void collect_names(const sim::reading::JsonValue& value, std::string_view key,
+                   std::set<std::string>& to) {
+  if (value.object() == nullptr) return;
+  for (const auto& [name, inner] : *value.object()) {
+    if (name == key && inner.object() != nullptr)
+      for (const sim::reading::JsonMember& member : *inner.object()) to.insert(member.key);
+    collect_names(inner, key, to);
+  }
+}
+
+// Names the values that a pack has besides the files of the host. The system must be loaded.
+std::string packed_values(const SystemSource& source) {
+  using namespace sim::reading;
+  std::map<std::string, std::set<std::string>> names;
+  for (const std::string key : {"env", "files", "headers", "secrets"})
+    collect_names(parse_json(source.keys, source.name), key, names["its `" + key + '`']);
+  for (const auto& [path, image] : sim::program::opened_images())
+    if (image)
+      for (const std::string& variable : image->environment)
+        names["the images' variables"].insert(variable.substr(0, variable.find('=')));
+  std::string text = "The pack has the whole system of " + source.name + '.';
+  for (const auto& [what, all] : names)
+    if (!all.empty())
+      text += " It has the values of " + what + ": " + joined(Words(all.begin(), all.end())) + '.';
+  return reports::printable(text);
+}
+
 }  // namespace
 
 std::unique_ptr<sim::program::ProgramKind> load_system(const SystemFile& subject) {
@@ -149,7 +179,7 @@ int pack_system(const SystemFile& subject, const RunArguments& run, const PackAr
   const SystemSource source = source_of(subject);
   return make_pack(pack, source.folder, run, [&] {
     return PackSubject{load_source(subject, source), sim::mapped_json(source, map_system_source),
-                       "The programs get none of your variables."};
+                       packed_values(source)};
   });
 }
 

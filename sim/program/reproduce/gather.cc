@@ -92,12 +92,13 @@ bool is_small_text(const std::string& bytes) {
 
 // The texts beside the system file that the programs have read, and the sources of such programs.
 // Installed packages and hidden files are left out.
-void add_users_files(const std::string& folder, reports::BugReport& to) {
+void add_users_files(const std::string& folder, const Redaction& redaction,
+                     reports::BugReport& to) {
   constexpr std::size_t kMostShown = 20;
   std::vector<std::string> paths;
   for (const auto& [path, file] : host::seen_files().files)
     if (file.contents == host::SeenFiles::Contents::read && path.starts_with(folder + '/') &&
-        !path.ends_with(".so") &&
+        !path.ends_with(".so") && !redaction.hides_file(path) &&
         !contains_any(path.substr(folder.size()),
                       {"/lib/python", "/node_modules/", "/share/", "/.", ".so."}))
       paths.push_back(path);
@@ -113,18 +114,19 @@ void add_users_files(const std::string& folder, reports::BugReport& to) {
   }
 }
 
-void add_configuration(const System& system, reports::BugReport& to) {
-  add_users_files(system.folders.front(), to);
+void add_configuration(const System& system, const Redaction& redaction, reports::BugReport& to) {
+  add_users_files(system.folders.front(), redaction, to);
   for (Party node = 1; node <= system.nodes.size(); ++node) {
-    const std::string name = system.name_of(node) + " (" + to_text(address_of(node)) + "): ";
-    for (const auto& [path, text] : system.nodes[node - 1].files) to.files[name + path] = text;
+    const std::string name = system.name_of(node) + " (" + to_text(address_of(node)) + ')';
+    for (const auto& [path, text] : system.nodes[node - 1].files)
+      if (!redaction.hides_file(path)) to.files[name + ": " + path] = text;
     TextsByName usual{{"HOME", "/data"}, {"USER", "quorate"}};
     add_usual_variables(usual);
     const std::vector<std::string> known = environment_of(usual);
     for (const std::string& variable : system.nodes[node - 1].main().environment)
       if (std::ranges::count(known, variable) == 0 && variable != "TZ=UTC0" &&
           !variable.starts_with("PATH=" + usual.at("PATH")))
-        to.files[name + "variables"] += variable + '\n';
+        to.variables[name].push_back(redaction.of_variable(variable));
   }
 }
 
@@ -190,7 +192,8 @@ std::vector<std::string> versions_of(const System& system,
 }  // namespace
 
 reports::BugReport bug_report_on(const ProgramKind& kind, const PlainRun& run,
-                                 const reports::Confirmation& real, const ConfirmOptions& options) {
+                                 const reports::Confirmation& real, const ConfirmOptions& options,
+                                 const Redaction& redaction) {
   const reports::ReplayResult story = replay(kind, run.scenario, run.scenario.seed);
   reports::BugReport report{.subject = subject_of(run.system), .real = real};
   if (run.result.violated() && !story.violations.empty()) {
@@ -199,9 +202,11 @@ reports::BugReport bug_report_on(const ProgramKind& kind, const PlainRun& run,
       if (check.name == report.violation->check) report.promise = check.sentence;
     add_damage(run, report);
   }
-  add_configuration(run.system, report);
+  add_configuration(run.system, redaction, report);
   report.versions = versions_of(run.system, story.build_ids);
   report.script = find_script(run, options);
+  if (redaction.of_text(report.script.text) != report.script.text)
+    report.script = {.why_none = "it would have a secret, which takes --report-secrets"};
   return report;
 }
 

@@ -1,5 +1,6 @@
 // --pack: a failure that replays where none of its programs are.
 #include "sim/program/tests/images_fixture.h"
+#include "sim/program/tests/sandbox_fixture.h"
 
 namespace quorate::sim::program::packs_test {
 
@@ -155,6 +156,33 @@ TEST_CASE_FIXTURE(Packs, "packs: bad input is named, and costs no file") {
   }
   CHECK(in_project("$Q sweep calm system.json --seeds 1 --pack ../p") == 0);
   CHECK(text_of("p").empty());
+}
+
+TEST_CASE_FIXTURE(Packs,
+                  "packs: secrets are named, and a report leaves them out" * Needs{"busybox"}) {
+  if (!can_pack()) return;
+  make_busybox_root(*this);
+  write(".env", "FROM_FILE=\"hush it's\"\n");
+  write("key.txt", "hush-key\n");
+  write("s.json", R"({"about": "A test."})");
+  write("compose.json", R"({"secrets": {"key": {"file": "key.txt"}}, "services": {"web": {
+      "image": "./root", "environment": {"FROM_SHELL": "hush-shell", "MODE": "plain"},
+      "command": ["sh", "-c", "echo ERROR: $$0 $$FROM_SHELL $$(cat /run/secrets/key); sleep 99",
+                  "hush it's"], "secrets": [{"source": "key"}]}}})");
+  REQUIRE(run(R"(FROM_SHELL=hush-shell $Q init compose.json && ! grep hush system.json &&
+      sed -i 's/"clients_ask"/"finally": "false", "recover_within_ms": 100, &/' system.json)") ==
+          0);
+  const std::string replay = "QUORATE_CACHE=$PWD/cache $Q replay ";
+  CHECK(run(replay + "s.json system.json --pack p | tr '\\n' ' '") == 0);
+  CHECK((says("FROM_SHELL, MODE.") && says("FROM_FILE, FROM_SHELL.") && says("key.txt")));
+  CHECK(run(replay + "p") == 1);
+  CHECK(says("runs its maker's programs"));
+  if (!can_make_namespaces()) return;
+  CHECK(run(replay + "s.json system.json --tries 1 --report bug.md") == 1);
+  CHECK((says("MODE") && says("FROM_FILE")));
+  CHECK(run("! grep hush bug.md && grep MODE=plain bug.md && grep secret:FROM_FILE bug.md") == 0);
+  CHECK(run(replay + "s.json system.json --tries 1 --report bug.md --report-secrets") == 1);
+  CHECK(run("grep FROM_SHELL=hush-shell bug.md && grep hush-key bug.md") == 0);
 }
 
 }  // namespace quorate::sim::program::packs_test
