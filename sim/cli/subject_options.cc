@@ -55,6 +55,9 @@ void add_test_options(Command& command, TestArguments& to) {
   command.add("--hold DURATION", &to.hold,
               "fail a test that fails if one thread is held for up to this long; a failure that "
               "needs a longer hold is only listed (default: 4ms)");
+  command.add(
+      "--date DAY", &to.date,
+      "the simulated date, such as 2027-01-31 (default: the day after the project's newest file)");
 }
 
 void add_memory_option(Command& command, TestArguments& to) {

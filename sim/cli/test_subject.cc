@@ -4,6 +4,8 @@
 #include "sim/cli/packing.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/program/reproduce/pack.h"
+#include "sim/program/system/date.h"
+#include "sim/suite/project_disk.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
@@ -32,6 +34,9 @@ std::unique_ptr<TestKind> unloaded_kind(const TestArguments& test,
   if (test.memory_mib != 0) options.memory_mib = test.memory_mib;
   if (!test.time_limit.empty())
     options.time_limit = microseconds(parse_duration_us(test.time_limit, "--time-limit"));
+  if (!test.date.empty() && !sim::program::midnight_of(test.date))
+    throw BadInput(std::string("--date ") + sim::program::kDateRule);
+  options.date = test.date;
   if (!test.hold.empty()) options.demands.hold = parse_hold(test.hold);
   for (const std::string& word : programs.without) {
     if (word == "together")
@@ -67,6 +72,7 @@ void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
   json["without"].texts(program.programs.without);
   json["time_limit"].text(program.test.time_limit);
   json["hold"].text(program.test.hold);
+  if (json.has("date", true)) json["date"].text(program.test.date);
   json["memory_mib"].count(program.test.memory_mib);
   json["open_files"].count(program.open_files.soft);
   json["most_open_files"].count(program.open_files.hard);
@@ -90,6 +96,7 @@ PackedProgram program_to_pack(const TestCommand& subject) {
   PackedProgram program{own.invocation(), own.prefix(), subject.test, subject.programs,
                         kind->options.open_files};
   program.test.is_whole = kind->options.is_whole;
+  program.test.date = kind->options.date;
   program.test.memory_mib = kind->options.memory_mib;
   return program;
 }
@@ -99,6 +106,9 @@ PackedProgram program_to_pack(const TestCommand& subject) {
 std::unique_ptr<TestKind> load_tests(const TestCommand& subject,
                                      const std::set<std::string>& stored) {
   std::unique_ptr<TestKind> kind = unloaded_kind(subject.test, subject.programs);
+  if (subject.test.date.empty())
+    kind->options.date = sim::program::date_after_files_in(
+        sim::program::project_of(std::filesystem::current_path()), std::time(nullptr));
   for (const std::string& notice : kind->load(subject.words, stored))
     complain(reports::printable(notice));
   return kind;

@@ -13,4 +13,8 @@ std::filesystem::path project_of(const std::filesystem::path& folder,
 
 FileSystem project_disk(const Invocation& given, const SystemCommand& command);
 
+// Returns the day after the newest file of the project, but at most tomorrow, and at least the
+// usual date of machines.
+std::string date_after_files_in(const std::filesystem::path& project, std::time_t now);
+
 }  // namespace quorate::sim::program

@@ -33,9 +33,11 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     remarks_.clear();
     test_ = &kind_.test_of(*run.scenario);
     const TestProgram& program = *test_->program;
-    timing_.begin(*run.scenario, *run.plan, Time() + time_limit(),
-                  [&](Exchanged& exchanged) { return program.start_quietly(*test_, exchanged); });
-    machine_ = program.start(*test_, run.plan->world.seed, timing_.speed(), exchanged_);
+    const std::string& date = test_keys_of(*run.scenario).date;
+    timing_.begin(*run.scenario, *run.plan, Time() + time_limit(), [&](Exchanged& exchanged) {
+      return program.start_quietly(*test_, date, exchanged);
+    });
+    machine_ = program.start(*test_, {run.plan->world.seed, date}, timing_.speed(), exchanged_);
     machine_->is_traced = run.recorder != nullptr;
     if (run.lists_build_ids) machine_->kernel().code_of_ended.emplace();
     return BlackBoxCluster::begin(run);

@@ -6,6 +6,7 @@
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/search/failure_place.h"
 #include "sim/linux/cpu/processor.h"
+#include "sim/program/system/date.h"
 #include "sim/suite/build_tool.h"
 #include "sim/suite/diagnosis.h"
 #include "sim/suite/test_cluster.h"
@@ -112,7 +113,12 @@ std::optional<std::uint64_t> TestKind::together_of(const Scenario& scenario) con
 }
 
 void TestKind::fit(Scenario& scenario) const {
-  if (test_keys_of(scenario).test.empty()) test_keys_of(scenario).test = scenario.file;
+  TestKeys& keys = test_keys_of(scenario);
+  if (!keys.date.empty() && !midnight_of(keys.date))
+    throw ScenarioError(scenario.file + ": `date` " + kDateRule);
+  if (!keys.test.empty()) return;
+  keys.test = scenario.file;
+  keys.date = options.date;
 }
 
 void TestKind::pin(Scenario& scenario) const {
@@ -136,7 +142,8 @@ const Arguments& TestKind::typed_words() const {
 
 reports::ShellCommand TestKind::arguments() const {
   if (!options.pack.empty()) return {{"--system", options.pack}};
-  reports::ShellCommand command{{"--variables", invocation_->fingerprint()}, typed_words()};
+  reports::ShellCommand command{{"--variables", invocation_->fingerprint(), "--date", options.date},
+                                typed_words()};
   if (invocation_->has_moved) command = command.with({"--in", invocation_->folder});
   return command.with(run_options());
 }
@@ -147,7 +154,7 @@ std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
   return command_of(*this, {"run", "--test", file, "--seed", std::to_string(seed)}).line();
 }
 
-// Shards may have the project in different folders.
+// Shards may have the project in different folders, and from different days.
 reports::SystemId TestKind::system_id() const {
   reports::ShellCommand command{{"test"}, typed_words()};
   for (std::string& word : command.after_dashes)

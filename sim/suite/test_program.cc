@@ -7,6 +7,7 @@
 #include "sim/harness/run/run_again.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/program/output/output_tail.h"
+#include "sim/program/system/date.h"
 #include "sim/suite/project_disk.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
@@ -137,13 +138,23 @@ bool TestProgram::has_tests_without_list(bool may_select_none) const {
 
 // ---- their runs
 
+std::unique_ptr<TestMachine> TestProgram::new_machine(const DatedSeed& run,
+                                                      Exchanged& exchanged) const {
+  auto machine = std::make_unique<TestMachine>(invocation_, run.seed, options_, exchanged);
+  if (const std::optional<std::int64_t> midnight = midnight_of(run.date)) {
+    machine->kernel().settings.epoch_seconds = *midnight;
+    machine->kernel().settings.backdates_files = true;
+  }
+  return machine;
+}
+
 // Until the command ends or, for an image, waits for the choice of a test. Throws CannotRun.
-std::unique_ptr<TestMachine> TestProgram::run_plainly(const Launch& launch, std::uint64_t seed,
+std::unique_ptr<TestMachine> TestProgram::run_plainly(const Launch& launch, const DatedSeed& run,
                                                       bool is_for_image,
                                                       Exchanged& exchanged) const {
   for (;;) {
     try {
-      auto machine = std::make_unique<TestMachine>(invocation_, seed, options_, exchanged);
+      auto machine = new_machine(run, exchanged);
       machine->start(launch, disk());
       machine->draw_settings(kSpeeds[0]);
       while (!machine->status() && !(is_for_image && machine->has_stopped())) {
@@ -160,7 +171,8 @@ Outputs TestProgram::run_calmly(const Launch& launch) const {
   const auto run = [&](std::uint64_t) {
     try {
       Exchanged exchanged;
-      return packed(run_plainly(launch, 0, /*is_for_image=*/false, exchanged)->outputs());
+      return packed(
+          run_plainly(launch, {0, options_.date}, /*is_for_image=*/false, exchanged)->outputs());
     } catch (const CannotRun& why) {
       return packed(Outputs{kNoStatus, {why.what()}});
     }
@@ -181,12 +193,12 @@ Outputs TestProgram::run_calmly_with(const std::string& first) const {
 }
 
 // Null if the program does not get that far; then each run shows why.
-const TestImage* TestProgram::image_for(std::uint64_t seed) const {
-  const auto [entry, is_new] = images_.try_emplace(seed % kImagesPerProgram);
+const TestImage* TestProgram::image_for(const DatedSeed& run) const {
+  const auto [entry, is_new] = images_.try_emplace({run.seed % kImagesPerProgram, run.date});
   if (is_new) try {
       Launch launch = launch_;
       framework_->ask_for_results(launch);
-      framework_->wait_for_choice(launch, /*switches_often=*/entry->first % 2 == 1);
+      framework_->wait_for_choice(launch, /*switches_often=*/entry->first.seed % 2 == 1);
       Exchanged exchanged;
       entry->second = run_plainly(launch, entry->first, /*is_for_image=*/true, exchanged)->image();
     } catch (const CannotRun&) {
@@ -195,18 +207,18 @@ const TestImage* TestProgram::image_for(std::uint64_t seed) const {
   return entry->second ? &*entry->second : nullptr;
 }
 
-std::unique_ptr<TestMachine> TestProgram::make_machine(const Test& test, std::uint64_t seed,
+std::unique_ptr<TestMachine> TestProgram::make_machine(const Test& test, const DatedSeed& run,
                                                        Exchanged& exchanged) const {
   // Whole commands start anew, and so meet all that a seed can draw for imports.
   const bool is_whole_run =
-      !test.is_listed() || (test.scope == Test::Scope::only && seed % kSeedsPerNewStart == 0);
+      !test.is_listed() || (test.scope == Test::Scope::only && run.seed % kSeedsPerNewStart == 0);
   const TestImage* const image =
-      !is_whole_run && framework_->traits.can_wait ? image_for(seed) : nullptr;
+      !is_whole_run && framework_->traits.can_wait ? image_for(run) : nullptr;
   Launch launch = launch_;
   if (framework_ != nullptr) framework_->ask_for_results(launch);
   if (test.scope == Test::Scope::selected) framework_->select(launch, test.listed);
 
-  auto machine = std::make_unique<TestMachine>(invocation_, seed, options_, exchanged);
+  auto machine = new_machine(run, exchanged);
   if (framework_ != nullptr) machine->hidden_bytes = framework_->traits.hidden_bytes;
   if (image != nullptr)
     machine->resume(*image, launch);
@@ -215,9 +227,9 @@ std::unique_ptr<TestMachine> TestProgram::make_machine(const Test& test, std::ui
   return machine;
 }
 
-std::unique_ptr<TestMachine> TestProgram::start(const Test& test, std::uint64_t seed,
+std::unique_ptr<TestMachine> TestProgram::start(const Test& test, const DatedSeed& run,
                                                 const Speed& speed, Exchanged& exchanged) const {
-  std::unique_ptr<TestMachine> machine = make_machine(test, seed, exchanged);
+  std::unique_ptr<TestMachine> machine = make_machine(test, run, exchanged);
   machine->draw_settings(speed);
   if (!options_.on_output) return machine;
   machine->on_output = options_.on_output;
@@ -227,9 +239,9 @@ std::unique_ptr<TestMachine> TestProgram::start(const Test& test, std::uint64_t 
   return machine;
 }
 
-std::unique_ptr<TestMachine> TestProgram::start_quietly(const Test& test,
+std::unique_ptr<TestMachine> TestProgram::start_quietly(const Test& test, const std::string& date,
                                                         Exchanged& exchanged) const {
-  std::unique_ptr<TestMachine> machine = make_machine(test, /*seed=*/1, exchanged);
+  std::unique_ptr<TestMachine> machine = make_machine(test, {.seed = 1, .date = date}, exchanged);
   machine->draw_settings(kSpeeds[0]);
   return machine;
 }

@@ -34,6 +34,13 @@ struct Test {
   }
 };
 
+// What tells the runs of a test apart, besides their timing.
+struct DatedSeed {
+  std::uint64_t seed = 0;
+  std::string date;  // as in TestKeys
+  auto operator<=>(const DatedSeed&) const = default;
+};
+
 class TestProgram {
  public:
   // `prefix`: of the names of its tests. `options` must outlive it. Throws ScenarioError.
@@ -60,11 +67,12 @@ class TestProgram {
   const FileSystem& disk() const;
 
   // A machine on which the test is about to run. Requires that no other one exists.
-  std::unique_ptr<TestMachine> start(const Test& test, std::uint64_t seed, const Speed& speed,
+  std::unique_ptr<TestMachine> start(const Test& test, const DatedSeed& run, const Speed& speed,
                                      Exchanged& exchanged) const;
 
   // Likewise for a run that nobody sees, at the usual speed and always with the same seed.
-  std::unique_ptr<TestMachine> start_quietly(const Test& test, Exchanged& exchanged) const;
+  std::unique_ptr<TestMachine> start_quietly(const Test& test, const std::string& date,
+                                             Exchanged& exchanged) const;
 
   // Of `go test -cover`: the file that it expects, which may be none. Nothing without -cover.
   const std::optional<std::string>& cover_profile() const { return cover_profile_; }
@@ -75,11 +83,12 @@ class TestProgram {
   std::vector<ListedTest> list(const Launch& launch) const;
   bool has_tests_without_list(bool may_select_none) const;
   Outputs run_calmly(const Launch& launch) const;
-  std::unique_ptr<TestMachine> run_plainly(const Launch& launch, std::uint64_t seed,
+  std::unique_ptr<TestMachine> run_plainly(const Launch& launch, const DatedSeed& run,
                                            bool is_for_image, Exchanged& exchanged) const;
-  std::unique_ptr<TestMachine> make_machine(const Test& test, std::uint64_t seed,
+  std::unique_ptr<TestMachine> make_machine(const Test& test, const DatedSeed& run,
                                             Exchanged& exchanged) const;
-  const TestImage* image_for(std::uint64_t seed) const;
+  std::unique_ptr<TestMachine> new_machine(const DatedSeed& run, Exchanged& exchanged) const;
+  const TestImage* image_for(const DatedSeed& run) const;
 
   Invocation invocation_;
   std::string prefix_;
@@ -91,7 +100,7 @@ class TestProgram {
   std::optional<Duration> time_limit_;
   std::vector<Test> tests_;
   mutable std::optional<FileSystem> disk_;
-  mutable std::map<std::uint64_t, std::optional<TestImage>> images_;  // by their seeds
+  mutable std::map<DatedSeed, std::optional<TestImage>> images_;
 };
 
 }  // namespace quorate::sim::program

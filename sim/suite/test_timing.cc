@@ -108,6 +108,7 @@ ScenarioFormat::Keys test_keys() {
       {inside<Scenario>(field("test", &TestKeys::test, text(1, kLongestKeptName)), test_keys_of),
        inside<Scenario>(field("speed", &TestKeys::speed, text(1, 16)), test_keys_of),
        inside<Scenario>(field("variables", &TestKeys::variables, text(1, 16)), test_keys_of),
+       inside<Scenario>(field("date", &TestKeys::date, text(1, 16)), test_keys_of),
        inside<Scenario>(field("preemptible", &TestKeys::is_preemptible, of_kind(ShapeKind::flag)),
                         test_keys_of)}};
 }
@@ -153,7 +154,7 @@ MachineTimes draw_machine_settings(Kernel& kernel, Machine& machine, const Speed
 void RunTiming::begin(const Scenario& scenario, const Plan& plan, Time limit,
                       const StartPlainRun& start_plain_run) {
   limit_ = limit;
-  test_ = test_keys_of(scenario).test;
+  test_ = test_keys_of(scenario).test + ' ' + test_keys_of(scenario).date;
   speed_ = &speed_in(scenario, plan);
   is_plain_ = is_plain_run(scenario, plan.world.seed);
   for (const PlannedFault& fault : plan.faults)

@@ -40,6 +40,7 @@ struct TestKeys {
   std::string test;
   std::string speed;           // empty: the seed draws it
   std::string variables;       // the fingerprint of those with which it has failed
+  std::string date;            // empty in the files of releases that had only one date
   bool is_preemptible = true;  // false: no seed draws a speed that needs switch points
   friend bool operator==(const TestKeys&, const TestKeys&) = default;
 };
@@ -116,7 +117,7 @@ class RunTiming {
   const Demands demands_;
   Time limit_;
   WeightsByTest& weights_;
-  std::string test_;
+  std::string test_;  // with the date, on which its weights depend, too
   const Speed* speed_ = nullptr;
   bool is_plain_ = false;
 };

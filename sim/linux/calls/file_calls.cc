@@ -172,6 +172,17 @@ dev_t device_of(const FileSystem& disk, InodeId file) {
   }
 }
 
+// Backdated files keep their order, as nanoseconds, so that make rebuilds what it should. Python's
+// sources keep their times, which its compiled files must match.
+timespec time_of_installed(const Call& call, const InstalledFile& file) {
+  const MachineSettings& settings = call.kernel.settings;
+  const std::int64_t latest = settings.epoch_seconds - 1;
+  if (!settings.backdates_files || file.modified_s <= latest || !call.disk.may_change(file) ||
+      file.path.ends_with(".py"))
+    return {file.modified_s, 0};
+  return {latest, std::min<std::int64_t>(file.modified_s - latest, 999'999'999)};
+}
+
 struct stat status_of(const Call& call, FileRef file) {
   struct stat status {};
   status.st_ino = number_of(call.disk, file);
@@ -188,7 +199,7 @@ struct stat status_of(const Call& call, FileRef file) {
   if (file.installed != nullptr) {
     status.st_dev = call.disk.may_change(*file.installed) ? 2 : 1;
     status.st_nlink = 1;
-    status.st_atim.tv_sec = status.st_mtim.tv_sec = file.installed->modified_s;
+    status.st_atim = status.st_mtim = time_of_installed(call, *file.installed);
   } else {
     const Inode& inode = call.disk.at(file.inode);
     status.st_dev = FileSystem::is_shared(file.inode) ? 5 : inode.is_in_memory ? 4 : 2;
@@ -200,7 +211,7 @@ struct stat status_of(const Call& call, FileRef file) {
     status.st_mtim = timespec_of(epoch_ns + inode.modified_ns);
     status.st_atim = timespec_of(epoch_ns + inode.accessed_ns);
     if (inode.origin != nullptr && inode.modified_ns == 0)
-      status.st_atim.tv_sec = status.st_mtim.tv_sec = inode.origin->modified_s;
+      status.st_atim = status.st_mtim = time_of_installed(call, *inode.origin);
   }
   status.st_ctim = status.st_mtim;
   return status;

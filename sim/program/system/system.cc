@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 #include <filesystem>
 #include <span>
 #include <sstream>
@@ -16,6 +15,7 @@
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/system/container_reader.h"
+#include "sim/program/system/date.h"
 #include "sim/program/system/line_pattern.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/program/system/role_files.h"
@@ -564,15 +564,10 @@ class SystemReader {
             R"(no node would run this: it needs the action "add", or `survives_damage`)");
   }
 
-  // Nanoseconds since 1970 must fit into 63 bits.
   void read_date() {
-    std::tm day{};
-    ::strptime(system_.date.c_str(), "%Y-%m-%d", &day);
-    system_.date_seconds = ::timegm(&day);
-    std::array<char, 16> again{};
-    std::strftime(again.data(), again.size(), "%Y-%m-%d", &day);
-    if (system_.date != again.data() || system_.date < "1971" || system_.date >= "2200")
-      at_.key("date").complain(R"(this must be a day from 1971 to 2199, such as "2027-01-31")");
+    const std::optional<std::int64_t> midnight = midnight_of(system_.date);
+    if (!midnight) at_.key("date").complain(std::string("this ") + kDateRule);
+    system_.date_seconds = *midnight;
   }
 
   void require_each_node_can_be_asked() const {

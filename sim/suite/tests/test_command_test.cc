@@ -247,4 +247,29 @@ TEST_CASE_FIXTURE(Suite, "test: --without leaves out a kind of hold") {
   CHECK(run(printed_command()) == 1);
 }
 
+TEST_CASE_FIXTURE(Suite,
+                  "test: at any date, make rebuilds what an edit has outdated" * Needs{"make"}) {
+  write("Makefile",
+        "check: program\n\tsh program\nprogram: object\n\tcp object program\n"
+        "object: source\n\tcp source object\n");
+  run("echo true | tee object program; touch -d '1 hour ago' object program; echo false >source");
+  CHECK(sweep("--seeds 1 -- make check") == 1);
+  CHECK(sweep("--seeds 1 --date 2020-01-01 -- make check") == 1);
+  run("touch -d '2 hours ago' source");
+  CHECK(sweep("--seeds 1 --date 2020-01-01 -- make check") == 0);
+}
+
+TEST_CASE_FIXTURE(Suite,
+                  "test: the date follows the project's files, and a failure keeps its own") {
+  run("mkdir project; echo 'date -u +%F; false' >project/t; touch -d 2026-01-05T12:00Z project/t");
+  CHECK(run("cd project; $Q test --jobs 1 --seeds 1 --failures kept -- sh t") == 1);
+  run("cd project; touch t; " + printed_command());
+  CHECK(out == "2026-01-06\n");
+  run("cd project; $Q run --test kept/*.json -- sh t");
+  CHECK(out == "2026-01-06\n");
+  run(R"(cd project; sed -i '/"date"/d' kept/*.json; $Q run --test kept/*.json -- sh t)");
+  CHECK(out == "2026-01-01\n");
+  CHECK(sweep("--date 2026-02-30 -- true") == 2);
+}
+
 }  // namespace test_command_test
