@@ -1,0 +1,181 @@
+// Each kind of subject with each command and each format of report.
+#include <nlohmann/json.hpp>
+
+#include "sim/program/tests/programs_fixture.h"
+
+namespace subjects_test {
+
+using nlohmann::json;
+
+// A subject whose first run fails.
+struct Row {
+  const char* name;
+  std::string sweep;      // the command that sweeps it
+  std::string arguments;  // name the subject, at the end of any command
+  std::string file;       // where SARIF locates the failure
+  int line;
+  bool has_pack, has_explore;
+};
+
+const Row kRows[] = {
+    {"the store", "sweep five.json", " --mistake ok_before_quorum", "five.json", 1, false, true},
+    {"a system file", "sweep s.json", " system.json", "src/node.c", 4, true, true},
+    {"a system on the command line", "sweep s.json",
+     " --nodes 1 --client resp://{address}:6379 -- ./node", "src/node.c", 4, true, true},
+    {"a test command", "test", " -- ./unit 'two words'", "src/unit.c", 4, true, false},
+};
+
+class Subjects : public Programs {
+ public:
+  Subjects() {
+    run("mkdir src; git init -q; cp '" QUORATE_SOURCE_ROOT
+        "/scenarios/five_records.json' five.json");
+    write("store.h", kStore);
+    write("src/node.c", R"(#include <assert.h>
+        #include "../store.h"
+        int main(void) {
+          assert(access("/data/lock", F_OK) != 0);
+          creat("/data/lock", 0600), sync();
+          serve();
+        })");
+    write("system.json", R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379"})");
+    write_scenario(R"({"fault": "crash", "node": "node-1", "at_ms": 5, "for_ms": 5})");
+    // The program has the name of its test, and a key of kept failures among its bytes.
+    write("src/unit.c", R"(#include <assert.h>
+        const char* key = "\"check\"";
+        int main(int argc, char** argv) {
+          assert(argc != 2);
+        })");
+    REQUIRE_MESSAGE(run("cc -w -g -pthread -o node src/node.c && cc -g -o unit src/unit.c") == 0,
+                    err);
+  }
+
+  // The shell finds `quorate` by its name, as the commands in JSON need it.
+  void expect(int code, const std::string& command) {
+    const int got = run(
+        "export PATH=${Q%/*}:$PATH QUORATE_CACHE=$PWD/cache; unset QUORATE_DETAILS; " + command);
+    REQUIRE_MESSAGE(got == code, command, "\n", out, err);
+  }
+  bool has(const std::string& file, const std::string& part) const {
+    return text_of(file).find(part) != std::string::npos;
+  }
+  std::string violated_check() const { return json::parse(out).at("violations").at(0).at("check"); }
+
+  bool can_pack() {
+    if (run("$Q test --seeds 1 --jobs 1 --pack probe -- true") == 0) return true;
+    REQUIRE(says("can't write packs"));
+    MESSAGE("skipped: quorate was built without libarchive");
+    return false;
+  }
+
+  void check_reports(const Row& row, const std::string& check) const {
+    CHECK((has("out.xml", "<failure") && has("out.xml", check)));
+    const json result = json::parse(text_of("out.sarif")).at("runs").at(0).at("results").at(0);
+    const json& location = result.at("locations").at(0).at("physicalLocation");
+    CHECK(result.at("ruleId") == check);
+    CHECK(location.at("artifactLocation").at("uri") == row.file);
+    CHECK(location.at("region").at("startLine") == row.line);
+  }
+
+  // `arguments` name the subject of the failure in `file`.
+  void check_commands_on_one_run(const std::string& file, const std::string& arguments,
+                                 const std::string& check) {
+    expect(1, "rm -f *.html; quorate replay " + file + " --trace --page run.html" + arguments);
+    CHECK((says("VIOLATED") && has("run.html", check)));
+    expect(0, "quorate why " + file + " --runs 8 --jobs 1 --json --page why.html" + arguments);
+    CHECK(
+        (violated_check() == check && json::parse(out).contains("why") && has("why.html", check)));
+    expect(0, "quorate shrink " + file + " --jobs 1" + arguments + " >small.json");
+    expect(1, "quorate replay small.json --json" + arguments);
+    CHECK(violated_check() == check);
+    expect(1, json::parse(out).at("repro"));
+  }
+
+  void check_each_command(const Row& row) {
+    const std::string sweep = "quorate " + row.sweep + " --seeds 1 --jobs 1";
+    const std::string reports = " --junit out.xml --sarif out.sarif";
+    expect(1, sweep + reports + " --json --results results --failures kept --pages pages" +
+                  row.arguments);
+    const json failure = json::parse(out).at("failures").at(0), &first = failure.at("first");
+    const std::string check = failure.at("check");
+    check_reports(row, check);
+    CHECK(has(first.at("page"), check));
+    expect(1, first.at("repro"));
+    expect(0, first.at("shrink"));
+
+    expect(1, "rm out.*; quorate merge results" + reports);
+    check_reports(row, check);
+    check_commands_on_one_run("kept/*.json", row.arguments, check);
+    expect(row.has_explore ? 1 : 2, "quorate explore small.json --jobs 1" + row.arguments);
+
+    expect(1, sweep + row.arguments + " >report");
+    expect(1, "eval \"$(grep -Eo -m1 'quorate (replay|run) .*' report)\"");
+
+    if (!can_pack()) return;
+    expect(row.has_pack ? 1 : 2, sweep + " --pack pack" + row.arguments);
+    if (!row.has_pack) return;
+    expect(1, "rm node unit; quorate replay pack");
+    check_commands_on_one_run("pack", " --system pack", check);
+    for (const std::string command : {"sweep", "explore", "merge", "bench"}) {
+      expect(2, "quorate " + command + " pack");
+      CHECK(says("only replay, why and shrink"));
+    }
+  }
+};
+
+TEST_CASE_FIXTURE(Subjects, "subjects: each works with each command and each format of report") {
+  for (const Row& row : kRows) {
+    SUBCASE(row.name) { check_each_command(row); }
+  }
+}
+
+TEST_CASE_FIXTURE(Subjects, "subjects: a file or an option of another subject is named as such") {
+  expect(1, "quorate test --seeds 1 --jobs 1 --failures tests -- ./unit x");
+  expect(1, "quorate sweep s.json system.json --seeds 1 --jobs 1 --failures programs");
+  write("no_run.json", R"({"nodes": 1, "command": "./node", "client": "resp://{address}:6379"})");
+  write("guess.json", R"({"nodes": 3, "client": 1, "faults": []})");
+  const std::pair<std::string, std::string> cases[] = {
+      {"why tests/*.json", "needs the test's command"},
+      {"replay tests/*.json system.json", "needs the test's command"},
+      {"sweep tests/*.json", "needs the test's command"},
+      {"shrink programs/*.json", "needs their system file"},
+      {"sweep no_run.json", "/command"},
+      {"replay calm no_run.json", "/command"},
+      {"replay guess.json", "/nodes"},
+      {"sweep ./unit", "quorate test -- ./unit"},
+      {"sweep -- ./unit x", "quorate test -- ./unit x"},
+      {"replay system.json", "FILE is required"},
+      {"replay five.json s.json", "\"s.json\" is not expected"},
+      {"replay five.json --whole", "need the test's command"},
+      {"replay other -- ./unit", "has no test \"other\""},
+      {"replay unit --real -- ./unit", "not a test"},
+      {"replay unit --without crash -- ./unit", "but no \"crash\""},
+      {"replay calm system.json --mistake skips_crc", "no mistakes"},
+  };
+  for (const auto& [arguments, message] : cases) {
+    expect(2, "quorate " + arguments);
+    const bool is_said = says(message);
+    CHECK_MESSAGE(is_said, err);
+  }
+}
+
+TEST_CASE_FIXTURE(Subjects, "subjects: the printed command of a script keeps its line breaks") {
+  expect(1, "$Q test --seeds 1 --jobs 1 -- sh -c 'true\nexit 3\n' >report");
+  expect(1, R"(grep -o -m1 "$Q run .*" report | bash)");
+  CHECK(says("the test fails"));
+}
+
+TEST_CASE_FIXTURE(Subjects, "subjects: an interrupted sweep leaves the way to its pack and pages") {
+  if (!can_pack()) return;
+  for (const Row& row : {kRows[1], kRows[3]}) {
+    expect(1, "rm -rf kept pages pack log; quorate " + row.sweep +
+                  " --for 1h --jobs 1 --failures kept --pages pages --pack pack" + row.arguments +
+                  " 2>log & until grep -q found log || ! kill -0 $!; do sleep 0.02; done; "
+                  "kill $!; wait $!");
+    CHECK_MESSAGE(!has("log", "shrunk"), text_of("log"));
+    expect(0, "eval \"$(grep -E -e '--pa(ck|ge) ' log)\"; ls pages/always_*.html");
+    expect(1, "quorate replay pack");
+  }
+}
+
+}  // namespace subjects_test
