@@ -130,6 +130,8 @@ std::optional<FailureFile> read_if_failure_file(const std::string& path) {
   const std::optional<std::string> packed = failure_text_in_pack(path);
   const std::string text = packed ? *packed : reading::bytes_of_json_file(path);
   if (text.find("\"check\"") == std::string::npos) return {};  // spares scenarios a second parse
+  // A test may have the name of its program.
+  if (text.starts_with("\177ELF") || text.starts_with("#!")) return {};
   const reading::JsonValue whole = reading::parse_json(text, path);
   const JsonMapping json(whole, reading::Place(path));
   if (!is_failure_file(json)) return {};
