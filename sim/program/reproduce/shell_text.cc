@@ -3,8 +3,7 @@
 #include <cctype>
 
 #include "sim/linux/interface/machine_paths.h"
-#include "sim/support/text/utf8.h"
-#include "sim/support/text/words.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::sim::program {
 
@@ -38,14 +37,7 @@ ShellText::ShellText(const System& system) : here(system.folders.front()) {
 }
 
 std::string ShellText::literal(const std::string& text) {
-  if (reports::printable(text) == text) return reports::shell_word(text);
-  std::string word = "$'";
-  for (const char one : text)
-    if (one < ' ' || one > '~' || one == '\'' || one == '\\')
-      word += "\\x" + reports::hex16(static_cast<unsigned char>(one)).substr(14);
-    else
-      word += one;
-  return word + '\'';
+  return reports::printable_shell_word(text);
 }
 
 std::string ShellText::word(std::string_view text) const {
