@@ -158,7 +158,7 @@ TEST_CASE("guests: a sound replica passes, and the sweep says what it has not lo
   CHECK(has(result.not_looked_at[1], "a change of leader"));
   CHECK(has(result.not_looked_at[0], "no replica has a state()"));
   std::ostringstream text;
-  reports::write_text(text, result);
+  reports::write_text(text, result, {.details = true});
   CHECK(has(text.str(), "Not checked in any run:\n  whether all nodes come to the same state"));
 }
 

@@ -32,7 +32,7 @@ reports::SweepResult swept(const ScriptedKind& kind, std::uint64_t seeds, int jo
 
 std::string text_of(const reports::SweepResult& result) {
   std::ostringstream out;
-  reports::write_text(out, result, {});
+  reports::write_text(out, result, {.details = true});
   return out.str();
 }
 

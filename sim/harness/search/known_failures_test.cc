@@ -80,7 +80,7 @@ TEST_CASE_FIXTURE(Sweeps, "known failures: a sweep reports what is new beside a 
   CHECK(verdict_of(with({"a", "b", "c"})) == reports::SweepVerdict::passed);
 
   std::ostringstream text;
-  reports::write_text(text, with({"a", "c"}), {});
+  reports::write_text(text, with({"a", "c"}), {.details = true});
   CHECK(text.str().find("two_crashes.json, seed 2\n\nb fails\n") != std::string::npos);
   CHECK(text.str().find("VIOLATED: 4 of 8 runs") != std::string::npos);
 }

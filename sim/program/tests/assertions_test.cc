@@ -155,7 +155,7 @@ TEST_CASE_FIXTURE(Asserting, "assertions: a sweep names what was never met") {
   write_system("cat declared met >$OUT");
   CHECK(sweep() == 0);
   CHECK(says("1 of 2 reached"));
-  CHECK(says("met in no run:\n  a snapshot is sent\n\n"));
+  CHECK(says("[unmet_assertion]: no run has met the assertion: a snapshot is sent\n\n"));
   CHECK(sweep("--need-probe 'assertion: a node starts'") == 0);
 }
 

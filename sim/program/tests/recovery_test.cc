@@ -237,10 +237,10 @@ TEST_CASE_FIXTURE(Recovery, "recovery: nor is one that gives up after listen(), 
     CHECK_MESSAGE(replay_with(idles) == 0, idles, out);
 }
 
-TEST_CASE_FIXTURE(Recovery, "recovery: the last line has the aborts that `restarts` has excused") {
+TEST_CASE_FIXTURE(Recovery, "recovery: a warning counts the aborts that `restarts` has excused") {
   REQUIRE(replay(node_that("mkdir once && kill -ABRT $$", R"("restarts": true, )" + kKnocks),
                  kCrash) == 0);
-  CHECK(run("$Q sweep s.json --system system.json --seeds 2 | tail -n 1") == 0);
+  CHECK(run("$Q sweep s.json --system system.json --seeds 2 | grep tolerated_abort") == 0);
   CHECK(says("`restarts` has excused 2 aborts"));
 }
 

@@ -296,7 +296,7 @@ TEST_CASE(
 TEST_CASE(
     "swarms: the last line says that long values are cut short, but not that they are refused") {
   Programs programs;
-  const auto last_line = [&](const std::string& of_long_value) {
+  const auto warns_of = [&](const std::string& of_long_value) {
     programs.write("store.c", R"(#include <string.h>
         #define strcpy(to, from) if (strlen(from) < 50) memcpy(to, from, 50); else )" +
                                   of_long_value + "\n#define _STRING_H\n" + Programs::kStore +
@@ -305,10 +305,10 @@ TEST_CASE(
     programs.write("system.json", R"({"run": "./store", "client": "resp://{address}:6379",
         "nodes": 1, "without": "crash"})");
     CHECK(programs.run("$Q sweep system.json calm late_threads --seeds 4") == 0);
-    return programs.out.substr(programs.out.rfind("passed"));
+    return programs.out.find("warning[long_values]") != std::string::npos;
   };
-  CHECK(last_line("memcpy(to, from, 50)").ends_with("(see max_value_bytes)\n"));
-  CHECK(last_line("break").ends_with("no violation\n"));
+  CHECK(warns_of("memcpy(to, from, 50)"));
+  CHECK_FALSE(warns_of("break"));
 }
 
 TEST_CASE("swarms: a server that recovers without a sync loses what it has shown") {

@@ -236,7 +236,7 @@ TEST_CASE_FIXTURE(Suite, "test: --fail-fast stops at a failure, but not at one t
     ualarm(900000, 0), write(file, "x", 1), fsync(file);
     return 900000 - ualarm(0, 0) < 400;)");
   CHECK(sweep("--seeds 60 --fail-fast -- ./node") == 0);
-  CHECK(says("60 runs of 1 test: 1 dependent on speed\n"));
+  CHECK(says("60 runs of 1 test: 1 dependent on speed, 1 warning\n"));
 }
 
 TEST_CASE_FIXTURE(Suite, "test: --without leaves out a kind of hold") {
