@@ -54,7 +54,7 @@ SweepResult failing() {
                 {120'000, "client-1", "GET k0: not found"}};
   story.sentence = "a lost write of k0";
   story.cause = "not synced";
-  story.replay = run.repro + " --shrunk 1";
+  story.replay = "quorate replay dense@2:a2d";
   story.shrunk_to = "1 write and 1 fault";
   SweepResult sweep = passing();
   sweep.violations = sweep.scenarios[1].violations = 1;
