@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include <bit>
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/file_parts.h"
 
@@ -112,14 +113,16 @@ std::optional<GoTable::InlineTree> GoTable::inline_tree(std::uint64_t function_a
   const auto list = item<std::uint32_t>(lists + 4 * kTreeList);
   const auto calls = item<std::uint32_t>(lists + 4 * (list_count + kTreeData));
   if (list == 0 || calls == UINT32_MAX) return {};
-  const std::optional<std::uint64_t> data = function_data();
+  if (!function_data_) function_data_.emplace(function_data());
+  const std::optional<std::uint64_t>& data = *function_data_;
   return data ? std::optional(InlineTree{list, *data + calls}) : std::nullopt;
 }
 
 std::optional<GoFrame> GoTable::frame_at(std::uint64_t address) const {
-  std::size_t nth = 0;
-  while (nth < size() && address - range(nth).at >= range(nth).size) ++nth;
-  if (nth == size()) return {};
+  std::size_t nth = 0;  // the functions are sorted by address
+  for (std::size_t stride = std::bit_floor(size()); stride > 0; stride /= 2)
+    if (nth + stride < size() && range(nth + stride).at <= address) nth += stride;
+  if (size() == 0 || address - range(nth).at >= range(nth).size) return {};
   const std::uint64_t function_at = section_.sh_offset + header_.table + words_[2 * nth + 1];
   const auto function = item<Function>(function_at);
   std::uint64_t offset = address - range(nth).at;

@@ -60,6 +60,7 @@ class GoTable {
   const InstalledFile& file_;
   Elf64_Shdr section_;
   Header header_{};
+  mutable std::optional<std::optional<std::uint64_t>> function_data_;  // once it has been sought
   std::vector<std::uint32_t> words_;  // for each function: its offsets in the code and in the table
 };
 
