@@ -7,6 +7,7 @@
 #include <climits>
 #include <fstream>
 #include <string>
+#include <vector>
 
 namespace quorate::sim {
 
@@ -22,6 +23,23 @@ long quota_of_group(const std::filesystem::path& folder) {
   return quota_us > 0 && period_us > 0 ? (quota_us - 1) / period_us + 1 : LONG_MAX;
 }
 
+// Returns those of this process's control groups, and of the groups above them.
+std::vector<std::filesystem::path> folders_of_groups(const std::filesystem::path& root) {
+  std::vector<std::filesystem::path> folders;
+  std::ifstream groups(root / "proc/self/cgroup");
+  for (std::string number, controllers, group; std::getline(groups, number, ':') &&
+                                               std::getline(groups, controllers, ':') &&
+                                               std::getline(groups, group);) {
+    // A container sees its own group at the top, whatever that group's name is.
+    const std::filesystem::path top = root / "sys/fs/cgroup" / controllers;
+    folders.push_back(top);
+    for (auto own = std::filesystem::path(group).relative_path(); !own.empty();
+         own = own.parent_path())
+      folders.push_back(top / own);
+  }
+  return folders;
+}
+
 }  // namespace
 
 int usable_processors(const std::filesystem::path& root) {
@@ -29,18 +47,21 @@ int usable_processors(const std::filesystem::path& root) {
   long least = ::sched_getaffinity(0, sizeof allowed, &allowed) == 0
                    ? CPU_COUNT(&allowed)
                    : ::sysconf(_SC_NPROCESSORS_ONLN);
-  std::ifstream groups(root / "proc/self/cgroup");
-  for (std::string number, controllers, group; std::getline(groups, number, ':') &&
-                                               std::getline(groups, controllers, ':') &&
-                                               std::getline(groups, group);) {
-    // A container sees its own group at the top, whatever that group's name is.
-    const std::filesystem::path top = root / "sys/fs/cgroup" / controllers;
-    least = std::min(least, quota_of_group(top));
-    for (auto own = std::filesystem::path(group).relative_path(); !own.empty();
-         own = own.parent_path())
-      least = std::min(least, quota_of_group(top / own));
-  }
+  for (const std::filesystem::path& folder : folders_of_groups(root))
+    least = std::min(least, quota_of_group(folder));
   return static_cast<int>(std::max(least, 1L));
+}
+
+std::int64_t usable_memory(const std::filesystem::path& root) {
+  std::int64_t least = INT64_MAX;
+  std::ifstream machine(root / "proc/meminfo");
+  for (std::string word; machine >> word;)
+    if (std::int64_t kib = 0; word == "MemAvailable:" && machine >> kib) least = kib * 1024;
+  for (const std::filesystem::path& folder : folders_of_groups(root))
+    for (const char* const name : {"memory.max", "memory.limit_in_bytes"})
+      if (std::int64_t limit = 0; std::ifstream(folder / name) >> limit)
+        least = std::min(least, limit);
+  return least;
 }
 
 }  // namespace quorate::sim

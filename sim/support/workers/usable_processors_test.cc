@@ -14,7 +14,7 @@ namespace quorate::sim::usable_processors_test {
 namespace fs = std::filesystem;
 
 // `files`: by their paths below /sys/fs/cgroup.
-int processors_with(const std::string& groups, std::map<std::string, std::string> files) {
+auto measured(auto measure, const std::string& groups, std::map<std::string, std::string> files) {
   const TempFolder root("quorate_groups");
   files["../../../proc/self/cgroup"] = groups;
   for (const auto& [name, text] : files) {
@@ -22,7 +22,22 @@ int processors_with(const std::string& groups, std::map<std::string, std::string
     fs::create_directories(path.parent_path());
     std::ofstream(path) << text;
   }
-  return usable_processors(root.path());
+  return measure(root.path());
+}
+
+int processors_with(const std::string& groups, const std::map<std::string, std::string>& files) {
+  return measured(usable_processors, groups, files);
+}
+
+TEST_CASE("memory: the least of what is available and of the groups' limits counts") {
+  const auto memory_with = [](const char* groups, const char* file, const char* limit) {
+    return measured(
+        usable_memory, groups,
+        {{"../../../proc/meminfo", "MemTotal: 9 kB\nMemAvailable: 8 kB\n"}, {file, limit}});
+  };
+  CHECK(memory_with("0::/a/b\n", "a/b/memory.max", "max\n") == 8192);
+  CHECK(memory_with("0::/a/b\n", "a/memory.max", "4096\n") == 4096);
+  CHECK(memory_with("3:memory:/docker/1\n", "memory/memory.limit_in_bytes", "2048\n") == 2048);
 }
 
 TEST_CASE("processors: the least quota of a group and of those above it counts") {
