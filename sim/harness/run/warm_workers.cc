@@ -99,6 +99,8 @@ struct WarmWorkers::Task {
   int killed_by = 0;  // the signal that has ended an earlier one
   std::uint64_t events_told = 0;
   std::optional<RunResult> result = {};
+
+  bool has_begun() const { return attempts > 0 || result; }
 };
 
 struct WarmWorkers::Slot {
@@ -130,24 +132,54 @@ int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t
     }
     while (taken + open.size() < count && open.size() < kWindowPerJob * at_once &&
            std::cmp_less(std::ranges::count_if(open, is_running), at_once)) {
-      const RunOrder next = order(taken + open.size());
-      Slot* const slot = free_slot(next.options.avoids_worker);
-      if (slot == nullptr) break;
-      if (open.emplace_back(task_for(next))->result) continue;
-      open.back()->longest_us = jobs.longest_run_us;
-      slot->task = open.back();
-      try {
-        send(*slot);
-      } catch (const std::system_error&) {  // no more processes or descriptors
-        if (slots_.size() <= 2 || slot != slots_.back().get()) throw;
-        open.pop_back();
-        slots_.pop_back();
-        most_slots_ = slots_.size();
-      }
+      std::shared_ptr<Task> task = task_for(order(taken + open.size()));
+      task->longest_us = jobs.longest_run_us;
+      const auto expected = find_expected(*task);
+      if (expected != expected_.end()) task = *expected;
+      if (!task->has_begun() && !hand_out(task)) break;
+      if (expected != expected_.end()) expected_.erase(expected);
+      open.push_back(std::move(task));
     }
-    if (open.empty() || !open.front()->result) wait();
+    if (!open.empty() && open.front()->result) continue;
+    for (const std::shared_ptr<Task>& task : expected_)
+      if (!task->has_begun() && !hand_out(task)) break;
+    wait();
   }
   return static_cast<int>(std::min(at_once, most_slots_));
+}
+
+void WarmWorkers::expect(const std::vector<RunOrder>& orders, const Jobs& jobs) {
+  most_slots_ = std::max(most_slots_, static_cast<std::size_t>(jobs.count));
+  std::erase_if(expected_, [](const auto& task) { return !task->has_begun(); });
+  for (const RunOrder& order : orders) {
+    const std::shared_ptr<Task> task = task_for(order);
+    task->longest_us = jobs.longest_run_us;
+    if (!task->result && find_expected(*task) == expected_.end()) expected_.push_back(task);
+  }
+}
+
+auto WarmWorkers::find_expected(const Task& task) -> std::vector<std::shared_ptr<Task>>::iterator {
+  return std::ranges::find_if(expected_, [&order = task.order](const auto& one) {
+    return one->order.seed == order.seed && one->order.file == order.file &&
+           packed(one->order) == packed(order);
+  });
+}
+
+// Returns false if no worker is free.
+bool WarmWorkers::hand_out(const std::shared_ptr<Task>& task) {
+  Slot* const slot = free_slot(task->order.options.avoids_worker);
+  if (slot == nullptr) return false;
+  task->began_us = task->set_up_at_us = wall_us();
+  slot->task = task;
+  try {
+    send(*slot);
+    return true;
+  } catch (const std::system_error&) {  // no more processes or descriptors
+    if (slots_.size() <= 2 || slot != slots_.back().get()) throw;
+    slots_.pop_back();
+    most_slots_ = slots_.size();
+    return false;
+  }
 }
 
 std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) try {
@@ -281,11 +313,12 @@ void WarmWorkers::receive(Slot& slot, std::optional<JobResult> job) {
   const RunResult::Aborted* const aborted = result.aborted();
   if (aborted && !result.is_of_copy) slot.worker.reset();
   if (!task) return;
-  if (aborted && aborted->blame == RunResult::Aborted::Blame::own_bug)
-    throw std::runtime_error(aborted->reason);
-  if (aborted && aborted->spoils_all_runs) {
+  if (aborted &&
+      (aborted->spoils_all_runs || aborted->blame == RunResult::Aborted::Blame::own_bug)) {
+    if (std::erase(expected_, task) > 0) return;  // it may never be ordered
     if (result.is_bad_input()) throw FaultySystem(aborted->reason);
-    throw CannotRun(aborted->reason);
+    if (aborted->spoils_all_runs) throw CannotRun(aborted->reason);
+    throw std::runtime_error(aborted->reason);
   }
   if (task->killed_by != 0 && job && !job->death) tell_of_kill(task->killed_by);
   result.worker = slot.number;

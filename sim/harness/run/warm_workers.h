@@ -28,11 +28,19 @@ class WarmWorkers {
   int run(std::size_t count, const std::function<RunOrder(std::size_t)>& order, const Jobs& jobs,
           const std::function<bool(std::size_t, RunResult&)>& take);
 
+  // Names the runs that will probably be ordered next. While run() waits, idle workers make them
+  // in this order, and a later order for the same run gets that result. Those that have begun stay
+  // until they are ordered or forgotten. Requires that the orders have no on_event.
+  void expect(const std::vector<RunOrder>& orders, const Jobs& jobs);
+  void forget_expected() { expected_.clear(); }
+
  private:
   struct Task;
   struct Slot;
 
   std::shared_ptr<Task> task_for(const RunOrder& order);
+  bool hand_out(const std::shared_ptr<Task>& task);
+  std::vector<std::shared_ptr<Task>>::iterator find_expected(const Task& task);
   Slot* free_slot(std::uint32_t avoided);
   void start(Slot& slot);
   void send(Slot& slot);
@@ -44,6 +52,7 @@ class WarmWorkers {
   const NodeKind& kind_;
   std::vector<std::unique_ptr<Slot>> slots_;
   std::size_t most_slots_ = 1;
+  std::vector<std::shared_ptr<Task>> expected_;
   std::vector<std::pair<Scenario, std::string>> texts_;  // of the scenarios of the last orders
   std::int64_t looked_at_us_ = 0;
   std::int64_t longest_warm_up_us_ = 0;

@@ -117,6 +117,21 @@ std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
   return round;
 }
 
+std::vector<PlannedRun> Schedule::likely_after(std::vector<PlannedRun> round,
+                                               std::size_t count) const {
+  std::vector<PlannedRun> likely;
+  for (Schedule ahead = *this; !round.empty() && likely.size() < count;) {
+    for (const PlannedRun& run : round) {
+      const Lane& lane = lanes_[run.scenario];
+      ahead.played(run, 1, lane.counted_runs == 0 ? 0 : lane.work / lane.counted_runs);
+    }
+    round = ahead.next_costly_round();
+    likely.insert(likely.end(), round.begin(), round.end());
+  }
+  likely.resize(std::min(likely.size(), count));
+  return likely;
+}
+
 // Each round adds half as many runs as have been made.
 std::vector<PlannedRun> Schedule::next_costly_round() const {
   std::vector<PlannedRun> round;

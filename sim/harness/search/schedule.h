@@ -57,6 +57,8 @@ class Schedule {
 
   // The next runs; none when the sweep is over. Those that are not reported as played come again.
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
+  // Guesses `count` costly runs that will follow this round, for workers that would otherwise idle.
+  std::vector<PlannedRun> likely_after(std::vector<PlannedRun> round, std::size_t count) const;
   // That scenario gets no further run. The rest of the round must be planned again.
   void drop(std::size_t scenario) { lanes_[scenario].left = 0; }
   // `work`: its events, and what Coverage::work adds.
