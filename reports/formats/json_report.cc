@@ -188,6 +188,27 @@ JsonValue other_run_json(const OtherRun& run) {
                     {"found_nearby", run.outcome == OtherRun::Outcome::fails_nearby}};
 }
 
+void map_short_story(const JsonMapping& json, ShortStory& story) {
+  json["rows"].list(story.rows, [](const JsonMapping& item, ShortStory::Row& row) {
+    item["at_us"].integer(row.at_us);
+    item["who"].text(row.who);
+    item["what"].text(row.what);
+    item["event"].count(row.event);
+    item["fault"].flag(row.is_fault);
+  });
+  json["sentence"].text(story.sentence);
+  json["cause"].text_or_null(story.cause);
+  json["replay"].text(story.replay);
+  if (json.has("stack", !story.stack.empty())) json["stack"].texts(story.stack);
+  if (json.has("cycle", !story.cycle.empty())) map_cycle(json["cycle"], story.cycle);
+  if (json.has("waits", !story.waits.empty())) map_clues(json["waits"], story.waits);
+  if (json.has("holds", !story.holds.empty())) map_clues(json["holds"], story.holds);
+  if (!json.has("shrunk_to", !story.shrunk_to.empty())) return;
+  json["shrunk_to"].text(story.shrunk_to);
+  json["scenario"].text(story.scenario);
+  json["seed"].count(story.seed);
+}
+
 void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["scenario"].text(run.scenario);
   json["about"].text(run.about);
@@ -216,6 +237,9 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json.derived("shown_by", or_null(run.unshown.shown_by));
   if (json.has("explain", !run.explain.empty())) json["explain"].text(run.explain);
   if (json.has("page", !run.page.empty())) json["page"].text(run.page);
+  if (json.has("short_story", run.short_story.has_value()))
+    map_short_story(json["short_story"],
+                    run.short_story ? *run.short_story : run.short_story.emplace());
   map_confirmation(json, run.real);
   if (run.other_run) json.derived("other_run", other_run_json(*run.other_run));
   if (run.why) json.derived("why", why_json(*run.why));

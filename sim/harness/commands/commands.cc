@@ -1,7 +1,9 @@
 #include "sim/harness/commands/commands.h"
 
+#include <algorithm>
 #include "sim/harness/search/failure_file.h"
 #include "sim/harness/search/scenario_source.h"
+#include "sim/support/workers/usable_processors.h"
 
 namespace quorate::cli {
 
@@ -104,8 +106,18 @@ void add_mistake_option(Command& command, const sim::NodeKind& kind, std::string
 }
 
 void add_jobs_option(Command& command, int& to) {
-  command.add("--jobs", &to, "number of worker processes (default: one per usable core)")
+  command
+      .add("--jobs", &to,
+           "number of worker processes (default: one per usable core, as far as the memory allows)")
       .within(1, 1024);
+}
+
+int jobs_for(const sim::NodeKind& kind, int given) {
+  constexpr std::int64_t kBytesPerCostlyJob = 1 << 30;  // three JVMs take about this much
+  if (given > 0) return given;
+  if (kind.shares_process()) return default_jobs();
+  return static_cast<int>(
+      std::clamp<std::int64_t>(sim::usable_memory() / kBytesPerCostlyJob, 1, default_jobs()));
 }
 
 void check_has_history(const sim::NodeKind& kind) {

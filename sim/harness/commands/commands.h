@@ -56,7 +56,7 @@ struct WhyRequest {
   std::uint64_t runs = sim::WhyOptions().runs;
   std::string lasts = "1m";
   std::string page;
-  int jobs = default_jobs();
+  int jobs = 0;
   bool details = default_details();
   bool json = false;
 };
@@ -75,7 +75,7 @@ struct ExploreRequest {
   RunArguments run;
   std::vector<std::string> only;
   int faults = 1;
-  int jobs = default_jobs();
+  int jobs = 0;
 };
 void declare(Command& command, ExploreRequest& request, const sim::NodeKind& kind);
 int run_explore(const sim::NodeKind& sound, const ExploreRequest& request);
@@ -90,8 +90,9 @@ struct SweepRequest {
   std::string first_seed;
   std::string strategy;
   std::string commit;
-  int jobs = default_jobs();
+  int jobs = 0;
   bool keep_going = false;
+  bool no_shrink = false;
   std::string shard;
   std::string results;
   std::string history;
@@ -162,6 +163,8 @@ struct UnderTest {
 std::string scenario_help(const sim::NodeKind& kind);
 void add_mistake_option(Command& command, const sim::NodeKind& kind, std::string& to);
 void add_jobs_option(Command& command, int& to);
+// Returns the value of --jobs or, if that is 0, as many as the cores and the memory allow.
+int jobs_for(const sim::NodeKind& kind, int given = 0);
 // Throws BadInput unless `quorate check` can read the histories of these nodes.
 void check_has_history(const sim::NodeKind& kind);
 

@@ -76,7 +76,7 @@ int run_explore(const sim::NodeKind& sound, const ExploreRequest& request) {
   const std::uint64_t seed = request.run.seed_of(scenario);
   catch_interrupts();
   how.faults = request.faults;
-  how.jobs = {request.jobs, &interrupted()};
+  how.jobs = {jobs_for(sound, request.jobs), &interrupted()};
   how.progress = show_tried;
   const sim::Explored explored = sim::explore(tested.kind, scenario, seed, how);
   end_progress();

@@ -40,6 +40,13 @@ void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
   end_progress();
 }
 
+void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
+                const sim::Scenario& scenario, bool is_reticent) {
+  // The store's runs are so quick that nobody waits for the chances.
+  add_why_to(result, kind, scenario, is_reticent,
+             {.runs = 24, .lasts_us = 10'000'000, .only_faults = !kind.is_trusted()});
+}
+
 namespace {
 
 // `unwritten` is the scenario that the run's file is about to get, or empty if the file has it.
@@ -48,10 +55,13 @@ std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
                                               const reports::ReplayResult& run,
                                               const std::string& unwritten, bool is_reticent) {
   if (sim::Supervisor::calls_off()) return {};
-  const sim::Scenario scenario = unwritten.empty()
-                                     ? sim::find_scenario(kind, run.scenario)
-                                     : sim::read_scenario(kind.format(), unwritten, run.scenario);
-  reports::ReplayResult shown = sim::replay(kind, scenario, run.seed);
+  const bool is_shrunk = run.short_story && !run.short_story->scenario.empty();
+  const sim::Scenario scenario =
+      unwritten.empty()
+          ? sim::find_scenario(kind, is_shrunk ? run.short_story->scenario : run.scenario)
+          : sim::read_scenario(kind.format(), unwritten, run.scenario);
+  reports::ReplayResult shown =
+      sim::replay(kind, scenario, is_shrunk ? run.short_story->seed : run.seed);
   add_why_to(shown, kind, scenario, is_reticent);
   reports::Page page = sim::page_of(kind, scenario, shown);
   if (sim::Supervisor::calls_off()) return {};

@@ -17,11 +17,12 @@ std::optional<OutFile> page_file(const std::string& path, const std::vector<std:
 // False: it could not be written, and that has been said.
 bool write_page(OutFile& file, reports::Page page);
 
-// Adds `why` to a result with a violation, and shows its progress as SweepProgress does. By default
-// it is a short search, for a page that was asked for by another command.
+// Adds `why` to a result with a violation, and shows its progress as SweepProgress does.
 void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
-                const sim::Scenario& scenario, bool is_reticent,
-                sim::WhyOptions options = {.runs = 24, .lasts_us = 10'000'000});
+                const sim::Scenario& scenario, bool is_reticent, sim::WhyOptions options);
+// The same for the page of another command than `why`, which waits only for the needed faults.
+void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
+                const sim::Scenario& scenario, bool is_reticent);
 
 // For --pages: writes CHECK-PLACE.html for each failure, new or kept, and tells the result. The
 // folder must be there; empty: no pages are wanted. After an interrupt, prints the commands that

@@ -21,7 +21,7 @@ int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request) {
   sim::ShrinkOptions how{.interrupted = &interrupted(),
                          .effort = request.lasts.empty() ? kUsualEffort : UINT64_MAX,
                          .may_lower_patience = true,
-                         .jobs = request.jobs,
+                         .jobs = jobs_for(sound, request.jobs),
                          .costly_runs = kUsualCostlyRuns};
   if (!request.lasts.empty()) how.lasts_us = parse_duration_us(request.lasts);
   const UnderTest tested(sound, request.run);
@@ -49,6 +49,8 @@ int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request) {
             << reports::counted(shrunk->events_before, "event") << "\n  after   " << shrunk->is
             << "; " << reports::counted(shrunk->events, "event") << " (" << shrunk->runs
             << " runs tried)\n";
+  if (shrunk->is_out_of_time)
+    std::cerr << "The time ran out; with a longer --for, the run may get smaller.\n";
   if (const std::int64_t ms = kept.scenario.recover_within_ms;
       shrunk->scenario.recover_within_ms < ms)
     std::cerr
@@ -68,7 +70,7 @@ void declare(Command& command, ShrinkRequest& request, const sim::NodeKind& kind
   command.add("--for DURATION", &request.lasts,
               "stop when each job has used this much processor time, such as 30s (default: a fixed "
               "amount of work, which gives the same result on every machine)");
-  command.add("--jobs", &request.jobs, "number of worker processes (default: 1)").within(1, 1024);
+  add_jobs_option(command, request.jobs);
 }
 
 }  // namespace quorate::cli

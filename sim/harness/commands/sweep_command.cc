@@ -190,7 +190,7 @@ sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& requ
                              bool has_stated_end) {
   const std::string commit = commit_of(request);
   sim::SweepOptions options{.plan = plan_of(kind, request, commit),
-                            .jobs = {request.jobs, &interrupted()},
+                            .jobs = {jobs_for(kind, request.jobs), &interrupted()},
                             .keep_going = request.keep_going || is_unattended(request),
                             .history = !request.history.empty(),
                             .progress = {},
@@ -340,6 +340,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   reports::SweepResult result = sweeper.run();
   result.kept = kept;
   add_drills(tested.kind, start.prepared.drills, options, doing, result);
+  if (!request.no_shrink && !request.report.details) sweeper.shorten_stories(result, doing);
   if (!request.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
     options.checkpoint(result);
     if (!is_reticent) announce_shrinking(options, result);
@@ -407,6 +408,8 @@ void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind)
   command.add(
       "--keep-going", &request.keep_going,
       "do not stop after the first violation (implied by --failures, --shard and --results)");
+  command.add("--no-shrink", &request.no_shrink,
+              "tell the story of a failing run without shrinking it first (implied by --details)");
   add_mistake_option(command, kind, request.mistake);
   add_strategy_option(command, request.strategy);
   add_result_options(command, request);

@@ -30,12 +30,15 @@ void SweepProgress::doing(const std::string& what) {
 }
 
 void SweepProgress::found(const reports::SweepResult& result) {
-  if (is_live_ || is_reticent_) return;
+  // In a terminal, a sweep that fails this soon has its whole report a moment later.
+  constexpr std::int64_t kSoonUs = 500'000;
+  if (is_reticent_ || (is_live_ && wall_us_() - began_us_ < kSoonUs)) return;
   const auto name = [this](const auto& failure, const std::optional<reports::ReplayResult>& story) {
     if (!story || story->violations.empty()) return;
     if (!named_.insert(reports::failure_id(failure.check, failure.place)).second) return;
     const reports::Violation& violation = story->violations.front();
     const std::string what = violation.check == reports::kTestCheck ? "a failure" : violation.check;
+    end_progress();
     complain(reports::printable("found " + what + " in " + story->scenario + ", seed " +
                                 std::to_string(story->seed) + ": " + violation.sentence) +
              (story->repro.empty() ? "" : "\n  " + reports::shown_command(story->repro)));

@@ -6,8 +6,27 @@
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/explain/run_page.h"
 #include "sim/harness/run/cannot_run.h"
+#include "sim/support/text/utf8.h"
+#include "sim/support/text/words.h"
 
 namespace quorate::cli {
+
+namespace {
+
+void print_needed_faults(const reports::Why& so_far) {
+  std::string needed;
+  for (const reports::FaultNeed& fault : so_far.faults)
+    if (fault.is_needed || fault.group > 0)
+      needed += "\n  " + reports::virtual_time(fault.at_us) + "  " +
+                reports::printable(fault.words) +
+                (fault.is_needed ? "" : " (or another such fault)");
+  end_progress();
+  complain("by the first runs, the failure needs" +
+           (needed.empty() ? " no particular fault" : ':' + needed) +
+           "\nNow measuring the chances; Ctrl-C prints the results so far.");
+}
+
+}  // namespace
 
 int run_why(const sim::NodeKind& sound, const WhyRequest& request) {
   const RunArguments& run = request.run;
@@ -26,8 +45,10 @@ int run_why(const sim::NodeKind& sound, const WhyRequest& request) {
                    (kept.caveat().empty() ? "" : ": it has " + kept.caveat()));
   kept.add_to(result);
   catch_interrupts();
-  add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json,
-             {.runs = request.runs, .jobs = {request.jobs}, .lasts_us = lasts_us});
+  sim::WhyOptions how{
+      .runs = request.runs, .jobs = {jobs_for(sound, request.jobs)}, .lasts_us = lasts_us};
+  if (!request.json && !sound.is_trusted()) how.on_faults = print_needed_faults;
+  add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json, how);
   result.explain.clear();
   const bool has_page = page && write_page(*page, sim::page_of(tested.kind, scenario, result));
   if (has_page) result.page = request.page;

@@ -18,6 +18,17 @@ namespace quorate::sim {
 
 namespace {
 
+reports::ShortStory short_story_of(const reports::Violation& violation, Storyteller& storyteller,
+                                   const RunResult& run) {
+  return {.rows = storyteller.tell_briefly(violation.trail),
+          .sentence = violation.sentence,
+          .cause = run.violated()->cause_of_loss,
+          .stack = violation.stack,
+          .cycle = violation.cycle,
+          .waits = violation.waits,
+          .holds = violation.holds};
+}
+
 // Makes the run again, now that its violation is known, and returns that second run.
 RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
                          bool goes_on, reports::ReplayResult& result) {
@@ -53,6 +64,10 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.followed = followed;
   first.trail = recorded.failure_details.trail;
   first.sentence += kind.remark_on(scenario, result.seed, *run.violated());
+  if (!recorded.failure_details.output && first.check != reports::kTestCheck &&
+      recorded.has_failed())
+    result.short_story =
+        short_story_of(first, storyteller, run.violated()->cause_of_loss.empty() ? recorded : run);
   for (const Violated& further : run.further_violations())
     result.violations.push_back(violation_of(kind, further));
   set_commands(kind, scenario.file, result.seed, result);
@@ -112,6 +127,8 @@ reports::ReplayResult summary_of(const NodeKind& kind, const Scenario& scenario,
 void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t seed,
                   reports::ReplayResult& result) {
   result.repro = kind.repro(file, seed);
+  if (result.short_story)
+    result.short_story->replay = command_for(kind, "replay", file, seed).line();
   result.explain = command_for(kind, "why", file, seed).with({"--page", "why.html"}).line();
   // What is shrunk must not be what is written.
   const bool is_taken = ('/' + file).ends_with("/smaller.json");
@@ -182,6 +199,9 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                            .lists_build_ids = true,
                            .finds_cause_of_loss = false});
   if (run.is_bad_input()) throw BadInput(run.cannot_run());
+  // The run for the story also shows whether a costly run repeats.
+  if (run.has_failed() && !kind.shares_process() && !options.goes_on)
+    if (auto told = retell(kind, scenario, seed, run)) return std::move(*told);
   std::optional<Violated> differs;
   if (!kind.is_trusted() && run.happenings > 0)  // a run that has died has no digest
     differs =

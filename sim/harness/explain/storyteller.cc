@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/harness/check/always_alive.h"
+#include "sim/harness/explain/story_row.h"
 #include "sim/harness/run/trace.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -37,6 +38,7 @@ constexpr std::int64_t kNearest = 40;
 constexpr std::int64_t kStillRepeats = 45;
 constexpr std::int64_t kLastAct = 60;  // twice before the latest crash
 constexpr std::int64_t kLikeAChosenLine = 9;
+constexpr std::int64_t kLeastInShortStory = 80;
 
 bool is_in_word(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '=' || c == '-';
@@ -226,7 +228,15 @@ void Storyteller::offer(const RunEvent& event, std::int64_t weight) {
 
 Storyteller::Line& Storyteller::line_of(const RunEvent& event) {
   const auto [line, is_new] = lines_.try_emplace(event.number);
-  if (is_new) line->second = {event, divided(event.words()).shape, 0, 1, event.at};
+  if (!is_new) return line->second;
+  using enum RunEvent::Type;
+  line->second = {event, divided(event.words()).shape, 0, 1, event.at};
+  const RunEvent* const cause = recent(event.cause);
+  const bool is_of_client = is_client(event.party) || is_client(event.peer);
+  line->second.is_implied = (event.type == down && cause != nullptr && cause->type == fault) ||
+                            (event.type == lead && event.step == 0) ||
+                            ((event.type == send || event.type == receive) && is_of_client &&
+                             !violated_.requests.empty());
   return line->second;
 }
 
@@ -285,8 +295,12 @@ void Storyteller::follow_request(const RunEvent& event) {
     return;
   }
   last_involved_ = event.number;
-  if (const auto tried = tries_.extract(event.request))
-    line_of(tried.mapped()).weight += kLastTurn + kPerTurnBack;
+  if (const auto tried = tries_.extract(event.request)) {
+    Line& request = line_of(tried.mapped());
+    request.weight += kLastTurn + kPerTurnBack;
+    request.is_implied = event.outcome == Outcome::ok;
+    line_of(event).asked = request.event.peer;
+  }
   stress_causes(event, event.is_write ? kLastTurn - 2 * kPerTurnBack : kLastTurn);
   line_of(event).weight += kInvolved;
   stress_last_words_of_client(event);
@@ -386,20 +400,22 @@ void Storyteller::weigh_nearness(std::uint64_t focus) {
 }
 
 // The heaviest one after the other. Each makes those lighter that read like it.
-std::vector<const Storyteller::Line*> Storyteller::choose(std::size_t count) {
-  std::vector<Line*> left;
-  for (auto& [number, line] : lines_) left.push_back(&line);
+std::vector<const Storyteller::Line*> Storyteller::choose(std::size_t count,
+                                                          std::int64_t least_weight) const {
+  using Weighed = std::pair<const Line*, std::int64_t>;
+  std::vector<Weighed> left;
+  for (const auto& [number, line] : lines_) left.emplace_back(&line, line.weight);
   std::vector<const Line*> chosen;
   while (chosen.size() < count && !left.empty()) {
-    const auto heaviest = std::ranges::max_element(left, {}, &Line::weight);
-    const Line& best = *chosen.emplace_back(*heaviest);
+    const auto heaviest = std::ranges::max_element(left, {}, &Weighed::second);
+    if (heaviest->second < least_weight) break;
+    const Line& best = *chosen.emplace_back(heaviest->first);
     left.erase(heaviest);
-    for (Line* line : left)
+    for (auto& [line, weight] : left)
       if (line->shape == best.shape)
-        line->weight -=
-            line->has_followed_text
-                ? kLikeAFollowedLine
-                : kLikeAChosenLine * (line->event.words() == best.event.words() ? 2 : 1);
+        weight -= line->has_followed_text
+                      ? kLikeAFollowedLine
+                      : kLikeAChosenLine * (line->event.words() == best.event.words() ? 2 : 1);
   }
   std::ranges::sort(chosen, {}, [](const Line* line) { return line->event.number; });
   return chosen;
@@ -464,6 +480,37 @@ void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
     violation.last_lines.push_back(std::move(text));
     violation.story_events.push_back(line->event.number);
   }
+}
+
+// A step of the trail says what its event has done to the value, and so replaces the event's words.
+void Storyteller::add_trail(const std::vector<reports::Clue>& trail) {
+  for (const reports::Clue& step : trail) {
+    if (step.event == 0 || !step.at_us) continue;
+    const RunEvent* const event = recent(step.event);
+    Line& line = line_of(
+        event != nullptr ? *event : RunEvent{.at = Time(*step.at_us), .number = step.event});
+    line.event.text = step.words;
+    line.is_implied = false;
+    line.weight += kLastTurn;
+  }
+}
+
+std::vector<reports::ShortStory::Row> Storyteller::tell_briefly(
+    const std::vector<reports::Clue>& trail) {
+  add_trail(trail);
+  std::erase_if(lines_, [](const auto& one) {
+    return one.second.is_implied && !one.second.has_followed_text;
+  });
+  std::vector<reports::ShortStory::Row> rows;
+  for (const Line* line : choose(reports::ShortStory::kMostRows, kLeastInShortStory)) {
+    std::string& what =
+        rows.emplace_back(story_row(line->event, line->event.words(), scenario_)).what;
+    what = reading::shown(what, kLongestStoryLine);
+    if (line->asked != 0 && standings_[NodeId(2)].is_known)
+      what += " (asked " + name_of(line->asked, scenario_) + ')';
+    if (line->times > 1) what += " (" + reports::grouped(line->times) + " times)";
+  }
+  return rows;
 }
 
 }  // namespace quorate::sim

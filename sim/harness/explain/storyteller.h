@@ -37,6 +37,9 @@ class Storyteller {
   // Fills in the story, the standings, and the event at which the story opens: `cause`, unless
   // that is 0.
   void tell(reports::Violation& violation, std::uint64_t cause = 0);
+  // Returns the rows of the short story, with the steps of a lost value's `trail`. Call it once,
+  // after tell().
+  std::vector<reports::ShortStory::Row> tell_briefly(const std::vector<reports::Clue>& trail);
 
  private:
   // An event that may be told, and those that only repeat it.
@@ -48,6 +51,8 @@ class Storyteller {
     Time last_at;
     std::string fallen = {};  // the name of a number that is lower after it, or in it
     bool has_followed_text = false;
+    bool is_implied = false;  // by another line, so a short story does without it
+    Party asked = 0;          // the node, of a disputed answer
   };
   struct Standing {
     bool is_known = false;
@@ -79,7 +84,8 @@ class Storyteller {
   std::uint64_t last_progress() const;
   void weigh_words();
   void weigh_nearness(std::uint64_t focus);
-  std::vector<const Line*> choose(std::size_t count);
+  std::vector<const Line*> choose(std::size_t count, std::int64_t least_weight = INT64_MIN) const;
+  void add_trail(const std::vector<reports::Clue>& trail);
   std::vector<std::string> standings() const;
 
   const Scenario& scenario_;

@@ -578,6 +578,10 @@ RunResult Runner::result() {
   if (options_.lists_holds) result.holds = cluster_->made_holds();
   if (options_.wants_failure_details && result.violated())
     result.failure_details = cluster_->failure_details();
+  if (Violated* const lost = result.violated();
+      lost && lost->is_loss && cluster_->follows_values() && !lost->missed_value.empty() &&
+      lost->missed_value == options_.followed_value)
+    lost->cause_of_loss = cluster_->cause_of_loss();
   return result;
 }
 

@@ -38,6 +38,20 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
   return story_of(kind, scenario, seed, *failed.violated(), history);
 }
 
+std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
+                                                      const Scenario& scenario, std::uint64_t seed,
+                                                      RunResult& failed, bool history) {
+  Violated& lost = *failed.violated();
+  if (kind.shares_process() || !lost.is_loss || !lost.cause_of_loss.empty()) return {};
+  reports::ReplayResult story = story_of(kind, scenario, seed, failed, history);
+  if (!story.short_story) return story;
+  if (story.short_story->cause.empty())  // the story has followed a text of the user's choice
+    if (const auto again = run_one(kind, scenario, seed, {.checks_repeats = false}).violated())
+      story.short_story->cause = again->cause_of_loss;
+  lost.cause_of_loss = story.short_story->cause;
+  return story;
+}
+
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,
                                   const Violated& failure, bool is_known,
                                   reports::ReplayResult story) {
@@ -46,6 +60,7 @@ reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario
   std::vector<reports::Violation>& all = story.violations;
   const auto own = std::ranges::find(all, failure.sentence, &reports::Violation::sentence);
   if (own != all.end()) std::swap(own->sentence, all.front().sentence);
+  if (story.short_story) story.short_story->sentence = all.front().sentence;
   all.resize(std::min(all.size(), kMostViolations));
 
   const bool has_repeated = story.not_judged != reports::kTooLong && !story.repro.empty();

@@ -18,6 +18,12 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
 reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                const RunResult& failed, bool history);
 
+// If a costly run has lost a value, and was made without RunOptions::finds_cause_of_loss, one more
+// run gives both: this sets the cause, and returns the story. Otherwise it returns nothing.
+std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
+                                                      const Scenario& scenario, std::uint64_t seed,
+                                                      RunResult& failed, bool history);
+
 // The story of a run as that of `failure`, which is one of failures_in() it. Only a failure that is
 // not known gets the kind's diagnosis, which takes many runs.
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,

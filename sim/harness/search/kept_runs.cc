@@ -66,7 +66,10 @@ std::optional<Shrunk> shrunk_run(const NodeKind& kind, const Scenario& failing,
     doing("shrinking a failure of " + check + ": " + is + " left");
   };
   return shrink(kind, failing, failing.seed,
-                {.interrupted = jobs.interrupted, .progress = tell, .lasts_us = lasts_us});
+                {.interrupted = jobs.interrupted,
+                 .progress = tell,
+                 .lasts_us = lasts_us,
+                 .jobs = jobs.count});
 }
 
 // The sought failure, as a shrunk run shows it.
@@ -207,7 +210,9 @@ class KeptRuns {
     reports::ReplayResult& story = kept_.story.emplace(
         story_about(kind_, scenario, shown.failure, file_.is_known && !kept_.shows_another,
                     story_of(kind_, scenario, scenario.seed, shown.run.result, options_.history)));
-    if (!shown.run.is_in_file) story.repro = story.shrink = "";
+    if (shown.run.is_in_file) return;
+    story.repro = story.shrink = "";
+    if (story.short_story) story.short_story->replay.clear();
   }
 
   const NodeKind& kind_;

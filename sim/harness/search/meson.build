@@ -4,7 +4,7 @@ search_sources = files(
   'failure_story.cc', 'find_mistakes.cc', 'kept_runs.cc', 'known_failures.cc', 'merge.cc',
   'nearby.cc', 'openings.cc', 'recorded_failure.cc', 'repository_path.cc', 'result_file.cc',
   'scenario_source.cc', 'schedule.cc', 'shard.cc', 'shorter.cc', 'shrink.cc', 'simpler.cc',
-  'sums.cc', 'sweep.cc', 'sweep_start.cc', 'tally.cc', 'why.cc')
+  'shrink_steps.cc', 'sums.cc', 'sweep.cc', 'sweep_start.cc', 'tally.cc', 'why.cc')
 
 harness_tests += {'sim/harness/search': [
   'costly_runs', 'failure_place', 'known_failures', 'merge', 'recorded_failure', 'schedule',

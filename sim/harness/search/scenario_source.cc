@@ -7,6 +7,7 @@
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/failure_file.h"
 #include "sim/harness/search/repository_path.h"
+#include "sim/harness/search/shrink_steps.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
@@ -42,8 +43,9 @@ std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word
                       " (`" + shown_command(command_of(kind, {"scenarios"})) + "` lists them)");
 }
 
-// `depth`: how many kept failures have led to this word.
+// `depth`: how many kept failures and shrunk scenarios have led to this word.
 Scenario scenario_called(const NodeKind& kind, const std::string& word, int depth) {
+  constexpr int kDeepest = 4;
   if (word == "-")
     throw ScenarioError(
         "-: a scenario is read from a file, so that a run can be repeated; save it first");
@@ -55,7 +57,13 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
     return scenario;
   }
   std::error_code none;
-  if (fs::status(word, none).type() == fs::file_type::not_found) complain_of_unknown(kind, word);
+  if (fs::status(word, none).type() == fs::file_type::not_found) {
+    const std::optional<ShrunkName> shrunk = ShrunkName::parse(word);
+    if (!shrunk || depth == kDeepest) complain_of_unknown(kind, word);
+    Scenario original = scenario_called(kind, shrunk->original, depth + 1);
+    kind.fit(original);
+    return retrace(kind, original, *shrunk);
+  }
   const std::optional<FailureFile> kept = read_if_failure_file(word);
   if (!kept) return read_users_scenario(kind.format(), reading::bytes_of_json_file(word), word);
   const auto on_its_disk = [&](Scenario scenario) {
@@ -63,7 +71,6 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
     return scenario;
   };
   if (!kept->shrunk.empty()) return on_its_disk(read_scenario(kind.format(), kept->shrunk, word));
-  constexpr int kDeepest = 4;
   if (depth == kDeepest) throw ScenarioError(word + ": kept failures name each other in a circle");
   try {
     Scenario original = with_seed(scenario_called(kind, kept->scenario, depth + 1), kept->seed);

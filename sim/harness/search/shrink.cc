@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include <map>
+#include <set>
 #include "sim/harness/check/always_repeats.h"
+#include "sim/harness/explain/replay.h"
 #include "sim/harness/fault/shared_prefix.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
@@ -11,7 +14,9 @@
 #include "sim/harness/search/found_scenario.h"
 #include "sim/harness/search/processor_budget.h"
 #include "sim/harness/search/same_failure.h"
+#include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/shorter.h"
+#include "sim/harness/search/shrink_steps.h"
 #include "sim/harness/search/work_budget.h"
 #include "sim/harness/spec/topology.h"
 #include "sim/support/json/scenario_error.h"
@@ -31,6 +36,29 @@ constexpr std::uint64_t kWorthwhilePart = 16;
 constexpr std::uint64_t kBreadthFactor = 4, kMostBreadth = 256;
 // Listed holds are reduced last, so the scenario leaves them this share of the processor time.
 constexpr int kPercentForHolds = 50;
+
+// Where each run counts, a change is tried with this many other seeds in each round.
+constexpr std::uint64_t kOtherSeedsByRound[] = {0, 3, kUsualOtherSeeds};
+// The limits of a brief shrink: a fraction of a second for linked nodes, and seconds for programs.
+constexpr std::uint64_t kBriefWork = 200'000, kBriefCostlyWork = 600'000, kBriefCostlyRuns = 40;
+
+std::int64_t load_of(const Scenario& scenario) {
+  const WorkloadSpec& work = scenario.workload;
+  return work.operations.empty() ? work.writes.max : std::ssize(work.operations);
+}
+
+// Returns "1 write and 2 faults".
+std::string load_and_faults(const Scenario& scenario) {
+  return reports::counted(static_cast<std::uint64_t>(load_of(scenario)),
+                          scenario.workload.operations.empty() ? "write" : "request") +
+         " and " +
+         (scenario.faults.empty() ? "no fault" : reports::counted(scenario.faults.size(), "fault"));
+}
+
+// Such a run may have taken long, and has counted no work.
+bool may_have_hung(const RunResult& run) {
+  return run.happenings == 0 && run.died_of_signal() == 0;
+}
 
 std::string size_of(const Scenario& scenario) {
   const Topology& topology = topology_of(scenario);
@@ -56,12 +84,16 @@ bool holds_threads(const Scenario& scenario) {
 
 class Shrinker {
  public:
-  Shrinker(const NodeKind& kind, const ShrinkOptions& options) : kind_(kind), options_(options) {}
+  Shrinker(const NodeKind& kind, const ShrinkOptions& options, bool is_brief = false)
+      : kind_(kind), options_(options), is_brief_(is_brief) {}
 
   // Returns false if the run does not fail.
   bool begin(const Scenario& scenario) {
     checks_repeats_ = true;
-    const RunResult result = run(kind_, scenario);
+    return begin(scenario, run(kind_, scenario));
+  }
+
+  bool begin(const Scenario& scenario, const RunResult& result) {
     if (!result.violated()) return false;
     checks_repeats_ = result.violated()->check == AlwaysRepeats::kAbout.name;
     is_the_mistakes_ =
@@ -69,20 +101,35 @@ class Shrinker {
     is_the_faults_ = !kind_.is_trusted() && passes_without_faults(scenario);
     const std::uint64_t events = events_of(scenario, result);
     best_ = {scenario, *result.violated(), size_of(scenario), {}, 0, events, events, result.digest};
+    remember_best();
     is_readable_ = can_be_read(scenario);
     patience_ms_ = scenario.recover_within_ms;
     return true;
   }
 
   Shrunk go() {
-    if (!options_.only_holds) shrink_scenario();
-    if (holds_threads(best_.scenario)) shrink_holds();
+    if (!options_.only_holds) is_frugal_ ? shrink_frugally() : shrink_scenario();
+    best_.is_out_of_time = is_out_of_time();
+    if (!is_brief_ && holds_threads(best_.scenario)) shrink_holds();
+    best_.is_out_of_time = best_.is_out_of_time || budget_.is_spent();
     best_.is = size_of(best_.scenario);
     best_.runs = runs_;
     return std::move(best_);
   }
 
+  const std::vector<ShrinkStep>& steps() const { return steps_; }
+  // The result of the last step's run.
+  const RunResult& last_taken() const { return last_taken_; }
+
  private:
+  using RunKey = std::pair<std::uint64_t, std::uint64_t>;  // hash_without_seed(), and the seed
+
+  // One run of a candidate.
+  struct Try {
+    std::size_t candidate = 0;
+    RunKey key;
+  };
+
   // Listed holds fit no other seed or load, so this comes last.
   void shrink_holds() {
     const std::uint64_t most_runs = runs_ + options_.costly_runs;
@@ -94,7 +141,8 @@ class Shrinker {
     RunResult whole = run_one(kind_, best_.scenario, best_.scenario.seed,
                               {.checks_repeats = false, .lists_holds = true});
     reduce_holds(best_.scenario, std::move(whole.holds), [&](const Scenario& candidate) {
-      return may_run() && can_be_read(candidate) && take_first({candidate}, 0, UINT64_MAX);
+      return may_run() && can_be_read(candidate) &&
+             take_first({candidate}, 0, UINT64_MAX).has_value();
     });
     if (std::ranges::none_of(best_.scenario.faults, lists_code) || jobs_.is_interrupted()) return;
     whole = run_one(kind_, best_.scenario, best_.scenario.seed,
@@ -106,32 +154,70 @@ class Shrinker {
     lower_patience();
     while (!is_over() && step(kSimplifications.front(), std::max(best_.events_before, kReadable)))
       lower_patience();
-    simplify(std::max(best_.events_before, kReadable));
+    simplify(kSimplifications, std::max(best_.events_before, kReadable));
     lower_patience();
     for (; breadth_ <= kMostBreadth && best_.events > kShort && has_effort();
          breadth_ *= kBreadthFactor) {
       const std::uint64_t before = best_.events;
-      for (const Simplification& shortening : kShortenings)
-        while (has_effort() && step(shortening, best_.events - worthwhile_events() - 1)) {
-        }
-      if (best_.events < before || breadth_ > 1) simplify(best_.events + worthwhile_events());
-      if ((best_.events < kReadable || is_costly_) && best_.events > before / 2) break;
+      shorten();
+      if (best_.events < before || breadth_ > 1)
+        simplify(kSimplifications, best_.events + worthwhile_events());
+      if (best_.events < kReadable && best_.events > before / 2) break;
     }
+  }
+
+  // Most changes that work at all work with the run's own seed. Other seeds get their turn only
+  // while the scenario is large, or while they still make it smaller.
+  void shrink_frugally() {
+    constexpr std::int64_t kFewFaults = 2, kFewWrites = 5;
+    const auto size = [this] {
+      return std::pair(std::ssize(best_.scenario.faults), load_of(best_.scenario));
+    };
+    const auto is_within = [&](std::int64_t faults, std::int64_t writes) {
+      return size().first <= faults && size().second <= writes;
+    };
+    for (const std::uint64_t seeds : kOtherSeedsByRound) {
+      const auto before = size();
+      const std::uint64_t most_events = std::max(best_.events_before, kReadable);
+      most_other_seeds_ = seeds;
+      simplify(kReductions, most_events);
+      lower_patience();
+      if (is_within(1, 1)) most_other_seeds_ = 0;
+      if (!is_brief_) simplify(kSimplifications, most_events);
+      if (best_.events > kShort && !(is_brief_ && is_within(1, 1))) shorten();
+      if (is_within(1, 1) || (seeds > 0 && size() == before && is_within(kFewFaults, kFewWrites)))
+        break;
+    }
+  }
+
+  void shorten() {
+    for (const Simplification& shortening : kShortenings)
+      while (has_effort() && step(shortening, best_.events - worthwhile_events() - 1)) {
+      }
   }
 
   std::uint64_t worthwhile_events() const { return best_.events / kWorthwhilePart; }
 
-  bool is_over() const {
-    const int percent = holds_threads(best_.scenario) ? 100 - kPercentForHolds : 100;
-    return jobs_.is_interrupted() || budget_.is_spent(percent) || (is_costly_ && work_.is_spent());
+  bool is_out_of_time() const {
+    return budget_.is_spent(holds_threads(best_.scenario) ? 100 - kPercentForHolds : 100);
   }
+  bool is_out_of_work() const {
+    if (!is_brief_) return is_costly_ && work_.is_spent();
+    if (has_met_hang_) return true;
+    return is_costly_ ? work_.done() >= kBriefCostlyWork || runs_ >= kBriefCostlyRuns
+                      : work_.done() >= kBriefWork;
+  }
+  bool is_over() const { return jobs_.is_interrupted() || is_out_of_time() || is_out_of_work(); }
   bool has_effort() const { return spent_ < options_.effort && !is_over(); }
 
-  void simplify(std::uint64_t most_events) {
+  void simplify(const std::vector<Simplification>& all, std::uint64_t most_events) {
     for (bool has_changed = true; has_changed;) {
       has_changed = false;
-      for (const Simplification& simplification : kSimplifications)
-        while (!is_over() && step(simplification, most_events)) has_changed = true;
+      for (const Simplification& simplification : all)
+        for (std::size_t first = 0; !is_over() && step(simplification, most_events, first);) {
+          has_changed = true;
+          if (is_frugal_) first = steps_.back().copy;  // those before it wait for the next pass
+        }
     }
   }
 
@@ -149,62 +235,87 @@ class Shrinker {
       if (as_read.recover_within_ms != ms) return;  // the nodes have a limit of their own
       bool is_enough = true;
       for (Scenario near = candidate; is_enough && near.seed < candidate.seed + kSeeds; ++near.seed)
-        is_enough = !run(kind_, near).violated() || fails_with_all_patience(near);
+        is_enough = !fails(near) || fails_with_all_patience(near);
       if (is_enough && take_first({candidate}, 0, best_.events)) return;
     }
   }
 
-  // Takes the first of the copies that fails in the same way.
-  bool step(const Simplification& simplification, std::uint64_t most_events) {
+  // Takes the first of the copies, from the number `first` on, that fails in the same way.
+  bool step(const Simplification& simplification, std::uint64_t most_events,
+            std::size_t first = 0) {
     constexpr std::size_t kBatch = 16;  // scenarios for one worker process
     std::vector<Scenario> batch;
-    bool is_found = false;
+    std::size_t offered = 0;
+    std::optional<std::size_t> taken;
     const auto try_batch = [&] {
       const std::uint64_t least_breadth = is_costly_ ? 0 : 1;
       const std::uint64_t seeds =
           simplification.other_seeds * (has_effort() ? breadth_ : least_breadth);
-      is_found = take_first(std::exchange(batch, {}), seeds, most_events);
-      return is_found || is_over();
+      taken = take_first(batch, std::min(seeds, most_other_seeds_), most_events);
+      if (taken) steps_.push_back({&simplification, offered - batch.size() + *taken});
+      batch.clear();
+      return taken || is_over();
     };
     const Scenario from = best_.scenario;
     simplification.offer(kind_, from, [&](Scenario& candidate) {
-      batch.push_back(std::move(candidate));
+      if (offered++ >= first) batch.push_back(std::move(candidate));
       return batch.size() == kBatch && try_batch();
     });
     if (!batch.empty()) try_batch();
-    return is_found;
+    return taken.has_value();
   }
 
-  // Tries each candidate with its own seed, and then with the seeds 1 to `other_seeds`. Costly runs
-  // go seed by seed, so that consecutive runs can branch from the same prefix.
-  bool take_first(const std::vector<Scenario>& candidates, std::uint64_t other_seeds,
-                  std::uint64_t most_events) {
+  // Returns each candidate with its own seed, and then with the seeds 1 to `other_seeds`, unless
+  // that run is known to be of no use. Costly runs go seed by seed, so that consecutive runs can
+  // branch from the same prefix.
+  std::vector<Try> new_tries(const std::vector<Scenario>& candidates, std::uint64_t other_seeds,
+                             std::uint64_t most_events) const {
+    std::vector<std::uint64_t> hashes;
+    for (const Scenario& candidate : candidates)
+      hashes.push_back(hash_without_seed(kind_, candidate));
     const std::uint64_t seeds = other_seeds + 1;
-    const auto order = [&](std::size_t nth) {
-      const Scenario& candidate = candidates[is_costly_ ? nth % candidates.size() : nth / seeds];
+    std::vector<Try> tries;
+    std::set<RunKey> listed;
+    for (std::size_t nth = 0; nth < candidates.size() * seeds; ++nth) {
+      const std::size_t candidate = is_costly_ ? nth % candidates.size() : nth / seeds;
       const std::uint64_t other = is_costly_ ? nth / candidates.size() : nth % seeds;
+      const RunKey key{hashes[candidate], other == 0 ? candidates[candidate].seed : other};
+      const auto known = useless_within_.find(key);
+      if ((known == useless_within_.end() || known->second < most_events) &&
+          listed.insert(key).second)
+        tries.push_back({candidate, key});
+    }
+    return tries;
+  }
+
+  // Returns the index of the candidate that has become the best so far, if any.
+  std::optional<std::size_t> take_first(const std::vector<Scenario>& candidates,
+                                        std::uint64_t other_seeds, std::uint64_t most_events) {
+    const std::vector<Try> tries = new_tries(candidates, other_seeds, most_events);
+    const auto order = [&](std::size_t nth) {
+      const Scenario& candidate = candidates[tries[nth].candidate];
       return RunOrder{candidate,
-                      other == 0 ? candidate.seed : other,
+                      tries[nth].key.second,
                       {.checks_repeats = checks_repeats_,
                        .branch = is_costly_ ? branch_for(candidate) : std::nullopt,
                        .most_happenings = most_events,
                        .measures_cpu = budget_.is_limited()}};
     };
-    bool is_found = false;
-    run_all(kind_, candidates.size() * seeds, order, jobs_,
-            [&](std::size_t nth, RunResult& result) {
-              count(result);
-              spent_ += result.happenings + kWorkOfStart;
-              if (fails_alike(result)) {
-                Scenario candidate = order(nth).scenario;
-                candidate.seed = order(nth).seed;
-                is_found = take(std::move(candidate), result, most_events);
-              }
-              if (is_costly_ && nth + 1 >= candidates.size() && !has_effort()) return false;
-              return !is_found && !is_over() &&
-                     (breadth_ == 1 || other_seeds <= kUsualOtherSeeds || has_effort());
-            });
-    return is_found;
+    std::optional<std::size_t> taken;
+    run_all(kind_, tries.size(), order, jobs_, [&](std::size_t nth, RunResult& result) {
+      const auto& [index, key] = tries[nth];
+      count(result, nth);
+      spent_ += result.happenings + kWorkOfStart;
+      const bool is_too_long = result.happenings > most_events || result.happenings == 0;
+      useless_within_[key] = is_too_long ? most_events : UINT64_MAX;
+      if (fails_alike(result) &&
+          take(with_seed(candidates[index], key.second), result, most_events))
+        taken = index;
+      if (is_costly_ && nth + 1 >= candidates.size() && !has_effort()) return false;
+      return !taken && !is_over() &&
+             (breadth_ == 1 || other_seeds <= kUsualOtherSeeds || has_effort());
+    });
+    return taken;
   }
 
   std::optional<Branch> branch_for(const Scenario& candidate) const {
@@ -225,17 +336,38 @@ class Shrinker {
     best_.violated = *result.violated();
     best_.events = events;
     best_.digest = result.digest;
+    last_taken_ = result;
+    remember_best();
     return true;
   }
 
+  void remember_best() {
+    const RunKey key = key_of(best_.scenario);
+    useless_within_[key] = std::max<std::uint64_t>(best_.events, 1) - 1;
+    has_failed_[key] = true;
+  }
+
   bool fails_alike(const RunResult& result) const {
-    return result.violated() &&
-           is_same_failure(kind_, best_.scenario, *result.violated(), best_.violated);
+    const Violated* const violated = result.violated();
+    return violated && is_same_failure(kind_, best_.scenario, *violated, best_.violated) &&
+           (!is_brief_ || failure_place(*violated, best_.scenario) ==
+                              failure_place(best_.violated, best_.scenario));
   }
 
   bool fails_with_all_patience(Scenario scenario) {
     scenario.recover_within_ms = patience_ms_;
-    return run(kind_, scenario).has_failed();
+    return fails(scenario);
+  }
+
+  // Whether the run violates any check.
+  bool fails(const Scenario& scenario) {
+    const RunKey key = key_of(scenario);
+    if (!has_failed_.contains(key)) has_failed_[key] = run(kind_, scenario).has_failed();
+    return has_failed_[key];
+  }
+
+  RunKey key_of(const Scenario& scenario) const {
+    return {hash_without_seed(kind_, scenario), scenario.seed};
   }
 
   bool can_be_read(const Scenario& scenario) const {
@@ -256,10 +388,14 @@ class Shrinker {
     return steps;
   }
 
-  void count(const RunResult& result) {
+  // `nth`: its place among runs that were ordered together.
+  void count(const RunResult& result, std::size_t nth = 0) {
     constexpr std::uint64_t kRunsPerLine = 32;
     ++runs_;
-    budget_.add(result);
+    // The runs that other jobs make at the same time are often dropped, so one counts for all.
+    const int jobs = std::max(jobs_.count, 1);
+    if (nth % static_cast<std::size_t>(jobs) == 0) budget_.add(result, jobs);
+    has_met_hang_ = has_met_hang_ || may_have_hung(result);
     work_.add(result);
     if (options_.progress && best_.events > 0 && (is_costly_ || runs_ % kRunsPerLine == 1))
       options_.progress(reports::counted(best_.events, "event") + ", " + size_of(best_.scenario),
@@ -268,11 +404,13 @@ class Shrinker {
 
   bool passes_without_faults(Scenario scenario) {
     scenario.faults.clear();
-    if (scenario == passing_) return true;
+    const RunKey key = key_of(scenario);
+    if (has_failed_.contains(key)) return !has_failed_[key];
     const RunResult result = run(kind_, scenario);
-    if (result.violated() || (result.is_given_up() && !result.cannot_run().empty())) return false;
-    passing_ = std::move(scenario);
-    return true;
+    if (result.aborted()) return false;
+    has_failed_[key] = result.has_failed();
+    if (!result.has_failed()) useless_within_[key] = UINT64_MAX;
+    return !result.has_failed();
   }
 
   RunResult run(const NodeKind& kind, const Scenario& scenario) {
@@ -283,13 +421,20 @@ class Shrinker {
 
   const NodeKind& kind_;
   const ShrinkOptions& options_;
-  const Jobs jobs_{options_.jobs, options_.interrupted};
+  const bool is_brief_;
   const bool is_costly_ = !kind_.shares_process();
-  ProcessorBudget budget_{options_.lasts_us, options_.jobs};
+  const bool is_frugal_ = is_costly_ || is_brief_;
+  const Jobs jobs_{is_costly_ ? options_.jobs : 0, options_.interrupted};
+  ProcessorBudget budget_{options_.lasts_us, jobs_.count};
   WorkBudget work_{options_.effort, options_.costly_runs};
   bool checks_repeats_ = true;
-  std::optional<Scenario> passing_;  // the last scenario that has passed without faults
+  bool has_met_hang_ = false;
+  // For each run that was tried: the limit of events up to which it is known not to be taken.
+  std::map<RunKey, std::uint64_t> useless_within_;
+  std::map<RunKey, bool> has_failed_;
   Shrunk best_;
+  RunResult last_taken_;
+  std::vector<ShrinkStep> steps_;
   // The run passes without the mistake, and so must each candidate. Otherwise the result could show
   // a different failure, such as fewer writes than the scenario expects.
   bool is_the_mistakes_ = false;
@@ -301,6 +446,7 @@ class Shrinker {
   std::uint64_t breadth_ = 1;     // multiplies the other seeds that a step tries
   std::uint64_t spent_ = 0;       // of the effort
   std::uint64_t runs_ = 0;
+  std::uint64_t most_other_seeds_ = UINT64_MAX;
 };
 
 }  // namespace
@@ -319,6 +465,34 @@ std::optional<Shrunk> shrink(const NodeKind& kind, const Scenario& scenario, std
   Shrunk shrunk = shrinker.go();
   shrunk.scenario.about = about_found("Shrunk", kind, scenario, seed, shrunk.violated);
   return shrunk;
+}
+
+std::optional<reports::ShortStory> shrink_briefly(const NodeKind& kind, const Scenario& scenario,
+                                                  std::uint64_t seed, const RunResult& failed,
+                                                  const ShrinkOptions& options) {
+  if (!failed.has_failed()) return {};
+  const Violated& violated = *failed.violated();
+  if (is_expectation(violated.check) || violated.check == AlwaysRepeats::kAbout.name ||
+      !violated.also.empty() || may_have_hung(failed))
+    return {};
+  Scenario bare = pinned(kind, scenario, seed);
+  drop_expectations(bare);
+  const ShrinkOptions how{
+      .interrupted = options.interrupted, .progress = options.progress, .jobs = options.jobs};
+  Shrinker shrinker(kind, how, /*is_brief=*/true);
+  shrinker.begin(bare, failed);
+  Scenario shrunk = shrinker.go().scenario;
+  if (shrinker.steps().empty() || (how.interrupted != nullptr && *how.interrupted)) return {};
+  const auto checksum = static_cast<std::uint8_t>(hash_without_seed(kind, shrunk));
+  shrunk.file = ShrunkName{scenario.file, seed, shrinker.steps(), checksum}.text();
+  const std::optional<reports::ReplayResult> told =
+      retell(kind, shrunk, shrunk.seed, shrinker.last_taken());
+  if (!told || !told->short_story) return {};
+  reports::ShortStory story = *told->short_story;
+  story.shrunk_to = load_and_faults(shrunk);
+  story.scenario = shrunk.file;
+  story.seed = shrunk.seed;
+  return story;
 }
 
 }  // namespace quorate::sim

@@ -16,6 +16,7 @@
 
 #include "sim/harness/check/verdict.h"
 #include "sim/harness/run/node_kind.h"
+#include "sim/harness/run/run_result.h"
 
 namespace quorate::sim {
 
@@ -30,6 +31,7 @@ struct Shrunk {
   std::uint64_t events_before = 0;  // as a report counts them
   std::uint64_t events = 0;
   std::uint64_t digest = 0;
+  bool is_out_of_time = false;  // ShrinkOptions::lasts_us has ended the search
 };
 
 struct ShrinkOptions {
@@ -44,7 +46,7 @@ struct ShrinkOptions {
   // Whether recover_within_ms may be lowered, to cut the end of a run that makes no progress. A
   // test that is kept should not have that: correct code may need the time.
   bool may_lower_patience = false;
-  int jobs = 0;  // as in Jobs
+  int jobs = 0;  // as in Jobs; only costly runs are worth more than one
   // With warm workers, the whole search has a budget (work_budget.h) of the effort and these runs.
   // The holds of threads get as many runs again.
   std::uint64_t costly_runs = 200;
@@ -56,5 +58,12 @@ struct ShrinkOptions {
 // same arguments give the same result with any number of jobs.
 std::optional<Shrunk> shrink(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ShrinkOptions& options = {});
+
+// Shrinks a run that has `failed` within a small, fixed amount of work, and returns the story of
+// the result, which is in the same group of failures. Returns nothing if the run has not become
+// smaller, or after an interrupt. Only `interrupted`, `progress` and `jobs` of the options count.
+std::optional<reports::ShortStory> shrink_briefly(const NodeKind& kind, const Scenario& scenario,
+                                                  std::uint64_t seed, const RunResult& failed,
+                                                  const ShrinkOptions& options = {});
 
 }  // namespace quorate::sim

@@ -121,9 +121,7 @@ void fewer_requests(const NodeKind&, const Scenario& from, const Attempt& attemp
         requests, requests / 2, [](Scenario & copy) -> auto& { return copy.workload.operations; });
 }
 
-void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
-  Changed changed(from, attempt);
-  const WorkloadSpec& work = from.workload;
+void offer_less_load(const WorkloadSpec& work, Changed& changed) {
   const auto fewer = [&](Range WorkloadSpec::*member) {
     std::vector<std::int64_t> counts = lower((work.*member).max, 1);
     if ((work.*member).max > 1) counts.push_back((work.*member).max - 1);
@@ -135,6 +133,18 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   fewer(&WorkloadSpec::writes);
   fewer(&WorkloadSpec::clients);
   fewer(&WorkloadSpec::keys);
+}
+
+void less_load(const NodeKind&, const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
+  offer_less_load(from.workload, changed);
+}
+
+void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
+  Changed changed(from, attempt);
+  const WorkloadSpec& work = from.workload;
+  offer_less_load(work, changed);
+  if (!work.operations.empty()) return;
   changed.with([](Scenario& copy) { copy.workload.first_key = {0, 0}; });
   for (const std::int64_t us : lower(work.think_us.max, 0))
     changed.with([us](Scenario& copy) { copy.workload.think_us = {us, us}; });
@@ -324,6 +334,11 @@ void plainer_faults(const NodeKind&, const Scenario& from, const Attempt& attemp
 }
 
 }  // namespace
+
+const std::vector<Simplification> kReductions{{fewer_faults, kUsualOtherSeeds},
+                                              {fewer_nodes, kUsualOtherSeeds},
+                                              {fewer_requests, kUsualOtherSeeds},
+                                              {less_load, kUsualOtherSeeds}};
 
 const std::vector<Simplification> kSimplifications{
     {fewer_faults, kUsualOtherSeeds},

@@ -26,7 +26,9 @@ struct Simplification {
   std::uint64_t other_seeds = 0;
 };
 
-// The most telling first.
+// Those that make a story shorter: fewer faults, nodes, requests and clients.
+extern const std::vector<Simplification> kReductions;
+// All of them, the most telling first.
 extern const std::vector<Simplification> kSimplifications;
 
 }  // namespace quorate::sim

@@ -5,8 +5,10 @@
 
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/run/cannot_run.h"
+#include "sim/harness/run/warm_workers.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/pace.h"
+#include "sim/harness/search/shrink.h"
 #include "sim/support/workers/supervisor.h"
 
 namespace quorate::sim {
@@ -105,6 +107,24 @@ bool Sweeper::fails(const RunResult& run) {
   return sum.violations > known_runs(sum);
 }
 
+// A failure that ends the sweep gets a story, whose run finds the cause of a loss as well.
+RunOrder Sweeper::order_for(const PlannedRun& run) const {
+  return {scenarios_[run.scenario], run.seed, {.finds_cause_of_loss = options_.keep_going}};
+}
+
+// Keeps warm workers busy during second runs and stories, and behind the round's slowest run. A
+// long round loses little to these.
+void Sweeper::expect(const std::vector<PlannedRun>& round) const {
+  constexpr std::size_t kLongRound = 2048, kGuessesPerJob = 8;
+  const auto jobs = static_cast<std::size_t>(options_.jobs.count);
+  if (!plan_.has_costly_runs || jobs < 2 || round.size() > kLongRound) return;
+  std::vector<RunOrder> orders;
+  for (const PlannedRun& run : round) orders.push_back(order_for(run));
+  for (const PlannedRun& run : schedule_.likely_after(round, kGuessesPerJob * jobs))
+    orders.push_back(order_for(run));
+  kind_.warm_workers().expect(orders, options_.jobs);
+}
+
 reports::SweepResult Sweeper::run() {
   constexpr double kLongestSeconds = 1e12;  // a damaged file may say more
   const auto earlier_us =
@@ -119,9 +139,7 @@ reports::SweepResult Sweeper::run() {
   std::uint64_t total = 0;
 
   std::vector<PlannedRun> round;
-  const auto order = [&](std::size_t nth) {
-    return RunOrder{scenarios_[round[nth].scenario], round[nth].seed};
-  };
+  const auto order = [&](std::size_t nth) { return order_for(round[nth]); };
   const auto take = [&](std::size_t nth, const RunResult& outcome) {
     const PlannedRun& planned = round[nth];
     const bool is_costly = plan_.has_costly_runs;
@@ -131,7 +149,10 @@ reports::SweepResult Sweeper::run() {
     // A run that meets a limit takes long, and leaves the sweep undecided anyway. So the time is
     // then up even for scenarios that have had no run yet.
     if (is_costly && outcome.is_given_up() && !kind_.traits().most_undecided_runs && elapsed_us() >= plan_.lasts_us.value_or(INT64_MAX)) stops = true;
-    if (stops) schedule_.wind_down(planned.scenario);
+    if (stops) {
+      kind_.warm_workers().forget_expected();
+      schedule_.wind_down(planned.scenario);
+    }
     schedule_.played(planned, outcome.took_us, outcome.happenings + outcome.coverage.work);
     const bool is_over = schedule_.is_out_of_time(elapsed_us());
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
@@ -152,6 +173,7 @@ reports::SweepResult Sweeper::run() {
     round = schedule_.next_round(elapsed_us());
     if (round.empty()) break;
     total = schedule_.runs_left() == 0 ? 0 : tally_.runs() + schedule_.runs_left();
+    expect(round);
     const std::uint64_t runs_before = tally_.runs();
     try {
       jobs_ = std::max(jobs_, run_all(kind_, round.size(), order, options_.jobs, take));
@@ -163,8 +185,32 @@ reports::SweepResult Sweeper::run() {
       break;
     }
   }
+  kind_.warm_workers().forget_expected();
   elapsed_us();
   return result(options_.jobs.is_interrupted());
+}
+
+void Sweeper::shorten_stories(reports::SweepResult& sum,
+                              const std::function<void(const std::string&)>& doing) const try {
+  constexpr int kMostShrunk = 3;  // so that a sweep with many failures still ends soon
+  int shrunk = 0;
+  for (reports::Failure& failure : sum.failures) {
+    if (!failure.first || !failure.first->short_story || is_known(failure, sum)) continue;
+    if (is_spoiled_ || options_.jobs.is_interrupted() || ++shrunk > kMostShrunk) return;
+    const PlannedRun run{failure.broken.front().scenario, failure.first->seed};
+    const Scenario& scenario = scenarios_[run.scenario];
+    const RunResult* const told = tally_.told_run(run);
+    const RunResult failed = told != nullptr ? *told : run_one(kind_, scenario, run.seed);
+    const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
+      doing("shrinking a failure of " + failure.check + ": " + is + " left");
+    };
+    if (auto story = shrink_briefly(kind_, scenario, run.seed, failed,
+                                    {.interrupted = options_.jobs.interrupted,
+                                     .progress = tell,
+                                     .jobs = options_.jobs.count}))
+      failure.first->short_story = std::move(story);
+  }
+} catch (const CannotRun&) {  // the stories of the original runs still hold
 }
 
 reports::SweepResult Sweeper::result(bool is_interrupted) {

@@ -57,7 +57,13 @@ class Sweeper {
   // Whether run() has ended because no further run can be made. Its result has the reason.
   bool is_spoiled() const { return is_spoiled_; }
 
+  // Gives the first new failures in the result of run() the short stories of shrunk runs.
+  void shorten_stories(reports::SweepResult& sum,
+                       const std::function<void(const std::string&)>& doing) const;
+
  private:
+  RunOrder order_for(const PlannedRun& run) const;
+  void expect(const std::vector<PlannedRun>& round) const;
   bool repeats(reports::SweepResult& earlier) const;
   void take_first_runs();
   bool fails(const RunResult& run);

@@ -47,8 +47,11 @@ void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& t
   const std::int64_t began_us = options.wall_us();
   std::uint64_t violations = 0;
   const auto order = [&](std::size_t nth) {
-    return nth < early.size() ? RunOrder{start.scenarios[early[nth].scenario], early[nth].seed}
-                              : tours.order(nth - early.size(), counts_tours);
+    RunOrder next = nth < early.size()
+                        ? RunOrder{start.scenarios[early[nth].scenario], early[nth].seed}
+                        : tours.order(nth - early.size(), counts_tours);
+    if (!options.keep_going) next.options.finds_cause_of_loss = false;  // its story will
+    return next;
   };
   const auto take = [&](std::size_t nth, const RunResult& run) {
     const bool is_tour = nth >= early.size();

@@ -92,7 +92,14 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   return result.violated() && add_broken(run, result);
 }
 
-bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
+const RunResult* Tally::told_run(const PlannedRun& run) const {
+  const auto found = firsts_.find({run.scenario, run.seed});
+  return found == firsts_.end() ? nullptr : &found->second.result;
+}
+
+bool Tally::add_broken(const PlannedRun& run, RunResult result) {
+  const std::optional<reports::ReplayResult> told =
+      story_with_cause(kind_, scenarios_[run.scenario], run.seed, result, history_);
   ++result_.violations;
   const bool is_first_of_scenario = ++result_.scenarios[run.scenario].violations == 1;
   std::set<std::string> places;
@@ -113,7 +120,7 @@ bool Tally::add_broken(const PlannedRun& run, const RunResult& result) {
     for (const reports::BrokenSeeds& broken : failure.broken)
       if (broken.scenario == run.scenario &&
           (broken.seeds.front() == run.seed || broken.told_seed() == run.seed))
-        firsts_.try_emplace({run.scenario, run.seed}, First{result});
+        firsts_.try_emplace({run.scenario, run.seed}, First{result, told});
     const auto index = static_cast<std::size_t>(&failure - result_.failures.data());
     const bool is_first = runs_of(failure) == 1 && gets_story(result_.failures, index);
     is_news = is_news || ((is_first_of_scenario || is_first) && !known_.has(one.check, part.place));

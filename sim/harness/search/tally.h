@@ -32,6 +32,9 @@ class Tally {
 
   const reports::SweptScenario& swept(std::size_t nth) const { return result_.scenarios[nth]; }
 
+  // Returns the result of a run that has a story. Null if an earlier process has made the run.
+  const RunResult* told_run(const PlannedRun& run) const;
+
   // The first run of each scenario.
   const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
 
@@ -66,7 +69,7 @@ class Tally {
   void add_faults(const PlannedRun& run, const RunResult& result);
   void add_effects(const PlannedRun& run, const RunResult& result);
   void add_coverage(const Coverage& coverage);
-  bool add_broken(const PlannedRun& run, const RunResult& result);
+  bool add_broken(const PlannedRun& run, RunResult result);
   void count_fault_pairs(reports::SweepResult& sum) const;
   std::vector<std::string> idle_faults(std::size_t index) const;
   const reports::ReplayResult& story(const RunId& run, const std::string& place);

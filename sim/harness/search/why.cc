@@ -89,6 +89,11 @@ class WhySearch {
 
   reports::Why search() {
     judge_faults();
+    find_groups();
+    compare_rates(/*decisive=*/true, turns().front());
+    find_groups();
+    if (options_.only_faults) return result();
+    if (options_.on_faults && !is_cut_short_) options_.on_faults(result());
     for (const std::uint64_t runs : turns()) {
       find_groups();  // after each turn, as a fault that it has cleared may belong to a group
       compare_rates(/*decisive=*/true, runs);

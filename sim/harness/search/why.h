@@ -22,6 +22,9 @@ struct WhyOptions {
   // Processor time for each job. Then the search ends with the results so far.
   std::optional<std::int64_t> lasts_us = {};
   std::function<void(std::uint64_t runs)> progress = {};
+  // Gets a first estimate of the needed faults, from a few runs, before the rest of the search.
+  std::function<void(const reports::Why&)> on_faults = {};
+  bool only_faults = false;  // that estimate is the result
 };
 
 // Nothing, if that run does not fail by itself. Unless it is cut short, the result depends only on

@@ -1,0 +1,20 @@
+// An event as a row of a short story, in few enough words for one line.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "reports/model/short_story.h"
+#include "sim/harness/run/run_event.h"
+#include "sim/harness/spec/scenario.h"
+
+namespace quorate::sim {
+
+// `words` describe the event, and may begin with the name of its node.
+reports::ShortStory::Row story_row(const RunEvent& event, std::string_view words,
+                                   const Scenario& scenario);
+
+// Returns the text with the padding of values, long paths and long numbers abbreviated.
+std::string with_short_words(std::string_view text);
+
+}  // namespace quorate::sim

@@ -1,0 +1,41 @@
+// The name of a briefly shrunk scenario, from which a command can rebuild it without a file or a
+// run.
+//
+// "general_swarm@3:a2ad1-3f" begins with the original scenario and seed. Each letter is one of
+// kReductions or kShortenings, and a number after it says which of its copies was taken, if not
+// the first. The name ends with a checksum of the result.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <optional>
+#include "sim/harness/search/simpler.h"
+
+namespace quorate::sim {
+
+struct ShrinkStep {
+  const Simplification* simplification = nullptr;
+  std::size_t copy = 0;
+};
+
+struct ShrunkName {
+  // Returns nothing if the text does not have this form.
+  static std::optional<ShrunkName> parse(std::string_view text);
+  std::string text() const;
+
+  std::string original;
+  std::uint64_t seed = 0;
+  std::vector<ShrinkStep> steps = {};
+  std::uint8_t checksum = 0;  // the low byte of hash_without_seed()
+};
+
+// Returns the scenario of that name. Throws ScenarioError if the steps do not lead to it.
+Scenario retrace(const NodeKind& kind, const Scenario& original, const ShrunkName& name);
+
+// Returns a hash of all of the scenario that affects a run, except its seed.
+std::uint64_t hash_without_seed(const NodeKind& kind, Scenario scenario);
+
+}  // namespace quorate::sim
