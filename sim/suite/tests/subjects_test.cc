@@ -39,7 +39,7 @@ class Subjects : public Programs {
           serve();
         })");
     write("system.json", R"({"nodes": 1, "run": "./node", "client": "resp://{address}:6379"})");
-    write_scenario(R"({"fault": "crash", "node": "node-1", "at_ms": 5, "for_ms": 5})");
+    write_scenario(R"({"fault": "crash", "node": "node-1", "at_ms": 5, "restart_after_ms": 5})");
     // The program has the name of its test, and a key of kept failures among its bytes.
     write("src/unit.c", R"(#include <assert.h>
         const char* key = "\"check\"";
