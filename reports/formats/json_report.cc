@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "reports/formats/json_parts.h"
-#include "reports/model/new_symptoms.h"
+#include "reports/model/match.h"
 #include "reports/model/summary.h"
 #include "reports/model/test_outcome.h"
 #include "reports/text/violation_text.h"
@@ -40,10 +40,32 @@ void map_needed_hold(const JsonMapping& json, NeededHold& hold) {
   json["meanwhile"].texts(hold.meanwhile);
 }
 
+void map_source_line(const JsonMapping& parent, std::optional<SourceLine>& source) {
+  if (!parent.has("source", source.has_value())) return;
+  if (parent.reads()) source.emplace();
+  const JsonMapping json = parent["source"];
+  json["file"].text(source->file);
+  json["line"].count(source->line);
+}
+
+void map_frame(const JsonMapping& json, sim::endings::Frame& frame) {
+  json["function"].text(frame.function);
+  map_source_line(json, frame.source);
+}
+
+void map_finding(const JsonMapping& json, sim::endings::Finding& finding) {
+  if (json.has("role", !finding.role.empty())) json["role"].text(finding.role);
+  if (json.has("message", !finding.message.empty())) json["message"].text(finding.message);
+  map_source_line(json, finding.source);
+  if (json.has("frames", !finding.frames.empty())) json["frames"].list(finding.frames, map_frame);
+  if (json.has("functions", !finding.functions.empty())) json["functions"].texts(finding.functions);
+}
+
 void map_violation(const JsonMapping& json, Violation& violation) {
   json["check"].text(violation.check);
   json["clause"].text(violation.clause);
   json["sentence"].text(violation.sentence);
+  map_finding(json, violation.finding);
   json["at_us"].integer(violation.at_us);
   json["last_lines"].texts(violation.last_lines);
   if (json.has("tier")) json["tier"].text_or_null(violation.tier);
@@ -311,10 +333,10 @@ void map_broken(const JsonMapping& json, BrokenSeeds& broken, const Failure& fai
     broken.usual_seed = broken.seeds.front();
 }
 
-void map_symptom(const JsonMapping& json, Symptom& symptom, const SweepResult& sweep) {
-  json["text"].text(symptom.text);
-  json["scenario"].count(symptom.scenario, 0, sweep.scenarios.size() - 1);
-  json["seed"].count(symptom.seed);
+void map_message(const JsonMapping& json, SeenMessage& message, const SweepResult& sweep) {
+  json["text"].text(message.text);
+  json["scenario"].count(message.scenario, 0, sweep.scenarios.size() - 1);
+  json["seed"].count(message.seed);
 }
 
 void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& sweep) {
@@ -331,6 +353,12 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   broken.list(failure.broken, map_broken, failure, sweep);
   broken.require(!failure.broken.empty(), "the list is empty");
   map_story(json, "first", failure.first);
+  // Before grouping 4, results had the source only as a part of these texts.
+  if (json.reads() && sweep.grouping < 4 && first_violation(failure.first) != nullptr) {
+    Violation& first = failure.first->violations.front();
+    if (!first.finding.source) first.finding.source =
+        source_line_in(failure.check == kAssertionCheck ? first.sentence : failure.place);
+  }
   const JsonMapping quickest = json["quickest"];
   quickest["scenario"].count(failure.quickest.scenario, 0, sweep.scenarios.size() - 1);
   quickest["seed"].count(failure.quickest.seed);
@@ -339,8 +367,10 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   if (json.has("shrunk_digest", !failure.shrunk.empty()))
     json["shrunk_digest"].digest(failure.shrunk_digest);
   if (json.has("rare")) json["rare"].flag(failure.is_rare);
-  if (json.has("symptoms", !failure.symptoms.empty()))
-    json["symptoms"].list(failure.symptoms, map_symptom, sweep);
+  if (json.has("symptoms", !failure.messages.empty()))
+    json["symptoms"].list(failure.messages, map_message, sweep);
+  if (const auto proposal = json.reads() ? std::nullopt : proposed_match(failure, sweep))
+    json.derived("proposed_match", JsonObject{{"file", proposal->file}, {"match", proposal->match}});
 }
 
 void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& sweep) {
@@ -368,13 +398,17 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("cut_short", kept.is_cut_short)) json["cut_short"].flag(kept.is_cut_short);
   map_rates(json, kept.rates);
   if (kept.is_known && jump_of(kept, sweep)) json.derived("jumped", true);
-  if (json.has("symptoms", !kept.symptoms.empty())) json["symptoms"].texts(kept.symptoms);
-  if (auto& known = kept.known_symptoms; json.has("known_symptoms", known.has_value()))
-    json["known_symptoms"].texts(known ? *known : known.emplace());
-  std::vector<std::string> news;
-  if (!json.reads())
-    for (const NewSymptom& one : new_symptoms(kept, sweep)) news.push_back(one.text);
-  if (!news.empty()) json["new_symptoms"].texts(news);
+  if (json.has("match", !kept.match.empty())) json["match"].text(kept.match);
+  if (json.has("role", !kept.role.empty())) json["role"].text(kept.role);
+  if (json.has("functions", !kept.functions.empty())) json["functions"].texts(kept.functions);
+  if (json.has("former_place", !kept.former_place.empty())) json["former_place"].text(kept.former_place);
+  if (json.has("covered_by", !kept.covered_by.empty())) json["covered_by"].text(kept.covered_by);
+  if (json.has("known_symptoms", !kept.listed_messages.empty())) json["known_symptoms"].texts(kept.listed_messages);
+  if (json.reads()) return;
+  if (const Violation* own = first_violation(kept.story); own != nullptr && !own->finding.message.empty())
+    json.derived("symptoms", sim::reading::JsonList{own->finding.message});
+  if (std::vector<std::string> others = other_messages(kept, sweep); !others.empty())
+    json["new_symptoms"].texts(others);
 }
 
 void map_joint(const JsonMapping& json, JointFailures& joint, const SweepResult& sweep) {

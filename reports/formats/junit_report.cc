@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "reports/formats/xml.h"
-#include "reports/model/new_symptoms.h"
 #include "reports/model/summary.h"
 #include "reports/text/failure_text.h"
 #include "reports/text/tests_text.h"
@@ -176,13 +175,9 @@ TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
   test.output = words_for(state_of(kept, sweep));
   const std::string nearby = nearby_text(kept, sweep);
   if (!nearby.empty()) test.output += ": " + nearby;
-  if (kept.is_known && !kept.shows_another) {
+  if (kept.is_accepted()) {
     test.outcome = "skipped";
     test.message = kept.place + ": " + known_text(kept, sweep);
-    if (const std::string news = new_symptoms_text(kept, sweep); !news.empty()) {
-      test.message += "; it may hide another failure";
-      test.output += '\n' + news;
-    }
   } else if (kept.story) {
     test.fail_with(*kept.story);
   } else if (const Failure* failure = failure_of(kept, sweep)) {

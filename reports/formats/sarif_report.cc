@@ -89,17 +89,14 @@ class SarifRun {
             {"defaultConfiguration", Json{{"level", "error"}}}};
   }
 
-  SourceLine locate(const std::string& check, const std::string& place, const Violation* violation,
+  SourceLine locate(const std::string& check, const Violation* violation,
                     const std::string& scenario) const {
     std::vector<SourceLine> candidates;
-    const bool is_assertion = check == kAssertionCheck && violation != nullptr;
-    if (const auto named = source_line_in(is_assertion ? violation->sentence : place))
-      candidates.push_back(*named);
-    if (violation != nullptr)
-      for (const std::string& frame : violation->stack)
-        if (const auto named = source_line_in(frame.substr(frame.rfind(' ') + 1));
-            named && find_ && find_(named->file))
-          candidates.push_back(*named);
+    if (violation != nullptr) {
+      if (violation->finding.source) candidates.push_back(*violation->finding.source);
+      for (const sim::endings::Frame& frame : violation->finding.frames)
+        if (frame.source) candidates.push_back(*frame.source);
+    }
     if (sweep_.source && !is_expectation(check)) candidates.push_back(*sweep_.source);
     candidates.push_back({scenario, 1});
     for (const SourceLine& candidate : candidates)
@@ -111,8 +108,7 @@ class SarifRun {
   void add(const std::string& check, const std::string& place,
            const std::optional<ReplayResult>& story, const std::string& file,
            const std::string& runs, bool is_known) {
-    const Violation* violation =
-        story && !story->violations.empty() ? &story->violations.front() : nullptr;
+    const Violation* violation = first_violation(story);
     const bool has_clause = violation != nullptr && !violation->clause_says.empty();
     rules_.emplace(check, has_clause ? violation->clause + ": " + violation->clause_says : check);
     std::string text =
@@ -124,7 +120,7 @@ class SarifRun {
     if (story && story->real) text += '\n' + headline_of(*story->real);
     if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
 
-    const SourceLine source = locate(check, place, violation, file);
+    const SourceLine source = locate(check, violation, file);
     const Json region{
         {"startLine", source.line}, {"startColumn", 1}, {"endLine", source.line}, {"endColumn", 1}};
     const Json location{{"artifactLocation", Json{{"uri", uri_of(source.file)}}},

@@ -1,6 +1,6 @@
 # reports/model: the results of commands, as plain data.
 reports_model_sources = files(
-  'confirmation.cc', 'cycle.cc', 'drill.cc', 'failure_rate.cc', 'new_symptoms.cc', 'objections.cc',
+  'confirmation.cc', 'cycle.cc', 'drill.cc', 'failure_rate.cc', 'match.cc', 'objections.cc',
   'observation.cc', 'other_run.cc', 'summary.cc', 'sweep_result.cc', 'sweep_warnings.cc',
   'test_outcome.cc')
 

@@ -22,6 +22,7 @@
 #include "reports/model/promise_evidence.h"
 #include "reports/model/why_result.h"
 #include "reports/model/short_story.h"
+#include "sim/support/endings/finding.h"
 
 namespace quorate::reports {
 
@@ -50,6 +51,7 @@ struct Violation {
   bool is_tolerated = false;      // such a failure does not fail this sweep
   std::vector<NeededHold> needed_holds = {};  // of a test: `holds`, in the terms of its author
   std::int64_t margin_us = 0;  // the least length of a long hold that causes it; 0: it needs none
+  sim::endings::Finding finding = {};  // its frames are only the user's
 };
 
 // The check of `quorate test`. Such a failure belongs to one scenario, which is its test.

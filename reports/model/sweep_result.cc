@@ -14,6 +14,17 @@ namespace quorate::reports {
 
 namespace {
 
+// A hidden_place() ends with these words and the digits of its id.
+constexpr std::string_view kBeforeId = "; id ";
+constexpr std::size_t kDigitsOfId = 8;
+
+std::string id_of_place(const std::string& place) {
+  const std::size_t at = place.find_last_not_of("0123456789abcdef") + 1;
+  if (place.size() - at == kDigitsOfId && place.substr(0, at).ends_with(kBeforeId))
+    return place.substr(at);
+  return hex16(fingerprint_of(place)).substr(kDigitsOfId);
+}
+
 std::uint64_t runs_in(const Failure& failure, std::optional<std::size_t> scenario) {
   std::uint64_t runs = 0;
   for (const BrokenSeeds& broken : failure.broken)
@@ -139,6 +150,15 @@ const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep) {
 
 std::uint64_t runs_of(const Failure& failure) { return runs_in(failure, {}); }
 
+const Violation* first_violation(const std::optional<ReplayResult>& story) {
+  return story && !story->violations.empty() ? &story->violations.front() : nullptr;
+}
+
+std::string shape_of_message(std::string text) {
+  std::erase_if(text, [](unsigned char c) { return std::isdigit(c) != 0; });
+  return text;
+}
+
 // The path of a scenario that has a name is that of a file of quorate, or of the program.
 const std::string& rate_name(const SweptScenario& scenario) {
   const std::size_t slash = scenario.file.rfind('/');
@@ -189,7 +209,9 @@ bool is_known(const Failure& failure, const SweepResult& sweep) {
 }
 
 bool is_passed_over(const Failure& failure, const SweepResult& sweep) {
-  return failure.check == kAssertionCheck && is_known(failure, sweep);
+  const KeptFailure* const kept =
+      failure.check == kAssertionCheck ? kept_of(failure, sweep) : nullptr;
+  return kept != nullptr && kept->match.empty() && is_known(failure, sweep);
 }
 
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario) {
@@ -230,7 +252,11 @@ std::string failure_id(const std::string& check, const std::string& place) {
   std::string name = check.substr(0, 100);
   std::replace_if(
       name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
-  return name + '-' + hex16(fingerprint_of(place)).substr(8);
+  return name + '-' + id_of_place(place);
+}
+
+std::string hidden_place(const std::string& secret, const std::string& shown) {
+  return secret == shown ? shown : shown + std::string(kBeforeId) + id_of_place(printable(secret));
 }
 
 std::vector<std::string> missed_probes(const SweepResult& sweep) {

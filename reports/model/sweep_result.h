@@ -16,7 +16,6 @@
 #include "reports/model/result.h"
 #include "reports/model/system_id.h"
 #include "sim/support/endings/source_line.h"
-#include "sim/support/endings/symptom.h"
 
 namespace quorate::reports {
 
@@ -89,6 +88,19 @@ struct QuickestRun {
   friend auto operator<=>(const QuickestRun&, const QuickestRun&) = default;
 };
 
+// A message of a failure, and the first run that had it.
+struct SeenMessage {
+  static constexpr std::size_t kMostKept = 50;
+
+  std::size_t scenario = 0;  // an index into SweepResult::scenarios
+  std::uint64_t seed = 0;
+  std::string text = {};
+  friend auto operator<=>(const SeenMessage&, const SeenMessage&) = default;
+};
+
+// Returns the text without its digits. Messages of one shape count as the same.
+std::string shape_of_message(std::string text);
+
 // All runs that broke the same check at the same place. A run may belong to several of these.
 struct Failure {
   std::string check;
@@ -104,7 +116,7 @@ struct Failure {
   std::string message = {};        // its sentence in the shrunk run, or else in the quickest
   std::uint64_t shrunk_digest = 0;
   std::string test = {};  // of `quorate test`, which may have run among others; none up to 0.4.0
-  std::vector<Symptom> symptoms = {};  // only of the processes of a system; none up to 0.4.0
+  std::vector<SeenMessage> messages = {};  // sorted, and each of another shape
 };
 
 // The runs of one scenario that had just these failures, two or more.
@@ -143,11 +155,14 @@ struct KeptFailure {
   Rates rates = {};               // of earlier sweeps
   bool is_cut_short = false;      // the time was up before the runs near it could show a fix
   std::string message = {};       // of its failure, if a run has shown that at its place
-  std::vector<std::string> symptoms = {};  // of that run
-  // Those that its file lists. Nothing: it has no such list.
-  std::optional<std::vector<std::string>> known_symptoms = {};
+  // These have the same meaning as in the file. Only a known one has a `match`, which is then
+  // named by `place`.
+  std::string match = {}, role = {}, former_place = {};
+  std::vector<std::string> functions = {}, listed_messages = {};
+  std::string covered_by = {};  // a known file that covers the failure of this one
 
-  bool fails_sweep() const { return story && (!is_known || shows_another); }
+  bool is_accepted() const { return (is_known || !covered_by.empty()) && !shows_another; }
+  bool fails_sweep() const { return story && !is_accepted(); }
 };
 
 // In how many runs two kinds of fault both struck while clients were at work.
@@ -265,6 +280,9 @@ const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
 
 std::uint64_t runs_of(const Failure& failure);
 
+// Returns the violation that a story is about, or null.
+const Violation* first_violation(const std::optional<ReplayResult>& story);
+
 // The key of a scenario's rate, which does not depend on how its path was typed.
 const std::string& rate_name(const SweptScenario& scenario);
 // In each scenario that has runs, or in those that run its test. `failure` may be null.
@@ -293,6 +311,8 @@ inline bool is_expectation(const std::string& check) { return check.starts_with(
 std::uint64_t fingerprint_of(std::string_view text);
 // "always_logs_match-5f3a09c1": names a failure from one sweep to the next. Safe as a file name.
 std::string failure_id(const std::string& check, const std::string& place);
+// Returns a place that reads as `shown`, in which values are hidden, but has the id of `secret`.
+std::string hidden_place(const std::string& secret, const std::string& shown);
 
 // The needed probes that no run reached.
 std::vector<std::string> missed_probes(const SweepResult& sweep);

@@ -55,6 +55,8 @@ std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
 }
 
 std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
+  if (!kept.covered_by.empty())
+    return "covered by " + printable(kept.covered_by) + ", so you can delete this file";
   if (!kept.is_known) return {};
   const std::string known =
       kept.known_reason.empty() ? "known" : "known (" + printable(kept.known_reason) + ')';

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "reports/model/new_symptoms.h"
+#include "reports/model/match.h"
 #include "reports/model/test_outcome.h"
 #include "reports/text/cost_text.h"
 #include "reports/text/failure_text.h"
@@ -272,7 +272,9 @@ class SweepText {
       const std::string known = known_text(one, sweep_);
       table.note(
           wrapped(known.empty() ? "" : printable(one.place) + ": " + known, 4, options_.columns) +
-          wrapped(nearby_text(one, sweep_), 4, options_.columns) + new_symptoms_text(one, sweep_));
+          wrapped(nearby_text(one, sweep_), 4, options_.columns));
+      if (const Failure* const failure = failure_of(one, sweep_))
+        table.note(match_advice(*failure, sweep_));
     }
     if (still_mended > 0)
       table.row({{"still fixed", Paint::good}, {counted(still_mended, "file")}});

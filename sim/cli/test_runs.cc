@@ -138,7 +138,7 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
   if (run.violated())
     for (const sim::FurtherFailure& also : run.violated()->also)
       complain(reports::printable("it also fails: " + also.sentence));
-  std::cerr << reports::listed("The stack", sim::stack_lines(run.failure_details.crash_stack))
+  std::cerr << reports::listed("The stack", sim::stack_lines(run.violated()->finding.frames))
             << reports::waits_text(sim::clues_of(run.failure_details.waits));
   return run.violated() ? kViolated : kUndecided;
 }

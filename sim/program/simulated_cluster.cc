@@ -192,7 +192,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
 }
 
 FailureDetails SimulatedCluster::failure_details() const {
-  FailureDetails found = ProgramCluster::failure_details();
+  FailureDetails found;
   if (hooks_->trail()) found.trail = hooks_->trail()->clues();
   found.holds = hooks_->kernel().named_holds;
   if (has_hung()) add_waits(*hooks_, output(), found);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/model/sweep_result.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -77,8 +78,10 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
   const std::vector<std::string> passed = names_in(results, TestResult::State::passed),
                                  failed = names_in(results, TestResult::State::failed);
   std::vector<FurtherFailure> failures;
-  const auto add = [&failures](FurtherFailure one) {
-    one.anomaly.insert(0, one.test + ": ");
+  const auto add = [&failures](FurtherFailure one, const std::string& secret_anomaly) {
+    one.anomaly =
+        reports::hidden_place(one.test + ": " + secret_anomaly, one.test + ": " + one.anomaly);
+    one.finding.role = one.test;
     if (std::ranges::count(failures, one.anomaly, &FurtherFailure::anomaly) == 0)
       failures.push_back(std::move(one));
   };
@@ -96,15 +99,18 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
                          : one.test.starts_with(culprit + '/') && !name.ends_with(one.test));
     const bool is_beside_test =
         test.is_listed() && std::ranges::count(passed, test.listed.name) > 0;
-    add({(names_part ? one.test + ": " : "") + one.anomaly,
+    const std::string part = program.invocation().without_values(one.test);
+    add({(names_part ? part + ": " : "") + one.anomaly,
          (is_beside_test ? "the test passes, but its program fails: " : "") + one.sentence +
-             (names_part ? " (in " + reading::shown(one.test, kLongestPartName) + ')' : ""),
-         name});
+             (names_part ? " (in " + reading::shown(part, kLongestPartName) + ')' : ""),
+         name, one.finding},
+        (names_part ? one.test + ": " : "") +
+            (one.secret_anomaly.empty() ? one.anomaly : one.secret_anomaly));
   }
   if (is_of_several && std::ranges::count(culprits, "") == 0)
     for (const std::string& name : failed)
       if (std::ranges::count(culprits, name) == 0)
-        add({"no message", "it fails without a message", program.name_of(name)});
+        add({"no message", "it fails without a message", program.name_of(name)}, "no message");
   return failures;
 }
 

@@ -102,14 +102,19 @@ std::string Invocation::fingerprint() const {
 
 std::string Invocation::without_values(std::string text) const {
   constexpr std::size_t kShortest = 8;
-  std::multimap<std::size_t, std::string, std::greater<>> longest_first;
+  // Each line of a value counts by itself, as a message may have only one of them.
+  std::multimap<std::size_t, std::pair<std::string, std::string>, std::greater<>> longest_first;
   for (const auto& [name, value] : variables)
-    if (value.size() >= kShortest && !starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"}))
-      longest_first.emplace(value.size(), name);
-  for (const auto& [size, name] : longest_first)
-    for (std::size_t at = 0; (at = text.find(variables.at(name), at)) != text.npos;
-         at += name.size() + 1)
-      text.replace(at, size, '$' + name);
+    for (const std::string& line : split_lines(value))
+      if (trimmed(line).size() >= kShortest &&
+          !starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"}))
+        longest_first.emplace(trimmed(line).size(),
+                              std::pair(std::string(trimmed(line)), '$' + name));
+  for (const auto& [size, replacement] : longest_first) {
+    const auto& [value, name] = replacement;
+    for (std::size_t at = 0; (at = text.find(value, at)) != text.npos; at += name.size())
+      text.replace(at, size, name);
+  }
   return text;
 }
 

@@ -174,7 +174,8 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
                                  .anomaly = failures.front().anomaly,
                                  .is_at_extreme_speed = timing_.is_extreme(machine_->kernel()),
                                  .also = {failures.begin() + 1, failures.end()},
-                                 .test = failures.front().test});
+                                 .test = failures.front().test,
+                                 .finding = failures.front().finding});
   }
 
   std::vector<SeenFailure> hang(Duration limit) {

@@ -20,19 +20,6 @@ namespace {
 
 constexpr std::size_t kLongestOutputLine = 240;
 
-// The lines around that one.
-std::vector<std::string> excerpt_of(const endings::Lines& lines, std::size_t line) {
-  constexpr std::size_t kLines = 16, kAfter = 5;
-  const std::size_t end = std::min(line + 1 + kAfter, lines.size());
-  std::vector<std::string> excerpt;
-  for (std::size_t nth = end - std::min(end, kLines); nth < end; ++nth) {
-    std::string text = lines[nth];
-    std::ranges::replace(text, '\t', ' ');
-    excerpt.push_back(reading::shown(text, kLongestOutputLine));
-  }
-  return excerpt;
-}
-
 void add_goroutines(const endings::Lines& lines, FailureDetails& to) {
   std::map<std::string, std::pair<endings::Cause, std::uint64_t>> groups;  // by state and stack
   for (endings::Cause& one : endings::goroutines_in(endings::Output(lines))) {
@@ -49,18 +36,35 @@ void add_goroutines(const endings::Lines& lines, FailureDetails& to) {
          group.first.frames});
 }
 
-SeenFailure failure_of_test(const endings::LastWords& said, endings::Termination end,
-                            const std::vector<CodeAddress>& frames) {
-  SeenFailure failure{endings::group_of_end(said, end, frames), said.quote};
-  if (said.cause && said.is_certain) {
-    if (!said.cause->source.empty())
-      failure = {said.cause->place(), said.cause->place() + ": " + said.cause->message};
-    failure.test = said.cause->test;
-  } else if (end.signal != 0) {
+// A framework may name a file from the folder of its test.
+void set_finding(SeenFailure& failure, endings::Finding finding, const Invocation& invocation) {
+  finding.secret_message = finding.message;
+  finding.message = invocation.without_values(finding.message);
+  if (finding.source) {
+    const auto path = std::filesystem::path(invocation.folder) / finding.source->file;
+    if (std::error_code none; std::filesystem::exists(path, none)) finding.source->file = path;
+  }
+  failure.finding = std::move(finding);
+}
+
+SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
+                            const Invocation& invocation) {
+  const endings::Termination end = termination_of(exit);
+  SeenFailure failure;
+  set_finding(failure, finding_of_end(said, end, exit.crash.frames, exit.crash.memo), invocation);
+  failure.secret_anomaly = group_of_end(said, end, failure.finding);
+  said.message = invocation.without_values(said.message);
+  if (said.cause)
+    for (std::string* const text : {&said.cause->headline, &said.cause->message})
+      *text = invocation.without_values(*text);
+  failure.anomaly = group_of_end(said, end, failure.finding);
+  failure.sentence = failure.finding.message;
+  if (said.is_certain) failure.test = said.cause->test;
+  if (said.is_certain && !said.cause->source.empty()) {
+    failure.anomaly = failure.secret_anomaly = said.cause->place();
+    failure.sentence = said.cause->place() + ": " + said.cause->message;
+  } else if (!said.is_certain && end.signal != 0) {
     failure.sentence = failure.anomaly + (said.message.empty() ? "" : ": " + said.message);
-  } else {
-    failure.sentence = "exit code " + std::to_string(end.exit_code) +
-                       (said.quote.empty() ? "" : ": " + said.quote);
   }
   failure.sentence = reading::shown(failure.sentence, kLongestOutputLine);
   return failure;
@@ -72,21 +76,18 @@ bool is_go_monitor(const Process& process, const Thread& thread) {
                             &CodeAddress::function) > 0;
 }
 
-std::vector<SeenFailure> seen_in(const endings::Causes& checks) {
+std::vector<SeenFailure> seen_in(const endings::Causes& checks, const Invocation& invocation) {
   std::vector<SeenFailure> failures;
-  for (const endings::Cause& check : checks)
-    failures.push_back(
-        {check.source.empty() ? endings::without_numbers(check.message) : check.place(),
-         reading::shown(check.place() + check.headline.substr(check.source.size()),
-                        kLongestOutputLine),
-         check.test, /*is_check=*/true});
+  for (const endings::Cause& check : checks) {
+    SeenFailure& one =
+        failures.emplace_back(SeenFailure{check.place(), "", check.test, /*is_check=*/true});
+    set_finding(one, finding_of(check), invocation);
+    one.sentence = reading::shown(one.finding.message, kLongestOutputLine);
+    if (!check.source.empty()) continue;
+    one.secret_anomaly = endings::without_numbers(check.message);
+    one.anomaly = endings::without_numbers(invocation.without_values(check.message));
+  }
   return failures;
-}
-
-endings::Lines cut_lines(const std::string& text) {
-  endings::Lines lines = split_lines(text);
-  for (std::string& line : lines) line.resize(std::min(line.size(), TestMachine::kLongestLine));
-  return lines;
 }
 
 void put_files(FileSystem& disk, const Launch& launch) {
@@ -161,7 +162,24 @@ std::string TestMachine::without_hidden_bytes(std::string text) const {
 }
 
 endings::Lines TestMachine::lines() const {
-  return cut_lines(invocation_.without_values(without_hidden_bytes(output_)));
+  endings::Lines all = split_lines(without_hidden_bytes(output_));
+  // The part of a value that a cut leaves could not be recognised later.
+  for (std::string& line : all)
+    if (line.size() > kLongestLine) line = invocation_.without_values(line).substr(0, kLongestLine);
+  return all;
+}
+
+std::vector<std::string> TestMachine::excerpt_at(std::size_t line) const {
+  constexpr std::size_t kLines = 16, kAfter = 5;
+  const endings::Lines all = lines();
+  const std::size_t end = std::min(line + 1 + kAfter, all.size());
+  std::vector<std::string> excerpt;
+  for (std::size_t nth = end - std::min(end, kLines); nth < end; ++nth) {
+    std::string text = invocation_.without_values(all[nth]);
+    std::ranges::replace(text, '\t', ' ');
+    excerpt.push_back(reading::shown(text, kLongestOutputLine));
+  }
+  return excerpt;
 }
 
 Outputs TestMachine::outputs() const {
@@ -189,7 +207,7 @@ ProcessEnd TestMachine::process_end() const { return {Owner::test, ending_of(exi
 
 std::vector<SeenFailure> TestMachine::failed_checks() const {
   const endings::Lines all = lines();
-  return seen_in(endings::failed_checks_in(endings::Output(all, invocation_.folder)));
+  return seen_in(endings::failed_checks_in(endings::Output(all, invocation_.folder)), invocation_);
 }
 
 std::vector<SeenFailure> TestMachine::failures(int usual_exit_code,
@@ -198,21 +216,19 @@ std::vector<SeenFailure> TestMachine::failures(int usual_exit_code,
   const endings::Output output(all, invocation_.folder);
   const endings::Termination end = termination_of(exit_);
   const endings::LastWords said = endings::last_words(output, end, endings::Speaker::test);
-  std::vector<SeenFailure> failures = seen_in(said.failed_checks);
+  std::vector<SeenFailure> failures = seen_in(said.failed_checks, invocation_);
   std::size_t line = all.size();
-  if (end.signal != 0) failure_details.crash_stack = exit_.crash.frames;
   const bool has_usual_code = usual_exit_code == 0 || end.exit_code == usual_exit_code;
   if ((said.are_checks_all && has_usual_code) || (status() == 0 && !failures.empty())) {
     line = said.failed_checks.front().line;
   } else {
-    failures.insert(failures.begin(), failure_of_test(said, end, exit_.crash.frames));
+    failures.insert(failures.begin(), failure_of_test(said, exit_, invocation_));
     if (said.cause && said.is_certain) {
       line = said.cause->line;
-      if (!said.cause->frames.empty()) failure_details.crash_stack = said.cause->frames;
       if (endings::goroutines_in(output).size() > 1) add_goroutines(all, failure_details);
     }
   }
-  failure_details.output = excerpt_of(all, line);
+  failure_details.output = excerpt_at(line);
   return failures;
 }
 
@@ -228,8 +244,7 @@ bool TestMachine::is_deadlocked() {
 }
 
 void TestMachine::add_stacks(FailureDetails& to) {
-  const endings::Lines before = lines();
-  to.output = excerpt_of(before, before.size());
+  to.output = excerpt_at(lines().size());
   add_waits(kernel(), machine(), to);
   std::set<int> of_go;
   for (const auto& [id, thread] : machine().threads)

@@ -22,6 +22,8 @@ struct SeenFailure {
   std::string anomaly, sentence;  // as in Violated
   std::string test = {};          // as the output names it
   bool is_check = false;          // otherwise it is the end of the process
+  endings::Finding finding = {};
+  std::string secret_anomaly = {};  // before values were hidden in it; empty: it has none
 };
 
 class TestMachine final : public LoneMachine {
@@ -70,8 +72,9 @@ class TestMachine final : public LoneMachine {
  private:
   void hear(std::string_view bytes) override;
   std::string without_hidden_bytes(std::string text) const;
-  // As a report may show them.
   endings::Lines lines() const;
+  // Returns the lines around that one, as a report may show them.
+  std::vector<std::string> excerpt_at(std::size_t line) const;
 
   const Invocation& invocation_;
   std::optional<Duration> images_wall_step_;

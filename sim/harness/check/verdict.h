@@ -16,6 +16,8 @@
 #include <vector>
 
 #include "reports/model/cycle.h"
+#include "sim/support/endings/code_address.h"
+#include "sim/support/endings/finding.h"
 
 namespace quorate::sim {
 
@@ -25,6 +27,7 @@ struct FurtherFailure {
   std::string anomaly;  // never empty
   std::string sentence;
   std::string test = {};
+  endings::Finding finding = {};
 };
 
 struct Violated {
@@ -44,7 +47,15 @@ struct Violated {
   std::string cause_of_loss = {};         // "not synced"; sweeps group by it, too. Empty: not known
   std::string test = {};  // the user's test that has failed, which may have run among others
   Duration waited = {};   // in vain, for `missed_value` or for a user's check to end
-  std::vector<std::string> symptoms = {};  // see sim/support/endings/symptom.h
+  endings::Finding finding = {};
+  std::vector<std::vector<CodeAddress>> waiting_stacks = {};  // one for each thread of a hang
+  std::string remedy = {};  // a clause that names the key which would allow it
+
+  // Code in the simulator's own process fails with nothing but a message, such as an exception's.
+  // Its source is then the line that this message names.
+  std::optional<reports::SourceLine> source() const {
+    return finding.source || !anomaly.empty() ? finding.source : reports::source_line_in(sentence);
+  }
 };
 
 class Verdict {

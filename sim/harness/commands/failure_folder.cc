@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <utility>
 
-#include "reports/model/new_symptoms.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/harness/search/kept_runs.h"
@@ -79,13 +78,6 @@ void set_known_assertions(FailureFile& file, const reports::SweepResult& result)
   std::erase(file.known_assertions, file.place);
 }
 
-std::optional<std::vector<std::string>> symptoms_to_keep(const reports::Failure& failure) {
-  if (failure.symptoms.empty()) return {};
-  std::vector<std::string> texts = reports::first_symptoms(failure);
-  std::erase_if(texts, reports::is_shifting_stack);
-  return texts;
-}
-
 FailureFile file_of(const reports::Failure& failure, const reports::SweepResult& result) {
   FailureFile file{
       .check = failure.check,
@@ -103,7 +95,10 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
   set_place(file, failure.place, failure.message, result);
   set_known_assertions(file, result);
   file.rates = rates_to_keep(file, result);
-  file.symptoms = symptoms_to_keep(failure);
+  if (const reports::Violation* const first = first_violation(failure.first)) {
+    file.role = first->finding.role;
+    file.functions = first->finding.functions;
+  }
   return file;
 }
 
@@ -113,12 +108,17 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
   if (kept.shows_another) return file;
   if (kept.story) {
     const bool stays_old = file.rates.empty() && !file.is_known && kept.shrunk.empty();
-    if (kept.place != file.place || (!kept.message.empty() && !stays_old))
+    if (kept.match.empty() && (kept.place != file.place || (!kept.message.empty() && !stays_old))) {
       set_place(file, kept.place, kept.message, result);
+      file.role = kept.role;
+      file.functions = kept.functions;
+      file.former_place = kept.former_place;
+    }
     set_known_assertions(file, result);
     file.is_mended = false;
     if (kept.story->real) file.real = kept.story->real;
     file.rates = updated_rates(file, kept, result);
+    file.rates_match = kept.match;
     if (kept.shrunk.empty()) return file;
     file.shrunk = kept.shrunk;
     file.digest = kept.story->digest;
@@ -130,7 +130,14 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     if (renewed.shrunk.empty()) renewed.shrunk = file.shrunk;
     renewed.is_known = file.is_known;
     renewed.reason = file.reason;
-    if (file.is_known && file.symptoms) renewed.symptoms = file.symptoms;
+    renewed.match = file.match;
+    renewed.rates_match = kept.match;
+    renewed.listed_messages = file.listed_messages;
+    if (!renewed.role.empty()) renewed.former_place = kept.former_place;
+    if (!kept.match.empty()) {
+      renewed.place = file.place;
+      renewed.role = kept.role;
+    }
     renewed.other_keys = file.other_keys;
     renewed.rates = updated_rates(renewed, kept, result);
     return renewed;
@@ -185,8 +192,9 @@ bool FailureFolder::record(reports::SweepResult& result) {
     if (before == files_.end()) continue;
     kept.is_known = before->second.is_known;
     kept.known_reason = before->second.reason;
-    kept.known_symptoms = before->second.symptoms;
-    kept.rates = rates_in(before->second);
+    kept.listed_messages = before->second.listed_messages;
+    if (kept.place == before->second.place || !kept.match.empty())
+      kept.rates = rates_in(before->second);
     is_written = write(kept.file, updated(before->second, kept, result)) && is_written;
   }
   for (const reports::Failure& failure : result.failures) {

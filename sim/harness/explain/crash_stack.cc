@@ -10,11 +10,8 @@
 #include <csignal>
 #include <filesystem>
 
-#include "sim/harness/explain/source_frames.h"
 #include "sim/harness/run/runner.h"
 #include "sim/harness/run/runs.h"
-#include "sim/support/text/strings.h"
-#include "sim/support/text/wording.h"
 #include "sim/support/workers/shared_memory.h"
 
 namespace quorate::sim {
@@ -72,41 +69,37 @@ std::vector<CodeAddress> in_files(const ReturnAddresses& addresses) {
   return stack;
 }
 
-bool is_in_namespace(const SourceFrame& frame, std::string_view name) {
-  const std::string_view head =
-      std::string_view(frame.function).substr(0, frame.function.find_first_of("<("));
-  return head.substr(head.rfind(' ') + 1).starts_with(name);
+// Keeps what lies between the simulator's call of the node and the node's call of the simulator.
+endings::Frames without_simulator(const endings::Frames& frames) {
+  endings::Frames own, at_address;
+  for (const endings::Frame& frame : frames) {
+    if (frame.origin != endings::Origin::runtime) at_address.push_back(frame);
+    if (frame.is_inlined) continue;
+    if (!frame.function.starts_with("quorate::"))
+      own.insert(own.end(), at_address.begin(), at_address.end());
+    else if (!own.empty())
+      break;
+    at_address.clear();
+  }
+  return own;
 }
 
 }  // namespace
 
-std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_first,
-                                     std::size_t most) {
-  constexpr std::size_t kLongestFunction = 90;
+std::vector<std::string> stack_lines(const endings::Frames& frames, std::size_t most) {
   std::vector<std::string> lines;
   bool has_places = false;
-  const std::vector<std::vector<SourceFrame>> all = source_frames_of(innermost_first);
-  for (std::size_t nth = 0; nth < all.size() && lines.size() < most; ++nth) {
-    const bool is_simulator = !all[nth].empty() && is_in_namespace(all[nth].back(), "quorate::");
-    if (is_simulator && !lines.empty()) break;
-    const std::string& given = innermost_first[nth].place;  // may have a column, or no line
-    for (const SourceFrame& frame : all[nth]) {
-      if (is_simulator || is_in_namespace(frame, "std::") || is_in_rust_library(frame) ||
-          frame.function == "_start")
-        continue;
-      const std::string place = given.empty() ? frame.place() : without_folder(given);
-      has_places = has_places || !place.empty();
-      lines.push_back(reading::shown(frame.function, kLongestFunction) +
-                      (place.empty() ? "" : " at " + place));
-    }
+  for (const endings::Frame& frame : frames) {
+    if (frame.origin == endings::Origin::runtime || lines.size() == most) continue;
+    has_places = has_places || frame.source;
+    lines.push_back(frame.label);
   }
   if (!lines.empty() && !has_places && most == kCrashFrames)
     lines.emplace_back("(compile with -g for files and lines)");
   return lines;
 }
 
-std::vector<std::string> crash_stack(const NodeKind& kind, const Scenario& scenario,
-                                     std::uint64_t seed) {
+endings::Frames crash_stack(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed) {
   const SharedMemory<ReturnAddresses> addresses;
   const auto run = [&](std::uint64_t) {
     catch_crashes(*addresses);
@@ -117,7 +110,7 @@ std::vector<std::string> crash_stack(const NodeKind& kind, const Scenario& scena
   settings.restores_image = false;
   run_in_workers(
       1, run, [](JobResult&&) { return false; }, settings);
-  return stack_lines(in_files(*addresses));
+  return without_simulator(endings::symbolize(in_files(*addresses)));
 }
 
 }  // namespace quorate::sim

@@ -7,20 +7,18 @@
 #include <vector>
 
 #include "sim/harness/run/node_kind.h"
-#include "sim/support/endings/code_address.h"
+#include "sim/support/endings/symbolizer.h"
 
 namespace quorate::sim {
 
 inline constexpr std::size_t kCrashFrames = 10;
 
-// A line for each frame of the node's own code: "Log::at(unsigned long) at log.cc:12". Names and
-// lines come from addr2line; without it a line has the file and the address that it would take.
-std::vector<std::string> stack_lines(std::span<const CodeAddress> innermost_first,
+// Returns a line for each frame outside of runtimes: "Log::at(unsigned long) at log.cc:12".
+std::vector<std::string> stack_lines(const endings::Frames& frames,
                                      std::size_t most = kCrashFrames);
 
-// Those lines for a node in the simulator's own process. Makes the run again. Empty if the run does
-// not end with a signal.
-std::vector<std::string> crash_stack(const NodeKind& kind, const Scenario& scenario,
-                                     std::uint64_t seed);
+// Returns the frames of a node in the simulator's own process. Makes the run again. Empty if the
+// run does not end with a signal.
+endings::Frames crash_stack(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed);
 
 }  // namespace quorate::sim

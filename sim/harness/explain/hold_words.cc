@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/harness/explain/source_frames.h"
+#include "sim/support/endings/symbolizer.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -11,7 +11,11 @@ namespace quorate::sim {
 namespace {
 
 using SeenThread = FailureDetails::SeenThread;
-using OwnFrames = std::vector<SourceFrame>;  // of one stack, the innermost first
+using OwnFrames = endings::Frames;
+
+OwnFrames users_frames_of(const std::vector<CodeAddress>& stack) {
+  return users_frames(endings::symbolize(stack));
+}
 
 std::string as_code(const std::string& name) {
   constexpr std::size_t kLongestName = 60;
@@ -36,7 +40,7 @@ std::string words_for(const SeenThread& thread, const OwnFrames& frames) {
 
 // With a space before it. Empty: nothing is known.
 std::string at_place(const OwnFrames& frames, const char* preposition = " at ") {
-  return frames.empty() || frames.front().line == 0 ? "" : preposition + frames.front().place();
+  return frames.empty() || !frames.front().source ? "" : preposition + place_of(frames.front());
 }
 
 // Each stack may cost a process of addr2line, so it looks only at the last few different ones.
@@ -92,7 +96,7 @@ reports::NeededHold in_users_words(const FailureDetails::Held& held, const Hold&
     hold.thread = std::string(held.thread.is_main ? "the process" : "the thread") + " that " +
                   as_code(frames.front().function) + " starts" + at_place(frames);
   } else if (!frames.empty()) {
-    hold.place = frames.front().place();
+    hold.place = place_of(frames.front());
     if (frames.front().function != frames.back().function) hold.function = frames.front().function;
   }
   if (listed.is_whole) hold.thread = "the process of " + hold.thread;

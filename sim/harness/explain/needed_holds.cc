@@ -2,7 +2,6 @@
 
 #include "sim/harness/explain/crash_stack.h"
 #include "sim/harness/explain/hold_words.h"
-#include "sim/harness/explain/source_frames.h"
 #include "sim/harness/run/runs.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -14,11 +13,12 @@ namespace {
 reports::Clue clue_of(const FailureDetails::Held& held, const Hold& listed) {
   constexpr std::size_t kMostOthers = 6;
   reports::Clue clue = held.clue;
-  const std::optional<OwnFrame> own = own_frame_of(held.stack);
+  const endings::Frames frames = endings::symbolize(held.stack), own = users_frames(frames);
   clue.words = "needs " + clue.words;
-  if (own && own->is_users && own->function != listed.code) clue.words += ", in " + own->function;
+  if (!own.empty() && own.front().function != listed.code)
+    clue.words += ", in " + own.front().function;
   if (listed.count > 1) clue.words += " (the first of up to " + std::to_string(listed.count) + ')';
-  clue.stack = stack_lines(held.stack);
+  clue.stack = stack_lines(frames);
   std::size_t others = 0;
   for (const auto& [thread, calls] : held.calls_of_others)
     if (++others <= kMostOthers)

@@ -29,6 +29,13 @@ reports::ShortStory short_story_of(const reports::Violation& violation, Storytel
           .holds = violation.holds};
 }
 
+endings::Finding reported(endings::Finding finding) {
+  finding.frames = users_frames(finding.frames);
+  finding.frames.resize(std::min(finding.frames.size(), kCrashFrames));
+  finding.secret_message.clear();
+  return finding;
+}
+
 // Makes the run again, now that its violation is known, and returns that second run.
 RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const RunResult& run,
                          bool goes_on, reports::ReplayResult& result) {
@@ -50,10 +57,11 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated() &&
       recorded.died_of_signal() == run.died_of_signal() && recorded.ended_at == run.ended_at)
     first.sentence = recorded.violated()->sentence;
-  if (run.died_of_signal() != 0)
-    first.stack = crash_stack(kind, scenario, result.seed);
-  else
-    first.stack = stack_lines(recorded.failure_details.crash_stack);
+  endings::Finding finding = run.violated()->finding;
+  finding.source = first.finding.source;
+  if (run.died_of_signal() != 0) finding.frames = crash_stack(kind, scenario, result.seed);
+  first.stack = stack_lines(finding.frames);
+  first.finding = reported(finding);
   first.waits = clues_of(recorded.failure_details.waits);
   if (recorded.failure_details.output) {
     first.last_lines = *recorded.failure_details.output;
@@ -143,6 +151,8 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated) 
   violation.sentence = violated.sentence;
   violation.at_us = violated.at.us();
   violation.cycle = violated.cycle;
+  violation.finding = reported(violated.finding);
+  violation.finding.source = violated.source();
   for (const Clause& clause : kind.traits().clauses)
     if (clause.number == violated.clause) violation.clause_says = clause.says;
   for (const About& check : kind.checks())
@@ -152,7 +162,10 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated) 
 
 std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violated& violated) {
   std::vector<reports::Violation> all(1 + violated.also.size(), violation_of(kind, violated));
-  for (std::size_t i = 1; i < all.size(); ++i) all[i].sentence = violated.also[i - 1].sentence;
+  for (std::size_t i = 1; i < all.size(); ++i) {
+    all[i].sentence = violated.also[i - 1].sentence;
+    all[i].finding = reported(violated.also[i - 1].finding);
+  }
   return all;
 }
 
@@ -160,7 +173,7 @@ std::vector<reports::Clue> clues_of(const std::vector<FailureDetails::Wait>& wai
   constexpr std::size_t kFrames = 4;
   std::vector<reports::Clue> clues;
   for (const FailureDetails::Wait& wait : waits)
-    clues.emplace_back(wait.clue).stack = stack_lines(wait.stack, kFrames);
+    clues.emplace_back(wait.clue).stack = stack_lines(endings::symbolize(wait.stack), kFrames);
   return clues;
 }
 

@@ -50,7 +50,6 @@ struct FailureDetails {
   };
   static constexpr std::size_t kMostHolds = 3;
 
-  Stack crash_stack;
   std::vector<Held> holds;
   std::vector<Wait> waits;                         // of the threads of a cluster that hangs
   std::vector<reports::Clue> trail;                // of RunOptions::followed_value

@@ -25,25 +25,38 @@ void members(sim::Packing& each, PromiseEvidence& of) {
   each.all_of(of, of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs,
               of.faults_are_holds, of.by_settings);
 }
+void members(sim::Packing& each, SourceLine& of) { each.all_of(of, of.file, of.line); }
 
 }  // namespace quorate::reports
+
+namespace quorate::sim::endings {
+
+void members(Packing& each, Frame& of) {
+  each.all_of(of, of.function, of.source, of.origin, of.is_inlined, of.label);
+}
+void members(Packing& each, Finding& of) {
+  each.all_of(of, of.role, of.message, of.source, of.frames, of.functions, of.is_native_crash,
+              of.secret_message);
+}
+
+}  // namespace quorate::sim::endings
 
 namespace quorate::sim {
 
 void members(Packing& each, FurtherFailure& of) {
-  each.all_of(of, of.anomaly, of.sentence, of.test);
+  each.all_of(of, of.anomaly, of.sentence, of.test, of.finding);
 }
 void members(Packing& each, Violated& of) {
   each.all_of(of, of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly,
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
-              of.cause_of_loss, of.test, of.waited, of.symptoms);
+              of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);
 }
 void members(Packing& each, Opening& of) { each.all_of(of, of.at, of.after); }
 void members(Packing& each, CodeAddress& of) {
-  each.all_of(of, of.file, of.address, of.function, of.place, of.offset);
+  each.all_of(of, of.file, of.address, of.function, of.place);
 }
 void members(Packing& each, FailureDetails::Wait& of) { each.all_of(of, of.clue, of.stack); }
 void members(Packing& each, FailureDetails::SeenThread& of) {
@@ -60,7 +73,7 @@ void members(Packing& each, Hold& of) {
 }
 void members(Packing& each, MadeHold& of) { each.all_of(of, of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {
-  each.all_of(of, of.crash_stack, of.holds, of.waits, of.trail, of.output, of.focus);
+  each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus);
 }
 
 void members(Packing& each, Coverage& of) {
@@ -118,7 +131,8 @@ RunResult result_of(const JobResult& job) {
       RunResult::Failed{{alive.name, alive.clause, sentence, result.ended_at}, {}, signal};
   for (const endings::Cause& check : checks)
     if (check.source != endings::source_in(sentence))
-      result.violated()->also.push_back({check.source, check.headline});
+      result.violated()->also.push_back(
+          {check.source, check.headline, {}, {.source = reports::source_at(check.source)}});
   return result;
 }
 

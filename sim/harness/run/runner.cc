@@ -576,12 +576,14 @@ RunResult Runner::result() {
   if (history_) result.history = history_->lines();
   result.openings = std::move(openings_);
   if (options_.lists_holds) result.holds = cluster_->made_holds();
-  if (options_.wants_failure_details && result.violated())
-    result.failure_details = cluster_->failure_details();
-  if (Violated* const lost = result.violated();
-      lost && lost->is_loss && cluster_->follows_values() && !lost->missed_value.empty() &&
-      lost->missed_value == options_.followed_value)
-    lost->cause_of_loss = cluster_->cause_of_loss();
+  if (!result.has_failed()) return result;
+  FailureDetails details = cluster_->failure_details();
+  for (const auto& wait : details.waits) result.violated()->waiting_stacks.push_back(wait.stack);
+  if (options_.wants_failure_details) result.failure_details = std::move(details);
+  if (Violated& lost = *result.violated(); lost.is_loss && cluster_->follows_values() &&
+                                           !lost.missed_value.empty() &&
+                                           lost.missed_value == options_.followed_value)
+    lost.cause_of_loss = cluster_->cause_of_loss();
   return result;
 }
 

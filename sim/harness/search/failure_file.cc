@@ -9,6 +9,7 @@
 #include "sim/harness/search/failure_place.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/utf8.h"
 
@@ -20,14 +21,19 @@ bool is_failure_file(const JsonMapping& json) { return json.has("check") && json
 
 // All that map_failure_file() may read.
 constexpr std::string_view kFailureKeys[] = {
-    "check",  "place",   "message", "grouping", "scenario",
-    "seed",   "mistake", "commit",  "version",  "build_ids",
-    "mended", "known",   "reason",  "rates",    "known_assertions",
-    "rare",   "real",    "shrunk",  "digest",   "symptoms"};
+    "check",  "place",   "message",   "grouping",     "scenario",
+    "seed",   "mistake", "commit",    "version",      "build_ids",
+    "mended", "known",   "reason",    "rates",        "known_assertions",
+    "rare",   "real",    "shrunk",    "digest",       "symptoms",
+    "match",  "role",    "functions", "former_place", "rates_match"};
 
 void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["check"].text(file.check);
   json["place"].text(file.place);
+  if (json.has("former_place", !file.former_place.empty()))
+    json["former_place"].text(file.former_place);
+  if (json.has("role", !file.role.empty())) json["role"].text(file.role);
+  if (json.has("functions", !file.functions.empty())) json["functions"].texts(file.functions);
   if (json.has("message", !file.message.empty())) json["message"].text(file.message);
   if (json.has("grouping", file.grouping > 1)) json["grouping"].count(file.grouping, 1);
   json["scenario"].text(file.scenario);
@@ -40,8 +46,16 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("mended")) json["mended"].flag(file.is_mended);
   if (json.has("known")) json["known"].flag(file.is_known);
   if (json.has("reason")) json["reason"].text(file.reason);
-  if (json.has("symptoms", file.symptoms.has_value()))
-    json["symptoms"].texts(file.symptoms ? *file.symptoms : file.symptoms.emplace());
+  if (json.has("match", !file.match.empty())) {
+    const JsonMapping match = json["match"];
+    match.text(file.match);
+    const std::string problem = LinePattern(file.match).problem();
+    match.require(problem.empty(), "this is not a valid regular expression: " + problem);
+  }
+  if (json.has("symptoms", !file.listed_messages.empty()))
+    json["symptoms"].texts(file.listed_messages);
+  if (json.has("rates_match", !file.rates_match.empty()))
+    json["rates_match"].text(file.rates_match);
   reports::map_rates(json, file.rates);
   if (json.has("known_assertions", !file.known_assertions.empty()))
     json["known_assertions"].texts(file.known_assertions);
@@ -92,6 +106,7 @@ std::string rate_name(const FailureFile& file, const std::string& scenario) {
 
 reports::Rates rates_in(const FailureFile& file) {
   reports::Rates rates;
+  if (file.rates_match != file.effective_match()) return rates;
   for (const auto& [scenario, rate] : file.rates) {
     if (file.check == reports::kTestCheck && scenario != file.scenario) continue;
     reports::Rate& best = rates[rate_name(file, scenario)];
@@ -111,9 +126,10 @@ FailureFile read_failure_file(const std::string& path) {
 std::string failure_file_text(const FailureFile& file) {
   FailureFile plain = file;
   for (std::string* text : {&plain.check, &plain.place, &plain.message, &plain.scenario,
-                            &plain.mistake, &plain.commit, &plain.version})
+                            &plain.mistake, &plain.commit, &plain.version, &plain.role})
     *text = reports::printable(*text);
   for (std::string& id : plain.build_ids) id = reports::printable(id);
+  for (std::string& function : plain.functions) function = reports::printable(function);
   reading::JsonValue json = mapped_json(plain, map_failure_file);
   if (file.other_keys.empty()) return reading::json_text(json);
   // They follow the reason, which is the user's, too.

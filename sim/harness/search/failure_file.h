@@ -15,8 +15,10 @@ namespace quorate::sim {
 struct FailureFile {
   // The rules by which failures get their places. 2: programs' assertions, crashes and failed tests
   // have names. 3: names have their role and program, or the way in which a value was lost.
+  // 4: crashes are named by the user's own functions, and not by their messages.
   static constexpr int kNamedGrouping = 2;
-  static constexpr int kPresentGrouping = 3;
+  static constexpr int kGroupingByRole = 3;
+  static constexpr int kPresentGrouping = 4;
 
   std::string check;
   std::string place;
@@ -31,9 +33,8 @@ struct FailureFile {
   std::vector<std::string> build_ids = {};  // of programs, when it was found
   bool is_known = false;                    // its user has said so: it does not fail a sweep
   std::string reason = {};                  // for that, in the user's words
-  // Those that it is known to have (sim/support/endings/symptom.h). Nothing: it is not of a
-  // process, or an earlier release has written the file.
-  std::optional<std::vector<std::string>> symptoms = {};
+  std::string match = {};  // see failure_match.h; it counts only if the failure is known
+  std::vector<std::string> listed_messages = {};  // `symptoms`: JSON does not report these as new
   reports::Rates rates = {};
   std::vector<std::string> known_assertions = {};  // after which its run goes on
   int grouping = 1;                                // the rules that gave it its place
@@ -41,7 +42,12 @@ struct FailureFile {
   std::string message = {};     // in the run that it replays; only if the place names a line
   std::uint64_t digest = 0;     // of the run that it replays; 0: it is not known
   std::string other_keys = {};  // its user's, or a later release's, as the text of a JSON object
+  std::string role = {};        // see endings::Finding
+  std::vector<std::string> functions = {};  // see endings::Finding
+  std::string former_place = {};            // the place that an earlier grouping gave it
+  std::string rates_match = {};             // the `match` with which `rates` were measured
 
+  std::string effective_match() const { return is_known ? match : ""; }
   // Before 0.3.0 that disk was the default for programs.
   bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }
   // Release 0.4.0 gave the failures of tests names, but wrote no `grouping` for them.
@@ -58,7 +64,7 @@ using FailureFiles = std::map<std::string, FailureFile>;  // by path
 // The name under which a sweep looks for the rate of a scenario that the file names so.
 std::string rate_name(const FailureFile& file, const std::string& scenario);
 // Its rates, by those names. Earlier releases wrote paths as they were typed, and gave a test's
-// failure a rate for every other test.
+// failure a rate for every other test. Empty if the file has covered other failures since.
 reports::Rates rates_in(const FailureFile& file);
 
 // Throws ScenarioError with file, place and cause.

@@ -78,7 +78,7 @@ std::string place_without_cause(const Violated& violated, const Scenario& scenar
   if (is_expectation(violated.check))
     return reports::printable(std::filesystem::path(scenario.file).stem().string());
   if (!violated.anomaly.empty()) return reports::printable(violated.anomaly);
-  const std::optional<reports::SourceLine> source = reports::source_line_in(violated.sentence);
+  const std::optional<reports::SourceLine> source = violated.source();
   if (!source) return pattern_of(violated.sentence, scenario);
   std::string file = project_path(source->file);
   while (file.starts_with("../")) file.erase(0, 3);  // a compiler names it from the build folder
@@ -100,6 +100,8 @@ std::vector<Violated> failures_in(const Violated& violated) {
     one.anomaly = further.anomaly;
     one.sentence = further.sentence;
     one.test = further.test;
+    one.finding = further.finding;
+    one.waiting_stacks.clear();
     all.push_back(one);
   }
   return all;

@@ -6,6 +6,7 @@
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/search/failure_place.h"
 
 namespace quorate::sim {
 
@@ -59,9 +60,18 @@ reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario
   constexpr std::size_t kMostViolations = 10;
   std::vector<reports::Violation>& all = story.violations;
   const auto own = std::ranges::find(all, failure.sentence, &reports::Violation::sentence);
-  if (own != all.end()) std::swap(own->sentence, all.front().sentence);
+  if (own != all.end()) {
+    std::swap(own->sentence, all.front().sentence);
+    std::swap(own->finding, all.front().finding);
+  }
   if (story.short_story) story.short_story->sentence = all.front().sentence;
   all.resize(std::min(all.size(), kMostViolations));
+  // The story may be merged on a machine that has the project in another folder.
+  for (reports::Violation& violation : all) {
+    if (auto& source = violation.finding.source) source->file = project_path(source->file);
+    for (endings::Frame& frame : violation.finding.frames)
+      if (frame.source) frame.source->file = project_path(frame.source->file);
+  }
 
   const bool has_repeated = story.not_judged != reports::kTooLong && !story.repro.empty();
   if (is_known) {

@@ -14,6 +14,7 @@
 #include "sim/harness/search/shrink.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim {
 
@@ -31,11 +32,23 @@ std::optional<std::int64_t> share_us(const SweepOptions& options, std::size_t fa
 
 RecordedFailure::Naming naming_of(const NodeKind& kind, const FailureFile& file) {
   using enum RecordedFailure::Naming;
-  if (file.grouping >= FailureFile::kPresentGrouping) return present;
+  if (file.grouping >= FailureFile::kGroupingByRole) return present;
   if (file.has_coarse_place()) return coarse;
   const bool was_named_later =
       !kind.shares_process() || file.check == EventuallyServes::kAbout.name;
   return was_named_later && file.is_grouped_by_sentence() ? sentences : shorter_names;
+}
+
+// Earlier groupings had the role only as the beginning of the place: "kv (db): " or "TestLog: ".
+std::string role_in(const FailureFile& file) {
+  if (file.grouping >= FailureFile::kPresentGrouping) return file.role;
+  const std::string head = between(file.place, "", ": ");
+  if (file.check == reports::kTestCheck)
+    return file.place.starts_with(file.scenario + ": ") ? file.scenario : head;
+  const bool has_role = file.grouping == FailureFile::kGroupingByRole &&
+                        file.check != reports::kAssertionCheck && head != file.place &&
+                        head.ends_with(')');
+  return has_role ? between(head, " (", ")") : "";
 }
 
 // The system, or one of its roles, is now tested without a fault of this scenario.
@@ -96,7 +109,7 @@ class KeptRuns {
     doing_("running " + kept_.file);
     sought_.search_us = share_us(options_, folder.size());
     for (const KeptRuns& other : folder)
-      if (&other != this && names_line(file_.place) && sought_.record.is_twin_of(other.record()))
+      if (&other != this && sought_.record.is_twin_of(other.record()))
         sought_.record.places_of_twins.push_back(other.kept_.place);
     run(sought_.shrunk);
     has_failing_shrunk_ = own_.has_value();
@@ -109,13 +122,16 @@ class KeptRuns {
   // A known failure in its run must not keep a fixed one failing, nor a known one hide a new one.
   void conclude(const KnownFailures& known) {
     if (!own_ && !new_failure(known) && can_run() && !kept_.is_given_up) search_near(known);
-    const std::optional<Shown> other = own_ && !file_.is_known ? std::nullopt : new_failure(known);
+    if (own_ && !file_.is_known)
+      kept_.covered_by =
+          known.file_at(kept_.check, known.place_of(own_->failure, own_->run.scenario));
+    const std::optional<Shown> other =
+        own_ && !kept_.is_accepted() ? std::nullopt : new_failure(known);
     if (!own_ && !other) return;
     kept_.is_played = true;
     kept_.is_given_up = false;
     kept_.reason.clear();
     kept_.shows_another = other.has_value();
-    if (own_) kept_.symptoms = own_->failure.symptoms;
     if (other)
       tell(*other);
     else if (!shrink_own())
@@ -143,10 +159,23 @@ class KeptRuns {
     });
   }
 
+  // Gives the file the place and the fields that its failure has now.
+  void follow(const Violated& failure, const std::string& place) {
+    const bool has_moved = reports::failure_id({}, place) != reports::failure_id({}, kept_.place);
+    // The new group may unite several old ones, and so have a higher rate.
+    if (has_moved && file_.is_known && kept_.former_place == kept_.place &&
+        record().has_formerly_covered(failure, place))
+      kept_.rates.clear();
+    if (has_moved || !file_.is_known) kept_.place = sought_.record.place = place;
+    kept_.role = failure.finding.role;
+    kept_.functions = failure.finding.functions;
+    if (kept_.functions.empty() || kept_.former_place == place) kept_.former_place.clear();
+  }
+
   void add(FailingRun run) {
     const Violated violated = *run.result.violated();
     if (const std::optional<Violated> own = record().find_in(violated, run.scenario)) {
-      kept_.place = sought_.record.place = failure_place(*own, run.scenario);
+      if (!record().match) follow(*own, failure_place(*own, run.scenario));
       kept_.message = own->sentence;
       if (!violated.also.empty()) others_.push_back(run);
       own_ = {std::move(run), *own};
@@ -208,7 +237,7 @@ class KeptRuns {
   void tell(const Shown& shown) {
     const Scenario& scenario = shown.run.scenario;
     reports::ReplayResult& story = kept_.story.emplace(
-        story_about(kind_, scenario, shown.failure, file_.is_known && !kept_.shows_another,
+        story_about(kind_, scenario, shown.failure, kept_.is_accepted(),
                     story_of(kind_, scenario, scenario.seed, shown.run.result, options_.history)));
     if (shown.run.is_in_file) return;
     story.repro = story.shrink = "";
@@ -230,6 +259,10 @@ class KeptRuns {
 
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file) {
   SoughtFailure sought{{file.check, file.place, file.message, naming_of(kind, file)}, {}, {}};
+  const reports::KeptFailure entry = kept_entry(path, file);
+  sought.record.functions = entry.functions;
+  sought.record.former_place = entry.former_place;
+  if (!entry.match.empty()) sought.record.match.emplace(entry.match, entry.role);
   if (!kind.covers(file.scenario)) return sought;
   try {
     if (!file.shrunk.empty())
@@ -255,9 +288,11 @@ std::optional<std::int64_t> follow_up_us(const SweepOptions& options) {
 }
 
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file) {
+  const std::string match = file.effective_match(), role = role_in(file);
   return {.file = path,
           .check = file.check,
-          .place = file.place,
+          .place = match.empty() ? file.place
+                                 : role + (role.empty() ? "" : ": ") + "match /" + match + '/',
           .commit = file.commit,
           .was_mended = file.is_mended,
           .version = file.version,
@@ -265,7 +300,12 @@ reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file
           .is_known = file.is_known,
           .known_reason = file.reason,
           .rates = rates_in(file),
-          .known_symptoms = file.symptoms};
+          .match = match,
+          .role = role,
+          .former_place =
+              file.grouping < FailureFile::kPresentGrouping ? file.place : file.former_place,
+          .functions = file.functions,
+          .listed_messages = file.listed_messages};
 }
 
 std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder) {

@@ -22,8 +22,19 @@ KnownFailures::KnownFailures(const std::vector<reports::KeptFailure>& kept) {
   std::multimap<std::uint64_t, std::string> assertions_by_rate;
   for (const reports::KeptFailure& one : kept) {
     if (!one.is_known) continue;
-    add(one.check, one.place);
+    by_id_.emplace(reports::failure_id(one.check, one.place), Entry{one.place, one.file});
     files_.push_back(std::filesystem::path(one.file).filename().string());
+    if (!one.match.empty()) {
+      files_.back() += " with the match " + one.match;
+      patterns_.push_back(
+          {.check = one.check, .place = one.place, .match = FailureMatch(one.match, one.role)});
+      continue;
+    }
+    if (!one.former_place.empty())
+      patterns_.push_back({.check = one.check,
+                           .place = one.place,
+                           .functions = one.functions,
+                           .former_place = one.former_place});
     if (one.check == reports::kAssertionCheck)
       assertions_by_rate.emplace(failures_per_million(one.rates), one.place);
   }
@@ -31,14 +42,34 @@ KnownFailures::KnownFailures(const std::vector<reports::KeptFailure>& kept) {
   for (const auto& [rate, message] : assertions_by_rate) assertions_.push_back(message);
 }
 
+void KnownFailures::add(const std::string& check, const std::string& place) {
+  by_id_.emplace(reports::failure_id(check, place), Entry{place, ""});
+}
+
+std::string KnownFailures::place_of(const Violated& failure, const Scenario& scenario) const {
+  std::string place = failure_place(failure, scenario);
+  if (const auto same = by_id_.find(reports::failure_id(failure.check, place));
+      same != by_id_.end())
+    return same->second.place;
+  for (const RecordedFailure& one : patterns_)
+    if (one.check == failure.check &&
+        (one.match ? one.match->fits(failure, place) : one.has_formerly_covered(failure, place)))
+      return one.place;
+  return place;
+}
+
+std::string KnownFailures::file_at(const std::string& check, const std::string& place) const {
+  return has(check, place) ? by_id_.at(reports::failure_id(check, place)).file : "";
+}
+
 bool KnownFailures::has(const std::string& check, const std::string& place) const {
-  return places_.contains({check, place});
+  return by_id_.contains(reports::failure_id(check, place));
 }
 
 std::optional<Violated> KnownFailures::first_new(const Violated& violated,
                                                  const Scenario& scenario) const {
   for (Violated& one : failures_in(violated))
-    if (!has(one.check, failure_place(one, scenario))) return std::move(one);
+    if (!has(one.check, place_of(one, scenario))) return std::move(one);
   return {};
 }
 

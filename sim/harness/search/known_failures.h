@@ -5,13 +5,13 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include <map>
 #include "reports/model/sweep_result.h"
 #include "sim/harness/check/verdict.h"
+#include "sim/harness/search/recorded_failure.h"
 #include "sim/harness/spec/scenario.h"
 
 namespace quorate::sim {
@@ -22,18 +22,28 @@ class KnownFailures {
   // Those of `kept` that are marked as known. After run_kept() their places are up to date.
   explicit KnownFailures(const std::vector<reports::KeptFailure>& kept);
 
-  void add(const std::string& check, const std::string& place) { places_.emplace(check, place); }
+  void add(const std::string& check, const std::string& place);
+  // Returns the place under which a sweep counts one failure of a run: that of the known file which
+  // covers it, or else its failure_place().
+  std::string place_of(const Violated& failure, const Scenario& scenario) const;
+  // Returns the path of the known file that has this place, or an empty string.
+  std::string file_at(const std::string& check, const std::string& place) const;
   bool has(const std::string& check, const std::string& place) const;
   // The first failure of a run that is not known. Nothing: all that has failed in it is known.
   std::optional<Violated> first_new(const Violated& violated, const Scenario& scenario) const;
 
-  // The names of their files, without the folder; sorted.
+  // The names of their files, without the folder but with their `match`; sorted.
   const std::vector<std::string>& files() const { return files_; }
   // For NodeKind::add_known_assertions(). The rarest comes first, so that no other hides its rate.
   const std::vector<std::string>& assertions() const { return assertions_; }
 
  private:
-  std::set<std::pair<std::string, std::string>> places_;  // each with its check
+  struct Entry {
+    std::string place, file;
+  };
+
+  std::map<std::string, Entry> by_id_;
+  std::vector<RecordedFailure> patterns_;  // those with a match or a former place
   std::vector<std::string> files_;
   std::vector<std::string> assertions_;
 };

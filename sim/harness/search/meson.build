@@ -1,6 +1,7 @@
 # sim/harness/search: many runs: sweep, merge, shrink, explore.
 search_sources = files(
-  'commit.cc', 'drills.cc', 'explore.cc', 'failure_file.cc', 'failure_place.cc', 'fewer_holds.cc',
+  'commit.cc', 'drills.cc', 'explore.cc', 'failure_file.cc', 'failure_match.cc',
+  'failure_place.cc', 'fewer_holds.cc',
   'failure_story.cc', 'find_mistakes.cc', 'kept_runs.cc', 'known_failures.cc', 'merge.cc',
   'nearby.cc', 'openings.cc', 'recorded_failure.cc', 'repository_path.cc', 'result_file.cc',
   'scenario_source.cc', 'schedule.cc', 'shard.cc', 'shorter.cc', 'shrink.cc', 'simpler.cc',

@@ -110,7 +110,9 @@ NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure,
 }  // namespace
 
 bool SoughtFailure::is_as_shrunk(const NodeKind& kind, const Violated& violated) const {
-  if (!shrunk || violated.check != record.check || !shrinks_by_check(kind, violated)) return false;
+  if (!shrunk || record.match || violated.check != record.check ||
+      !shrinks_by_check(kind, violated))
+    return false;
   const auto pattern = [this](const std::string& sentence) {
     return failure_place({record.check, {}, sentence, {}}, *shrunk);
   };

@@ -6,9 +6,13 @@
 #include <string_view>
 #include <utility>
 
+#include <fnmatch.h>
+#include <sstream>
 #include "sim/harness/run/broken_checks.h"
 #include "sim/harness/search/failure_place.h"
+#include "sim/support/endings/groups.h"
 #include "sim/support/endings/rust_names.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::sim {
@@ -109,16 +113,83 @@ bool is_renamed(const RecordedFailure& record, const Violated& one, const Scenar
                                              without_line_numbers(place + ' ' + one.sentence));
 }
 
+// Returns "trim" for "void kv::Log<int>::trim", and for "example.org/kv.(*Log).trim".
+std::string last_name_in(const std::string& function) {
+  const std::string words = bare_words(endings::bare_function(function));
+  return std::string(trimmed(words.substr(words.rfind(' ', words.size() - 2))));
+}
+
+// Up to grouping 3 a place named a crash's message, and then a function that might be a library's.
+// It passed over inlined calls, names that begin with an underscore, and methods of Rust's traits.
+bool was_crash_at(const std::string& place, const endings::Finding& finding, std::string text) {
+  const std::size_t in = std::min(place.rfind(", in "), place.size());
+  text += ' ' + finding.message;
+  if (finding.frames.front().origin != endings::Origin::user)
+    text += ' ' + finding.frames.front().label;
+  if (!has_phrases_of(between(place.substr(0, in), "", "; then exit code"), text)) return false;
+  if (in == place.size()) return true;
+  std::string function = between(place.substr(in), ", in ");
+  for (const char* const end : {", called by ", "; ", ": "}) function = between(function, "", end);
+  for (const endings::Frame& frame : finding.frames) {
+    const std::string name = last_name_in(frame.function);
+    if (name == last_name_in(function)) return true;
+    if (frame.origin == endings::Origin::user && !frame.is_inlined && !name.starts_with('_') &&
+        !frame.function.starts_with('<') && !endings::own_functions({frame}).empty())
+      return false;
+  }
+  return false;
+}
+
+// Up to grouping 3 the words of a message kept their folders, and had $NAME for a variable's value.
+bool was_message_at(const std::string& place, const std::string& message, const std::string& now) {
+  const auto has_path = [](const std::string& text) {
+    return contains_any(' ' + text, {"$", " /", "'/", "\"/", "(/", "[/", "`/"});
+  };
+  if (!has_path(place + ' ' + message)) return false;
+  std::istringstream words(place);
+  std::string glob;
+  for (std::string word; words >> word;) glob += ' ' + (has_path(word) ? "*" : word);
+  std::ranges::replace(glob, '[', '?');
+  return ::fnmatch(glob.c_str(), (' ' + between(now, "", "; id ")).c_str(), FNM_NOESCAPE) == 0;
+}
+
+// Debug information has no scope for a static function or a lambda of C++ that is inlined.
+bool is_same_function(const std::string& one, const std::string& other) {
+  return one == other || one.ends_with("::" + other) || other.ends_with("::" + one);
+}
+
+// With other flags, a compiler leaves out callers that end with their call, or brings them back.
+bool is_rebuilt(const RecordedFailure& record, std::vector<std::string> now, std::string place) {
+  std::vector<std::string> before = record.functions;
+  const std::size_t at = place.rfind(endings::in_functions(now));
+  if (before.empty() || now.empty() || at == place.npos) return false;
+  place.replace(at, endings::in_functions(now).size(), endings::in_functions(before));
+  if (place != record.place) return false;
+  for (std::vector<std::string>* const functions : {&before, &now})
+    if (functions->size() > 1) std::erase(*functions, "operator()");
+  const auto has_caller_of = [](const auto& functions, const auto& others) {
+    return others.size() < 2 || std::ranges::any_of(functions, [&](const std::string& one) {
+             return is_same_function(one, others[1]);
+           });
+  };
+  return !before.empty() && is_same_function(before.front(), now.front()) &&
+         (has_caller_of(before, now) || has_caller_of(now, before));
+}
+
 enum class Likeness : std::uint8_t { same, shifted, same_place, renamed, none };  // the best first
 
 Likeness likeness_of(const RecordedFailure& record, const Violated& one, const Scenario& scenario) {
   const std::string place = failure_place(one, scenario);
-  if (place == record.place)
+  if (record.match) return record.match->fits(one, place) ? Likeness::same : Likeness::none;
+  if (reports::failure_id({}, place) == reports::failure_id({}, record.place))
     return has_message(record, one) ? Likeness::same : Likeness::same_place;
   if (std::ranges::count(record.places_of_twins, place) > 0) return Likeness::none;
   if (without_line_numbers(place) == without_line_numbers(record.place) && has_message(record, one))
     return Likeness::shifted;
-  return is_renamed(record, one, scenario) ? Likeness::renamed : Likeness::none;
+  if (is_rebuilt(record, one.finding.functions, place)) return Likeness::shifted;
+  return record.has_formerly_covered(one, place) || is_renamed(record, one, scenario)
+             ? Likeness::renamed
+             : Likeness::none;
 }
 
 }  // namespace
@@ -138,8 +209,22 @@ std::optional<Violated> RecordedFailure::find_in(const Violated& violated,
   return best;
 }
 
+bool RecordedFailure::has_formerly_covered(const Violated& failure,
+                                           const std::string& new_place) const {
+  const endings::Finding& finding = failure.finding;
+  if (former_place.empty() || finding.message.empty() || check == reports::kAssertionCheck)
+    return false;
+  if (!functions.empty() && (finding.functions.empty() || finding.functions[0] != functions[0]))
+    return false;
+  return was_message_at(former_place, finding.message, new_place) ||
+         (!finding.frames.empty() && was_crash_at(former_place, finding, new_place));
+}
+
 bool RecordedFailure::is_twin_of(const RecordedFailure& other) const {
-  return check == other.check && without_line_numbers(place) == without_line_numbers(other.place) &&
+  if (!functions.empty())
+    return check == other.check && !other.functions.empty() && functions[0] == other.functions[0];
+  return names_line(place) && check == other.check &&
+         without_line_numbers(place) == without_line_numbers(other.place) &&
          gist_of(message) == gist_of(other.message);
 }
 

@@ -1,8 +1,8 @@
 // What a kept file records of its failure, and which failure of a run is that one.
 //
-// Mostly check and place decide. A failure gets another place if an edit shifts its line, or if a
-// later release names its group differently; then the rest of the record must prove that it is the
-// same. That the file's seed shows it proves nothing.
+// Mostly check and place decide. A failure gets another place if an edit shifts its line, if a
+// compiler turns a call into a jump, or if a later release names its group differently; then the
+// rest of the record must prove that it is the same. That the file's seed shows it proves nothing.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/harness/check/verdict.h"
+#include "sim/harness/search/failure_match.h"
 #include "sim/harness/spec/scenario.h"
 
 namespace quorate::sim {
@@ -29,10 +30,16 @@ struct RecordedFailure {
   std::string message = {};  // its sentence in the run that the file replays; empty: not recorded
   Naming naming = Naming::present;
   std::vector<std::string> places_of_twins = {};  // see is_twin_of()
+  std::vector<std::string> functions = {};        // see endings::Finding
+  std::string former_place = {};                  // the place that it had up to grouping 3
+  std::optional<FailureMatch> match = {};         // if there is one, it alone decides
 
   // The one among the failures of a run that is this failure.
   std::optional<Violated> find_in(const Violated& violated, const Scenario& scenario) const;
-  // It has the same message in the same source file, so only its line tells it from this one.
+  // Returns whether the failure, which is now at `new_place`, used to be at `former_place`. If the
+  // record has functions, the innermost must be the same, too.
+  bool has_formerly_covered(const Violated& failure, const std::string& new_place) const;
+  // Returns whether only a line or a caller tells the other one from this one.
   bool is_twin_of(const RecordedFailure& other) const;
 };
 

@@ -1,6 +1,7 @@
 #include "sim/harness/search/sums.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -29,6 +30,17 @@ void add_seeds(reports::BrokenSeeds& sum, const reports::BrokenSeeds& part) {
   seeds.resize(std::min(seeds.size(), reports::BrokenSeeds::kMostListed));
 }
 
+// Keeps the earliest, so that the sum does not depend on the order of its parts.
+void add_messages(std::vector<reports::SeenMessage>& sum,
+                  const std::vector<reports::SeenMessage>& part) {
+  sum.insert(sum.end(), part.begin(), part.end());
+  std::ranges::sort(sum);
+  std::set<std::string> shapes;
+  for (reports::SeenMessage& one : std::exchange(sum, {}))
+    if (sum.size() < one.kMostKept && shapes.insert(reports::shape_of_message(one.text)).second)
+      sum.push_back(std::move(one));
+}
+
 auto rank_of_story(const reports::Failure& failure) {
   const reports::BrokenSeeds& first = failure.broken.front();
   return std::tuple(first.scenario, !first.usual_seed, first.told_seed());
@@ -37,7 +49,7 @@ auto rank_of_story(const reports::Failure& failure) {
 void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   if (rank_of_story(part) < rank_of_story(sum)) sum.first = part.first;
   sum.extreme_runs += part.extreme_runs;
-  add_symptoms(sum.symptoms, part.symptoms);
+  add_messages(sum.messages, part.messages);
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;

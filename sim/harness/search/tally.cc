@@ -107,15 +107,18 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
   for (const Violated& one : failures_in(*result.violated())) {
     const auto usual_seed = one.is_at_extreme_speed ? std::nullopt : std::optional(run.seed);
     reports::Failure part{.check = one.check,
-                          .place = failure_place(one, scenarios_[run.scenario]),
+                          .place = known_.place_of(one, scenarios_[run.scenario]),
                           .broken = {{run.scenario, 1, {run.seed}, usual_seed}},
                           .quickest = {result.happenings, run.scenario, run.seed},
                           .extreme_runs = one.is_at_extreme_speed ? 1U : 0U,
                           .message = one.sentence,
                           .test = one.test};
     if (!places.insert(part.place).second) continue;
-    for (const std::string& text : one.symptoms)
-      reports::add_symptoms(part.symptoms, {{run.scenario, run.seed, text}});
+    if (!one.finding.message.empty())
+      part.messages = {{run.scenario, run.seed, one.finding.message}};
+    else if (known_.has(one.check, part.place) &&
+             part.place != failure_place(one, scenarios_[run.scenario]))
+      part.messages = {{run.scenario, run.seed, one.sentence}};
     const reports::Failure& failure = add_failure(result_, part);
     for (const reports::BrokenSeeds& broken : failure.broken)
       if (broken.scenario == run.scenario &&
@@ -221,7 +224,7 @@ const reports::ReplayResult& Tally::story(const RunId& run, const std::string& p
   if (!first.story) first.story = story_of(kind_, scenario, run.second, first.result, history_);
   const std::vector<Violated> failures = failures_in(*first.result.violated());
   const Violated& failure = *std::ranges::find(
-      failures, place, [&](const Violated& one) { return failure_place(one, scenario); });
+      failures, place, [&](const Violated& one) { return known_.place_of(one, scenario); });
   return first.stories_by_place[place] =
              story_about(kind_, scenario, failure, known_.has(failure.check, place), *first.story);
 }
@@ -229,7 +232,7 @@ const reports::ReplayResult& Tally::story(const RunId& run, const std::string& p
 void Tally::tell_stories(reports::SweepResult& sum) {
   for (const auto& [run, first] : firsts_)
     if (auto& told = sum.scenarios[run.first].first; !told)
-      told = story(run, failure_place(*first.result.violated(), scenarios_[run.first]));
+      told = story(run, known_.place_of(*first.result.violated(), scenarios_[run.first]));
   for (std::size_t i = 0; i < sum.failures.size(); ++i) {
     reports::Failure& failure = sum.failures[i];
     const reports::BrokenSeeds& broken = failure.broken.front();

@@ -230,8 +230,10 @@ long sys_exit_group(Call& call, int code) {
   note_handled_crash(call.process, call.thread);
   // The stack tells apart the exits of a program that says nothing about them.
   if (Process& own = call.process;
-      code != 0 && own.is_main && own.crash.signal == 0 && own.command.traits.records_exit_stack)
-    own.crash.frames = stack_of(own, call.thread).frames;
+      code != 0 && own.is_main && own.crash.signal == 0 && own.command.traits.records_exit_stack) {
+    own.crash = stack_of(own, call.thread);
+    own.crash.signal = 0;
+  }
   call.kernel.end_process(call.machine, call.process, W_EXITCODE(code & 0xff, 0));
   return kSetsRegisters;
 }

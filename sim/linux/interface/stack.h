@@ -3,13 +3,14 @@
 
 #include <vector>
 
-#include "sim/support/endings/code_address.h"
+#include "sim/support/endings/symbolizer.h"
 
 namespace quorate::sim::program {
 
 struct Stack {
-  std::vector<CodeAddress> frames;  // the innermost first
-  int signal = 0;                   // of the crash at the first frame; 0: there is none
+  std::vector<CodeAddress> frames;   // the innermost first
+  int signal = 0;                    // of the crash at the first frame; 0: there is none
+  endings::FileMemo memo = nullptr;  // lets all workers share what symbolize() finds out
 };
 
 }  // namespace quorate::sim::program

@@ -1,14 +1,12 @@
 #include "sim/linux/kernel/functions.h"
 
-#include <cxxabi.h>
-
-#include <cstdlib>
 #include <map>
 
 #include "sim/linux/kernel/file_parts.h"
 #include "sim/linux/kernel/go_table.h"
 #include "sim/support/endings/go_names.h"
 #include "sim/support/endings/rust_names.h"
+#include "sim/support/endings/symbolizer.h"
 
 namespace quorate::sim::program {
 
@@ -26,11 +24,7 @@ void add_unwound(const InstalledFile& file, std::vector<FunctionRange>& to) {
 
 std::string demangled(const std::string& symbol) {
   if (const std::optional<std::string> name = endings::rust_name_of(symbol)) return *name;
-  const std::unique_ptr<char, void (*)(void*)> plain(
-      symbol.starts_with("_Z") ? abi::__cxa_demangle(symbol.c_str(), nullptr, nullptr, nullptr)
-                               : nullptr,
-      std::free);
-  std::string name = plain ? plain.get() : symbol.substr(0, symbol.find('.'));  // "f.cold" is of f
+  std::string name = endings::demangled(symbol);
   constexpr std::string_view kAnonymous = "(anonymous namespace)::";
   for (std::size_t at = 0; (at = name.find(kAnonymous)) != name.npos;)
     name.erase(at, kAnonymous.size());
@@ -86,12 +80,11 @@ std::vector<FunctionRange> functions_named(const InstalledFile& file, std::strin
   return found;
 }
 
-PlaceInSymbol symbol_at(const InstalledFile& file, std::uint64_t address) {
+std::string symbol_at(const InstalledFile& file, std::uint64_t address) {
   static std::map<std::string, std::vector<Symbol>> by_file;  // Node.js has megabytes of them
   if (!by_file.contains(file.path)) by_file.emplace(file.path, symbols_of(file));
   for (const Symbol& symbol : by_file.at(file.path))
-    if (address - symbol.address < symbol.size)
-      return {demangled(text_at(file, symbol.name_at)), address - symbol.address};
+    if (address - symbol.address < symbol.size) return demangled(text_at(file, symbol.name_at));
   return {};
 }
 

@@ -20,12 +20,8 @@ std::vector<FunctionRange> own_functions_of(const InstalledFile& file);
 // Likewise, by the name that a stack shows.
 std::vector<FunctionRange> functions_named(const InstalledFile& file, std::string_view name);
 
-struct PlaceInSymbol {
-  std::string name;  // of a function, without its parameters; empty: there is no symbol
-  std::uint64_t offset = 0;
-};
-
-// For an address as it is linked. Throws CallFails.
-PlaceInSymbol symbol_at(const InstalledFile& file, std::uint64_t address);
+// Returns the name of the function at an address as it is linked, without its parameters. Empty if
+// there is no symbol. Throws CallFails.
+std::string symbol_at(const InstalledFile& file, std::uint64_t address);
 
 }  // namespace quorate::sim::program

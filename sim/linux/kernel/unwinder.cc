@@ -214,7 +214,7 @@ class Row {
 
 struct CodeFacts {
   std::optional<GoFrame> go;
-  PlaceInSymbol symbol;         // unless it is Go's
+  std::string symbol;           // unless it is Go's
   std::optional<Row> row = {};  // once it has been needed
 };
 
@@ -256,7 +256,7 @@ Columns unwind(const Space& space, Address code, const Columns& columns,
       require(go->call.function != std::string("runtime.") + last, ENOENT);
     return caller_beyond(space, columns, go->bytes);
   }
-  frames.push_back({object->path, linked, facts.symbol.name, "", facts.symbol.offset});
+  frames.push_back({object->path, linked, facts.symbol});
   if (!facts.row) facts.row = Row(space, entry_for(space, *object, code), code);
   return facts.row->caller_of(space, columns);
 }
@@ -280,6 +280,11 @@ Address walk(const Space& space, const Thread& thread, Columns columns, Stack& s
   return columns[kStackPointer];
 }
 
+std::string memo_of_file(const std::string& file, const std::string& key,
+                         const std::function<std::string()>& make) {
+  return std::string(InstalledFile::at(file)->derived(key, make));
+}
+
 }  // namespace
 
 Stack stack_of(const Process& process, const Thread& thread, std::size_t most_frames) {
@@ -290,6 +295,7 @@ Stack stack_of(const Process& process, const Thread& thread, std::size_t most_fr
     stack = {{}, first->crash};
     walk(*process.space, thread, columns_of(first->registers), stack, most_frames);
   }
+  stack.memo = memo_of_file;
   return stack;
 }
 

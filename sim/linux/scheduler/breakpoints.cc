@@ -2,7 +2,6 @@
 
 #include <sys/mman.h>
 
-#include "sim/harness/explain/crash_stack.h"
 #include "sim/linux/kernel/unwinder.h"
 #include "sim/support/text/words.h"
 

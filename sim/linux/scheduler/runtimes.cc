@@ -5,6 +5,7 @@
 #include "sim/linux/kernel/code_sites.h"
 #include "sim/linux/kernel/unwinder.h"
 #include "sim/support/endings/go_names.h"
+#include "sim/support/endings/origins.h"
 
 namespace quorate::sim::program {
 
@@ -24,11 +25,6 @@ constexpr std::string_view kRuntimeLoops[] = {"runtime.sysmon", "runtime.templat
 // Those are among the first threads of their process. To walk the stacks of thousands takes long.
 constexpr int kFirstThreads = 16;
 
-// Parts of the paths of the files of Python, Node and the JVM.
-constexpr std::string_view kInterpreterFiles[] = {
-    "/bin/python", "/libpython", "/lib-dynload/", "/bin/node", "/libnode.", "/bin/java",
-    "/libjvm.",    "/libjava.",  "/libjli.",      "/libnio.",  "/libnet."};
-
 bool has_any_part(const std::string& text, std::span<const std::string_view> parts) {
   return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
 }
@@ -47,13 +43,14 @@ std::string plain_name_of(const CodeAddress& code) {
   return name.substr(name.rfind('/') + 1);
 }
 
-bool is_own(const CodeAddress& code) {
+// Scenarios store the names of sites, so this rule and that spelling are a format. They must not
+// follow changes to endings::origin_of().
+bool names_site(const CodeAddress& code) {
   if (!code.place.empty()) return endings::is_own_go(code.function);
   constexpr std::string_view kLibraries[] = {"std::", "core::", "alloc::", "_start"};
   const std::string_view name =
       std::string_view(code.function).substr(code.function.starts_with('<') ? 1 : 0);
-  return !code.file.empty() && !is_in_runtime(code) &&
-         !has_any_part(code.file, kInterpreterFiles) &&
+  return !code.file.empty() && !is_in_runtime(code) && !endings::is_in_interpreter(code) &&
          std::ranges::none_of(kLibraries, [&](auto library) { return name.starts_with(library); });
 }
 
@@ -64,7 +61,7 @@ std::vector<std::string> own_callers(const Process& process, const Thread& threa
   constexpr std::size_t kMostForeignFrames = 10;
   std::vector<std::string> names;
   for (const CodeAddress& code : stack_of(process, thread, most + kMostForeignFrames).frames)
-    if (names.size() < most && is_own(code)) names.push_back(plain_name_of(code));
+    if (names.size() < most && names_site(code)) names.push_back(plain_name_of(code));
   return names;
 }
 
@@ -83,8 +80,7 @@ bool has_runtime_stack(const Process& process, const Thread& thread) {
 
 std::vector<CodeAddress> stack_without_interpreter(const Process& process, const Thread& thread) {
   std::vector<CodeAddress> frames = stack_of(process, thread).frames;
-  std::erase_if(frames,
-                [](const CodeAddress& code) { return has_any_part(code.file, kInterpreterFiles); });
+  std::erase_if(frames, endings::is_in_interpreter);
   return frames;
 }
 

@@ -153,9 +153,9 @@ ObservedOutput::Failure Agreement::disagreements() const {
         role.name + ": " +
         (has_outputs ? "the nodes disagree" : endings::without_numbers(sentence));
     if (all.sentence.empty())
-      all = {sentence, group};
+      all = {sentence, group, {.role = role.name}};
     else
-      all.also.push_back({group, sentence});
+      all.also.push_back({group, sentence, {}, {.role = role.name}});
   }
   return all;
 }

@@ -209,7 +209,6 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
     if (judgement == Judgement::keeps_ending && end.ending == Ending::success &&
         is_error(end.ending, now) && !run_.system.settings_of(NodeId(machine)).ok_exits)
       crash.sentence += " (that is an error, as it used to serve on a socket and has not now)";
-    if (run_.checker.verdict().sound() && crash_stack_.empty()) crash_stack_ = crash.stack;
     run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash);
   } else if (judgement != Judgement::ordinary) {
     run_.count_excuse(judgement, output.summary_of(machine, exit),

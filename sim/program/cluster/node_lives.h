@@ -62,7 +62,6 @@ class NodeLives {
   bool has_failed_since(Time time) const { return failed_at_ >= time; }
   bool has_failed_since(NodeId node, Time time) const { return all_[node].failed_at >= time; }
   // Of the first exit that was a violation.
-  const std::vector<CodeAddress>& crash_stack() const { return crash_stack_; }
   const std::set<std::string>& excused_errors() const { return excused_errors_; }
 
  private:
@@ -100,7 +99,6 @@ class NodeLives {
   std::optional<Time> failed_at_;
   Time oldest_test_ = Time::never();
   bool are_jobs_suspended_ = false;
-  std::vector<CodeAddress> crash_stack_;
   std::set<std::string> excused_errors_;  // as summaries
 };
 

@@ -347,12 +347,6 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   to.settings = words_of_choice(system().chosen);
 }
 
-FailureDetails ProgramCluster::failure_details() const {
-  FailureDetails found;
-  found.crash_stack = lives_->crash_stack();
-  return found;
-}
-
 bool ProgramCluster::has_hung() const {
   const std::optional<Violated>& last = checker().verdict().violated();
   return last && (last->check == EventuallyServes::kAbout.name ||

@@ -11,7 +11,7 @@
 #include "sim/program/cluster/client_machines.h"
 #include "sim/program/cluster/operator.h"
 #include "sim/program/cluster/own_checks.h"
-#include "sim/program/system/line_pattern.h"
+#include "sim/support/json/line_pattern.h"
 
 namespace quorate::sim::program {
 
@@ -31,7 +31,6 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::string asked_words(const Request& request, bool is_try) const override;
   bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
-  FailureDetails failure_details() const override;
 
   HeldServer make(const ServerSettings& settings) override;
   void loses_power(NodeId node, std::int64_t survives_percent, bool is_torn,

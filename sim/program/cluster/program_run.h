@@ -50,7 +50,7 @@ struct ProgramRun {
                                .anomaly = failure.group,
                                .also = failure.also,
                                .waited = waited,
-                               .symptoms = failure.symptoms});
+                               .finding = failure.finding});
   }
 };
 

@@ -53,7 +53,9 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
   if (is_overdue) {
     has_hung_ = !own.failure;
     const ObservedOutput::Failure hang{
-        "`ready` does not end", "`ready` of " + run_.status.role(node).name + " does not end"};
+        "`ready` does not end",
+        "`ready` of " + run_.status.role(node).name + " does not end",
+        {.role = "ready on " + run_.status.role(node).name}};
     run_.violate(kEventuallyUp,
                  own.failure.value_or(hang).after(run_.system.name_of(node.value()) +
                                                   " is not ready again within " +

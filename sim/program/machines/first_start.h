@@ -5,7 +5,7 @@
 
 #include "sim/program/machines/machines.h"
 #include "sim/program/output/output_tail.h"
-#include "sim/program/system/line_pattern.h"
+#include "sim/support/json/line_pattern.h"
 
 namespace quorate::sim::program {
 

@@ -61,7 +61,8 @@ std::string Assertions::add(const Assertion& one, const std::string& writer) {
                          .clause = {},
                          .sentence = what + " (" + writer + details + ')',
                          .at = {},
-                         .anomaly = name});
+                         .anomaly = name,
+                         .finding = {.message = name, .source = reports::source_at(one.place)}});
     return what;
   }
   if (!one.must_hit) return {};

@@ -6,7 +6,6 @@
 
 #include "sim/linux/interface/addresses.h"
 #include "sim/program/output/command_kinds.h"
-#include "sim/support/endings/end_symptoms.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/groups.h"
 #include "sim/support/endings/script_verdicts.h"
@@ -36,26 +35,25 @@ bool is_users_check(CommandId command) {
 
 // `end`: the words for the end of the process that has printed it.
 ObservedOutput::Failure failure_of_check(const endings::Cause& check, const std::string& end) {
+  const endings::Finding finding = finding_of(check);
   const std::string test = check.test.empty() ? "" : check.test + ": ";
-  return {reading::shown(test + check.headline, kLongestCause) + " (" + end + ')',
+  return {reading::shown(test + finding.message, kLongestCause) + " (" + end + ')',
           test + (check.source.empty() ? "" : check.place() + ": ") +
-              endings::without_numbers(check.message)};
+              endings::without_numbers(check.message),
+          finding};
 }
 
 ObservedOutput::Failure failure_of_end(const endings::LastWords& said, const Exit& exit,
                                        const std::string& end) {
   const int signal = exit.crash.signal;
-  ObservedOutput::Failure failure{
-      .sentence = end,
-      .group = endings::group_of_end(said, termination_of(exit), exit.crash.frames),
-      .stack = signal == 0 ? std::vector<CodeAddress>() : exit.crash.frames};
-  if (said.cause && said.is_certain && !said.cause->frames.empty())
-    failure.stack = said.cause->frames;
+  const endings::Termination how = termination_of(exit);
+  const endings::Finding finding = finding_of_end(said, how, exit.crash.frames, exit.crash.memo);
+  ObservedOutput::Failure failure{end, group_of_end(said, how, finding), finding};
   if (said.is_certain || (signal == 0 && is_users_check(exit.command) && !said.quote.empty())) {
     failure.sentence = reading::shown(said.quote, kLongestCause) + " (" + end + ')';
     return failure;
   }
-  failure.sentence += endings::in_functions(failure.stack, endings::kFunctionsOfGroup);
+  if (signal != 0) failure.sentence += endings::in_functions(finding.functions);
   if (signal == SIGPIPE)
     failure.sentence +=
         ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
@@ -64,14 +62,18 @@ ObservedOutput::Failure failure_of_end(const endings::LastWords& said, const Exi
   return failure;
 }
 
-// Requires a failure. `prefix` goes before each group.
-ObservedOutput::Failure first_with_others(std::vector<ObservedOutput::Failure> all,
-                                          const std::string& prefix) {
+// Requires a failure.
+ObservedOutput::Failure first_with_others(std::vector<ObservedOutput::Failure> all) {
   ObservedOutput::Failure first = std::move(all.front());
-  first.group.insert(0, prefix);
   for (std::size_t nth = 1; nth < all.size(); ++nth)
-    first.also.push_back({prefix + all[nth].group, all[nth].sentence});
+    first.also.push_back({all[nth].group, all[nth].sentence, {}, all[nth].finding});
   return first;
+}
+
+void attribute_to(const std::string& program, const std::string& role,
+                  ObservedOutput::Failure& failure) {
+  failure.group.insert(0, reading::shown(program, kLongestProgramName) + " (" + role + "): ");
+  failure.finding.role = role;
 }
 
 }  // namespace
@@ -109,15 +111,9 @@ void ObservedOutput::forget_node(Party machine) {
   });
 }
 
-endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit,
-                                              std::vector<std::string>* symptoms) const {
+endings::LastWords ObservedOutput::last_words(Party machine, const Exit& exit) const {
   const auto read = [&](const endings::Lines& lines, endings::Speaker speaker) {
-    const endings::Output output(lines);
-    const endings::Termination end = termination_of(exit);
-    endings::LastWords words = endings::last_words(output, end, speaker);
-    if (symptoms != nullptr)
-      *symptoms = endings::symptoms_of(output, words, end, speaker, exit.crash.frames);
-    return words;
+    return endings::last_words(endings::Output(lines), termination_of(exit), speaker);
   };
   const bool is_child = owner_of(exit) == Owner::child;
   if (is_child || !exit.own_words.empty()) {
@@ -158,8 +154,7 @@ std::string ObservedOutput::summary_of(Party machine, const Exit& exit) const {
   return result;
 }
 
-std::string ObservedOutput::group_prefix(Party machine, CommandId command,
-                                         const std::string& program) const {
+std::string ObservedOutput::role_name(Party machine, CommandId command) const {
   std::string role = is_client(machine) ? "client"
                      : roles_.empty()   ? "node"
                                         : role_of(roles_, NodeId(machine)).name;
@@ -170,13 +165,12 @@ std::string ObservedOutput::group_prefix(Party machine, CommandId command,
   // Scripts share the name of their interpreter. The first has no number, as a list may grow.
   if ((command.is_of_node() || command.kind == CommandKind::test) && command.number > 0)
     role += ", command " + std::to_string(command.number + 1);
-  return reading::shown(program, kLongestProgramName) + " (" + role + "): ";
+  return role;
 }
 
 ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& exit,
                                                    const std::string& whose) const {
-  std::vector<std::string> symptoms;
-  const endings::LastWords said = last_words(machine, exit, &symptoms);
+  const endings::LastWords said = last_words(machine, exit);
   const std::string end = whose + end_of(machine, exit, roles_);
   const bool has_checks = is_users_check(exit.command);
   std::vector<Failure> all;
@@ -192,8 +186,8 @@ ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& ex
       all.push_back(termination_of(exit).signal == 0
                         ? failure_of_end({.message = error, .quote = error}, exit, end)
                         : failure_of_check({.headline = error, .message = error}, end));
-  all.front().symptoms = std::move(symptoms);
-  return first_with_others(std::move(all), group_prefix(machine, exit.command, exit.name));
+  for (Failure& one : all) attribute_to(exit.name, role_name(machine, exit.command), one);
+  return first_with_others(std::move(all));
 }
 
 ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command,
@@ -202,15 +196,12 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
   const Printed printed = found == printed_.end() ? Printed() : found->second;
   const endings::Output output(printed.lines);
   const endings::LastWords said = endings::last_words(output, {}, endings::Speaker::test);
-  Failure hang{.sentence = sentence + what_it_said(said),
-               .group = endings::without_numbers(sentence),
-               .symptoms = endings::symptoms_of(output, said, {}, endings::Speaker::test, {})};
-  for (const endings::Cause& check : said.failed_checks) {
-    const Failure failure = failure_of_check(check, sentence);
-    hang.also.push_back(
-        {group_prefix(machine, command, printed.speaker) + failure.group, failure.sentence});
-  }
-  return hang;
+  const std::string role = role_name(machine, command);
+  std::vector<Failure> all{
+      {sentence + what_it_said(said), endings::without_numbers(sentence), {.role = role}}};
+  for (const endings::Cause& check : said.failed_checks)
+    attribute_to(printed.speaker, role, all.emplace_back(failure_of_check(check, sentence)));
+  return first_with_others(std::move(all));
 }
 
 std::string ObservedOutput::reported_failure(Party machine, CommandId command) const {

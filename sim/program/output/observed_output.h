@@ -18,9 +18,8 @@ class ObservedOutput {
   struct Failure {
     std::string sentence;  // begins with the cause, if the program has printed one
     std::string group;     // begins with the program and its role: "kv (db): Aborted, in merge"
-    std::vector<CodeAddress> stack = {};
+    endings::Finding finding = {};
     std::vector<FurtherFailure> also = {};
-    std::vector<std::string> symptoms = {};  // of all of them
 
     // With those words before each sentence.
     Failure after(const std::string& words) const;
@@ -57,11 +56,10 @@ class ObservedOutput {
     std::string speaker;  // the name of the process that has printed the last words
   };
 
-  // Nothing for a child, if the last words are not its own. Fills in `symptoms` unless it is null.
-  endings::LastWords last_words(Party machine, const Exit& exit,
-                                std::vector<std::string>* symptoms = nullptr) const;
-  // "kv (db): "
-  std::string group_prefix(Party machine, CommandId command, const std::string& program) const;
+  // Nothing for a child, if the last words are not its own.
+  endings::LastWords last_words(Party machine, const Exit& exit) const;
+  // Returns "db", "finally" or "ready on db".
+  std::string role_name(Party machine, CommandId command) const;
 
   Roles roles_;
   std::map<std::pair<Party, CommandId>, Printed> printed_;

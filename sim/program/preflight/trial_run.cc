@@ -38,7 +38,6 @@ class TrialRun {
     try {
       RunOptions options{.records_events = true,
                          .on_event = [this](const RunEvent& event) { see(event); }};
-      options.wants_failure_details = true;
       run = run_one(kind_, calm_, calm_.seed, options);
     } catch (const FaultySystem& why) {
       throw BadInput(why.what() + hints(why.what()));
@@ -79,8 +78,7 @@ class TrialRun {
     if (is_confirmed_ || (run.violated() && run.violated()->check == kAssertionsHold.name))
       return true;
     // A signal has struck machine code: unlike an exception, that rarely comes of a wrong command.
-    const std::vector<CodeAddress>& crash = run.failure_details.crash_stack;
-    if (!crash.empty() && !crash.front().file.empty()) return true;
+    if (has_node_failed_ && run.violated()->finding.is_native_crash) return true;
     if (system_.has_client() || !run.cannot_run().empty()) return false;
     return !run.violated() || is_answered_ || run.violated()->check != AlwaysAlive::kAbout.name;
   }

@@ -6,6 +6,7 @@
 #include "sim/program/reproduce/real_means.h"
 #include "sim/program/reproduce/real_run.h"
 #include "sim/program/reproduce/real_steps.h"
+#include "sim/support/endings/groups.h"
 
 namespace quorate::sim::program {
 
@@ -46,6 +47,10 @@ bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
     if (way_of_ending(seen->sentence) != way_of_ending(wanted->sentence)) return false;
     if (has_same_alarm || (end->has_hidden_words && alarms.empty())) return true;
   }
+  if (wanted->finding.is_native_crash && seen->finding.role == wanted->finding.role &&
+      endings::without_numbers(seen->finding.message) ==
+          endings::without_numbers(wanted->finding.message))
+    return true;
   return edges_of(seen->cycle) == edges_of(wanted->cycle) &&
          (failure_place(*wanted, simulated.scenario) + ',')
              .starts_with(failure_place(*seen, simulated.scenario) + ',');

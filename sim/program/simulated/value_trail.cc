@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/program/system/line_pattern.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim::program {

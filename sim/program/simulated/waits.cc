@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstring>
 
-#include "sim/harness/explain/crash_stack.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/kernel/unwinder.h"
 #include "sim/support/text/wording.h"

@@ -8,7 +8,7 @@
 
 namespace quorate::sim::program {
 
-// Sets FailureDetails::waits, and the focus if a wait is suspicious. Requires a run that is traced.
+// Sets FailureDetails::waits, and the focus if a wait is suspicious.
 void add_waits(RunHooks& hooks, const ObservedOutput& output, FailureDetails& to);
 // For a machine that is alone: all its threads.
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to);

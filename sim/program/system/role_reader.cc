@@ -1,7 +1,7 @@
 #include "sim/program/system/role_reader.h"
 
-#include "sim/program/system/line_pattern.h"
 #include "sim/program/system/system_keys.h"
+#include "sim/support/json/line_pattern.h"
 
 namespace quorate::sim::program {
 

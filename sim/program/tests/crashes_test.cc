@@ -269,7 +269,8 @@ TEST_CASE("crashes: the stack of Rust has inlined calls and readable names, in b
     CHECK(node.stack == "<a::Log as core::ops::drop::Drop>::drop at a.rs:2");
     CHECK(node.violation.at("stack").at(1) == "a::load::{{closure}} at a.rs:3");
     CHECK(node.violation.at("stack").at(2) == "a::load at a.rs:3");
-    CHECK_MESSAGE(node.sentence.ends_with(", in a::load, called by a::main"), node.sentence);
+    CHECK_MESSAGE(node.sentence.ends_with("Drop>::drop, called by a::load::{{closure}}"),
+                  node.sentence);
   }
 }
 

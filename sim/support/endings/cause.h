@@ -31,6 +31,8 @@ struct Cause {
   Kind kind = Kind::error;
   Certainty certainty = Certainty::likely;
   std::string headline = {};
+  std::string type =
+      {};  // "KeyError", or "panic"; empty if only the headline tells what has failed
   std::vector<CodeAddress> frames = {};  // as printed with it; the innermost first
   std::string origin = {};  // the type of the first exception of its chain, if that is another
 

@@ -11,7 +11,6 @@ struct CodeAddress {
   std::uint64_t address = 0;  // as it was linked, not as it is loaded; addr2line takes it
   std::string function = {};  // empty: not known
   std::string place = {};     // "log.go:12"; if it is known, addr2line is not asked
-  std::uint64_t offset = 0;   // from the beginning of `function`, if there is no `place`
 };
 
 // Whether it is in the libraries of C and C++, or in the runtime of Go.

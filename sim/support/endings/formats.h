@@ -17,8 +17,6 @@ namespace quorate::sim::endings {
 struct Format {
   std::string_view name;
   void (*read)(const Output& output, Causes& found);
-  // The beginnings of the functions that only report a failure, and so name no group.
-  std::vector<std::string_view> reporters = {};
   // The beginnings of the lines that follow any failure, and so say nothing about it.
   std::vector<std::string_view> farewells = {};
   // The beginnings of the lines with which a framework may end its report. A whole one has its

@@ -3,30 +3,79 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/support/endings/formats.h"
+#include <cstring>
+#include <functional>
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
-#include "sim/support/text/words.h"
 
 namespace quorate::sim::endings {
 
-bool is_own_frame(const CodeAddress& frame) {
-  // Nor does a call count that Go has inlined, as none does in native code.
-  if (frame.file.empty() && frame.address != 0) return false;
-  if (frame.function == "<module>") return true;  // of Python, unlike Rust's "<T as Drop>::drop"
-  for (const Format& format : formats())
-    for (const std::string_view reporter : format.reporters)
-      if (frame.function.starts_with(reporter)) return false;
-  return !(frame.file + frame.place).empty() && !is_in_runtime(frame) &&
-         !contains_any(frame.function, {"Panic", "panic", "Fatal"});
+namespace {
+
+// The names that Python and Node give to the code of a file outside of its functions.
+bool is_top_level(const std::string& function) {
+  return function.ends_with("<module>") || function.ends_with(".Object.<anonymous>");
 }
+
+bool is_entry_point(const Frame& frame) {
+  return is_top_level(frame.function) || frame.function == "main" ||
+         frame.function.ends_with(".main") || frame.function.ends_with("::main");
+}
+
+// If the user's code is only an entry point, the program under test is itself an installed package.
+Frames own_frames(Frames frames) {
+  const bool has_users = std::ranges::any_of(frames, [](const Frame& frame) {
+    return frame.origin == Origin::user && !is_entry_point(frame);
+  });
+  std::erase_if(frames, [&](const Frame& frame) {
+    return frame.origin > (has_users ? Origin::user : Origin::package) ||
+           contains_any(frame.function, {"Panic", "panic", "Fatal"});
+  });
+  return frames;
+}
+
+std::optional<reports::SourceLine> innermost_source(const Frames& frames) {
+  const Frames users = users_frames(frames);
+  return users.empty() ? std::nullopt : users.front().source;
+}
+
+// Returns "'log':" for "'/home/ann/kv/log':".
+std::string without_absolute_folder(std::string word) {
+  const std::size_t first = word.find_first_not_of("\"'`([");
+  if (first != word.npos && word[first] == '/' && word.rfind('/') > first)
+    word.erase(first, word.rfind('/') + 1 - first);
+  return word;
+}
+
+std::string group_of(const Cause& cause, const Finding& finding) {
+  const std::string origin = cause.origin.empty() ? "" : "; from " + cause.origin;
+  if (!finding.functions.empty())
+    return without_numbers(cause.type) + in_functions(finding.functions) + origin;
+  // The source alone may be that of a wrapper, which all assertions share.
+  if (!cause.source.empty()) return cause.place() + ": " + without_numbers(cause.message);
+  const std::string source = source_in(cause.headline), text = without_numbers(cause.headline);
+  if (!source.empty()) return without_folder(source) + ": " + text;
+  const Frames own = own_frames(finding.frames);
+  if (own.empty()) return text + origin;
+  // An `assert` of Python or Java without words has only its line to tell it from the next one.
+  const bool is_bare = text.ends_with("AssertionError") || text.ends_with("AssertionError: *");
+  return (is_bare ? place_of(own.front()) + ": " : "") + text +
+         in_functions({own.front().function}) + origin;
+}
+
+std::string way_of(Termination end) {
+  return end.signal != 0 ? ::strsignal(end.signal) : "exit code " + std::to_string(end.exit_code);
+}
+
+}  // namespace
 
 std::string without_numbers(std::string_view text) {
   constexpr std::size_t kHead = 120, kTail = 80;  // a chain of errors has its cause at the end
   std::string group;
   while (!(text = trimmed(text)).empty()) {
-    std::string_view word = text.substr(0, text.find_first_of(" \t\r"));
+    std::string word(text.substr(0, text.find_first_of(" \t\r")));
     text.remove_prefix(word.size());
+    word = without_absolute_folder(word);
     if (word.find_first_of("0123456789") != word.npos || reports::is_part_of_date(word)) word = "*";
     if (word != "*" || !group.ends_with('*')) group.append(group.empty() ? "" : " ").append(word);
   }
@@ -38,31 +87,59 @@ std::string without_numbers(std::string_view text) {
              : group;
 }
 
-std::string in_functions(const std::vector<CodeAddress>& frames, std::size_t count) {
-  std::string words;
-  for (const CodeAddress& frame : frames) {
-    if (!is_own_frame(frame)) continue;
-    if (count-- == 0) break;
-    words += (words.empty() ? ", in " : ", called by ") +
-             (frame.function.empty()
-                  ? without_folder(frame.file) + '+' + reports::hex_offset(frame.address)
-                  : frame.function);
-  }
-  return words;
+std::vector<std::string> own_functions(const Frames& frames) {
+  constexpr std::size_t kMostFunctions = 6;  // enough to recognise a stack after its tail calls
+  std::vector<std::string> functions;
+  for (const Frame& frame : own_frames(frames))
+    if (functions.size() < kMostFunctions && std::ranges::count(functions, frame.function) == 0)
+      functions.push_back(frame.function);
+  return functions;
 }
 
-std::string group_of(const Cause& cause, const std::vector<CodeAddress>& frames) {
-  // The source alone may be that of a wrapper, which all assertions share.
-  if (!cause.source.empty()) return cause.place() + ": " + without_numbers(cause.message);
-  const std::string source = source_in(cause.headline), text = without_numbers(cause.headline);
-  if (!source.empty()) return without_folder(source) + ": " + text;
-  // An `assert` of Python or Java without words has only its line to tell it from the next one.
-  const auto own = std::ranges::find_if(cause.frames, is_own_frame);
-  const bool is_bare = (text.ends_with("AssertionError") || text.ends_with("AssertionError: *")) &&
-                       own != cause.frames.end();
-  return (is_bare ? without_folder(own->place) + ": " : "") + text +
-         in_functions(cause.frames.empty() ? frames : cause.frames, 1) +
-         (cause.origin.empty() ? "" : "; from " + cause.origin);
+std::string in_functions(const std::vector<std::string>& functions) {
+  if (functions.empty()) return {};
+  return ", in " + functions[0] + (functions.size() > 1 ? ", called by " + functions[1] : "");
+}
+
+Finding finding_of(const Cause& check) {
+  return {.message = check.place() + check.headline.substr(check.source.size()),
+          .source = reports::source_at(check.source),
+          .frames = symbolize(check.frames)};
+}
+
+Finding finding_of_end(const LastWords& words, Termination end,
+                       const std::vector<CodeAddress>& stack, FileMemo memo) {
+  const Cause* const cause =
+      words.is_certain || (words.shares_group && !words.message.empty()) ? &*words.cause : nullptr;
+  Finding finding{.message = words.is_certain ? words.quote : way_of(end)};
+  if (!words.is_certain && !words.quote.empty() && !is_wild(end.signal))
+    finding.message += ": " + words.quote;
+
+  if (cause != nullptr && !cause->frames.empty()) {
+    finding.frames = symbolize(cause->frames);
+  } else if (end.signal != 0) {
+    finding.frames = symbolize(stack, memo);
+    finding.is_native_crash = !stack.empty();
+  } else if (cause == nullptr && words.message.empty()) {
+    finding.frames = symbolize(stack, memo);
+    std::erase_if(finding.frames, std::not_fn(has_name));  // an address changes with each build
+  }
+  if (cause == nullptr || !cause->type.empty()) finding.functions = own_functions(finding.frames);
+  if (std::ranges::all_of(finding.functions, is_top_level)) finding.functions.clear();
+
+  if (cause != nullptr) finding.source = reports::source_at(cause->source);
+  if (!finding.source) finding.source = innermost_source(finding.frames);
+  if (!finding.source)
+    finding.source = reports::source_line_in(cause != nullptr ? cause->headline : words.message);
+  return finding;
+}
+
+std::string group_of_end(const LastWords& words, Termination end, const Finding& finding) {
+  if (words.is_certain) return group_of(*words.cause, finding);
+  if (end.signal != 0 || words.message.empty())
+    return way_of(end) + in_functions(finding.functions);
+  return way_of(end) + ": " + without_numbers(words.message) +
+         (words.shares_group ? "; after " + group_of(*words.cause, finding) : "");
 }
 
 }  // namespace quorate::sim::endings

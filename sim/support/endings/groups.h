@@ -5,24 +5,31 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/support/endings/cause.h"
+#include "sim/support/endings/last_words.h"
+#include "sim/support/endings/symbolizer.h"
 
 namespace quorate::sim::endings {
 
-// The beginning of the text, with a * for each word that has a digit, and for months and weekdays.
+// Returns the text without what varies between runs and machines. A word that has a digit becomes
+// a *, as do months and weekdays. An absolute path loses its folder, and a long text its middle.
 std::string without_numbers(std::string_view text);
 
-// False for a frame that only reports the crash, such as that of abort().
-bool is_own_frame(const CodeAddress& frame);
+// Returns the innermost functions of the user's code, without those that only report a crash.
+std::vector<std::string> own_functions(const Frames& frames);
 
-// The innermost function alone may be a helper that all failures share.
-inline constexpr std::size_t kFunctionsOfGroup = 2;
+// Returns ", in trim, called by main" for the first two. The first alone may be a helper that many
+// failures share.
+std::string in_functions(const std::vector<std::string>& functions);
 
-// ", in trim, called by main": so many of the program's own innermost functions.
-std::string in_functions(const std::vector<CodeAddress>& frames, std::size_t count);
+// Returns the fields of a failed check.
+Finding finding_of(const Cause& check);
 
-// Of a crash: its source, its text without numbers, and the function. `frames` count if the cause
-// has none.
-std::string group_of(const Cause& cause, const std::vector<CodeAddress>& frames);
+// Returns the fields of the end of a process. `stack` is where it has ended.
+Finding finding_of_end(const LastWords& words, Termination end,
+                       const std::vector<CodeAddress>& stack, FileMemo memo = nullptr);
+
+// Returns the group of that end. A crash is named by its kind and its functions; an assertion, a
+// plain exit and a crash without such functions are named by their message.
+std::string group_of_end(const LastWords& words, Termination end, const Finding& finding);
 
 }  // namespace quorate::sim::endings

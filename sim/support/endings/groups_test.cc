@@ -14,24 +14,29 @@ TEST_CASE("groups: a text loses its numbers and dates") {
   CHECK(without_numbers(chain).size() < chain.size() / 2);
 }
 
-TEST_CASE("groups: only the program's own functions count") {
-  CHECK(in_functions({{.file = "/a", .function = "runtime.gopanic"},
-                      {.file = "/a", .function = "log.Panicf"},
-                      {.file = "/a", .function = "main.load"},
-                      {.file = "/a", .address = 0x1f},
-                      {.file = "/a", .function = "main.main"}},
-                     2) == ", in main.load, called by a+0x1f");
+TEST_CASE("groups: a text does not depend on the folder of the project") {
+  CHECK(without_numbers("cannot open '/builds/17/kv/log': denied") == "cannot open 'log': denied");
+  CHECK(without_numbers("GET /orders and/or fails") == "GET /orders and/or fails");
 }
 
-TEST_CASE("groups: a call that Go has inlined names none, as it did not in earlier releases") {
-  CHECK(in_functions(
-            {{"", 0x1f, "main.at", "/src/a.go:3"}, {"/a", 0x1f, "main.load", "/src/a.go:7"}}, 2) ==
-        ", in main.load");
+std::string functions_in(const std::vector<CodeAddress>& stack) {
+  return in_functions(own_functions(symbolize(stack)));
 }
 
-TEST_CASE("groups: two messages from one line of a wrapper are two groups") {
-  CHECK(group_of({.source = "src/must.rs:4", .message = "entry 1 is missing"}, {}) ==
-        "must.rs:4: entry * is missing");
+TEST_CASE("groups: only the program's own functions count, inlined or not") {
+  CHECK(functions_in({{"/a", 1, "runtime.gopanic", "/go/panic.go:1"},
+                      {"/a", 2, "log.Panicf", "/go/log.go:1"},
+                      {"", 3, "main.at", "/src/a.go:3"},
+                      {"/a", 3, "main.load", "/src/a.go:7"},
+                      {"/a", 4, "main.main", "/src/a.go:9"}}) ==
+        ", in main.at, called by main.load");
+}
+
+TEST_CASE("groups: the functions of a package count if the user's code only starts it") {
+  const CodeAddress packaged{"", 0, "elect", "/usr/lib/python3/dist-packages/patroni/ha.py:7"};
+  CHECK(functions_in({packaged, {"", 0, "<module>", "/usr/bin/patroni:3"}}) ==
+        ", in ha.elect, called by <module>");
+  CHECK(functions_in({packaged, {"", 0, "lead", "/src/a.py:3"}}) == ", in a.lead");
 }
 
 }  // namespace quorate::sim::endings::groups_test

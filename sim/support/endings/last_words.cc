@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <cstring>
 #include <map>
 #include <set>
 
@@ -136,34 +135,10 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
   });
   words.shares_group =
       words.cause && words.failed_checks.empty() && leads_to_message(*words.cause, output, speaker);
-  if (is_abort(end.signal) && crashes.empty() && is_fatal(final_lines.last_line()))
-    words.reason_of_abort = final_lines.last_line();
   if (words.cause && !contains_any(words.quote, {words.cause->headline}))
     words.quote += (words.quote.empty() ? "" : "; before that: ") + words.cause->headline;
   if (words.quote.empty()) words.quote = final_lines.last_line();
   return words;
-}
-
-std::string group_of_end(const LastWords& words, Termination end,
-                         const std::vector<CodeAddress>& frames) {
-  const std::string code = "exit code " + std::to_string(end.exit_code);
-  if (words.cause && words.is_certain) {
-    if (end.signal != 0) return group_of(*words.cause, frames);
-    // With a code of the program's own choice, it may have handled that exception long ago.
-    const bool is_chosen = words.cause->certainty != Certainty::certain && end.exit_code != 1 &&
-                           !fits(*words.cause, end);
-    return group_of(*words.cause, {}) + (is_chosen ? "; then " + code : "");
-  }
-  if (end.signal != 0)
-    return ::strsignal(end.signal) + in_functions(frames, kFunctionsOfGroup) +
-           (words.reason_of_abort.empty() ? "" : ": " + without_numbers(words.reason_of_abort));
-  if (!words.message.empty())
-    return code + ": " + without_numbers(words.message) +
-           (words.cause && words.shares_group ? "; after " + group_of(*words.cause, {}) : "");
-  // An address would change with each build.
-  std::vector<CodeAddress> named = frames;
-  std::erase_if(named, [](const CodeAddress& frame) { return frame.function.empty(); });
-  return code + in_functions(named, kFunctionsOfGroup);
 }
 
 }  // namespace quorate::sim::endings

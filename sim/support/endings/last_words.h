@@ -35,9 +35,6 @@ struct LastWords {
   // Without a certain cause: the message with which the process has given up. Empty if no line can
   // be trusted to be that.
   std::string message = {};
-  // Its very last line, if that announces the abort which has followed. It tells apart the callers
-  // of a function like die().
-  std::string reason_of_abort = {};
   // For a person: the cause or the message, or else the line that seems to say most. Empty without
   // output.
   std::string quote = {};
@@ -55,10 +52,5 @@ struct LastWords {
 Causes failed_checks_in(const Output& output);
 
 LastWords last_words(const Output& output, Termination end, Speaker speaker);
-
-// The group of the end itself: its certain cause, or else its signal or exit code. `frames`: the
-// stack at which the process has ended.
-std::string group_of_end(const LastWords& words, Termination end,
-                         const std::vector<CodeAddress>& frames);
 
 }  // namespace quorate::sim::endings

@@ -4,6 +4,7 @@
 
 #include <csignal>
 
+#include "sim/support/endings/groups.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::endings::last_words_test {
@@ -16,7 +17,8 @@ LastWords said(const std::string& text, Termination end, Speaker speaker = Speak
 }
 
 std::string group(const std::string& text, Termination end, Speaker speaker = Speaker::server) {
-  return group_of_end(said(text, end, speaker), end, {});
+  const LastWords words = said(text, end, speaker);
+  return group_of_end(words, end, finding_of_end(words, end, {}));
 }
 
 const std::string kPanic = "panic: no log\n\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:4 +0x1\n";
@@ -35,22 +37,18 @@ TEST_CASE("last words: a signal outranks any text that does not explain it") {
   CHECK(group(kTraceback, kAbort) == "Aborted");
   CHECK(group("panic: all is well\n", kAbort) == "Aborted");
   CHECK(group("error: connection reset\n", kAbort) == "Aborted");
-  CHECK(group("fatal: no log\nready\n", kAbort) == "Aborted");
-  CHECK(group("fatal: entry 7 is gone\n", kAbort) == "Aborted: fatal: entry * is gone");
   CHECK(group("a: a.c:3: f: Assertion `x' failed.\n", kAbort) == "a.c:3: Assertion `x' failed.");
   CHECK(group("panic: runtime error: nil\n\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:4\n",
               {SIGSEGV, 2}) == "panic: runtime error: nil, in main.f");
 }
 
 TEST_CASE("last words: a report names an exit unless the process has given up for another reason") {
-  CHECK(group(kPanic, {.exit_code = 2}) == "panic: no log, in main.f");
-  CHECK(group(kPanic + "exit status 2\nFAIL\tsums\t0.1s\nFAIL\n", kExit) ==
-        "panic: no log, in main.f");
+  CHECK(group(kPanic, {.exit_code = 2}) == "panic, in main.f");
+  CHECK(group(kPanic + "exit status 2\nFAIL\tsums\t0.1s\nFAIL\n", kExit) == "panic, in main.f");
   CHECK(group(kPanic + "fatal: disk is gone\n", kExit) == "exit code 1: fatal: disk is gone");
   CHECK(group(kException + "12:00:01 [main] ERROR o.a.z.Utils - Exiting JVM with code 1\n",
               kExit) == "java.io.EOFException, in A.f");
-  CHECK(group(kTraceback + "INFO up\n", {.exit_code = 3}) ==
-        "KeyError: 'k', in f; then exit code 3");
+  CHECK(group(kTraceback + "INFO up\n", {.exit_code = 3}) == "KeyError, in a.f");
   const LastWords later = said(kTraceback + "error: no quorum\n", kExit);
   CHECK(later.message == "error: no quorum");
   CHECK(later.quote == "error: no quorum; before that: KeyError: 'k'");
@@ -58,6 +56,20 @@ TEST_CASE("last words: a report names an exit unless the process has given up fo
   std::string outlived = kTraceback;
   for (int n = 0; n < 20; ++n) outlived += "INFO a request\n";
   CHECK_FALSE(said(outlived, kExit).cause);
+}
+
+TEST_CASE("last words: an exception is grouped by its message only outside of functions") {
+  const auto raised = [](const std::string& function, const std::string& message) {
+    return group("Traceback (most recent call last):\n  File \"/src/a.py\", line 1, in " +
+                     function +
+                     "\n  File \"/usr/lib/python3.11/json/decoder.py\", line 3, in raw_decode\n"
+                     "ValueError: " +
+                     message,
+                 kExit);
+  };
+  CHECK(raised("load_log", "Expecting value") == raised("load_log", "Unterminated string"));
+  CHECK(raised("load_log", "Expecting value") != raised("load_stats", "Expecting value"));
+  CHECK(raised("<module>", "an order is lost") != raised("<module>", "an order is doubled"));
 }
 
 TEST_CASE("last words: an old line that the exit has flushed does not hide the reason") {
@@ -90,19 +102,19 @@ TEST_CASE("last words: an exception that wraps another is named by both") {
                   "\nThe above exception was the direct cause of the following exception:\n\n"
                   "Traceback (most recent call last):\n  File \"a.py\", line 2, in g\nOSError: no "
                   "start\n",
-              kExit) == "OSError: no start, in g; from KeyError");
+              kExit) == "OSError, in a.g; from KeyError");
 }
 
 TEST_CASE("last words: a report that the program has outlived more than once names no end") {
   const std::string recovered = kPanic + "INFO recovered\n";
   CHECK(group(recovered + recovered, kAbort) == "Aborted");
-  CHECK(group(recovered + recovered + kPanic, {.exit_code = 2}) == "panic: no log, in main.f");
+  CHECK(group(recovered + recovered + kPanic, {.exit_code = 2}) == "panic, in main.f");
 }
 
 TEST_CASE("last words: a bare assertion is named by its line, and Ruby's error by its message") {
   CHECK(
       group("Traceback (most recent call last):\n  File \"/a.py\", line 4, in f\nAssertionError\n",
-            kExit) == "a.py:4: AssertionError, in f");
+            kExit) == "a.py:4: AssertionError, in a.f");
   std::string ruby = "w.rb:1:in `g': bad size (ArgumentError)\n";
   for (int n = 0; n < 9; ++n) ruby += "\tfrom w.rb:2:in `f'\n";
   CHECK(group(ruby, kExit) == "exit code 1: * `g': bad size (ArgumentError)");
@@ -128,7 +140,7 @@ TEST_CASE("last words: a server's last line is only quoted, unless it tells of a
 
 TEST_CASE("last words: a line that is the same for each exception does not merge them") {
   CHECK(group(kTraceback + "CRITICAL see above\n", kExit) ==
-        "exit code 1: CRITICAL see above; after KeyError: 'k', in f");
+        "exit code 1: CRITICAL see above; after KeyError, in a.f");
   CHECK(group("stale pid file at a.pl line 3.\n", kExit) !=
         group("odd sum at a.pl line 4.\n", kExit));
 }

@@ -84,10 +84,6 @@ bool is_warning(std::string_view line) {
   return log_level(line, log_words(line)) == LogLevel::warning;
 }
 
-bool has_routine_level(std::string_view line) {
-  return log_level(line, log_words(line)) == LogLevel::routine;
-}
-
 bool is_routine(std::string_view line) {
   const std::vector<LogWord> words = log_words(line);
   return goes_on(log_level(line, words), words);
@@ -114,14 +110,6 @@ bool is_vague(std::string_view line) {
   return log_level(line, words) != LogLevel::error &&
          std::ranges::all_of(words, [](const LogWord& word) {
            return !is_word_of_failure(word) || is_one_of(word, {"no", "not"});
-         });
-}
-
-bool is_fatal(std::string_view line) {
-  const std::vector<LogWord> words = log_words(line);
-  return !goes_on(log_level(line, words), words) &&
-         std::ranges::any_of(words, [](const LogWord& word) {
-           return word.is_set_off && is_one_of(word, {"abort", "bug", "fatal", "ftl", "panic"});
          });
 }
 

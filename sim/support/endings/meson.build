@@ -1,9 +1,10 @@
 # sim/support/endings: what programs print about their failures.
 endings_sources = files(
-  'code_address.cc', 'end_symptoms.cc', 'final_lines.cc', 'formats.cc', 'groups.cc',
-  'last_words.cc', 'log_lines.cc', 'output.cc', 'read_cpp_tests.cc', 'read_go.cc', 'read_junit.cc',
-  'read_loggers.cc', 'read_native.cc', 'read_node_tests.cc', 'read_python.cc', 'read_rust.cc',
-  'read_virtual_machines.cc', 'rust_names.cc', 'script_verdicts.cc', 'source_line.cc', 'symptom.cc')
+  'code_address.cc', 'final_lines.cc', 'formats.cc', 'groups.cc', 'last_words.cc', 'log_lines.cc',
+  'origins.cc', 'output.cc', 'read_cpp_tests.cc', 'read_go.cc', 'read_junit.cc', 'read_loggers.cc',
+  'read_native.cc', 'read_node_tests.cc', 'read_python.cc', 'read_rust.cc',
+  'read_virtual_machines.cc', 'rust_names.cc', 'script_verdicts.cc', 'source_line.cc',
+  'symbolizer.cc')
 
 support_tests += {'sim/support/endings': [
-  'formats', 'groups', 'last_words', 'rust_names', 'symptom']}
+  'formats', 'groups', 'last_words', 'rust_names', 'symbolizer']}

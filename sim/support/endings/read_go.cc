@@ -145,12 +145,14 @@ void read_go_panics(const Output& output, Causes& found) {
     const std::string_view line = output[at].substr(column);
     const bool is_fault = starts_with_any(
         line, {"panic: runtime error", "fatal error: fault", "fatal error: unexpected signal"});
-    Cause panic{.kind = is_fault ? Cause::Kind::memory_fault : Cause::Kind::assertion,
-                .certainty = Certainty::possible,
-                .headline = std::string(trimmed(line)),
-                .exit_code = 2,
-                .line = at,
-                .end = at + 1};
+    Cause panic{
+        .kind = is_fault ? Cause::Kind::memory_fault : Cause::Kind::assertion,
+        .certainty = Certainty::possible,
+        .headline = std::string(trimmed(line)),
+        .type = line.starts_with("panic: ") && !is_fault ? "panic" : between(line, "", " ["),
+        .exit_code = 2,
+        .line = at,
+        .end = at + 1};
     std::size_t stack = at + 1;
     while (stack < at + kLongestMessage && !is_goroutine(output[stack]) &&
            !output[stack].starts_with("panic: "))

@@ -1,4 +1,5 @@
 // JUnit: the runner of version 4, and the console launcher of version 5.
+#include "sim/support/endings/origins.h"
 #include "sim/support/endings/readers.h"
 #include "sim/support/text/strings.h"
 
@@ -28,8 +29,7 @@ std::string junit_source(const Output& output, std::size_t from, std::size_t to,
     if (source.empty()) continue;
     const std::string function = without_folder(between(call, "", "("));  // nor its module
     if (starts_with_any(function, {test_class + '.', test_class + '$'})) return source;
-    if (other.empty() && !starts_with_any(function, {"java.", "jdk.", "sun.", "org.junit."}))
-      other = source;
+    if (other.empty() && origin_of(function, "") <= Origin::package) other = source;
   }
   return other;
 }

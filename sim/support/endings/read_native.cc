@@ -32,6 +32,21 @@ void read_undefined_behaviour(const Output& output, std::size_t at, Causes& foun
   found.push_back(finding);
 }
 
+// Returns the first stack between those lines. A frame is "#0 0x5f1 in load(int) /src/a.cc:2", or
+// has "(/bin/a+0x5f1)" in place of its source.
+std::vector<CodeAddress> sanitizer_frames(const Output& output, std::size_t from, std::size_t to) {
+  std::vector<CodeAddress> frames;
+  for (std::size_t at = output.find(from, {" #0 0x"}).value_or(to);
+       at < to && output.text(at).starts_with('#'); ++at) {
+    const std::string call = between(output[at], " in ", " (BuildId: ");
+    if (const std::size_t blank = call.rfind(' '); blank != call.npos)
+      frames.push_back(
+          {"", 0, call.substr(0, blank),
+           call.ends_with(')') ? between(call.substr(blank), "(", "+0x") : call.substr(blank + 1)});
+  }
+  return frames;
+}
+
 }  // namespace
 
 void read_libc(const Output& output, Causes& found) {
@@ -49,6 +64,7 @@ void read_libc(const Output& output, Causes& found) {
                                       "munmap_chunk(): ", "corrupted size vs.", "corrupted double-",
                                       "*** stack smashing", "*** buffer overflow"})) {
       cause.kind = Cause::Kind::memory_fault;
+      cause.type = "corrupted memory";  // the wording depends on the layout of the heap
       cause.certainty = Certainty::possible;
     } else {
       continue;
@@ -66,6 +82,7 @@ void read_cpp_exceptions(const Output& output, Causes& found) {
     const std::string what = between(output[at + 1], "  what(): ");
     found.push_back({.certainty = Certainty::certain,
                      .headline = "uncaught " + type + (what.empty() ? "" : ": " + what),
+                     .type = "uncaught " + type,
                      .may_abort = true,
                      .line = at,
                      .end = at + (what.empty() ? 1 : 2)});
@@ -73,17 +90,19 @@ void read_cpp_exceptions(const Output& output, Causes& found) {
 }
 
 void read_sanitizers(const Output& output, Causes& found) {
-  bool has_report = false;
+  std::optional<std::size_t> report;  // its first line
   for (std::size_t at = 0; at < output.size(); ++at) {
     const std::string_view line = output[at];
     if (contains_any(line, {": runtime error: "})) read_undefined_behaviour(output, at, found);
     if (!contains_any(line, {"Sanitizer: "})) continue;
-    has_report = has_report || contains_any(line, {"==ERROR: ", "WARNING: "});
+    if (contains_any(line, {"==ERROR: ", "WARNING: "})) report = at;
     if (!line.starts_with(kSummaryOfSanitizer) || contains_any(line, {": undefined-behavior "}))
       continue;
     found.push_back({.kind = Cause::Kind::memory_fault,
-                     .certainty = has_report ? Certainty::certain : Certainty::likely,
+                     .certainty = report ? Certainty::certain : Certainty::likely,
                      .headline = between(line, "SUMMARY: "),
+                     .type = between(line, ": ", " ") + ' ' + between(line, "Sanitizer: ", " "),
+                     .frames = sanitizer_frames(output, report.value_or(at), at),
                      .exit_code = kAnyExitCode,
                      .may_abort = true,
                      .line = at,

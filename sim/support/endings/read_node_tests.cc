@@ -3,6 +3,7 @@
 #include <charconv>
 #include <map>
 
+#include "sim/support/endings/origins.h"
 #include "sim/support/endings/readers.h"
 #include "sim/support/text/strings.h"
 
@@ -30,11 +31,11 @@ class OpenTests {
 
 // "/src/a.js:3" of "f (file:///src/a.js:3:28)". Empty in Node itself, and in packages.
 std::string node_source(std::string call) {
-  if (contains_any(call, {"node:", "/node_modules/"})) return {};
   if (call.ends_with(" {")) call.resize(call.size() - 2);  // the fields of the error follow
   if (call.ends_with(')')) call = call.substr(call.find('(') + 1);
   if (call.starts_with("async ")) call = between(call, " ");
   if (call.starts_with("file://")) call = between(call, "//");
+  if (origin_of("", call) != Origin::user) return {};
   const std::size_t column = call.rfind(':');
   return column != call.npos && call.find(':') < column ? call.substr(0, column) : "";
 }

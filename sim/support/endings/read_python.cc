@@ -2,6 +2,7 @@
 #include <map>
 
 #include "sim/support/endings/log_lines.h"
+#include "sim/support/endings/origins.h"
 #include "sim/support/endings/readers.h"
 #include "sim/support/text/strings.h"
 
@@ -24,17 +25,30 @@ Cause traceback(const Output& output, std::size_t at) {
   while (output.is_indented(++at)) {
     const std::string_view call = output[at];
     if (!call.starts_with("  File \"") || !contains_any(call, {", in "})) continue;
-    raised.frames.insert(raised.frames.begin(),
-                         {.file = {},
-                          .function = between(call, ", in "),
-                          .place = without_folder(between(call, "\"", "\"")) + ':' +
-                                   between(call, "\", line ", ",")});
+    raised.frames.insert(raised.frames.begin(), {.file = {},
+                                                 .function = between(call, ", in "),
+                                                 .place = between(call, "\"", "\"") + ':' +
+                                                          between(call, "\", line ", ",")});
   }
   raised.headline = output.text(at);
-  if (raised.headline.starts_with("AssertionError")) raised.kind = Cause::Kind::assertion;
+  if (raised.headline.starts_with("AssertionError"))
+    raised.kind = Cause::Kind::assertion;
+  else
+    raised.type = between(raised.headline, "", ":");
   raised.line = at;
   raised.end = at + 1;
   return raised;
+}
+
+// Its source is the innermost frame in the user's code, or else the innermost of all.
+Cause python_check(const std::string& test, const std::vector<CodeAddress>& frames,
+                   const std::string& message, std::size_t line) {
+  const auto own = std::ranges::min_element(frames, {}, [](const CodeAddress& code) {
+    return origin_of("", code.place.substr(0, code.place.rfind(':')));
+  });
+  Cause check = failed_check(test, own == frames.end() ? "" : own->place, message, line);
+  if (own != frames.begin()) check.frames = frames;
+  return check;
 }
 
 // "bank.Money.test_sum/(i=1)" of "FAIL: test_sum (bank.Money.test_sum) (i=1)". Before Python 3.11
@@ -100,22 +114,24 @@ bool is_pytest_heading(std::string_view line) {
          contains_any(line, {"_ "});
 }
 
-// The exception that was raised last, and its innermost frame.
+// The exception that was raised last.
 Cause pytest_failure(const Output& output, std::size_t heading, PytestIds& ids) {
-  std::string source, raised;
+  std::string raised;
+  std::vector<CodeAddress> frames;
   std::size_t line = heading;
   for (std::size_t at = heading + 1; at < output.size() && !is_pytest_heading(output[at]) &&
                                      !starts_with_any(output[at], {"-----", "====="});
        ++at) {
     if (output[at].starts_with("E  ") && !output[at - 1].starts_with("E "))
       raised = between(output[line = at], "E");
-    if (const std::string named = pytest_source(output[at]); !named.empty()) source = named;
+    if (const std::string named = pytest_source(output[at]); !named.empty())
+      frames.insert(frames.begin(), {"", 0, between(output[at], ": in "), named});
   }
   const std::string_view rest = output[heading].substr(output[heading].find(' '));
   const std::string title(trimmed(rest.substr(0, rest.rfind(' '))));
   if (!title.starts_with("ERROR at "))
-    return failed_check(ids.take("FAILED", title), source, raised, line);
-  Cause error = failed_check(ids.take("ERROR", between(title, " of ")), source, raised, line);
+    return python_check(ids.take("FAILED", title), frames, raised, line);
+  Cause error = python_check(ids.take("ERROR", between(title, " of ")), frames, raised, line);
   error.headline += " (" + title + ')';  // in a fixture's setup or teardown
   return error;
 }
@@ -144,9 +160,7 @@ void read_unittest(const Output& output, Causes& found) {
     Cause raised{.headline = output[at].starts_with('U') ? "unexpected success" : ""};
     for (std::size_t more = at; more < output.size() && !output[more].starts_with("====="); ++more)
       if (is_traceback(output, more)) raised = traceback(output, more);
-    found.push_back(failed_check(unittest_name(output[at]),
-                                 raised.frames.empty() ? "" : raised.frames.front().place,
-                                 raised.headline, at));
+    found.push_back(python_check(unittest_name(output[at]), raised.frames, raised.headline, at));
     found.back().summary = output.find(at, {"FAILED ("});
   }
 }

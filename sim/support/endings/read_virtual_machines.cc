@@ -9,6 +9,14 @@ namespace {
 
 constexpr std::string_view kJavaCall = "\tat ", kNodeCall = "    at ";
 
+// Returns "java.io.IOException" for "12:00 ERROR java.io.IOException: no log".
+std::string exception_type_in(const std::string& headline) {
+  const std::size_t mark = std::min(headline.find("Exception"), headline.find("Error"));
+  if (mark == headline.npos) return {};
+  const std::size_t begin = headline.rfind(' ', mark) + 1;
+  return headline.substr(begin, headline.find_first_of(": ", mark) - begin);
+}
+
 // The exception whose first call is in that line.
 Cause exception_above(const Output& output, std::size_t at, std::string_view call_mark) {
   constexpr std::size_t kLongestMessage = 12;  // lines
@@ -23,7 +31,10 @@ Cause exception_above(const Output& output, std::size_t at, std::string_view cal
   thrown.is_of_thread = thrown.headline.starts_with("Exception in thread \"");
   if (thrown.is_of_thread) thrown.headline = between(thrown.headline, "\" ");
   if (thrown.headline.starts_with("Caused by: ")) thrown.headline = between(thrown.headline, ": ");
-  if (contains_any(thrown.headline, {"AssertionError"})) thrown.kind = Cause::Kind::assertion;
+  if (contains_any(thrown.headline, {"AssertionError"}))
+    thrown.kind = Cause::Kind::assertion;
+  else
+    thrown.type = exception_type_in(thrown.headline);
   for (; output[at].starts_with(call_mark); ++at) {
     const std::string call = between(output[at], call_mark);
     const bool has_name = contains_any(call, {"("});
@@ -31,9 +42,13 @@ Cause exception_above(const Output& output, std::size_t at, std::string_view cal
     if (place.starts_with("node:")) continue;
     thrown.frames.push_back({.file = {},
                              .function = has_name ? between(call, "", "(") : "(anonymous)",
-                             .place = without_folder(place)});
+                             .place = place.starts_with("file://") ? between(place, "//") : place});
   }
-  while (output.is_indented(at) || output[at] == "}") ++at;  // its fields, and what it suppressed
+  // Its fields, what it has suppressed, and where Node has emitted it as an event without a
+  // handler.
+  while (output.is_indented(at) || output[at] == "}" ||
+         output[at].starts_with("Emitted 'error' event"))
+    ++at;
   thrown.end = at;
   return thrown;
 }

@@ -20,4 +20,13 @@ std::optional<SourceLine> source_line_in(std::string_view text) {
   return {};
 }
 
+std::optional<SourceLine> source_at(const std::string& place) {
+  for (std::size_t colon = 0; (colon = place.find(':', colon + 1)) != place.npos;) {
+    std::uint32_t line = 0;
+    std::from_chars(place.data() + colon + 1, place.data() + place.size(), line);
+    if (line != 0) return SourceLine{place.substr(0, colon), line};
+  }
+  return {};
+}
+
 }  // namespace quorate::reports

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include <sys/prctl.h>
 #include "core/base/fd.h"
 #include "sim/support/system/argv.h"
 #include "sim/support/text/strings.h"
@@ -67,7 +68,12 @@ ToolResult run_tool(std::vector<std::string> words, const ToolOptions& options) 
   if (options.streams == ToolStreams::merged) redirect(STDERR_FILENO, STDOUT_FILENO);
   const std::vector<char*> argv = argv_of(words);
   pid_t pid = 0;
+  // A process that simulates programs traps rdtsc. The tool would inherit that, and crash.
+  int counter_mode = PR_TSC_ENABLE;
+  ::prctl(PR_GET_TSC, &counter_mode);
+  ::prctl(PR_SET_TSC, PR_TSC_ENABLE);
   const int error = ::posix_spawnp(&pid, argv.front(), &actions, nullptr, argv.data(), environ);
+  ::prctl(PR_SET_TSC, counter_mode);
   ::posix_spawn_file_actions_destroy(&actions);
   if (error != 0) return {.start_error = error};
 

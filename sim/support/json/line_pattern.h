@@ -8,7 +8,7 @@
 
 #include <string>
 
-namespace quorate::sim::program {
+namespace quorate::sim {
 
 class LinePattern {
  public:
@@ -40,4 +40,4 @@ class LinePattern {
   std::string problem_;
 };
 
-}  // namespace quorate::sim::program
+}  // namespace quorate::sim

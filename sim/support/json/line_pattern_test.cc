@@ -1,11 +1,11 @@
 // Expressions mean what they mean in Perl, Python and Go, or are refused by name.
-#include "sim/program/system/line_pattern.h"
+#include "sim/support/json/line_pattern.h"
 
 #include <doctest/doctest.h>
 
 #include <vector>
 
-namespace quorate::sim::program::line_pattern_test {
+namespace quorate::sim::line_pattern_test {
 
 TEST_CASE("line pattern: shorthands work outside and inside brackets") {
   struct Row {
@@ -54,4 +54,4 @@ TEST_CASE("line pattern: a lazy repetition finds the same lines as a greedy one"
   CHECK(!LinePattern("a.+?b").is_in("ab"));
 }
 
-}  // namespace quorate::sim::program::line_pattern_test
+}  // namespace quorate::sim::line_pattern_test

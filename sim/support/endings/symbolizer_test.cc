@@ -1,16 +1,15 @@
-#include "sim/harness/explain/source_frames.h"
+#include "sim/support/endings/symbolizer.h"
 
 #include <doctest/doctest.h>
 
-namespace quorate::sim::source_frames_test {
+namespace quorate::sim::endings::symbolizer_test {
 
 // Each frame is a function and its place, as if they had been looked up.
 std::string own(std::initializer_list<std::pair<const char*, const char*>> frames) {
   std::vector<CodeAddress> stack;
   for (const auto& [function, place] : frames) stack.push_back({"/no/such/a", 1, function, place});
-  const std::optional<OwnFrame> frame = own_frame_of(stack);
-  if (!frame) return "none";
-  return (frame->is_users ? "" : "only ") + frame->function + " at " + frame->place();
+  const Frames users = users_frames(symbolize(stack));
+  return users.empty() ? "none" : users.front().function + " at " + place_of(users.front());
 }
 
 TEST_CASE("own frame: in Go it is outside of the standard library and of fetched modules") {
@@ -46,14 +45,23 @@ TEST_CASE("own frame: in C++ it is outside of the system's headers and of the fr
   CHECK(own({{"Log::operator<(Log const&)", "a.cc:3"}}) == "Log::operator< at a.cc:3");
 }
 
-TEST_CASE("own frame: without one it is the innermost with a line, or else with a name") {
-  CHECK(own({{"std::park", "/rustc/598/library/std/src/a.rs:1"}, {"pool::run", ""}}) ==
-        "pool::run at ");
-  CHECK(own({{"std::a", ""}, {"std::b", "/usr/include/c++/12/mutex:7"}}) ==
-        "only std::b at mutex:7");
-  CHECK(own({{"", ""}, {"std::a", ""}, {"std::b", ""}}) == "only std::a at ");
-  CHECK(own({{"runtime.futex", "/go/src/runtime/os.go:5"}}) == "only runtime.futex at os.go:5");
-  CHECK(own({}) == "none");
+TEST_CASE("own frame: in Python, Node and Java it is outside of libraries and packages") {
+  CHECK(own({{"loads", "/usr/lib/python3.11/json/__init__.py:346"},
+             {"get", "/src/.venv/lib/python3.11/site-packages/redis/client.py:7"},
+             {"_load", "/src/store.py:9"}}) == "store._load at store.py:9");
+  CHECK(own({{"JSON.parse", "<anonymous>"},
+             {"query", "/src/node_modules/pg/client.js:5:1"},
+             {"load", "/src/api.js:3:9"}}) == "api.load at api.js:3");
+  CHECK(own({{"java.base/java.io.FileInputStream.open0", "Native Method"},
+             {"com.fasterxml.jackson.databind.ObjectMapper.readValue", "ObjectMapper.java:3"},
+             {"kv.Log.<init>", "Log.java:8"}}) == "kv.Log.<init> at Log.java:8");
 }
 
-}  // namespace quorate::sim::source_frames_test
+TEST_CASE("own frame: without debug information the names decide") {
+  CHECK(own({{"int* std::__copy_move<false, true>::__copy_m<int>", ""},
+             {"<alloc::vec::Vec<T> as core::ops::Drop>::drop", ""},
+             {"pool::run", ""}}) == "pool::run at ");
+  CHECK(own({{"", ""}, {"std::a", ""}, {"runtime.futex", "/go/src/runtime/os.go:5"}}) == "none");
+}
+
+}  // namespace quorate::sim::endings::symbolizer_test

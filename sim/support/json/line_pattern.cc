@@ -1,4 +1,4 @@
-#include "sim/program/system/line_pattern.h"
+#include "sim/support/json/line_pattern.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,7 @@
 
 #include "sim/support/json/parse_number.h"
 
-namespace quorate::sim::program {
+namespace quorate::sim {
 
 namespace {
 
@@ -147,4 +147,4 @@ LinePattern::LinePattern(const std::string& pattern, int flags) {
   problem_ = words.data();
 }
 
-}  // namespace quorate::sim::program
+}  // namespace quorate::sim

@@ -1,0 +1,106 @@
+#include "reports/model/match.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <span>
+#include <sstream>
+
+#include "sim/support/json/json_text.h"
+#include "sim/support/text/strings.h"
+#include "sim/support/text/utf8.h"
+
+namespace quorate::reports {
+
+namespace {
+
+using sim::endings::Finding;
+
+// Returns null if no run of the sweep has shown the file's failure.
+const Violation* own_violation(const KeptFailure& kept, const SweepResult& sweep) {
+  if (kept.story && !kept.shows_another) return first_violation(kept.story);
+  const Failure* const failure = failure_of(kept, sweep);
+  return failure == nullptr ? nullptr : first_violation(failure->first);
+}
+
+std::string literal_pattern(const std::string& text) {
+  std::string pattern;
+  for (const char c : text) {
+    if (std::string_view("\\^$.|?*+()[]{}").find(c) != std::string_view::npos) pattern += '\\';
+    pattern += c;
+  }
+  return pattern;
+}
+
+std::vector<std::string> words_of_message(const std::string& message) {
+  std::istringstream text(message);
+  return {std::istream_iterator<std::string>(text), {}};
+}
+
+// Returns the first run of words that both have. Words with digits vary, and so end a run.
+std::string shared_words(const std::string& one, const std::string& other) {
+  constexpr std::size_t kFewestWords = 3;
+  const auto is_same = [](const std::string& word, const std::string& other_word) {
+    return word == other_word && word.find_first_of("0123456789$\\") == word.npos;
+  };
+  const std::vector<std::string> left = words_of_message(one), right = words_of_message(other);
+  for (auto from = left.begin(); from != left.end(); ++from) {
+    for (auto also = right.begin(); also != right.end(); ++also) {
+      const std::span run(from, std::mismatch(from, left.end(), also, right.end(), is_same).first);
+      if (run.size() < kFewestWords) continue;
+      std::string text;
+      for (const std::string& word : run) text += (text.empty() ? "" : " ") + word;
+      if (sim::contains_any(one, {text}) && sim::contains_any(other, {text})) return text;
+    }
+  }
+  return {};
+}
+
+std::string shared_pattern(const Finding& one, const Finding& other) {
+  if (one.role != other.role) return {};
+  if (one.functions.empty() || other.functions.empty()) {
+    // The failed checks of a framework share their words, whatever they are about.
+    if (one.source && other.source && one.source->line != other.source->line) return {};
+    return literal_pattern(shared_words(one.message, other.message));
+  }
+  if (one.functions.front() != other.functions.front()) return {};
+  return "in " + literal_pattern(one.functions.front()) + "([,;]|$)";
+}
+
+}  // namespace
+
+std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResult& sweep) {
+  const Failure* const failure = failure_of(kept, sweep);
+  if (!kept.is_known || failure == nullptr) return {};
+  std::set<std::string> expected;
+  for (const std::string& text : kept.listed_messages) expected.insert(shape_of_message(text));
+  if (const Violation* const own = own_violation(kept, sweep))
+    expected.insert({shape_of_message(own->finding.message), shape_of_message(own->sentence)});
+  std::vector<std::string> others;
+  for (const SeenMessage& one : failure->messages)
+    if (!expected.contains(shape_of_message(one.text))) others.push_back(one.text);
+  return others;
+}
+
+std::optional<ProposedMatch> proposed_match(const Failure& failure, const SweepResult& sweep) {
+  const Violation* const seen = first_violation(failure.first);
+  const KeptFailure* const own_file = kept_of(failure, sweep);
+  if (seen == nullptr || (own_file != nullptr && own_file->is_known)) return {};
+  for (const KeptFailure& kept : sweep.kept) {
+    if (!kept.is_known || kept.check != failure.check || !kept.match.empty()) continue;
+    const Violation* const known = own_violation(kept, sweep);
+    if (known == nullptr) continue;
+    if (std::string match = shared_pattern(known->finding, seen->finding); !match.empty())
+      return ProposedMatch{kept.file, std::move(match)};
+  }
+  return {};
+}
+
+std::string match_advice(const Failure& failure, const SweepResult& sweep) {
+  const std::optional<ProposedMatch> proposal = proposed_match(failure, sweep);
+  if (!proposal) return {};
+  return "If this is the known bug of " + printable(proposal->file) + ", add to that file:\n" +
+         "  \"match\": " + sim::reading::json_line(printable(proposal->match)) + ",\n";
+}
+
+}  // namespace quorate::reports

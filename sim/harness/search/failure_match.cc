@@ -1,0 +1,37 @@
+#include "sim/harness/search/failure_match.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/harness/explain/crash_stack.h"
+#include "sim/support/endings/symbolizer.h"
+#include "sim/support/text/utf8.h"
+
+namespace quorate::sim {
+
+FailureMatch::FailureMatch(const std::string& pattern, std::string role)
+    : pattern_(std::make_shared<LinePattern>(pattern)), role_(std::move(role)) {}
+
+bool FailureMatch::fits(const Violated& failure, const std::string& place) const {
+  constexpr std::size_t kMostFrames = 100;  // an endless recursion has thousands
+  const endings::Finding& finding = failure.finding;
+  if (!role_.empty() && reports::printable(finding.role) != reports::printable(role_)) return false;
+  const std::string& message = !finding.secret_message.empty() ? finding.secret_message
+                               : !finding.message.empty()      ? finding.message
+                                                               : failure.sentence;
+  const auto fits_stack = [&](const endings::Frames& frames) {
+    std::string whole = message;
+    for (const std::string& line : stack_lines(frames, kMostFrames)) {
+      if (pattern_->is_in(line)) return true;
+      whole += '\n' + line;
+    }
+    return pattern_->is_in(whole);
+  };
+  return pattern_->is_in(message) || pattern_->is_in(failure.sentence) || pattern_->is_in(place) ||
+         fits_stack(finding.frames) ||
+         std::ranges::any_of(failure.waiting_stacks, [&](const std::vector<CodeAddress>& stack) {
+           return fits_stack(endings::symbolize(stack));
+         });
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,21 @@
+// Decides whose code a frame is. No other file may.
+#pragma once
+
+#include <string_view>
+
+#include "sim/support/endings/code_address.h"
+#include "sim/support/endings/finding.h"
+
+namespace quorate::sim::endings {
+
+// Returns the origin as far as the executable or library that has the code shows it.
+Origin origin_of_binary(const CodeAddress& code);
+
+// `function` has no parameters, but in Go it has the path of its package. `file` is the source
+// file, with its folder. Either may be empty.
+Origin origin_of(std::string_view function, std::string_view file);
+
+// Returns whether the code is a part of Python, Node or the JVM.
+bool is_in_interpreter(const CodeAddress& code);
+
+}  // namespace quorate::sim::endings
