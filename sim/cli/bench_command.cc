@@ -8,7 +8,7 @@
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/print_result.h"
 #include "sim/harness/commands/sweep_progress.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/bench.h"
 #include "sim/store/bench.h"
 #include "sim/store/real/bench.h"

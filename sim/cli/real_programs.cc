@@ -9,7 +9,7 @@
 #include "sim/harness/commands/print_result.h"
 #include "sim/harness/commands/sweep_progress.h"
 #include "sim/harness/explain/replay.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/program/reproduce/confirm.h"
 #include "sim/program/reproduce/gather.h"

@@ -6,7 +6,7 @@
 #include "sim/cli/file_type.h"
 #include "sim/cli/packing.h"
 #include "sim/cli/system_subject.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/store/store_kind.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"

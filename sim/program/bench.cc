@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/prepared.h"
 #include "sim/harness/run/runner.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/program/simulated_cluster.h"
 #include "sim/support/text/utf8.h"
@@ -96,7 +96,7 @@ reports::SystemBenchResult bench_system(const NodeKind& kind,
   for (Scenario& swarm : swarms) kind.fit(swarm);
 
   std::int64_t spent_us = 0, virtual_us = 0;
-  reports::ProgramCosts costs;
+  ProgramCosts costs;
   const auto order = [&](std::size_t nth) {
     return RunOrder{swarms[nth % swarms.size()], nth / swarms.size(), {.checks_repeats = false}};
   };
@@ -111,7 +111,7 @@ reports::SystemBenchResult bench_system(const NodeKind& kind,
     return spent_us < (++result.runs % swarms.size() == 0 ? kLeastUs : kMostUs);
   });
 
-  reports::ProgramCost sum;
+  ProgramCost sum;
   for (const auto& [name, cost] : costs) {
     sum.add(cost);
     result.programs.push_back({reports::printable(name), ratio(cost.starts, result.runs),

@@ -4,8 +4,8 @@
 
 #include "reports/model/result.h"
 #include "sim/harness/fault/site_faults.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/run_again.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/kernel/signals.h"

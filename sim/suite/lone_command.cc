@@ -1,7 +1,7 @@
 #include "sim/suite/lone_command.h"
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/run_again.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/suite/lone_machine.h"
 

@@ -1,8 +1,8 @@
 #include "sim/suite/test_cluster.h"
 
 #include "sim/harness/run/black_box_cluster.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/recorder.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/build_id.h"
 #include "sim/linux/scheduler/breakpoints.h"
 #include "sim/program/cluster/end_rules.h"

@@ -2,7 +2,7 @@
 
 #include <csignal>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/unwinder.h"
@@ -32,7 +32,7 @@ void add_goroutines(const endings::Lines& lines, FailureDetails& to) {
   }
   for (const auto& [key, group] : groups)
     to.waits.push_back(
-        {{reports::counted(group.second, "goroutine") + " [" + group.first.headline + ']'},
+        {reports::counted(group.second, "goroutine") + " [" + group.first.headline + ']', 0,
          group.first.frames});
 }
 

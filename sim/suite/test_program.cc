@@ -3,8 +3,8 @@
 #include <sys/wait.h>
 
 #include "core/base/bad_input.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/run_again.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/program/output/output_tail.h"
 #include "sim/program/system/date.h"

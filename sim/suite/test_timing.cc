@@ -1,8 +1,8 @@
 #include "sim/suite/test_timing.h"
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/scenario/scenario_keys.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/scheduler/computing.h"
 #include "sim/linux/scheduler/holds.h"
 #include "sim/support/text/wording.h"

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "reports/model/observation.h"
-#include "reports/model/program_cost.h"
 #include "reports/model/promise_evidence.h"
 #include "sim/harness/spec/site.h"
+#include "sim/harness/world/program_cost.h"
 
 namespace quorate::sim {
 
@@ -43,7 +43,7 @@ struct Coverage {
   std::vector<std::string> excused_errors;  // the kinds of end, other than a success
   // "ID PATH" for each program and library. Filled only for programs, and on request.
   std::vector<std::string> build_ids;
-  reports::ProgramCosts costs;
+  ProgramCosts costs;
   // What the run has cost besides its events, in their unit. It is the same on every machine.
   std::uint64_t work = 0;
   std::optional<std::string> skip_reason;  // set if the run has skipped its test; may be empty

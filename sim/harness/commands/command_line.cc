@@ -12,7 +12,7 @@
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/command_parser.h"
 #include "sim/harness/commands/help_text.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/wording.h"

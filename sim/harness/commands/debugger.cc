@@ -14,9 +14,9 @@
 
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/explain/replay.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/runner.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/system/argv.h"
 #include "sim/support/text/utf8.h"
 

@@ -6,10 +6,10 @@
 #include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/commands/sweep_progress.h"
 #include "sim/harness/explain/needed_holds.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/shrink.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 

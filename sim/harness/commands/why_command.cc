@@ -5,7 +5,7 @@
 #include "sim/harness/commands/print_result.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/explain/run_page.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 

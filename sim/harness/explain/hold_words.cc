@@ -10,7 +10,6 @@ namespace quorate::sim {
 
 namespace {
 
-using SeenThread = FailureDetails::SeenThread;
 using OwnFrames = endings::Frames;
 
 OwnFrames users_frames_of(const std::vector<CodeAddress>& stack) {
@@ -24,7 +23,7 @@ std::string as_code(const std::string& name) {
 
 // Go's threads run one goroutine after the other, so only a stack says what one is doing.
 bool is_thread_of_go(const SeenThread& thread) {
-  return std::ranges::any_of(thread.stacks, [](const FailureDetails::Stack& stack) {
+  return std::ranges::any_of(thread.stacks, [](const CodeStack& stack) {
     return !stack.empty() && stack.back().function.starts_with("runtime.");
   });
 }
@@ -76,7 +75,7 @@ std::string deeds_of(const SeenThread& thread) {
   return text;
 }
 
-std::string moment_of(const FailureDetails::Held& held, const Hold& listed) {
+std::string moment_of(const HeldThread& held, const Hold& listed) {
   if (listed.call.empty()) return {};
   if (listed.call == kThreadStart) return "before its first instruction";
   if (held.thread.slept > Duration())
@@ -86,7 +85,7 @@ std::string moment_of(const FailureDetails::Held& held, const Hold& listed) {
 
 }  // namespace
 
-reports::NeededHold in_users_words(const FailureDetails::Held& held, const Hold& listed) {
+reports::NeededHold in_users_words(const HeldThread& held, const Hold& listed) {
   constexpr std::size_t kMostOthers = 4;
   const OwnFrames frames = last_own_frames(held.thread);
   reports::NeededHold hold{.thread = words_for(held.thread, frames),

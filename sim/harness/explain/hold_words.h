@@ -2,12 +2,12 @@
 #pragma once
 
 #include "reports/model/needed_hold.h"
-#include "sim/harness/run/failure_details.h"
 #include "sim/harness/spec/holds.h"
+#include "sim/harness/world/seen_threads.h"
 
 namespace quorate::sim {
 
 // `listed`: that hold in its scenario.
-reports::NeededHold in_users_words(const FailureDetails::Held& held, const Hold& listed);
+reports::NeededHold in_users_words(const HeldThread& held, const Hold& listed);
 
 }  // namespace quorate::sim

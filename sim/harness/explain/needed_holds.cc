@@ -10,9 +10,9 @@ namespace quorate::sim {
 
 namespace {
 
-reports::Clue clue_of(const FailureDetails::Held& held, const Hold& listed) {
+reports::Clue clue_of(const HeldThread& held, const Hold& listed) {
   constexpr std::size_t kMostOthers = 6;
-  reports::Clue clue = held.clue;
+  reports::Clue clue{held.words, held.event};
   const endings::Frames frames = endings::symbolize(held.stack), own = users_frames(frames);
   clue.words = "needs " + clue.words;
   if (!own.empty() && own.front().function != listed.code)
@@ -29,7 +29,7 @@ reports::Clue clue_of(const FailureDetails::Held& held, const Hold& listed) {
   return clue;
 }
 
-using OnNeeded = std::function<void(const FailureDetails::Held&, const Hold& listed)>;
+using OnNeeded = std::function<void(const HeldThread&, const Hold& listed)>;
 
 std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenario& scenario,
                                              std::uint64_t seed, const ShowsFailure& shows_failure,
@@ -44,9 +44,9 @@ std::vector<reports::Clue> find_needed_holds(const NodeKind& kind, const Scenari
   options.lists_holds = true;
   const RunResult run = run_one(kind, whole, whole.seed, options);
   if (!shows_failure(run)) return {};
-  const std::size_t tried = std::min(run.failure_details.holds.size(), FailureDetails::kMostHolds);
+  const std::size_t tried = std::min(run.failure_details.holds.size(), HeldThread::kMostNamed);
   std::vector<reports::Clue> clues;
-  for (const FailureDetails::Held& held : std::span(run.failure_details.holds).last(tried)) {
+  for (const HeldThread& held : std::span(run.failure_details.holds).last(tried)) {
     Scenario without = whole;
     std::vector<Hold>& list = without.faults.at(held.fault).holds.value();
     const Hold listed = list.at(held.nth);

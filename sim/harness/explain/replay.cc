@@ -169,11 +169,12 @@ std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violat
   return all;
 }
 
-std::vector<reports::Clue> clues_of(const std::vector<FailureDetails::Wait>& waits) {
+std::vector<reports::Clue> clues_of(const std::vector<ThreadWait>& waits) {
   constexpr std::size_t kFrames = 4;
   std::vector<reports::Clue> clues;
-  for (const FailureDetails::Wait& wait : waits)
-    clues.emplace_back(wait.clue).stack = stack_lines(endings::symbolize(wait.stack), kFrames);
+  for (const ThreadWait& wait : waits)
+    clues.push_back(
+        {wait.words, wait.event, {}, stack_lines(endings::symbolize(wait.stack), kFrames)});
   return clues;
 }
 

@@ -41,7 +41,7 @@ reports::Violation violation_of(const NodeKind& kind, const Violated& violated);
 std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violated& violated);
 
 // Each with the innermost frames of its own code.
-std::vector<reports::Clue> clues_of(const std::vector<FailureDetails::Wait>& waits);
+std::vector<reports::Clue> clues_of(const std::vector<ThreadWait>& waits);
 
 // "/faults/0: crash"; of those after the scenario's own, "/random_faults: crash".
 std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind);

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "sim/harness/fault/shared_prefix.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/packed_result.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/call_site.h"
 #include "sim/support/workers/wall_clock.h"
 

@@ -58,14 +58,14 @@ void members(Packing& each, Opening& of) { each.all_of(of, of.at, of.after); }
 void members(Packing& each, CodeAddress& of) {
   each.all_of(of, of.file, of.address, of.function, of.place);
 }
-void members(Packing& each, FailureDetails::Wait& of) { each.all_of(of, of.clue, of.stack); }
-void members(Packing& each, FailureDetails::SeenThread& of) {
+void members(Packing& each, ThreadWait& of) { each.all_of(of, of.words, of.event, of.stack); }
+void members(Packing& each, SeenThread& of) {
   each.all_of(of, of.process, of.name, of.id, of.is_main, of.is_of_runtime, of.has_ended, of.stacks,
               of.slept, of.stack_of_sleep);
 }
-void members(Packing& each, FailureDetails::Held& of) {
-  each.all_of(of, of.clue, of.stack, of.fault, of.nth, of.machine, of.until, of.calls_of_others,
-              of.thread, of.was_woken, of.others);
+void members(Packing& each, HeldThread& of) {
+  each.all_of(of, of.words, of.event, of.stack, of.fault, of.nth, of.machine, of.until,
+              of.calls_of_others, of.thread, of.was_woken, of.others);
 }
 void members(Packing& each, Hold& of) {
   each.all_of(of, of.wait_us, of.thread, of.call, of.code, of.for_us, of.count, of.is_whole,

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/expectations.h"
 #include "sim/harness/run/run_again.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/node_names.h"
 #include "sim/support/text/words.h"
 #include "sim/support/workers/call_site.h"

@@ -13,11 +13,11 @@
 #include "sim/harness/client/client_recorder.h"
 #include "sim/harness/client/clients.h"
 #include "sim/harness/run/broken_checks.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/expected_answers.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/recorder.h"
 #include "sim/harness/run/run_result.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim {
 

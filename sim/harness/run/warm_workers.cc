@@ -13,9 +13,9 @@
 #include <utility>
 
 #include "sim/harness/run/brancher.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/scenario/scenario_json.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/kept_memory.h"
 #include "sim/support/workers/supervisor.h"
 #include "sim/support/workers/wall_clock.h"

@@ -11,7 +11,6 @@
 #include "reports/text/text_report.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/run/brancher.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/run/scripted_fixture.h"
 #include "sim/harness/search/kept_runs.h"
@@ -20,6 +19,7 @@
 #include "sim/harness/search/shrink.h"
 #include "sim/harness/search/sweep.h"
 #include "sim/harness/search/why.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/supervisor.h"
 
 namespace quorate::sim::costly_runs_test {

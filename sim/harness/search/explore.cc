@@ -3,7 +3,7 @@
 #include <numeric>
 #include <span>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/found_scenario.h"
 #include "sim/harness/search/openings.h"

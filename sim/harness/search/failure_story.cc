@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "sim/harness/explain/replay.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/search/failure_place.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim {
 

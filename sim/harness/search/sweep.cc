@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/harness/explain/replay.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/run/warm_workers.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/pace.h"

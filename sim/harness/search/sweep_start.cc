@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "sim/harness/fault/site_faults.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/sweep.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <string>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim::program {
 

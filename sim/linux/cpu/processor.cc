@@ -15,7 +15,7 @@
 #include <csignal>
 #include <utility>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/vdso.h"
 
 // For code that may run with a program's thread pointer: it must not touch thread-local storage.

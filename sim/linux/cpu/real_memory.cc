@@ -19,7 +19,7 @@
 #include <cstring>
 #include <utility>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 
 namespace quorate::sim::program {

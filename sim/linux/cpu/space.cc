@@ -7,7 +7,7 @@
 #include <csignal>
 #include <utility>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/digest.h"
 #include "sim/linux/cpu/copied_code.h"
 #include "sim/linux/cpu/low_memory.h"

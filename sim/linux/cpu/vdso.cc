@@ -9,7 +9,7 @@
 #include <new>
 #include <string_view>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 
 extern "C" const char quorate_vdso_clock_gettime[], quorate_vdso_gettimeofday[],

@@ -9,7 +9,7 @@
 #include <memory>
 #include <sstream>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/host/shared_memo.h"
 #include "sim/support/system/links.h"
 

@@ -5,7 +5,7 @@
 #include <array>
 #include <atomic>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/digest.h"
 
 namespace quorate::sim::program {

@@ -1,5 +1,5 @@
 // The functions of FileSystem by which real files show in it, and are copied when they change.
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/file_system.h"
 
 namespace quorate::sim::program {

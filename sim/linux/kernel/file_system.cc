@@ -7,7 +7,7 @@
 #include <set>
 
 #include "core/base/mix.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim::program {

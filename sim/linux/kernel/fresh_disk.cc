@@ -2,7 +2,7 @@
 
 #include <sys/stat.h>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/open_file.h"
 #include "sim/linux/kernel/paths.h"

@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "core/base/fd.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/digest.h"
 #include "sim/linux/cpu/registers.h"
 #include "sim/linux/host/host_files.h"

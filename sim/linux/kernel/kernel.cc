@@ -11,7 +11,7 @@
 #include <climits>
 #include <csignal>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/limits.h"
 #include "sim/linux/kernel/signals.h"

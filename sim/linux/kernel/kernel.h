@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/harness/run/failure_details.h"
 #include "sim/harness/world/choice.h"
 #include "sim/harness/world/digest.h"
+#include "sim/harness/world/seen_threads.h"
 #include "sim/harness/world/sim_clock.h"
 #include "sim/linux/kernel/holding.h"
 #include "sim/linux/kernel/process.h"
@@ -215,8 +215,8 @@ class Kernel {
   std::uint64_t counted_passes = 0;                 // of those
   std::vector<SharedLoop> shared_loops;
   std::vector<MadeHold> holds;
-  std::vector<FailureDetails::Held> named_holds;  // only in a run that is traced
-  std::uint64_t missed_holds = 0;  // that faults list, and that have not happened yet
+  std::vector<HeldThread> named_holds;  // only in a run that is traced
+  std::uint64_t missed_holds = 0;       // that faults list, and that have not happened yet
   // If it is set, it gets the files of code that processes have had when they ended.
   std::optional<std::set<std::string>> code_of_ended;
 

@@ -1,6 +1,6 @@
 #include "sim/linux/kernel/limits.h"
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim::program {

@@ -193,8 +193,8 @@ Parts find_parts(const Machine& machine, const Viewpoint& from, Command& command
 
 }  // namespace
 
-reports::ProgramCosts& program_costs() {
-  static reports::ProgramCosts all;
+ProgramCosts& program_costs() {
+  static ProgramCosts all;
   return all;
 }
 

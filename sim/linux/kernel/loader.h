@@ -40,6 +40,6 @@ void map_privately(Space& space, const FileSystem& disk, FileRef file, std::uint
                    Address at, std::uint64_t size, int protection);
 
 // Of all programs that this process has loaded. No entry may be removed.
-reports::ProgramCosts& program_costs();
+ProgramCosts& program_costs();
 
 }  // namespace quorate::sim::program

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <set>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim::program {
 

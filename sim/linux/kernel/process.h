@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/model/program_cost.h"
+#include "sim/harness/world/program_cost.h"
 #include "sim/linux/cpu/space.h"
 #include "sim/linux/interface/command_id.h"
 #include "sim/linux/interface/stack.h"
@@ -180,7 +180,7 @@ struct Process {
   Address relocations = 0;  // the beginning of the RELRO segment, if its addresses are fixed
   std::string program;      // its path
   std::string name;
-  reports::ProgramCost* cost = nullptr;   // in program_costs()
+  ProgramCost* cost = nullptr;            // in program_costs()
   std::string command_line, environment;  // each word ends with a zero byte
 
   Credentials credentials;

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/instruction_length.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/functions.h"

@@ -1,6 +1,6 @@
 #include "sim/linux/scheduler/holds.h"
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/kernel/code_sites.h"
 #include "sim/linux/kernel/unwinder.h"
@@ -137,7 +137,7 @@ Holding& begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault
   std::set<std::string> calls;
   for (std::uint32_t nth = 0; const Hold& hold : *fault.holds) {
     if (!preempts && calls.insert(hold.call).second) require_call(hold.call);
-    const bool is_named = fault.holds->size() - nth <= FailureDetails::kMostHolds;
+    const bool is_named = fault.holds->size() - nth <= HeldThread::kMostNamed;
     holding.listed.insert({kernel.now() + microseconds(hold.wait_us), {hold, nth++, is_named}});
     ++kernel.missed_holds;
   }
@@ -392,13 +392,13 @@ void Holder::tell(const Hold& hold) {
              : hold.for_us < kLongUs  ? Topic::detail
                                       : Topic::other);
   if (!named_) return;
-  FailureDetails::SeenThread seen = seen_thread(process_, thread_);
+  SeenThread seen = seen_thread(process_, thread_);
   seen.stacks = {is_at_start ? holding_.creators[thread_.id].frames
                              : stack_without_interpreter(process_, thread_)};
   if (finished_.ends_sleep()) seen.slept = finished_.waited;
   kernel_.named_holds.push_back(
-      {.clue = {who + (kernel_.network.nodes > 1 ? " on " + machine_.name : "") + how,
-                hooks.last_event(machine_.party)},
+      {.words = who + (kernel_.network.nodes > 1 ? " on " + machine_.name : "") + how,
+       .event = hooks.last_event(machine_.party),
        .stack = stack_of(process_, thread_).frames,
        .fault = holding_.fault,
        .nth = *named_,

@@ -12,7 +12,7 @@
 #include <csignal>
 #include <cstring>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/kernel/fresh_disk.h"

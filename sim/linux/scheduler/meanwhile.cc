@@ -11,14 +11,13 @@ namespace {
 constexpr std::size_t kMostSeenThreads = 24;
 constexpr std::size_t kMostSeenStacks = 16;  // of each
 
-bool lasts_now(const FailureDetails::Held& held, const Kernel& kernel, const Machine& machine) {
+bool lasts_now(const HeldThread& held, const Kernel& kernel, const Machine& machine) {
   return held.machine == machine.party && kernel.now() < held.until;
 }
 
 // Adds the thread's present stack. Null: the report leaves this thread out.
-FailureDetails::SeenThread* see_thread(FailureDetails::Held& held, const Process& process,
-                                       const Thread& thread) {
-  auto seen = std::ranges::find(held.others, thread.id, &FailureDetails::SeenThread::id);
+SeenThread* see_thread(HeldThread& held, const Process& process, const Thread& thread) {
+  auto seen = std::ranges::find(held.others, thread.id, &SeenThread::id);
   if (seen == held.others.end()) {
     if (held.others.size() == kMostSeenThreads) return nullptr;
     seen = held.others.insert(seen, seen_thread(process, thread));
@@ -34,7 +33,7 @@ FailureDetails::SeenThread* see_thread(FailureDetails::Held& held, const Process
 
 }  // namespace
 
-FailureDetails::SeenThread seen_thread(const Process& process, const Thread& thread) {
+SeenThread seen_thread(const Process& process, const Thread& thread) {
   return {.process = process.name,
           .name = thread.name.value_or(""),
           .id = thread.id,
@@ -44,12 +43,12 @@ FailureDetails::SeenThread seen_thread(const Process& process, const Thread& thr
 void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread) {
   const Process& process = machine.processes.at(thread.pid);
   const auto number = static_cast<long>(thread.registers.rax);
-  for (FailureDetails::Held& held : kernel.named_holds) {
+  for (HeldThread& held : kernel.named_holds) {
     if (!lasts_now(held, kernel, machine)) continue;
     auto& calls = held.calls_of_others[name_of(process, thread)];
     const std::string call = name_of_call(number);
     if (std::ranges::count(calls, call) == 0) calls.push_back(call);
-    if (FailureDetails::SeenThread* const seen = see_thread(held, process, thread))
+    if (SeenThread* const seen = see_thread(held, process, thread))
       seen->has_ended = number == SYS_exit || number == SYS_exit_group;
   }
 }
@@ -57,9 +56,9 @@ void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread
 void note_end_of_sleep(Kernel& kernel, const Machine& machine, const Thread& thread,
                        Duration length) {
   const Process& process = machine.processes.at(thread.pid);
-  for (FailureDetails::Held& held : kernel.named_holds) {
+  for (HeldThread& held : kernel.named_holds) {
     if (!lasts_now(held, kernel, machine)) continue;
-    FailureDetails::SeenThread* const seen = see_thread(held, process, thread);
+    SeenThread* const seen = see_thread(held, process, thread);
     // One of the same length is mostly the next pass of a loop.
     if (seen == nullptr || length <= seen->slept) continue;
     seen->slept = length;

@@ -6,7 +6,7 @@
 namespace quorate::sim::program {
 
 // Without any stack yet.
-FailureDetails::SeenThread seen_thread(const Process& process, const Thread& thread);
+SeenThread seen_thread(const Process& process, const Thread& thread);
 
 // The thread has run up to a call.
 void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread);

@@ -1,6 +1,6 @@
 #include "sim/linux/scheduler/runaways.h"
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/unwinder.h"
 #include "sim/linux/scheduler/runtimes.h"
 #include "sim/support/text/wording.h"
@@ -31,9 +31,9 @@ CannotRun runaway(const Machine& machine, const Thread& thread, const std::strin
   CannotRun limit(sentence);
   const Process& process = machine.processes.at(thread.pid);
   if (thread.state != Thread::State::ended)
-    limit.waits.push_back({{machine.name + ": " + thread.name.value_or(process.name) + " [" +
-                            std::to_string(thread.id) + "] is running"},
-                           stack_of(process, thread).frames});
+    limit.waits.push_back({machine.name + ": " + thread.name.value_or(process.name) + " [" +
+                               std::to_string(thread.id) + "] is running",
+                           0, stack_of(process, thread).frames});
   return limit;
 }
 

@@ -1,6 +1,6 @@
 #include "sim/program/clients/connection.h"
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim::program {
 

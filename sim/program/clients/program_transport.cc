@@ -1,4 +1,4 @@
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/clients/transport.h"
 #include "sim/support/text/wording.h"

@@ -1,7 +1,7 @@
 // What each kind of client sends, and makes of an answer. The tests play the servers' part.
 #include <doctest/doctest.h>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/machines/machines_fixture.h"

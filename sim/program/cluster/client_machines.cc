@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "sim/harness/check/final_reads.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/workload/registers.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/cluster/operator.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"

@@ -1,7 +1,7 @@
 #include "sim/program/cluster/node_lives.h"
 
 #include "sim/harness/check/always_alive.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim::program {
 

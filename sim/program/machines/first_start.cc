@@ -1,6 +1,6 @@
 #include "sim/program/machines/first_start.h"
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/endings/log_lines.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"

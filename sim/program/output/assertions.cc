@@ -4,7 +4,7 @@
 
 #include "core/base/bad_input.h"
 #include "reports/model/sweep_result.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 

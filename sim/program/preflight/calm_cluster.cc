@@ -2,7 +2,7 @@
 
 #include <fcntl.h>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/scheduler/scheduler.h"
 

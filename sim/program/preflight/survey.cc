@@ -5,7 +5,7 @@
 
 #include "core/base/bad_input.h"
 #include "core/wire/resp.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/clients/http_response.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/preflight/calm_cluster.h"

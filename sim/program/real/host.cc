@@ -8,7 +8,7 @@
 #include <array>
 #include <cstring>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/workers/wall_clock.h"

@@ -11,7 +11,7 @@
 
 #include <csignal>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/real/call_trap.h"

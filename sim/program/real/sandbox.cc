@@ -13,7 +13,7 @@
 #include <csignal>
 #include <sstream>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim::program::real {
 

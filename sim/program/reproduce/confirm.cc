@@ -1,8 +1,8 @@
 #include "sim/program/reproduce/confirm.h"
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/trace.h"
 #include "sim/harness/search/failure_place.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/reproduce/real_means.h"
 #include "sim/program/reproduce/real_run.h"
 #include "sim/program/reproduce/real_steps.h"

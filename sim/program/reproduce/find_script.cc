@@ -1,6 +1,6 @@
 #include "sim/program/reproduce/find_script.h"
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/real/disk.h"
 #include "sim/program/real/sandbox.h"
 #include "sim/program/reproduce/script_frame.h"

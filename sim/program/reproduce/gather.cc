@@ -7,7 +7,7 @@
 
 #include "core/base/config/config.h"
 #include "sim/harness/explain/replay.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/program/real/host.h"
 #include "sim/program/reproduce/find_script.h"

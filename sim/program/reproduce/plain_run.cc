@@ -2,12 +2,12 @@
 
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/check/eventually_serves.h"
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/run/runner.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/search/same_failure.h"
 #include "sim/harness/search/shrink.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/cluster/end_rules.h"
 #include "sim/program/real/disk.h"
 #include "sim/program/recorded/real_plan.h"

@@ -1,8 +1,8 @@
 #include "sim/program/reproduce/real_run.h"
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/run/runner.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/cluster/program_cluster.h"
 #include "sim/program/real/real_machines.h"
 #include "sim/program/real/sandbox.h"

@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/kernel/paths.h"
 

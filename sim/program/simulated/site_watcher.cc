@@ -2,7 +2,7 @@
 
 #include <bit>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/scheduler/runtimes.h"
 #include "sim/support/text/wording.h"

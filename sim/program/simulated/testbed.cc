@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/kernel/build_id.h"
 #include "sim/linux/kernel/fresh_disk.h"

@@ -59,8 +59,8 @@ class NodeWaits {
  private:
   void say(const std::string& words, std::uint64_t event = 0, std::vector<CodeAddress> stack = {}) {
     const std::string line = prefix_ + words;
-    if (std::ranges::none_of(to_.waits, [&](const auto& wait) { return wait.clue.words == line; }))
-      to_.waits.push_back({{line, event}, std::move(stack)});
+    if (std::ranges::none_of(to_.waits, [&](const auto& wait) { return wait.words == line; }))
+      to_.waits.push_back({line, event, std::move(stack)});
   }
   std::string time_of(Time at) const {
     const std::int64_t us = start_.us() + at.us();

@@ -1,7 +1,7 @@
 // Assertions in the JSON lines of Antithesis's SDKs.
 #include "sim/program/output/assertions.h"
 
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/tests/programs_fixture.h"
 
 namespace quorate::sim::program::assertions_test {

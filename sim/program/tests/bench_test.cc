@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "sim/harness/run/cannot_run.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/program_kind.h"
 #include "sim/program/tests/programs_fixture.h"
 #include "sim/support/json/json_text.h"

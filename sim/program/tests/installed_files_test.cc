@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "sim/harness/commands/shell_fixture.h"
-#include "sim/harness/run/cannot_run.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim::program::installed_files_test {
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-namespace quorate::reports {
+namespace quorate::sim {
 
 struct ProgramCost {
   std::uint64_t starts = 0;  // with forks
@@ -23,4 +23,4 @@ struct ProgramCost {
 
 using ProgramCosts = std::map<std::string, ProgramCost>;  // by the program's name
 
-}  // namespace quorate::reports
+}  // namespace quorate::sim

@@ -7,14 +7,14 @@
 #include <stdexcept>
 #include <string>
 
-#include "sim/harness/run/failure_details.h"
+#include "sim/harness/world/seen_threads.h"
 
 namespace quorate::sim {
 
 struct CannotRun : std::runtime_error {
   using runtime_error::runtime_error;
 
-  std::vector<FailureDetails::Wait> waits;  // of the threads of a run that does not end
+  std::vector<ThreadWait> waits;  // of the threads of a run that does not end
 };
 
 // Its cause spoils every further run, so it ends the command from anywhere in a run.
