@@ -17,8 +17,10 @@ std::string cause_of_failure(const std::string& group, const std::optional<Repla
   if (!run || run->violations.empty()) return group;
   if (std::string obstacle = obstacle_in(*run); !obstacle.empty()) return obstacle;
   const std::optional<ShortStory>& story = run->short_story;
-  const std::string& sentence = story ? story->sentence : run->violations.front().sentence;
-  return story && !story->cause.empty() ? group : sentence;
+  if (story && !story->cause.empty()) return group;
+  const Violation& first = run->violations.front();
+  if (!first.finding.message.empty()) return first.finding.message;
+  return story ? story->sentence : first.sentence;
 }
 
 std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {

@@ -45,6 +45,10 @@ constexpr std::string_view to_text(WarningName name) {
   return kWarningNames[static_cast<std::size_t>(name)];
 }
 
+static_assert(to_text(WarningName::unmerged_shard) == "unmerged_shard" &&
+                  std::end(kWarningNames)[-1] == "unmerged_shard",
+              "each WarningName needs its word, and unmerged_shard stays the last");
+
 constexpr std::optional<WarningName> warning_named(std::string_view word) {
   for (std::size_t i = 0; i < std::size(kWarningNames); ++i)
     if (kWarningNames[i] == word) return static_cast<WarningName>(i);

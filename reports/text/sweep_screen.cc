@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "reports/model/match.h"
 #include "reports/text/failure_screen.h"
 #include "reports/text/failure_text.h"
 #include "reports/text/summary_text.h"
@@ -72,6 +73,9 @@ class SweepScreen {
                                 (kept->is_new ? R"(; "known": true accepts it))" : ")"));
       rows.row("", kept->is_known ? known_text(*kept, sweep_) : nearby_text(*kept, sweep_), 3);
     }
+    if (failure.failure != nullptr)
+      for (const std::string& line : sim::split_lines(match_advice(*failure.failure, sweep_)))
+        rows.verbatim("", line);
     const std::size_t used = std::min(kScreenLines, rows.size() + lines_below);
     return failure_screen(*failure.run, kScreenLines - used, options_) + rows.text();
   }

@@ -96,7 +96,7 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
     picture.emplace("--picture", request.picture, std::vector{run.file, request.history});
   const bool is_taken =
       (history && history->is_standard_output()) || (picture && picture->is_standard_output());
-  TracePrinter printer(report_as(request.json, is_taken));
+  TracePrinter printer(report_as(request.json, is_taken), request.details);
   sim::ReplayOptions how{.goes_on = request.goes_on,
                          .history = history.has_value(),
                          .filter = filter_of(request, scenario, seed),
@@ -163,6 +163,7 @@ void declare(Command& command, ReplayRequest& request, const sim::NodeKind& kind
               "begin the trace, picture or page at this time of the run, such as 1204.5ms or 1.2s");
   command.add("--to TIME", &request.to, "end the trace, picture or page at this time");
   command.group("Output");
+  command.add("--details", &request.details, kDetailsHelp);
   command.add("--json", &request.json, "print one JSON object");
   command.add("--page FILE", &request.page,
               "write the run as an interactive page to this HTML file");

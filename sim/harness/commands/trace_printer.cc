@@ -14,13 +14,13 @@ void TracePrinter::add(const std::string& line) {
 }
 
 bool TracePrinter::finish(const reports::ReplayResult& result) {
-  if (!has_lines_) return print_result(result, report_);
+  if (!has_lines_) return print_result(result, report_, details_);
   if (report_ == Report::json) {
     pending_ += reports::json_after_trace(result);
     return flush();
   }
   pending_ += '\n';
-  return flush() && print_result(result, report_);
+  return flush() && print_result(result, report_, details_);
 }
 
 bool TracePrinter::flush() {

@@ -11,7 +11,7 @@ namespace quorate::cli {
 
 class TracePrinter {
  public:
-  explicit TracePrinter(Report report) : report_(report) {}
+  TracePrinter(Report report, bool details) : report_(report), details_(details) {}
 
   void add(const std::string& line);
   // False: some of the output could not be written, see print().
@@ -21,6 +21,7 @@ class TracePrinter {
   bool flush();
 
   Report report_;
+  bool details_;
   std::string pending_;
   bool has_lines_ = false;
   bool is_written_ = true;
