@@ -33,8 +33,8 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     remarks_.clear();
     test_ = &kind_.test_of(*run.scenario);
     const TestProgram& program = *test_->program;
-    const std::string& date = test_keys_of(*run.scenario).date;
-    timing_.begin(*run.scenario, *run.plan, Time() + time_limit(), [&](Exchanged& exchanged) {
+    const std::string date = kind_.date_of(*run.scenario);
+    timing_.begin(*run.scenario, *run.plan, date, Time() + time_limit(), [&](Exchanged& exchanged) {
       return program.start_quietly(*test_, date, exchanged);
     });
     machine_ = program.start(*test_, {run.plan->world.seed, date}, timing_.speed(), exchanged_);

@@ -112,17 +112,23 @@ std::optional<std::uint64_t> TestKind::together_of(const Scenario& scenario) con
   return test.together_of();
 }
 
+// A swept scenario has no date, or shards from different days would not merge. Each pinned one has
+// `variables`.
+std::string TestKind::date_of(const Scenario& scenario) const {
+  const TestKeys& keys = test_keys_of(scenario);
+  return keys.date.empty() && keys.variables.empty() ? options.date : keys.date;
+}
+
 void TestKind::fit(Scenario& scenario) const {
   TestKeys& keys = test_keys_of(scenario);
   if (!keys.date.empty() && !midnight_of(keys.date))
     throw ScenarioError(scenario.file + ": `date` " + kDateRule);
-  if (!keys.test.empty()) return;
-  keys.test = scenario.file;
-  keys.date = options.date;
+  if (keys.test.empty()) keys.test = scenario.file;
 }
 
 void TestKind::pin(Scenario& scenario) const {
   pin_timing(scenario);
+  test_keys_of(scenario).date = date_of(scenario);
   test_keys_of(scenario).variables = invocation_->fingerprint();
 }
 

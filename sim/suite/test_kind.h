@@ -19,6 +19,8 @@ class TestKind final : public NodeKind {
   const std::deque<TestProgram>& programs() const { return programs_; }
   // Throws FaultySystem if the command has no such test.
   const Test& test_of(const Scenario& scenario) const;
+  // Returns an empty string for a kept run of a release that had only one date.
+  std::string date_of(const Scenario& scenario) const;
   // Of the first failure that diagnose() has seen in that test; otherwise 0.
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
 

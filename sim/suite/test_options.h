@@ -21,7 +21,7 @@ struct TestOptions {
   std::optional<Duration> time_limit = {};  // the user's, beyond which a test fails
   std::uint64_t memory_mib = LoneCommand().memory_mib;
   OpenFilesLimit open_files = OpenFilesLimit::of_caller();
-  std::string date = {};  // of new runs, as in TestKeys
+  std::string date = {};  // of new runs
   Demands demands = {};
   WorkerSettings workers = {};  // for runs beside the sweep's
   std::string pack = {};        // the file from which the test is loaded, if any

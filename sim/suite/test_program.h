@@ -37,7 +37,7 @@ struct Test {
 // What tells the runs of a test apart, besides their timing.
 struct DatedSeed {
   std::uint64_t seed = 0;
-  std::string date;  // as in TestKeys
+  std::string date;  // as TestKind::date_of() gives it
   auto operator<=>(const DatedSeed&) const = default;
 };
 

@@ -151,10 +151,10 @@ MachineTimes draw_machine_settings(Kernel& kernel, Machine& machine, const Speed
 
 // ---- the run
 
-void RunTiming::begin(const Scenario& scenario, const Plan& plan, Time limit,
-                      const StartPlainRun& start_plain_run) {
+void RunTiming::begin(const Scenario& scenario, const Plan& plan, const std::string& date,
+                      Time limit, const StartPlainRun& start_plain_run) {
   limit_ = limit;
-  test_ = test_keys_of(scenario).test + ' ' + test_keys_of(scenario).date;
+  test_ = test_keys_of(scenario).test + ' ' + date;
   speed_ = &speed_in(scenario, plan);
   is_plain_ = is_plain_run(scenario, plan.world.seed);
   for (const PlannedFault& fault : plan.faults)

@@ -40,7 +40,7 @@ struct TestKeys {
   std::string test;
   std::string speed;           // empty: the seed draws it
   std::string variables;       // the fingerprint of those with which it has failed
-  std::string date;            // empty in the files of releases that had only one date
+  std::string date;            // on which it has failed
   bool is_preemptible = true;  // false: no seed draws a speed that needs switch points
   friend bool operator==(const TestKeys&, const TestKeys&) = default;
 };
@@ -102,7 +102,7 @@ class RunTiming {
   // While no other machine exists. A test's first run with a long hold of each kind is preceded by
   // a plain run, which tells where the hold can be. That is given up at `limit`, by its kernel's
   // clock. Throws FaultySystem.
-  void begin(const Scenario& scenario, const Plan& plan, Time limit,
+  void begin(const Scenario& scenario, const Plan& plan, const std::string& date, Time limit,
              const StartPlainRun& start_plain_run);
   const Speed& speed() const { return *speed_; }
   // For a fault that takes `holds`.

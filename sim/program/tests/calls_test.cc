@@ -33,8 +33,8 @@ std::string page_of_calls() {
 These are the system calls that [programs](programs.md) can make on [the simulated
 machine](machine.md). `sweep --details` names the partial and refused ones that yours have made.
 
-A call that is not on this page, such as `ptrace` or `io_uring_setup`, fails with ENOSYS. A sweep names
-it as a call that the simulator lacks, and likewise a missing command or flag of a partial call.
+A call that is not on this page, such as `ptrace` or `io_uring_setup`, fails with ENOSYS. A sweep
+names it as a call that the simulator lacks, and likewise a missing flag of a partial call.
 
 ## Partial
 

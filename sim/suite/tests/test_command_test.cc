@@ -272,4 +272,11 @@ TEST_CASE_FIXTURE(Suite,
   CHECK(sweep("--date 2026-02-30 -- true") == 2);
 }
 
+TEST_CASE_FIXTURE(Suite, "test: shards of checkouts from different days merge") {
+  CHECK(run(R"(for n in 1 2; do (mkdir $n; cd $n; echo '! date +%F | grep 01-03' >t
+      touch -d 2026-01-0${n}T12:00Z t; $Q test --seeds 4 --shard $n/2 --results ../r -- sh t)
+      done >/dev/null; $Q merge r)") == 1);
+  CHECK(run("cd 1; " + printed_command()) == 1);
+}
+
 }  // namespace test_command_test
