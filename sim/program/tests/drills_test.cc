@@ -149,12 +149,24 @@ TEST_CASE_FIXTURE(Drills, "drills: a store that writes through a mapping has dat
   CHECK(last_line().ends_with("would not notice if the system lost its data\n"));
 }
 
-TEST_CASE_FIXTURE(Drills, "drills: a known failure notices nothing") {
+TEST_CASE_FIXTURE(Drills, "drills: one that shows as a known failure is noticed, with a warning") {
   write("system.json", R"({"run": "./store serve none", )" + std::string(kClient) + '}');
   REQUIRE(run("$Q sweep drill_cut_off --system system.json --seeds 1 --failures kept") == 1);
   REQUIRE(run(R"(sed -i 's/"known": false/"known": true/' kept/*)") == 0);
-  CHECK(sweep(kClient, "--failures kept") == 4);
-  CHECK(says("it shows only as a known failure of eventually_serves"));
+  REQUIRE(sweep(kClient, "--failures kept --json") == 0);
+  CHECK(Json::parse(out).at("drills")[0].at("outcome") == "noticed");
+  CHECK(Json::parse(out).at("warnings").at(0).at("name") == "known_drill");
+}
+
+TEST_CASE_FIXTURE(Drills, "drills: scratch files are no data, unless a check misses them") {
+  const auto loss_with = [&](const std::string& script, const std::string& keys) {
+    write("system.json", R"({"run": "sh -c ')" + script + "'\", " + keys + '}');
+    REQUIRE(run("$Q sweep calm --system system.json --seeds 1 --jobs 1 --json") == 0);
+    return Json::parse(out).at("drills")[1].at("outcome").get<std::string>();
+  };
+  CHECK(loss_with("mkdir /tmp/stats; echo 1 | tee /tmp/stats/7 >app.pid; exec sleep 9999",
+                  R"("nodes": 1, )" + kKnocks) == "no_data");
+  CHECK(loss_with("cd /tmp; exec {here}/store serve none", kClient) == "noticed");
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: one shard makes them, and `merge` judges them") {

@@ -7,7 +7,7 @@ end_to_end_tests += {'sim/program/tests': [
   'lost_processes', 'machines', 'network', 'own_checks', 'own_solution', 'own_store', 'packs',
   'printed_commands', 'program_format', 'programs', 'real', 'recovery', 'request_kinds', 'results',
   'roles', 'runtimes', 'sabotage', 'searches', 'sites', 'starts', 'swarms', 'system_file',
-  'warm_up', 'workloads']}
+  'tours', 'verdicts', 'warm_up', 'workloads']}
 slow_tests += {'sim/program/tests': [
   'applications', 'bug_reports', 'conformance', 'disks', 'elsewhere', 'examples', 'known',
   'own_store', 'packs', 'real', 'recovery', 'results', 'runtimes', 'sabotage', 'sites', 'swarms']}
