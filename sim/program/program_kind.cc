@@ -284,6 +284,7 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,
   if (!system_.choices.empty())
     remark +=
         "; with " + words_of_choice(chosen_in(system_.choices, scenario, seed + scenario.salt));
+  if (!violated.remedy.empty()) remark += "; " + violated.remedy;
   return remark + remark_on_cache(scenario, seed) + remark_on_disk(scenario, seed);
 }
 

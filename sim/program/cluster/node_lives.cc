@@ -1,5 +1,7 @@
 #include "sim/program/cluster/node_lives.h"
 
+#include <sys/wait.h>
+
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/world/cannot_run.h"
 
@@ -8,6 +10,22 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr std::int64_t kFailoversToStop = 10;
+
+// Returns a clause that names the key under which this end would be no violation, if there is one.
+std::string key_that_allows(const ProcessEnd& end, const Exit& exit, Circumstances now,
+                            const RoleSettings& role) {
+  std::string key = R"("restarts": true)";
+  now.restarts = true;
+  if (role.restarts) {
+    if (!WIFEXITED(exit.status)) return {};
+    now.is_ok_exit = true;
+    key = R"("ok_exits": [)";
+    for (const std::int64_t code : role.ok_exits.value_or(std::vector<std::int64_t>{0}))
+      if (code != WEXITSTATUS(exit.status)) key += std::to_string(code) + ", ";
+    key += std::to_string(WEXITSTATUS(exit.status)) + ']';
+  }
+  return judge_end(end, now) == Judgement::restarts ? "if that is normal, set " + key : "";
+}
 
 }  // namespace
 
@@ -209,7 +227,10 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
     if (judgement == Judgement::keeps_ending && end.ending == Ending::success &&
         is_error(end.ending, now) && !run_.system.settings_of(NodeId(machine)).ok_exits)
       crash.sentence += " (that is an error, as it used to serve on a socket and has not now)";
-    run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash);
+    run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash, {},
+                 is_client(machine)
+                     ? ""
+                     : key_that_allows(end, exit, now, run_.system.settings_of(NodeId(machine))));
   } else if (judgement != Judgement::ordinary) {
     run_.count_excuse(judgement, output.summary_of(machine, exit),
                       judgement == Judgement::restarts && end.ending == Ending::failed_assertion);

@@ -41,8 +41,8 @@ struct ProgramRun {
     ++evidence.judged;
     evidence.after_fault += world.now() >= checker.evidence().faults_from ? 1 : 0;
   }
-  void violate(const About& check, const ObservedOutput::Failure& failure,
-               Duration waited = {}) const {
+  void violate(const About& check, const ObservedOutput::Failure& failure, Duration waited = {},
+               std::string remedy = {}) const {
     checker.verdict().violate({.check = check.name,
                                .clause = check.clause,
                                .sentence = failure.sentence,
@@ -50,7 +50,8 @@ struct ProgramRun {
                                .anomaly = failure.group,
                                .also = failure.also,
                                .waited = waited,
-                               .finding = failure.finding});
+                               .finding = failure.finding,
+                               .remedy = std::move(remedy)});
   }
 };
 

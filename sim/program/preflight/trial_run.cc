@@ -59,7 +59,9 @@ class TrialRun {
         (never_stays_up(run)    ? "even without faults a machine does not stay up and ready"
          : system_.has_client() ? "even without faults no write is confirmed"
                                 : "even without faults the run fails before a node has answered") +
-        (run.violated() ? ": " + run.violated()->sentence : ""));
+        (run.violated() ? ": " + run.violated()->sentence : "") +
+        (never_stays_up(run) && !run.violated()->remedy.empty() ? "; " + run.violated()->remedy
+                                                                : ""));
     const auto missing = texts_of(run.coverage.observations, Observation::Kind::missing_call);
     if (!missing.empty())
       throw CannotRun(message + '\n' +

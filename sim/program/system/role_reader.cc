@@ -95,8 +95,8 @@ class RoleReader {
     role.founders = first_nodes(static_cast<std::uint32_t>(founders)) << before;
     RoleSettings& settings = system_.role_settings[role.name];
     read(role, "restarts", settings.restarts);
-    if (settings.restarts && key_of_role(file_, role, "ok_exits"))
-      read(role, "ok_exits", settings.ok_exits.emplace());
+    if (key_of_role(file_, role, "ok_exits")) read(role, "ok_exits", settings.ok_exits.emplace());
+    if (!settings.restarts) settings.ok_exits.reset();
     read(role, "agree_exactly", settings.agrees_exactly);
     if (const Given drills = key_of_role(file_, role, "drills")) read_drills(drills, settings);
     read(role, "rejoins", role.offers.rejoins);

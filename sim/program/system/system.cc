@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "core/base/bad_input.h"
-#include "reports/model/warning.h"
+#include "reports/model/sweep_warnings.h"
 #include "sim/harness/scenario/scenario_keys.h"
 #include "sim/harness/workload/jobs.h"
 #include "sim/linux/host/host_files.h"
@@ -191,7 +191,8 @@ class SystemReader {
   }
 
   void read_allowed_warnings() {
-    const Words known(std::begin(reports::kWarningNames), std::end(reports::kWarningNames));
+    Words known(std::begin(reports::kWarningNames), std::end(reports::kWarningNames));
+    known.emplace_back(reports::kAllWarnings);
     system_.allowed_warnings = file_["allow"].texts();
     for (const std::string& name : system_.allowed_warnings)
       if (std::ranges::count(known, name) == 0)
