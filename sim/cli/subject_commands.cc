@@ -5,6 +5,7 @@
 #include "sim/cli/real_programs.h"
 #include "sim/cli/real_store.h"
 #include "sim/cli/subject.h"
+#include "sim/harness/search/scenario_source.h"
 #include "sim/store/store_kind.h"
 #if QUORATE_RUNS_PROGRAMS
 #include "sim/cli/test_subject.h"
@@ -70,21 +71,29 @@ int replay_subject(WithSubject<ReplayRequest>& given) {
   return run_replay(*load_subject(subject), request);
 }
 
+void check_scenarios(const Subject& subject, const sim::NodeKind& kind,
+                     const SweepRequest& request) {
+  for (const std::string& file : sim::with_folders_expanded(kind, request.scenarios))
+    check_is_for(subject, file);
+}
+
 int sweep_subject(WithSubject<SweepRequest>& given) {
   auto& [request, options, real, pack] = given;
   remove_old_outputs(request);
   const Subject subject = identify_subject(options, request.scenarios);
-  for (const std::string& file : request.scenarios) check_is_for(subject, file);
   check_supports(subject, real, pack);
   if (std::holds_alternative<Store>(subject)) {
     if (request.scenarios.empty()) throw UsageError("FILE is required");
     if (real.is_on)
       throw BadInput("sweep --real needs a system of programs; the store has replay --real");
-    return run_sweep(sim::StoreKind(), request).exit_code;
+    const sim::StoreKind store;
+    check_scenarios(subject, store, request);
+    return run_sweep(store, request).exit_code;
   }
 #if QUORATE_RUNS_PROGRAMS
   prepare_pack(pack);
   const auto kind = load_system(std::get<SystemFile>(subject));
+  check_scenarios(subject, *kind, request);
   const SweepOutcome sweep =
       run_sweep(*kind, request, confirmer_of(*kind, real, request.report.json));
   pack_first_failure(pack, *kind, sweep);

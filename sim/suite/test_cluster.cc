@@ -49,6 +49,7 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     clients.writes = 0;
     run().world->set_alarm(machine_->next_at(), World::kBackendAlarm);
   }
+  void dice_changed() override { machine_->kernel().choice = run().world->choice(); }
   FormatFaults* format_faults() override { return this; }
   void strike(World& /*world*/, const PlannedFault& fault, std::uint32_t /*index*/,
               Observer& /*observer*/) override {

@@ -93,6 +93,10 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   if (run.open_check) result.not_judged = run.open_check->name;
   if (run.is_given_up()) result.not_judged = reports::kTooLong;
   result.reason = run.cannot_run();
+  if (const auto& reason = run.coverage.skip_reason) {
+    result.not_judged = reports::kTooLong;
+    result.reason = "the test is skipped" + (reason->empty() ? "" : ": " + *reason);
+  }
   result.history_lines = run.history;
   result.build_ids = run.coverage.build_ids;
   for (std::size_t i = 0; i < run.coverage.probe_counts.size(); ++i)

@@ -75,7 +75,7 @@ reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario
 
   const bool has_repeated = story.not_judged != reports::kTooLong && !story.repro.empty();
   if (is_known) {
-    story.explain = story.shrink = "";  // the diagnosis decides whether the kind has these commands
+    story.explain = story.shrink = "";
   } else if (has_repeated) {
     try {
       kind.diagnose(scenario, failure, story);

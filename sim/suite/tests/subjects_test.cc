@@ -137,7 +137,7 @@ TEST_CASE_FIXTURE(Subjects, "subjects: a file or an option of another subject is
   const std::pair<std::string, std::string> cases[] = {
       {"why tests/*.json", "needs the test's command"},
       {"replay tests/*.json system.json", "needs the test's command"},
-      {"sweep tests/*.json", "needs the test's command"},
+      {"sweep tests", "needs the test's command"},
       {"shrink programs/*.json", "needs their system file"},
       {"sweep no_run.json", "/command"},
       {"replay calm no_run.json", "/command"},
@@ -157,6 +157,24 @@ TEST_CASE_FIXTURE(Subjects, "subjects: a file or an option of another subject is
     const bool is_said = says(message);
     CHECK_MESSAGE(is_said, err);
   }
+}
+
+TEST_CASE_FIXTURE(Subjects, "subjects: `why` gives a test new random choices") {
+  compile_main("char byte; getentropy(&byte, 1); return byte & 1;");
+  expect(1,
+         "quorate test --seeds 16 --jobs 1 --without stall,preemption --failures kept -- ./node");
+  expect(0, "quorate why kept/*.json --runs 16 --jobs 1 --json -- ./node");
+  const json at_start = json::parse(out).at("why").at("chances").at(0);
+  CHECK(at_start.at("failed") < 16);
+}
+
+TEST_CASE_FIXTURE(Subjects,
+                  "subjects: the replay of a skipped test has no verdict" * Needs{"python3"}) {
+  write("lazy.py",
+        "import unittest\nclass T(unittest.TestCase):\n"
+        "  def test_a(self): self.skipTest('no database')\n");
+  expect(4, "quorate replay lazy.T.test_a -- python3 -m unittest lazy");
+  CHECK(says("no database"));
 }
 
 TEST_CASE_FIXTURE(Subjects, "subjects: the printed command of a script keeps its line breaks") {
