@@ -228,16 +228,29 @@ void Storyteller::offer(const RunEvent& event, std::int64_t weight) {
 
 Storyteller::Line& Storyteller::line_of(const RunEvent& event) {
   const auto [line, is_new] = lines_.try_emplace(event.number);
-  if (!is_new) return line->second;
-  using enum RunEvent::Type;
-  line->second = {event, divided(event.words()).shape, 0, 1, event.at};
-  const RunEvent* const cause = recent(event.cause);
-  const bool is_of_client = is_client(event.party) || is_client(event.peer);
-  line->second.is_implied = (event.type == down && cause != nullptr && cause->type == fault) ||
-                            (event.type == lead && event.step == 0) ||
-                            ((event.type == send || event.type == receive) && is_of_client &&
-                             !violated_.requests.empty());
+  if (is_new) {
+    line->second = {event, divided(event.words()).shape, 0, 1, event.at};
+    line->second.is_implied = is_implied(event);
+  }
   return line->second;
+}
+
+// Of a crash, the last request and the last lines may be all that there is to tell.
+bool Storyteller::is_implied(const RunEvent& event) const {
+  using enum RunEvent::Type;
+  const bool is_crash = violated_.check == AlwaysAlive::kAbout.name;
+  const RunEvent* const cause = recent(event.cause);
+  switch (event.type) {
+    case up: return true;
+    case down: return is_crash || (cause != nullptr && cause->type == fault);
+    case lead: return event.step == 0;
+    case send:
+    case receive: return !is_crash && (is_client(event.party) || is_client(event.peer));
+    case note:  // the banner of the first start
+      return !is_crash && event.is_logged && !event.is_alarming && event.is_of_node() &&
+             last_start_ == 0 && standings_[NodeId(event.party)].is_starting;
+    default: return false;
+  }
 }
 
 // What follows the last progress is as close to a stall as what precedes it.
@@ -298,9 +311,11 @@ void Storyteller::follow_request(const RunEvent& event) {
   if (const auto tried = tries_.extract(event.request)) {
     Line& request = line_of(tried.mapped());
     request.weight += kLastTurn + kPerTurnBack;
-    request.is_implied = event.outcome == Outcome::ok;
     line_of(event).asked = request.event.peer;
   }
+  for (auto& [number, line] : lines_)
+    if (line.event.request == event.request && number != event.number)
+      line.is_implied = event.outcome == Outcome::ok;
   stress_causes(event, event.is_write ? kLastTurn - 2 * kPerTurnBack : kLastTurn);
   line_of(event).weight += kInvolved;
   stress_last_words_of_client(event);
@@ -495,14 +510,56 @@ void Storyteller::add_trail(const std::vector<reports::Clue>& trail) {
   }
 }
 
+// Many lines at the very end of a crashed program are its stack, which a report has anyway.
+void Storyteller::drop_printed_stack() {
+  constexpr std::size_t kShortestStack = 3;
+  std::vector<std::uint64_t> printed;
+  Party node = 0;
+  for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
+    if (node == 0 && event->is_of_node()) node = event->party;
+    if (event->party != node) continue;
+    if (event->is_logged)
+      printed.push_back(event->number);
+    else if (!printed.empty() && event->type != RunEvent::Type::note)
+      break;
+  }
+  if (printed.size() >= kShortestStack)
+    for (const std::uint64_t number : printed) lines_.erase(number);
+}
+
+// With few rows, the last turns would crowd out what a node has made of a damaged message, and the
+// lines that have two of the names and numbers in the violation's sentence.
+void Storyteller::stress_suspects() {
+  const std::set<std::string> mentioned = divided(violated_.sentence).numbered;
+  const auto is_mentioned = [&](const std::string& word) { return mentioned.contains(word); };
+  const RunEvent* damaged = nullptr;
+  for (auto& [number, line] : lines_) {
+    const RunEvent& event = line.event;
+    if (event.type == RunEvent::Type::receive && event.is_damaged) damaged = &event;
+    if (damaged != nullptr && event.party == damaged->party && event.step == damaged->step)
+      line.weight += kLastTurn;
+    if (event.is_of_node() &&
+        std::ranges::count_if(divided(event_words(event, scenario_)).numbered, is_mentioned) > 1)
+      line.weight += kMentioned;
+  }
+}
+
 std::vector<reports::ShortStory::Row> Storyteller::tell_briefly(
     const std::vector<reports::Clue>& trail) {
+  constexpr std::size_t kMostRowsForClues = 4;
+  // The screen also needs room for a stack, a cycle, or what programs' threads wait for.
+  const std::size_t clues = is_liveness(violated_) && scenario_.offers.has_files
+                                ? kMostRowsForClues
+                                : violated_.finding.frames.size() + 2 * violated_.cycle.size();
+  const std::size_t count = reports::ShortStory::kMostRows - std::min(clues, kMostRowsForClues);
+  stress_suspects();
   add_trail(trail);
+  if (!violated_.finding.frames.empty()) drop_printed_stack();
   std::erase_if(lines_, [](const auto& one) {
     return one.second.is_implied && !one.second.has_followed_text;
   });
   std::vector<reports::ShortStory::Row> rows;
-  for (const Line* line : choose(reports::ShortStory::kMostRows, kLeastInShortStory)) {
+  for (const Line* line : choose(count, kLeastInShortStory)) {
     std::string& what =
         rows.emplace_back(story_row(line->event, line->event.words(), scenario_)).what;
     what = reading::shown(what, kLongestStoryLine);

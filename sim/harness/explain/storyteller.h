@@ -85,6 +85,9 @@ class Storyteller {
   void weigh_words();
   void weigh_nearness(std::uint64_t focus);
   std::vector<const Line*> choose(std::size_t count, std::int64_t least_weight = INT64_MIN) const;
+  bool is_implied(const RunEvent& event) const;
+  void stress_suspects();
+  void drop_printed_stack();
   void add_trail(const std::vector<reports::Clue>& trail);
   std::vector<std::string> standings() const;
 

@@ -17,6 +17,7 @@
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/result_file.h"
 #include "sim/harness/search/shrink.h"
+#include "sim/harness/search/shrink_steps.h"
 #include "sim/harness/search/sweep.h"
 #include "sim/harness/search/why.h"
 #include "sim/harness/world/cannot_run.h"
@@ -211,6 +212,76 @@ TEST_CASE("costly runs: the story of a sweep's failure takes one more run") {
   };
   CHECK(has(text_of(swept(kind, 1)), "FAULT: node-1"));
   CHECK(kind.counts->runs == 2);
+}
+
+TEST_CASE("costly runs: one that loses a value is made twice, for its story and its cause") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) {
+    Violated lost{"always_linearizable", "S1", "a lost write", start.world.now()};
+    lost.missed_value = "v";
+    lost.is_loss = true;
+    if (start.nth == 1) start.verdict.violate(lost);
+  };
+  SUBCASE("in a sweep") { CHECK(has(swept(kind, 1).failures.at(0).place, "(by the script)")); }
+  SUBCASE("in a replay") {
+    CHECK(replay(kind, kind.two_crashes, 1).short_story.value().cause == "by the script");
+  }
+  CHECK(kind.counts->runs == 2);
+}
+
+TEST_CASE("costly runs: a worker goes on to the next round, and no run is made for nothing") {
+  ScriptedKind kind;
+  const SharedMemory<std::atomic<bool>> has_gone_on;
+  // The first round has only seed 0.
+  kind.on_start = [&](const Start& start) {
+    if (start.seed == 3) *has_gone_on = true;
+    while (start.seed == 0 && !*has_gone_on) ::usleep(1000);
+  };
+  const reports::SweepResult result = swept(kind, 20, 2);
+  const ScriptedKind alone;
+  CHECK(result.digest == swept(alone, 20, 1).digest);
+  CHECK(kind.counts->runs == alone.counts->runs);
+}
+
+TEST_CASE("costly runs: a brief shrink is the same with any jobs, and its name rebuilds it") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };
+  const RunResult failed = run_one(kind, kind.two_crashes, 1);
+  const reports::ShortStory story = shrink_briefly(kind, kind.two_crashes, 1, failed).value();
+  CHECK(story.shrunk_to == "1 write and 1 fault");
+  CHECK(kind.counts->runs <= 8);
+  CHECK(shrink_briefly(kind, kind.two_crashes, 1, failed, {.jobs = 2}).value().replay ==
+        story.replay);
+  const Scenario rebuilt =
+      retrace(kind, kind.two_crashes, ShrunkName::parse(story.scenario).value());
+  CHECK((rebuilt.faults.size() == 1 && rebuilt.workload.writes.max == 1));
+}
+
+TEST_CASE("costly runs: a shrink ends when nothing is left to gain, or says that time ran out") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };
+  const Shrunk whole = shrink(kind, kind.two_crashes, 1, {.effort = UINT64_MAX}).value();
+  CHECK(whole.runs < 40);
+  CHECK_FALSE(whole.is_out_of_time);
+  CHECK(shrink(kind, kind.two_crashes, 1, {.lasts_us = 0}).value().is_out_of_time);
+}
+
+TEST_CASE("costly runs: why has the needed faults after a few runs") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) {
+    start.require(start.world.now() < Time(45'000), "it starts early");
+  };
+  std::uint64_t runs = 0, runs_until_faults = 0;
+  WhyOptions options{.runs = 8, .progress = [&runs](std::uint64_t made) { runs = made; }};
+  options.on_faults = [&](const reports::Why& so_far) {
+    CHECK(so_far.faults.at(1).is_needed);
+    runs_until_faults = runs;
+  };
+  CHECK_FALSE(why(kind, kind.two_crashes, 1, options).value().chances.empty());
+  CHECK(runs_until_faults == 10);
+  options.only_faults = true;
+  CHECK(why(kind, kind.two_crashes, 1, options).value().faults.at(1).is_needed);
+  CHECK(runs == runs_until_faults);
 }
 
 TEST_CASE("costly runs: why judges all faults first, and has no curve if it is cut short") {

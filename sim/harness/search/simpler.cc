@@ -121,10 +121,12 @@ void fewer_requests(const NodeKind&, const Scenario& from, const Attempt& attemp
         requests, requests / 2, [](Scenario & copy) -> auto& { return copy.workload.operations; });
 }
 
-void offer_less_load(const WorkloadSpec& work, Changed& changed) {
+// Offers round numbers, and then the one that `next` gives.
+void offer_less_load(const WorkloadSpec& work, Changed& changed,
+                     std::int64_t (*next)(std::int64_t)) {
   const auto fewer = [&](Range WorkloadSpec::*member) {
     std::vector<std::int64_t> counts = lower((work.*member).max, 1);
-    if ((work.*member).max > 1) counts.push_back((work.*member).max - 1);
+    if ((work.*member).max > 1) counts.push_back(next((work.*member).max));
     for (const std::int64_t count : counts)
       changed.with([&](Scenario& copy) { copy.workload.*member = {count, count}; });
   };
@@ -137,13 +139,18 @@ void offer_less_load(const WorkloadSpec& work, Changed& changed) {
 
 void less_load(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
-  offer_less_load(from.workload, changed);
+  if (from.workload.operations.empty())
+    changed.with([](Scenario& copy) {
+      WorkloadSpec& work = copy.workload;
+      work.pipeline = work.writes = work.clients = work.keys = {1, 1};
+    });
+  offer_less_load(from.workload, changed, [](std::int64_t count) { return count * 3 / 4; });
 }
 
 void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
   Changed changed(from, attempt);
   const WorkloadSpec& work = from.workload;
-  offer_less_load(work, changed);
+  offer_less_load(work, changed, [](std::int64_t count) { return count - 1; });
   if (!work.operations.empty()) return;
   changed.with([](Scenario& copy) { copy.workload.first_key = {0, 0}; });
   for (const std::int64_t us : lower(work.think_us.max, 0))

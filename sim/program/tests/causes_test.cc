@@ -105,6 +105,19 @@ TEST_CASE("causes: a lost value that only a read has shown was never confirmed")
   CHECK(programs.says("a lost write (never confirmed)"));
 }
 
+TEST_CASE("causes: a sweep's short story shows the write, the power loss and the read") {
+  Programs programs;
+  programs.has_details = false;
+  make_store(programs, "", "", kPromise);
+  lose_write(programs);
+  REQUIRE(programs.run("$Q sweep s.json --system system.json --seeds 1") == 1);
+  CAPTURE(programs.out);
+  std::size_t at = 0;
+  for (const char* const words : {"the value is there, not synced", "gets OK", "loses power",
+                                  "gets nothing", "a lost write (not synced)"})
+    CHECK((at = programs.out.find(words, at)) != std::string::npos);
+}
+
 TEST_CASE("causes: a known loss hides no loss of another kind, and shrinking keeps its kind") {
   Programs programs;
   const auto sweep = [&](const std::string& recover, const std::string& store) {

@@ -1,0 +1,63 @@
+// The short story of a sweep's failure, and the name of its shrunk run.
+#include <doctest/doctest.h>
+
+#include <nlohmann/json.hpp>
+
+#include "sim/harness/commands/shell_fixture.h"
+
+namespace short_story_test {
+
+using nlohmann::json;
+
+bool has(const std::string& text, const std::string& part) { return text.find(part) != text.npos; }
+
+// Only the second fault matters.
+constexpr const char* kTwoFaults = R"({"about": "x", "workload": {"writes": 40, "think_us": 10000},
+  "faults": [{"fault": "slow_disk", "at_ms": 50, "node": "leader", "for_ms": 20, "by_us": 100},
+             {"fault": "corrupt", "at_ms": 300, "node": "leader", "peer": "follower-1"}]})";
+
+TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats that run") {
+  Shell shell;
+  shell.has_details = false;
+  shell.write("a.json", kTwoFaults);
+  const auto first_failure = [&](const std::string& options) {
+    REQUIRE(shell.run("$Q sweep a.json --mistake counts_crc_failure --json " + options) == 1);
+    return json::parse(shell.out).at("failures").at(0).at("first");
+  };
+  json shrunk = first_failure("--jobs 1"), whole = first_failure("--no-shrink");
+  CHECK(first_failure("--jobs 2") == shrunk);
+  CHECK(first_failure("--details") == whole);
+  const json story = shrunk.at("short_story");
+  CHECK(story.at("shrunk_to") == "1 write and 1 fault");
+  CHECK(story.at("rows").size() <= 12);
+  CHECK(has(story.at("rows").dump(), "status=CRC_FAILURE"));
+  CHECK_FALSE(whole.at("short_story").contains("shrunk_to"));
+  shrunk.erase("short_story");
+  whole.erase("short_story");
+  CHECK(shrunk == whole);
+
+  const std::string command = story.at("replay");
+  REQUIRE(shell.run("$Q" + command.substr(command.find(' ')) + " --json") == 1);
+  const json again = json::parse(shell.out).at("short_story");
+  CHECK(again.at("rows") == story.at("rows"));
+  CHECK(again.at("replay") == command);
+  shell.run("ls -A");
+  CHECK(shell.out == "a.json\nerr\nout\n");
+
+  first_failure("--seeds 1 --results results");
+  REQUIRE(shell.run("$Q merge results --json") == 1);
+  CHECK(json::parse(shell.out).at("failures").at(0).at("first").at("short_story") == story);
+
+  CHECK(shell.run("sed -i s/300/301/ a.json; $Q" + command.substr(command.find(' '))) == 2);
+  CHECK(has(shell.err, "can't be rebuilt"));
+}
+
+TEST_CASE("short story: a mistyped name of a shrunk scenario is refused") {
+  Shell shell;
+  for (const std::string steps : {"", "3", "3:a", "3:z-00", "3:a999-00", "x:a-00", "3:a-100"}) {
+    CHECK(shell.run("$Q replay general_swarm@" + steps) == 2);
+    CHECK(has(shell.err, "general_swarm@" + steps + ": "));
+  }
+}
+
+}  // namespace short_story_test
