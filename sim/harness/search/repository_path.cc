@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <vector>
+#include "sim/support/system/tool.h"
 
 namespace quorate::sim {
 
@@ -21,6 +22,15 @@ std::optional<std::filesystem::path> repository_around(const std::filesystem::pa
   return {};
 }
 
+// Java and `go test` print a file without its folder.
+std::optional<std::string> only_tracked_file(const std::string& name) {
+  if (name.find('.') == name.npos || name.find_first_of("/*?[\\") != name.npos) return {};
+  const std::string paths =
+      run_tool({"git", "ls-files", "-z", "--full-name", ":(top)*/" + name}).output;
+  if (paths.empty() || paths.find('\0') + 1 != paths.size()) return {};
+  return paths.substr(0, paths.size() - 1);
+}
+
 }  // namespace
 
 std::optional<std::string> repository_path(const std::string& file) {
@@ -37,7 +47,7 @@ std::optional<std::string> repository_path(const std::string& file) {
       if (!path.empty() && *path.begin() != "..") return path.string();
     }
   }
-  return {};
+  return only_tracked_file(file);
 }
 
 std::optional<reports::SourceLine> source_in_repository(const NodeKind& kind) {

@@ -11,7 +11,8 @@ namespace quorate::sim {
 
 // `file` is named as a user or a compiler would: absolute, or from the working directory, the build
 // folder or a folder above these. The repository is the one around the working directory, else the
-// one around the file, else the working directory itself. Nothing if it has no such file.
+// one around the file, else the working directory itself. A name without a folder may also be that
+// of the only such file that git tracks. Nothing if it has no such file.
 std::optional<std::string> repository_path(const std::string& file);
 
 // NodeKind::source(), with that path if there is one.

@@ -157,10 +157,13 @@ TEST_CASE_FIXTURE(Team, "team: SARIF points to the failed check, in its folder")
     write("google.txt", "src/a_test.cc:2: Failure\nno\n\n 1 FAILED TEST\n");
     write("src/go.txt", "--- FAIL: TestA (0.00s)\n    a_test.go:7: got 1, want 2\nFAIL\n");
     command = "sh -c 'cat *.txt; exit 1'";
-    must("mkdir .git");
+    if (!has("git")) return;
+    must("git init -q");
     sweep_day();
     CHECK(location_in_sarif() == "src/a_test.cc:2");
     sweep_day("rm -r kept; cd src;");
+    CHECK(location_in_sarif() == "src/a_test.go:7");
+    sweep_day("rm -r kept; git add src; mv src/go.txt google.txt;");
     CHECK(location_in_sarif() == "src/a_test.go:7");
   }
   SUBCASE("of unittest, outside of the standard library") {
