@@ -356,8 +356,9 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   // Before grouping 4, results had the source only as a part of these texts.
   if (json.reads() && sweep.grouping < 4 && first_violation(failure.first) != nullptr) {
     Violation& first = failure.first->violations.front();
-    if (!first.finding.source) first.finding.source =
-        source_line_in(failure.check == kAssertionCheck ? first.sentence : failure.place);
+    if (!first.finding.source)
+      first.finding.source =
+          source_line_in(failure.check == kAssertionCheck ? first.sentence : failure.place);
   }
   const JsonMapping quickest = json["quickest"];
   quickest["scenario"].count(failure.quickest.scenario, 0, sweep.scenarios.size() - 1);
@@ -370,7 +371,8 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   if (json.has("symptoms", !failure.messages.empty()))
     json["symptoms"].list(failure.messages, map_message, sweep);
   if (const auto proposal = json.reads() ? std::nullopt : proposed_match(failure, sweep))
-    json.derived("proposed_match", JsonObject{{"file", proposal->file}, {"match", proposal->match}});
+    json.derived("proposed_match",
+                 JsonObject{{"file", proposal->file}, {"match", proposal->match}});
 }
 
 void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& sweep) {
@@ -401,11 +403,14 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("match", !kept.match.empty())) json["match"].text(kept.match);
   if (json.has("role", !kept.role.empty())) json["role"].text(kept.role);
   if (json.has("functions", !kept.functions.empty())) json["functions"].texts(kept.functions);
-  if (json.has("former_place", !kept.former_place.empty())) json["former_place"].text(kept.former_place);
+  if (json.has("former_place", !kept.former_place.empty()))
+    json["former_place"].text(kept.former_place);
   if (json.has("covered_by", !kept.covered_by.empty())) json["covered_by"].text(kept.covered_by);
-  if (json.has("known_symptoms", !kept.listed_messages.empty())) json["known_symptoms"].texts(kept.listed_messages);
+  if (json.has("known_symptoms", !kept.listed_messages.empty()))
+    json["known_symptoms"].texts(kept.listed_messages);
   if (json.reads()) return;
-  if (const Violation* own = first_violation(kept.story); own != nullptr && !own->finding.message.empty())
+  const Violation* const own = first_violation(kept.story);
+  if (own != nullptr && !own->finding.message.empty())
     json.derived("symptoms", sim::reading::JsonList{own->finding.message});
   if (std::vector<std::string> others = other_messages(kept, sweep); !others.empty())
     json["new_symptoms"].texts(others);

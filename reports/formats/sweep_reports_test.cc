@@ -27,6 +27,13 @@ SweepResult broken() {
   return sweep;
 }
 
+// The second failure has a line of code.
+SweepResult located() {
+  SweepResult sweep = broken();
+  sweep.failures[1].first.emplace().violations.emplace_back().finding.source = {"src/log.cc", 17};
+  return sweep;
+}
+
 bool text_has(const SweepResult& sweep, const char* part, TextOptions options = {.details = true}) {
   std::ostringstream out;
   write_text(out, sweep, options);
@@ -58,7 +65,7 @@ TEST_CASE("reports: a JUnit case names its file, unless the reader is strict") {
 }
 
 TEST_CASE("reports: SARIF locates a failure at its line of code, or else at its scenario") {
-  const nlohmann::json results = sarif_run(broken())["results"];
+  const nlohmann::json results = sarif_run(located())["results"];
   REQUIRE(results.size() == 2);
   const auto location = [&](std::size_t i) {
     return results[i]["locations"][0]["physicalLocation"];
@@ -70,7 +77,7 @@ TEST_CASE("reports: SARIF locates a failure at its line of code, or else at its 
 }
 
 TEST_CASE("reports: SARIF prefers the test program's source to a line outside the repository") {
-  SweepResult sweep = broken();
+  SweepResult sweep = located();
   sweep.source = {"../test.cc", 40};
   sweep.failures.push_back({"expect_ok", "a", {{0, 1, {6}}}});
   const auto uris = [&sweep](const std::string& outside) {

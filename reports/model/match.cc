@@ -76,9 +76,14 @@ std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResu
   for (const std::string& text : kept.listed_messages) expected.insert(shape_of_message(text));
   if (const Violation* const own = own_violation(kept, sweep))
     expected.insert({shape_of_message(own->finding.message), shape_of_message(own->sentence)});
+  expected.erase("");
   std::vector<std::string> others;
-  for (const SeenMessage& one : failure->messages)
-    if (!expected.contains(shape_of_message(one.text))) others.push_back(one.text);
+  for (const SeenMessage& one : failure->messages) {
+    // A file may list a line without the exit code that precedes it in the message.
+    const std::string shape = shape_of_message(one.text);
+    if (!expected.contains(shape) && !expected.contains(sim::between(shape, "exit code : ")))
+      others.push_back(one.text);
+  }
   return others;
 }
 

@@ -37,7 +37,8 @@ const std::vector<Subsystem> kSubsystems{
     {"sim/swarms/", {"sim/support/", "sim/harness/"},
      {{kLoose}}},
     // It knows the world and its faults, but no workload, check or writer of reports.
-    {"sim/linux/", {"sim/support/", "sim/harness/spec/", "sim/harness/world/", "sim/harness/fault/"},
+    {"sim/linux/", {"sim/support/", "sim/harness/spec/", "sim/harness/world/",
+                    "sim/harness/fault/"},
      {{"host/"}, {"image/"}, {"interface/", "cpu/"}, {"kernel/"}, {"calls/"}, {"scheduler/"}}},
     {"sim/store/", {"core/", "sim/support/", "reports/", "sim/harness/"},
      {{"nodes/"}, {"mistakes/"}, {"check/"}, {kLoose}, {"real/", "tests/"}}},

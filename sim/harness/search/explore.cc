@@ -3,10 +3,10 @@
 #include <numeric>
 #include <span>
 
-#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/found_scenario.h"
 #include "sim/harness/search/openings.h"
+#include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim {
 

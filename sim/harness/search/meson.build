@@ -1,11 +1,11 @@
 # sim/harness/search: many runs: sweep, merge, shrink, explore.
 search_sources = files(
   'commit.cc', 'drills.cc', 'explore.cc', 'failure_file.cc', 'failure_match.cc',
-  'failure_place.cc', 'fewer_holds.cc',
-  'failure_story.cc', 'find_mistakes.cc', 'kept_runs.cc', 'known_failures.cc', 'merge.cc',
-  'nearby.cc', 'openings.cc', 'recorded_failure.cc', 'repository_path.cc', 'result_file.cc',
-  'scenario_source.cc', 'schedule.cc', 'shard.cc', 'shorter.cc', 'shrink.cc', 'simpler.cc',
-  'shrink_steps.cc', 'sums.cc', 'sweep.cc', 'sweep_start.cc', 'tally.cc', 'why.cc')
+  'failure_place.cc', 'failure_story.cc', 'fewer_holds.cc', 'find_mistakes.cc', 'kept_runs.cc',
+  'known_failures.cc', 'merge.cc', 'nearby.cc', 'openings.cc', 'recorded_failure.cc',
+  'repository_path.cc', 'result_file.cc', 'scenario_source.cc', 'schedule.cc', 'shard.cc',
+  'shorter.cc', 'shrink.cc', 'shrink_steps.cc', 'simpler.cc', 'sums.cc', 'sweep.cc',
+  'sweep_start.cc', 'tally.cc', 'why.cc')
 
 harness_tests += {'sim/harness/search': [
   'costly_runs', 'failure_place', 'known_failures', 'merge', 'recorded_failure', 'schedule',
