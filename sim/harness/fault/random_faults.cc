@@ -69,11 +69,11 @@ class Drawer {
   }
 
  private:
-  // False: it is drawn as usual. If no site suits a failed call or a kill, neither would strike.
+  // False: it is drawn as usual.
   [[gnu::noinline]] bool aims_at_site(std::uint64_t nth, std::vector<PlannedFault>& to) const {
     return choice_.percent(spec_.site_percent, Purpose::fault_site, whom_, nth) &&
            (draw_site_fault(scenario_, spec_, choice_, nodes_, draw_time(nth), nth, to) ||
-            spec_.fault == FaultKind::fail_call || spec_.fault == FaultKind::kill_process);
+            row_of(spec_.fault).needs_suitable_site);
   }
 
   // ---- roles

@@ -132,7 +132,7 @@ class SiteDrawer {
     }
     fault.lasts = lasts;
     fault.by = microseconds(in(spec_.by_us));
-    fault.torn = fault.kind == FaultKind::kill_process && below(2) == 0;
+    fault.torn = row_of(fault.kind).takes("torn") && below(2) == 0;
     if (fault.kind != FaultKind::fail_call) return;
     if (may_get(CallError::enospc, site, *offers_) &&
         (!may_get(CallError::eio, site, *offers_) || below(2) == 0))
@@ -148,9 +148,9 @@ class SiteDrawer {
     PlannedFault crash = crash_of(kWhoActed, Time() + milliseconds(first.at.us() / 1000));
     ArmedMoment& after = crash.after.emplace();
     if (role_ != nullptr) after.node = group_of(role_->nodes);
-    after.since = first.kind == FaultKind::fail_call      ? Moment::error
-                  : first.kind == FaultKind::kill_process ? Moment::fault
-                                                          : Moment::recovery;
+    after.since = first.kind == FaultKind::fail_call ? Moment::error
+                  : first.kind == FaultKind::crash   ? Moment::recovery
+                                                     : Moment::fault;
     after.did = steps[below(steps.size())];
     after.nth = 1 + below(kMostStepsToRelapse);
     to.push_back(crash);

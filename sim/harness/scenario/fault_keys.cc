@@ -250,8 +250,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
     table.add(field("site_percent", &RandomFault::site_percent, whole(0, 100),
                     {"percentage of the faults that aim at a site, each site equally often",
                      kProcesses}));
-  if (kind.kind == FaultKind::crash || kind.takes("keeps_cache") ||
-      kind.kind == FaultKind::kill_process)
+  if (kind.takes("torn") || kind.takes("keeps_cache"))
     table.add(field("relapses", &RandomFault::then_loses_power, of_kind(ShapeKind::flag),
                     {"for `crash`: the node is killed, restarts, answers 1 to 6 requests, and then "
                      "loses power; for `fail_sync`: the node is killed 5 to 80 ms later; at a "

@@ -181,10 +181,7 @@ class RealPlanner {
     if (!node.is_none()) {
       const NodeId meant = meaning_of(node);
       fault.node = meant == kWhoLeads ? "leader" : topology_of(simulated_).name_of(meant);
-      const bool ends_calls =
-          is_among(fault.fault, {crash, pause, stop, disk_full, fail_sync, fail_write, fail_call,
-                                 kill_process, late_news});
-      if ((fault.after || ends_calls) && counted_from_[node] <= at)
+      if ((fault.after || row_of(fault.fault).ends_calls) && counted_from_[node] <= at)
         plan_.anchors.push_back(anchor_for(node, at));
     }
     fault.after.reset();

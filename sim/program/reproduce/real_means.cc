@@ -33,9 +33,7 @@ std::vector<std::string> done_by_kernel(const RealPlan& plan) {
   for (const FaultEntry& fault : plan.scenario.faults) {
     if (fault.fault == crash && !fault.kills)
       add_once(all, "has decided, as ext4, which unsynced data was on the disk at a power loss");
-    else if (std::ranges::count(
-                 std::array{crash, stop, pause, upgrade, kill_process, client_pause, client_crash},
-                 fault.fault) > 0)
+    else if (row_of(fault.fault).is_real_signal)
       add_once(all, "has killed, stopped or paused processes, by real signals");
   }
   return all;

@@ -649,9 +649,8 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
                   " (faults: " + joined(known) + ")");
   }
   // After an error of its disk a node may exit, or be restarted by an operator.
-  if (all.contains(crash))
-    all.insert(
-        {disk_full, stop, upgrade, damage_disk, wipe_disk, fail_read, fail_write, kill_process});
+  for (const FaultRow& row : kFaultRows)
+    if (row.may_end_node && all.contains(crash)) all.insert(row.kind);
   if (all.contains(crash) || !offers.has_power_losses)
     all.insert({power_cut, strand, seesaw, fail_sync});
   if (all.contains(fail_sync) && all.contains(disk_full)) all.insert(fail_call);
