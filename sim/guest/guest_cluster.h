@@ -34,7 +34,10 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return &damage_; }
   NodeSet voters(NodeId node) override;
-  void freeze(NodeId node, Duration lasts) override { messages_.freeze(node, lasts); }
+  void apply(const Effect& effect) override {
+    if (const auto* const freeze = std::get_if<effects::Freeze>(&effect))
+      messages_.freeze(freeze->node, freeze->lasts);
+  }
   void stops(NodeId node) override { messages_.thaw(node); }
   void passed() override;
   void dice_changed() override;

@@ -8,7 +8,6 @@
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/kernel/fresh_disk.h"
-#include "sim/linux/kernel/signals.h"
 #include "sim/linux/scheduler/breakpoints.h"
 #include "sim/linux/scheduler/scheduler.h"
 #include "sim/program/preflight/trial_run.h"
@@ -55,21 +54,21 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
 }  // namespace
 
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
-  hooks_.reset();
+  simulated_.reset();
   searches_left_ = kSearchesPerNode * static_cast<int>(run().plan->world.nodes);
   bed_ = &testbeds_(run());
-  hooks_ = std::make_unique<RunHooks>(*bed_, run(), events, options_.traces_calls);
+  simulated_ = std::make_unique<SimulatedMachines>(*bed_, run(), events, run_recorder_,
+                                                   options_.traces_calls);
   if (run_recorder_ != nullptr) {
     *run_recorder_ = {};
     run_recorder_->warmed_up(bed_->warm_up(), bed_->system);
-    hooks_->record_run(*run_recorder_);
   }
   if (run().attempt == 0) {
     counting_loops_.clear();
     for (auto& [name, cost] : program_costs()) cost = {};
   }
-  hooks_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
-  return simulated_.emplace(*bed_, *hooks_, *run().world);
+  simulated_->kernel().counting_loops.insert(counting_loops_.begin(), counting_loops_.end());
+  return *simulated_;
 }
 
 void SimulatedCluster::happened(const Happening& happening) try {
@@ -82,40 +81,18 @@ void SimulatedCluster::happened(const Happening& happening) try {
 void SimulatedCluster::forked() {
   claim_processor();
   Mirror::unshare_all();
-  for (auto& [party, machine] : hooks_->kernel().machines)
+  for (auto& [party, machine] : simulated_->kernel().machines)
     for (auto& [pid, process] : machine.processes)
       if (process.space) process.space->map_shared_again();
 }
 
 // ---- faults
 
-void SimulatedCluster::cut(NodeId a, NodeId b) {
-  if (hooks_->kernel().network.cut(a.value(), b.value()))
-    hooks_->note_effect({FaultKind::cut, a.value(), b.value()});
-  hooks_->arm();
-}
-
-// Half of the pauses are a SIGSTOP, the others a stall of the whole machine.
-void SimulatedCluster::paused(NodeId node) {
-  Kernel& kernel = hooks_->kernel();
-  Machine& machine = kernel.machines.at(node.value());
-  if (kernel.draw(machine) % 2 == 0) return;
-  for (auto& [id, thread] : machine.threads) interrupt_by_stop(thread);
-  kernel.agenda.stir(node.value());
-  hooks_->arm();
-}
-
-void SimulatedCluster::clock_stepped(NodeId node, Duration by) {
-  Kernel& kernel = hooks_->kernel();
-  kernel.follow_wall_clock(kernel.machines.at(node.value()), by);
-  hooks_->arm();
-}
-
 // If the first searches find nothing, the program stores values in another form. To give up then
 // saves a tenth of a sweep of PostgreSQL.
 Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
                                       std::string_view bytes) const {
-  const FileSystem& disk = hooks_->kernel().machines.at(node.value()).disk;
+  const FileSystem& disk = simulated_->kernel().machines.at(node.value()).disk;
   Copy best = Copy::none;
   if (--searches_left_ < 0) return best;
   for (InodeId id = disk.end(); best != Copy::durable && id-- > FileSystem::kRoot;) {
@@ -132,19 +109,20 @@ Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
 // ---- reports
 
 void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) const {
-  if (!hooks_->has_shortened_file())
+  if (!simulated_->observer().has_shortened_file())
     to.emplace_back(
         "snapshots and compaction: no file was renamed, removed or shortened; lower their "
         "thresholds, or raise max_writes");
   const auto has_mapped_data = [](const auto& entry) {
     return entry.second.starts > 1 && entry.second.disk.has_mirrors();
   };
-  if (!hooks_->has_read_data() && std::ranges::none_of(hooks_->kernel().machines, has_mapped_data))
+  if (!simulated_->disks().has_read_data() &&
+      std::ranges::none_of(simulated_->kernel().machines, has_mapped_data))
     to.emplace_back("recovery: no node has read its files after a restart");
 }
 
 void SimulatedCluster::add_sites(Coverage& to) const {
-  const SiteWatcher& watcher = hooks_->sites();
+  const SiteWatcher& watcher = simulated_->run().sites;
   if (watcher.is_awaiting(run().scenario->faults.size()))
     to.observations[{Observation::Kind::remark, "no call has met the site of a listed fault"}] = 1;
   if (run().lists_sites) to.sites = watcher.sites();
@@ -162,26 +140,28 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   InstalledFile::require_unchanged();
   ProgramCluster::add_coverage(to);
   add_unused_parts_of_disks(to.not_looked_at);
-  if (!has_node_answered() && hooks_->last_refusal().is_set())
-    if (std::string why = wrong_address(hooks_->kernel(), hooks_->last_refusal()); !why.empty())
+  if (!has_node_answered() && simulated_->observer().last_refusal().is_set())
+    if (std::string why =
+            wrong_address(simulated_->kernel(), simulated_->observer().last_refusal());
+        !why.empty())
       to.observations[{Observation::Kind::remark, std::move(why)}] = 1;
-  hooks_->gaps().add_to(to.observations);
-  if (const std::string& path = hooks_->missed_file_of_test(); !path.empty())
+  simulated_->observer().gaps().add_to(to.observations);
+  if (const std::string& path = simulated_->observer().missed_file_of_test(); !path.empty())
     to.observations[{Observation::Kind::remark,
                      "`finally` has looked for " + reading::shown(path, 200) +
                          ", which a copy of `test` has written on another machine; only {shared} "
                          "is the same folder for both"}] = 1;
-  if (hooks_->kernel().missed_holds > 0)
+  if (simulated_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
   to.costs = program_costs();
-  const Kernel& kernel = hooks_->kernel();
-  to.work = kernel.calls + hooks_->bytes_sent() / kBytesPerCall +
+  const Kernel& kernel = simulated_->kernel();
+  to.work = kernel.calls + simulated_->observer().bytes_sent() / kBytesPerCall +
             kernel.installed_bytes_read / kInstalledBytesPerCall;
   add_sites(to);
-  if (run().lists_build_ids) to.build_ids = bed_->build_ids(hooks_->kernel());
+  if (run().lists_build_ids) to.build_ids = bed_->build_ids(simulated_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues || run().lists_sites)
     return;
-  for (const auto& [party, machine] : hooks_->kernel().machines) {
+  for (const auto& [party, machine] : simulated_->kernel().machines) {
     if (is_client(party)) continue;
     const std::filesystem::path folder = std::filesystem::path(options_.files_to) / machine.name;
     if (system().container_of(party) == nullptr)
@@ -193,14 +173,14 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
 
 FailureDetails SimulatedCluster::failure_details() const {
   FailureDetails found;
-  if (hooks_->trail()) found.trail = hooks_->trail()->clues();
-  found.holds = hooks_->kernel().named_holds;
-  if (has_hung()) add_waits(*hooks_, output(), found);
+  if (simulated_->trace().trail()) found.trail = simulated_->trace().trail()->clues();
+  found.holds = simulated_->kernel().named_holds;
+  if (has_hung()) add_waits(*simulated_, output(), found);
   return found;
 }
 
 std::string SimulatedCluster::breakpoints(NodeId node) const {
-  return breakpoints_in(hooks_->kernel().machines.at(node.value()));
+  return breakpoints_in(simulated_->kernel().machines.at(node.value()));
 }
 
 }  // namespace quorate::sim::program

@@ -23,23 +23,22 @@ class SimulatedCluster final : public ProgramCluster {
         run_recorder_(run_recorder) {}
 
   // As the last run has left it.
-  const Kernel& last_kernel() const { return hooks_->kernel(); }
+  const Kernel& last_kernel() const { return simulated_->kernel(); }
 
-  void dice_changed() override { hooks_->kernel().choice = run().world->choice(); }
+  void dice_changed() override { simulated_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
   bool can_be_forked() const override { return RealMemory::helpers() == 0; }
   void forked() override;
-  std::span<const Time> instants() const override { return hooks_->instants(); }
+  std::span<const Time> instants() const override { return simulated_->observer().instants(); }
   void add_coverage(Coverage& to) const override;
-  std::vector<MadeHold> made_holds() const override { return hooks_->kernel().holds; }
+  std::vector<MadeHold> made_holds() const override { return simulated_->kernel().holds; }
   FailureDetails failure_details() const override;
   bool follows_values() const override { return true; }
-  std::string cause_of_loss() const override { return words_for(hooks_->trail()->cause()); }
+  std::string cause_of_loss() const override {
+    return words_for(simulated_->trace().trail()->cause());
+  }
   std::string breakpoints(NodeId node) const override;
 
-  void cut(NodeId a, NodeId b) override;
-  void paused(NodeId node) override;
-  void clock_stepped(NodeId node, Duration by) override;
   Copy holds(const World& world, NodeId node, std::string_view bytes) const override;
 
  private:
@@ -51,8 +50,7 @@ class SimulatedCluster final : public ProgramCluster {
   Testbeds testbeds_;
   RunRecorder* run_recorder_;
   Testbed* bed_ = nullptr;
-  std::unique_ptr<RunHooks> hooks_;
-  std::optional<SimulatedMachines> simulated_;
+  std::unique_ptr<SimulatedMachines> simulated_;
   std::map<std::uint64_t, Address> counting_loops_;  // that earlier attempts at this run have met
   mutable int searches_left_ = 0;                    // see holds()
 };

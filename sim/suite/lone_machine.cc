@@ -30,7 +30,7 @@ FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
 
 void LoneMachine::start(const SystemCommand& command, FileSystem disk) {
   claim_processor();
-  kernel_.attach(*this);
+  kernel_.attach(hooks());
   kernel_.choice = Choice(lone_.seed);
   kernel_.settings.memory_bytes = lone_.memory_mib << 20;
   kernel_.settings.follows_daemons = false;
@@ -66,7 +66,7 @@ LoneMachine::Image LoneMachine::image() {
 
 void LoneMachine::resume(const Image& image) {
   kernel_ = image.snapshot.restore();
-  kernel_.attach(*this);
+  kernel_.attach(hooks());
   kernel_.choice = Choice(lone_.seed);
   kernel_.counting_loops = exchanged_.counting_loops;
   kernel_.calls = kernel_.counted_passes = 0;

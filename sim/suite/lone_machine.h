@@ -23,7 +23,11 @@ struct Exchanged {
 FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
                      std::vector<std::string> others = {});
 
-class LoneMachine : public GapCollector {
+class LoneMachine : public LinkModel,
+                    public DiskModel,
+                    public TimeModel,
+                    public GapCollector,
+                    public KernelTrace {
  public:
   // A machine in the middle of its command, whose input has ended.
   struct Image {
@@ -63,6 +67,9 @@ class LoneMachine : public GapCollector {
  private:
   // All of its output, in each attempt.
   virtual void hear(std::string_view /*bytes*/) {}
+  KernelHooks hooks() {
+    return {.links = this, .disks = this, .timing = this, .observer = this, .trace = this};
+  }
   bool waits_for_input(const Thread& thread) const;
   void feed();
   void drain(int descriptor);

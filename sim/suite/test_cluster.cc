@@ -20,7 +20,7 @@ namespace {
 
 constexpr const char* kAdviceOnTogether = "; --without together runs the tests only one by one";
 
-class TestCluster final : public BlackBoxCluster, FormatFaults {
+class TestCluster final : public BlackBoxCluster {
  public:
   TestCluster(const TestKind& kind, RunTiming::WeightsByTest& weights)
       : kind_(kind), options_(kind.options), timing_(options_.demands, weights) {}
@@ -50,11 +50,9 @@ class TestCluster final : public BlackBoxCluster, FormatFaults {
     run().world->set_alarm(machine_->next_at(), World::kBackendAlarm);
   }
   void dice_changed() override { machine_->kernel().choice = run().world->choice(); }
-  FormatFaults* format_faults() override { return this; }
-  void strike(World& /*world*/, const PlannedFault& fault, std::uint32_t /*index*/,
-              Observer& /*observer*/) override {
-    if (row_of(fault.kind).takes("holds"))
-      timing_.strike(machine_->kernel(), machine_->machine(), fault);
+  void apply(const Effect& effect) override {
+    if (const auto* const hold = std::get_if<effects::HoldThreads>(&effect))
+      timing_.strike(machine_->kernel(), machine_->machine(), hold->fault);
   }
 
   void happened(const Happening& /*happening*/) override {

@@ -27,7 +27,7 @@ void lose_power(World& world, NodeId node, Duration lasts, std::uint64_t index,
   const std::int64_t keep =
       std::clamp(draw({-unsynced, 2 * unsynced}, Purpose::survives), {}, unsynced);
   const std::uint64_t noise = world.choice().draw(Purpose::torn_bit, node.value(), index);
-  world.servers().loses_power(node, kSurvivesPowerCut, false, noise);
+  world.servers().apply(effects::PowerOff{node, kSurvivesPowerCut, false, noise});
   world.lose_power(node, ByteCount(static_cast<std::uint64_t>(keep)), 0, noise, observer);
   const Duration down(draw({lasts.us() / 2, lasts.us()}, Purpose::fault_restart));
   world.set_alarm(world.now() + down, kNodeRestart + node.value());
@@ -130,6 +130,11 @@ void end_isolation(World& world, const PlannedFault& fault) {
 }
 
 }  // namespace
+
+std::uint64_t noise_of(const World& world, const PlannedFault& fault) {
+  return world.choice().draw(Purpose::damage_at, fault.node.value(),
+                             static_cast<std::uint64_t>(fault.at.us()));
+}
 
 void Faults::begin(World& world, const std::vector<PlannedFault>& faults, const Scenario& scenario,
                    FormatFaults* of_format) {
@@ -281,7 +286,7 @@ bool Faults::waits_for_moment(World& world, std::uint32_t index) {
   ArmedMoment moment;
   moment.what = index;
   if (!fault.site.empty() && fault.kind != FaultKind::stall && fault.kind != FaultKind::fail_call) {
-    of_format_->watch_site(fault);
+    world.servers().apply(effects::WatchSite{fault});
     moment = moment_of_site(fault);
   } else if (fault.kind == FaultKind::crash && fault.at_next_append) {
     if (!world.roles().empty() && !world.servers().has_written(fault.node)) return false;
@@ -325,7 +330,8 @@ NoEffect Faults::prepare(World& world, std::uint32_t index, Observer& observer) 
       fault.kind == FaultKind::fail_read || fault.kind == FaultKind::fail_write;
   if (is_io_error && !pay_for(world, fault)) return over_budget;
   if (fault.kind == FaultKind::strand && !prepare_strand(world, fault)) return no_early_answer;
-  if (fault.kind == FaultKind::kill_process && !of_format_->can_kill_process(fault.node))
+  if (row_of(fault.kind).needs_several_processes &&
+      !world.servers().has_several_processes(fault.node))
     return world.is_up(fault.node) ? one_process : node_down;
   return none;
 }
@@ -388,7 +394,7 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
     case FaultKind::freeze:
       if (!world.is_up(fault.node)) break;
       world.pause(fault.node, until);
-      world.servers().freeze(fault.node, fault.lasts);
+      world.servers().apply(effects::Freeze{fault.node, fault.lasts});
       break;
     case FaultKind::late_news:
       pause_with_late_news(world, fault, overlaps_);
@@ -433,14 +439,26 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
       break;
     case FaultKind::strand: strand(world, fault, observer); break;
     case FaultKind::stop:
-    case FaultKind::upgrade: stop(world, fault, observer); break;
+    case FaultKind::upgrade: stop(world, fault); break;
     case FaultKind::preemption:
-    case FaultKind::stall: lasts_until(until + fault.by); [[fallthrough]];
-    case FaultKind::fail_call:
+    case FaultKind::stall:
+      lasts_until(until + fault.by);
+      world.servers().apply(effects::HoldThreads{fault});
+      break;
+    case FaultKind::fail_call: world.servers().apply(effects::FailCall{fault}); break;
     case FaultKind::kill_process:
+      world.servers().apply(effects::KillProcess{.node = fault.node,
+                                                 .is_at_site = !fault.site.empty(),
+                                                 .tears_write = fault.torn,
+                                                 .replace_within = fault.lasts,
+                                                 .noise = noise_of(world, fault)});
+      break;
     case FaultKind::client_pause:
     case FaultKind::client_partition:
-    case FaultKind::client_crash: of_format_->strike(world, fault, index, observer); break;
+    case FaultKind::client_crash:
+      world.servers().apply(
+          effects::DisturbClient{kFirstClient + fault.client - 1, fault.kind, fault.lasts});
+      break;
   }
 }
 
@@ -486,7 +504,7 @@ void Faults::strand(World& world, const PlannedFault& fault, Observer& observer)
   if (!fault.node.is_none()) block(world, fault, /*is_lossy=*/true);
   for (const NodeId node : EachOf{peers_in(world, fault)}) {
     if (node == fault.node || contains(fault.companions, node) || !world.is_up(node)) continue;
-    world.servers().loses_power(node, 0, false, 0);
+    world.servers().apply(effects::PowerOff{node});
     world.lose_power(node, ByteCount(), 0, 0, observer);
     world.set_alarm(world.now() + kBriefOutage, kNodeRestart + node.value());
   }
@@ -588,7 +606,7 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
   Tracked& fault = faults_[index];
   if (!world.is_up(fault.node)) return;
   if (fault.kills) {
-    if (fault.torn) of_format_->strike(world, fault, index, observer);
+    if (fault.torn) world.servers().apply(effects::TearWrite{fault.node, noise_of(world, fault)});
     world.kill(fault.node, observer);
   } else {
     const std::uint64_t unsynced = world.disk(fault.node).unsynced().value();
@@ -603,7 +621,7 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
     if (fault.torn && keep > 1)
       keep -= world.choice().below(keep / 2, Purpose::survives, fault.node.value(), index);
     const std::uint64_t noise = world.choice().draw(Purpose::torn_bit, fault.node.value(), index);
-    world.servers().loses_power(fault.node, fault.survives_percent, fault.torn, noise);
+    world.servers().apply(effects::PowerOff{fault.node, fault.survives_percent, fault.torn, noise});
     world.lose_power(fault.node, ByteCount(keep), torn, noise, observer);
   }
   if (fault.restart_after) {
@@ -615,9 +633,9 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
 }
 
 // The node halts when it has ended.
-void Faults::stop(World& world, PlannedFault& fault, Observer& observer) {
+void Faults::stop(World& world, const PlannedFault& fault) {
   if (world.is_up(fault.node)) stops_[fault.node] = fault.index;
-  of_format_->strike(world, fault, fault.index, observer);
+  world.servers().apply(effects::Terminate{fault.node, fault.kind == FaultKind::upgrade});
 }
 
 bool Faults::pay_for(const World& world, const PlannedFault& damage) {
@@ -686,7 +704,7 @@ void Faults::restart(World& world, NodeId node, Observer& observer) {
   // A failed sync has left bytes in memory that no disk has: only a restart of the machine clears
   // them (sim/docs/faults.md, fail_sync).
   if (world.disk(node).lost && !keeps_cache(node)) {
-    world.servers().loses_power(node, 0, false, 0);
+    world.servers().apply(effects::PowerOff{node});
     world.lose_power(node, ByteCount(), 0, 0, observer);
   }
   for (const std::uint32_t index : damages_)

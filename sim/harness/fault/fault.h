@@ -1,4 +1,4 @@
-// What goes wrong in this run, and when? The faults of a plan, and who makes them happen.
+// The faults of a plan, and their injection during a run.
 //
 // sim/docs/faults.md specifies what each kind does; this is the machine that does it. Node names
 // and chance are resolved before (plan.h).
@@ -77,11 +77,15 @@ inline ArmedMoment moment_of_site(const PlannedFault& fault) {
   return {fault.node, Moment::site, Lsn(fault.index + 1), fault.index};
 }
 
+// Returns the random number for the details of the fault's Effect. It does not depend on the
+// fault's place in the plan, so that `shrink` can drop other faults.
+std::uint64_t noise_of(const World& world, const PlannedFault& fault);
+
 // One line about it, for the trace. `names_leader`: the nodes are known to have a leader.
 std::string describe(const PlannedFault& fault, const Topology& topology, bool names_leader = true);
 
-// The faults that need a kind of node's own formats or processes: inject_ack, those of kProcesses,
-// damage, and those that aim at a record.
+// The faults that depend on what a kind of node stores or sends: inject_ack, damage_disk,
+// wipe_disk, and those that aim at a record.
 class FormatFaults {
  public:
   enum class Cost : std::uint8_t {
@@ -93,11 +97,6 @@ class FormatFaults {
   virtual ~FormatFaults() = default;
   // The moment that the fault waits for once its time has come, if any.
   virtual std::optional<ArmedMoment> moment_for(const PlannedFault& /*fault*/) const { return {}; }
-  // From now on: once its node has made the call that the fault waits for, that is a Moment::site
-  // with the LSN that moment_of_site() has.
-  virtual void watch_site(const PlannedFault& /*fault*/) {}
-  // False: its node has only one process.
-  virtual bool can_kill_process(NodeId /*node*/) const { return false; }
   // For `explore`: adds what that node has done in its last turn, if a crash can follow at once.
   virtual void add_moments(const World& /*world*/, NodeId /*node*/,
                            std::vector<After>& /*to*/) const {}
@@ -206,7 +205,7 @@ class Faults {
   // Gives the node a time for its restart, if the cluster can't do without it.
   void keep_budget(const World& world, NodeId node, std::optional<Duration>& restart_after);
   void crash(World& world, std::uint32_t index, Observer& observer);
-  void stop(World& world, PlannedFault& fault, Observer& observer);
+  void stop(World& world, const PlannedFault& fault);
   // False: the budget forbids that damage.
   bool pay_for(const World& world, const PlannedFault& damage);
   const PlannedFault* failed_sync(World& world, NodeId node) const;

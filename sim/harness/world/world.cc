@@ -103,7 +103,17 @@ void World::pause(NodeId id, Time until) {
   SimNode& node = at(id);
   node.paused_until = std::max(node.paused_until, until);
   time_.queue.push(until, EventKind::resume, id.value());
-  servers_->paused(id);
+  servers_->apply(effects::Pause{id});
+}
+
+void World::step_clock(NodeId node, Duration by) {
+  at(node).clock.step(by);
+  servers_->apply(effects::StepClock{node, by});
+}
+
+void World::cut(NodeId a, NodeId b) {
+  network_.cut(time_, a, b);
+  servers_->apply(effects::Disconnect{a, b});
 }
 
 void World::wake(NodeId id, Observer& observer) {

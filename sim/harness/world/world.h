@@ -140,10 +140,7 @@ class World {
   }
   // Zero unless it is slowed down now. `nth` makes the draw its own.
   [[gnu::cold, gnu::noinline]] Duration draw_turn(NodeId node, std::uint64_t nth) const;
-  void step_clock(NodeId node, Duration by) {
-    at(node).clock.step(by);
-    servers_->clock_stepped(node, by);
-  }
+  void step_clock(NodeId node, Duration by);
   // Has no effect on a node that is down or paused.
   void act(NodeId node, const Action& action, Observer& observer);
   // Woken for nothing.
@@ -159,10 +156,7 @@ class World {
     return microseconds(time_.now < link.slow_until ? link.slow_us : 0);
   }
   const std::vector<Pipe>& pipes() const { return network_.pipes(); }
-  void cut(NodeId a, NodeId b) {
-    network_.cut(time_, a, b);
-    servers_->cut(a, b);
-  }
+  void cut(NodeId a, NodeId b);
   bool inject(NodeId from, NodeId to, ByteSpan frame) {
     return network_.inject(time_, from, to, frame);
   }

@@ -94,7 +94,7 @@ AioContext::Request start_request(Call& call, Address at) {
   if (writes && result > 0 && !scope && (flags & O_DIRECT) != 0)
     request.direct = call.disk.mark_direct(file.inode, block.aio_offset, result);
   request.mark.opened_as = call.file(descriptor).number;
-  request.ends_at = call.now() + call.kernel.hooks().sync_time(call.machine.party);
+  request.ends_at = call.now() + call.kernel.disks().sync_time(call.machine.party);
   call.machine.next_timer_at = std::min(call.machine.next_timer_at, request.ends_at);
   return request;
 }

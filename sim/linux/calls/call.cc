@@ -110,7 +110,7 @@ bool is_wall_clock(int clock) { return clock == CLOCK_REALTIME || clock == CLOCK
 ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::int64_t count) {
   const std::int64_t up_ns =
       kNsPerSecond + 1000 * (machine.clock_at(kernel.now()) - machine.booted_at).us();
-  const Time wall_at_boot = machine.booted_at + kernel.hooks().wall_step(machine.party);
+  const Time wall_at_boot = machine.booted_at + kernel.timing().wall_step(machine.party);
   return {up_ns, up_ns + count * ClockReadings::kStepNs,
           (kernel.settings.epoch_seconds - 1) * kNsPerSecond + 1000 * wall_at_boot.us()};
 }
@@ -193,12 +193,12 @@ void Call::block_during_call(Address set, std::size_t size) const {
 // ---- for the reports
 
 void Call::lacks(const std::string& what, int error) const {
-  kernel.hooks().misses(what);
+  kernel.observer().misses(what);
   fail(error);
 }
 
 void Call::note(const std::string& what, Topic topic) const {
-  kernel.hooks().note(machine.party, what, topic);
+  kernel.trace().note(machine.party, what, topic);
 }
 
 }  // namespace quorate::sim::program

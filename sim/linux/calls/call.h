@@ -106,7 +106,7 @@ class Call {
   }
   FileRef for_change(FileRef file) const;
   Viewpoint viewpoint() const {
-    return {process.directory, process.pid, &machine, &kernel.hooks(), process.root};
+    return {process.directory, process.pid, &machine, &kernel.observer(), process.root};
   }
 
   // ---- time
@@ -133,9 +133,9 @@ class Call {
 
   // For what the simulator does not have: has it named, and fails.
   [[noreturn]] void lacks(const std::string& what, int error) const;
-  bool is_traced() const { return kernel.hooks().is_traced; }
+  bool is_traced() const { return kernel.trace().is_traced; }
   void note(const std::string& what, Topic topic = Topic::change) const;
-  void did(Moment what) const { kernel.hooks().did(machine.party, what); }
+  void did(Moment what) const { kernel.observer().did(machine.party, what); }
 
   Kernel& kernel;
   Machine& machine;

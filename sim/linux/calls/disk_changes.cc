@@ -40,13 +40,13 @@ void fail_sync(Machine& machine, const FileSystem::Mark& mark) {
 
 // Whether the fault `fail_call` strikes this call, which is about to use that file or directory.
 bool is_struck(const Call& call, InodeId id, CallError error) {
-  KernelHooks& hooks = call.kernel.hooks();
-  return hooks.watches_calls && !call.disk.at(id).is_in_memory && hooks.fails_call(call, error);
+  return call.kernel.observer().watches_calls && !call.disk.at(id).is_in_memory &&
+         call.kernel.disks().fails_call(call, error);
 }
 
 void take_room(const Call& call, InodeId in, std::uint64_t bytes) {
   require(
-      call.disk.at(in).is_in_memory || call.kernel.hooks().takes_room(call.machine.party, bytes),
+      call.disk.at(in).is_in_memory || call.kernel.disks().takes_room(call.machine.party, bytes),
       ENOSPC);
 }
 
@@ -62,19 +62,20 @@ std::uint64_t room_for_name(const Found& place) { return place.file ? 0 : 8 + pl
 // Linux cuts a write at the end of a page. The files of a run are short, so here a page may also
 // end within the last one, but only where a record of that size and alignment could cross it.
 std::size_t part_that_fits(const Call& call, InodeId file, std::uint64_t offset, std::size_t size) {
-  KernelHooks& hooks = call.kernel.hooks();
   const Inode& inode = call.disk.at(file);
   const auto needed = [&](std::size_t count) {
     const auto [begin, end] = inode.extent_of(offset, count);
     return end - begin - inode.extents.bytes_within(begin, end);
   };
-  if (hooks.watches_calls && needed(size) > 0 && is_struck(call, file, CallError::enospc)) {
+  if (call.kernel.observer().watches_calls && needed(size) > 0 &&
+      is_struck(call, file, CallError::enospc)) {
     const std::uint64_t last_page = page_down(offset + size - 1);
-    require(last_page > offset && hooks.takes_part(call), ENOSPC);
+    require(last_page > offset && call.kernel.disks().takes_part(call), ENOSPC);
     return last_page - offset;
   }
-  const std::optional<std::uint64_t> room = hooks.room(call.machine.party);
-  if (!room || inode.is_in_memory || hooks.takes_room(call.machine.party, needed(size)))
+  const std::optional<std::uint64_t> room = call.kernel.disks().room(call.machine.party);
+  if (!room || inode.is_in_memory ||
+      call.kernel.disks().takes_room(call.machine.party, needed(size)))
     return size;
   std::size_t fits = 0;
   for (std::size_t step = std::bit_floor(size); step > 0; step /= 2)
@@ -95,7 +96,7 @@ void name_changed(Call& call, const Found& place, InodeId file, std::uint32_t ev
   const std::uint32_t mode = call.disk.at(file).mode;
   if (!call.disk.at(place.directory.inode).is_in_memory && !S_ISSOCK(mode) && !S_ISFIFO(mode))
     note_write(call.machine, file);
-  call.kernel.agenda.now = call.now() + call.kernel.hooks().name_time();
+  call.kernel.agenda.now = call.now() + call.kernel.disks().name_time();
   touch(call, place.directory.inode);
   notify(call.kernel, call.machine, place.directory.inode,
          event | (S_ISDIR(call.disk.at(file).mode) ? IN_ISDIR : 0), place.name, cookie);
@@ -219,7 +220,7 @@ void rename_on_disk(Call& call, const Found& from, const Found& to, bool exchang
 long write_to_disk(Call& call, InodeId file, std::uint64_t offset, std::string bytes) {
   require(offset < kLargestFile, EFBIG);
   if (bytes.empty()) return 0;
-  require(!call.disk.at(file).is_stored() || !call.kernel.hooks().fails_write(call.machine.party),
+  require(!call.disk.at(file).is_stored() || !call.kernel.disks().fails_write(call.machine.party),
           EIO);
   const std::size_t size = part_that_fits(call, file, offset, bytes.size());
   bytes.resize(size);
@@ -235,7 +236,7 @@ void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
   require(size < kLargestFile, EFBIG);
   if (call.disk.at(file).special == Special::assertions) return;
   if (const Inode& inode = call.disk.at(file); size <= inode.data.size() && !inode.is_in_memory)
-    call.kernel.hooks().gives_room(call.machine.party, inode.extents.bytes_within(size));
+    call.kernel.disks().gives_room(call.machine.party, inode.extents.bytes_within(size));
   if (size < call.disk.at(file).data.size()) call.did(Moment::truncation);
   call.disk.resize(file, size, call.now());
   if (call.is_traced())
@@ -255,7 +256,7 @@ void zero_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t e
   call.disk.fill_with_zeros(file, begin, end, call.now());
   if (Inode& inode = call.disk.edit(file); frees && page_up(begin) < page_down(end)) {
     if (!inode.is_in_memory)
-      call.kernel.hooks().gives_room(call.machine.party,
+      call.kernel.disks().gives_room(call.machine.party,
                                      inode.extents.bytes_within(page_up(begin), page_down(end)));
     inode.extents.remove(page_up(begin), page_down(end));
   }
@@ -275,7 +276,7 @@ long sync_to_disk(Call& call, const FileSystem::Mark& mark, FileNumber opened_as
   Wait& wait = call.thread.wait;
   wait.has_begun = true;
   wait.began_at = call.now();
-  wait.deadline = call.now() + call.kernel.hooks().sync_time(call.machine.party);
+  wait.deadline = call.now() + call.kernel.disks().sync_time(call.machine.party);
   wait.progress = result;
   wait.mark = mark;
   wait.mark.opened_as = opened_as;
@@ -292,19 +293,18 @@ long await_sync(Call& call) {
 }
 
 bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark) {
-  KernelHooks& hooks = kernel.hooks();
-  const bool fails =
-      !machine.disk.at(mark.file).is_in_memory && hooks.fails_sync(machine.party, mark.is_doomed);
+  const bool fails = !machine.disk.at(mark.file).is_in_memory &&
+                     kernel.disks().fails_sync(machine.party, mark.is_doomed);
   fails ? fail_sync(machine, mark) : machine.disk.sync(mark);
   const bool is_told = machine.disk.edit(mark.file).untold.erase(mark.opened_as) > 0;
-  if (hooks.is_traced && fails)
-    hooks.note_loss(machine.party, {mark.file, machine.disk.path_of(mark.file)}, true);
-  else if (hooks.is_traced)
-    hooks.note(
+  if (kernel.trace().is_traced && fails)
+    kernel.trace().note_loss(machine.party, {mark.file, machine.disk.path_of(mark.file)}, true);
+  else if (kernel.trace().is_traced)
+    kernel.trace().note(
         machine.party,
         (is_told ? "learns of a failed sync of " : "has synced ") + machine.disk.path_of(mark.file),
         is_told ? Topic::trouble : Topic::sync);
-  if (!is_told) hooks.did(machine.party, Moment::sync);
+  if (!is_told) kernel.observer().did(machine.party, Moment::sync);
   return !is_told;
 }
 

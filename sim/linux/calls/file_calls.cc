@@ -30,7 +30,7 @@ bool is_for_assertions(const Call& call, int descriptor) {
 
 void tell_of_miss(const Call& call, const Found& found) {
   if (call.process.command.traits.notes_missing_files)
-    call.kernel.hooks().file_not_found(path_in(call, found));
+    call.kernel.observer().file_not_found(path_in(call, found));
 }
 
 // ---- opening
@@ -84,11 +84,11 @@ long open_temporary(Call& call, FileRef directory, int flags, mode_t mode) {
 
 // Only what the programs have changed on the disk.
 bool fails_to_open(const Call& call, FileRef file) {
-  KernelHooks& hooks = call.kernel.hooks();
-  if (!hooks.watches_calls || file.inode == 0) return false;
+  if (!call.kernel.observer().watches_calls || file.inode == 0) return false;
   const Inode& inode = call.disk.at(file.inode);
   return (S_ISREG(inode.mode) || S_ISDIR(inode.mode)) && inode.modified_ns != 0 &&
-         !inode.is_in_memory && inode.special == Special::none && hooks.fails_open(call);
+         !inode.is_in_memory && inode.special == Special::none &&
+         call.kernel.disks().fails_open(call);
 }
 
 long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
@@ -300,9 +300,10 @@ long put_file_system(const Call& call, Address to) {
   status.f_type = EXT4_SUPER_MAGIC;
   status.f_bsize = status.f_frsize = kPage;
   status.f_blocks = 64 * kGiB / kPage;
-  KernelHooks& hooks = call.kernel.hooks();
-  const std::optional<std::uint64_t> room = hooks.room(call.machine.party);
-  if (room) hooks.takes_room(call.machine.party, *room + 1);  // it may give up over what it sees
+  const std::optional<std::uint64_t> room = call.kernel.disks().room(call.machine.party);
+  if (room)
+    call.kernel.disks().takes_room(call.machine.party,
+                                   *room + 1);  // it may give up over what it sees
   status.f_bfree = status.f_bavail = room.value_or(60 * kGiB) / kPage;
   status.f_files = status.f_ffree = 1 << 20;
   status.f_namelen = NAME_MAX;
@@ -463,7 +464,7 @@ long sys_fsync(Call& call, int descriptor) {
 }
 
 long sys_sync(Call& call) {
-  const Time done = call.now() + call.kernel.hooks().sync_time(call.machine.party);
+  const Time done = call.now() + call.kernel.disks().sync_time(call.machine.party);
   if (call.wait(Until::deadline, done) == kWaits) return kWaits;
   call.disk.sync_all(call.now());
   if (call.is_traced()) call.note("has synced its whole disk", Topic::sync);

@@ -46,7 +46,7 @@ Address place_of(const Call& call, Address wish, std::uint64_t size, int flags, 
   if ((flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0) {
     require(wish % kPage == 0, EINVAL);
     if (!is_for_programs(wish, size) && is_within(wish, size, kLowBegin, 2 * kLargestMapping))
-      call.kernel.hooks().exceeds("a mapping at the simulator's own addresses");
+      call.kernel.observer().exceeds("a mapping at the simulator's own addresses");
     require(is_for_programs(wish, size), wish == 0 ? EPERM : ENOMEM);
     if ((flags & MAP_FIXED_NOREPLACE) != 0 && !is_offered(call.process, wish, size)) {
       call.process.tries_addresses = true;
@@ -59,7 +59,7 @@ Address place_of(const Call& call, Address wish, std::uint64_t size, int flags, 
   const Address found = (flags & MAP_32BIT) != 0 ? space.first_fit(kGiB, kLowEnd, size)
                                                  : space.find_room(size, is_library);
   if (found == 0 && (flags & MAP_32BIT) == 0)
-    call.kernel.hooks().exceeds("more than 15 TiB of addresses");
+    call.kernel.observer().exceeds("more than 15 TiB of addresses");
   require(found != 0, ENOMEM);
   return found;
 }

@@ -174,8 +174,8 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
        {call.text(path), get_words(call, words), get_words(call, environment)});
   // A crash still counts if its handler restarts the program.
   if (crash.signal != 0)
-    call.kernel.hooks().child_failed(call.machine.party,
-                                     {process.command, crash.signal, crashed, crash, true});
+    call.kernel.observer().child_failed(call.machine.party,
+                                        {process.command, crash.signal, crashed, crash, true});
   ++process.cost->starts;
   if (call.is_traced()) call.note("runs " + process.program, Topic::other);
   for (auto& [id, thread] : call.machine.threads) {

@@ -70,7 +70,7 @@ long sys_prlimit(Call& call, int pid, int resource, Address from, Address old) {
     require(wanted.hard <= before.hard || may_raise, EPERM);
     call.process.limits[resource] = wanted;
     for (const auto& [idle, name] : kIdleLimits)
-      if (resource == idle && wanted.soft < before.soft) call.kernel.hooks().misses(name);
+      if (resource == idle && wanted.soft < before.soft) call.kernel.observer().misses(name);
   }
   return call.offer(old, before);
 }

@@ -98,13 +98,13 @@ long perform(Call& call) {
   try {
     const CallRow* const found = row_of_call(number);
     if (found == nullptr) call.lacks(name_of_call(number), ENOSYS);
-    if (found->support >= CallRow::Support::partial) call.kernel.hooks().meets_limit(number);
+    if (found->support >= CallRow::Support::partial) call.kernel.observer().meets_limit(number);
     result = call.thread.wait.has_failed ? -EINTR : found->perform(call);
   } catch (const CallFails& failure) {
     result = -failure.error;
   }
-  if (call.kernel.hooks().watches_calls && result != kWaits) [[unlikely]]
-    call.kernel.hooks().called(call, number, result);
+  if (call.kernel.observer().watches_calls && result != kWaits) [[unlikely]]
+    call.kernel.observer().called(call, number, result);
   if (call.process.has_resting_timers && result != kWaits) [[unlikely]]
     wake_resting_timers(call.kernel, call.machine, call.process);
   if (result != kWaits && call.thread.wait.held[0].file != 0)

@@ -86,7 +86,8 @@ long sys_timerfd_gettime(Call& call, int descriptor, Address to) {
 long sys_timerfd_settime(Call& call, int descriptor, int flags, Address from, Address old) {
   const auto wanted = call.get<itimerspec>(from);
   Timer& timer = call.file_as<Timer>(descriptor, EINVAL);
-  if ((flags & TFD_TIMER_CANCEL_ON_SET) != 0) call.kernel.hooks().misses("TFD_TIMER_CANCEL_ON_SET");
+  if ((flags & TFD_TIMER_CANCEL_ON_SET) != 0)
+    call.kernel.observer().misses("TFD_TIMER_CANCEL_ON_SET");
   call.offer(old, state_of(call, timer));
   set_timer(call, timer, wanted, (flags & TFD_TIMER_ABSTIME) != 0);
   call.kernel.agenda.add(timer.expires_at, Due::Kind::news, call.machine.party);

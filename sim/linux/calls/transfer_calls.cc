@@ -52,8 +52,8 @@ std::string bytes_of_file(Call& call, const DiskFile& file, std::uint64_t at, st
     bytes.resize(read_file(call.disk, file.file, at, bytes));
   } else if (special == Special::zero || special == Special::full || special == Special::random) {
     if (most > kLargestFromDevice)
-      call.kernel.hooks().exceeds("more than " + std::to_string(kLargestFromDevice >> 20) +
-                                  " MiB in one read of a device");
+      call.kernel.observer().exceeds("more than " + std::to_string(kLargestFromDevice >> 20) +
+                                     " MiB in one read of a device");
     bytes.resize(std::min(most, kLargestFromDevice));
     if (special == Special::random) call.kernel.fill_randomly(call.machine, bytes);
   } else if (at < file.text.size()) {
@@ -107,7 +107,7 @@ long read_events(Call& call, const OpenFile& file, Watcher& watcher, const Buffe
 // A fault may make it fail.
 void read_from_drive(Call& call, InodeId inode) {
   require(inode == 0 || !call.disk.at(inode).is_stored() ||
-              !call.kernel.hooks().fails_read(call.machine.party),
+              !call.kernel.disks().fails_read(call.machine.party),
           EIO);
 }
 
@@ -182,10 +182,10 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
                                                         : offset.value_or(on_disk.position);
   require_aligned(file, at, from.size());
   const bool may_tear =
-      call.kernel.hooks().may_tear_writes && can_be_torn(call, file, at, from.size());
+      call.kernel.disks().may_tear_writes && can_be_torn(call, file, at, from.size());
   Contents before = may_tear ? call.disk.at(inode).data : Contents();
   std::string bytes = from.gather(0, from.size());
-  if (call.process.command.is_of_node() && call.kernel.hooks().is_diagnostic(bytes))
+  if (call.process.command.is_of_node() && call.kernel.observer().is_diagnostic(bytes))
     add_words(call.process, bytes);
   const long size = write_to_disk(call, inode, at, std::move(bytes));
   if (may_tear && std::cmp_equal(size, from.size()) && (own_flags & (RWF_DSYNC | RWF_SYNC)) == 0)

@@ -27,7 +27,7 @@ struct CommandTraits {
   bool records_exit_stack = true;
   // The command starts so often in the same way that an image of the loaded process pays off.
   bool starts_from_image = true;
-  // Each lookup of a file that does not exist calls KernelHooks::file_not_found().
+  // Each lookup of a file that does not exist calls KernelObserver::file_not_found().
   bool notes_missing_files = false;
 
   friend auto operator<=>(const CommandTraits&, const CommandTraits&) = default;

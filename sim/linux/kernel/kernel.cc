@@ -106,8 +106,8 @@ Limit limit_of(const Process& process, int resource) {
   }
 }
 
-void Kernel::attach(KernelHooks& hooks) {
-  hooks_ = &hooks;
+void Kernel::attach(const KernelHooks& hooks) {
+  hooks_ = hooks;
   network.attach(agenda, hooks, choice);
 }
 
@@ -217,7 +217,7 @@ void Kernel::release_if_unused(Machine& machine, InodeId id) {
   const Inode& inode = machine.disk.at(id);
   const auto has_it_open = [id](auto& entry) { return entry.second.is_on(id); };
   if (inode.links > 0 || std::ranges::any_of(machine.files, has_it_open)) return;
-  if (!inode.is_in_memory) hooks_->gives_room(machine.party, inode.extents.bytes_within());
+  if (!inode.is_in_memory) disks().gives_room(machine.party, inode.extents.bytes_within());
   machine.disk.release(id);
   notify(*this, machine, id, IN_DELETE_SELF);
 }
@@ -282,7 +282,7 @@ void Kernel::print(Machine& machine, const Process& process, Log& log, std::stri
     if (end == bytes.npos) return;
     ++machine.lines_printed;
     check_output_and_files(machine);
-    hooks_->printed(machine.party, process.command, process.name, line);
+    observer().printed(machine.party, process.command, process.name, line);
     line.clear();
     bytes.remove_prefix(end + 1);
   }
@@ -298,7 +298,7 @@ void Kernel::write_assertions(Machine& machine, const Process& process, std::str
       throw CannotRun(process.name + " on " + machine.name +
                       " exceeds the limit of 1 MiB for a line of assertions");
     if (end == bytes.npos) return;
-    hooks_->asserted(machine.party, process.name, std::exchange(line, {}));
+    observer().asserted(machine.party, process.name, std::exchange(line, {}));
   }
 }
 
@@ -363,7 +363,7 @@ void Kernel::end_thread(Machine& machine, Thread& thread, int status) {
   Process& process = machine.processes.at(thread.pid);
   abandon(machine, process, thread);
   thread.state = Thread::State::ended;
-  if (hooks_->is_traced) process.ended_threads.emplace_back(thread.id, now());
+  if (trace().is_traced) process.ended_threads.emplace_back(thread.id, now());
   constexpr std::array<char, sizeof(int)> kZero{};
   if (thread.cleared_at_exit != 0 && process.space->write(thread.cleared_at_exit, kZero))
     wake(machine, futex_key(process, thread.cleared_at_exit), UINT32_MAX, 1);
@@ -382,7 +382,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
     process.crash = process.crash_of_child;
   if (const auto rest = machine.unfinished_assertions.extract(process.pid);
       rest && WIFEXITED(status))
-    hooks_->asserted(machine.party, process.name, rest.mapped());
+    observer().asserted(machine.party, process.name, rest.mapped());
   for (auto& [id, thread] : machine.threads) {
     if (thread.pid != process.pid) continue;
     // Linux finishes a write with O_DSYNC. An fsync(), whose result is 0, may not have begun.
@@ -417,7 +417,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   if (process.is_main)
     end_command(machine, process);
   else if (process.crash.signal != 0 || WEXITSTATUS(status) != 0)
-    hooks_->child_failed(machine.party, exit_of(process));
+    observer().child_failed(machine.party, exit_of(process));
   agenda.stir(machine.party);
 }
 
@@ -442,7 +442,7 @@ void Kernel::end_command(Machine& machine, const Process& process) {
     other.is_main = other.is_heir = true;
     return;
   }
-  hooks_->exited(machine.party, exit_of(process));
+  observer().exited(machine.party, exit_of(process));
 }
 
 void Kernel::bury(Machine& machine) {
@@ -495,7 +495,7 @@ void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   kill_all(machine);
   machine.segments.clear();
   for (const Loss& one : machine.disk.lose_power(loss, now()))
-    if (hooks_->is_traced) hooks_->note_loss(machine.party, one, false);
+    if (trace().is_traced) trace().note_loss(machine.party, one, false);
 }
 
 }  // namespace quorate::sim::program

@@ -148,9 +148,13 @@ class Kernel {
   static constexpr int kFirstPid = 100;
 
   // Required before anything else, and again for a copy.
-  void attach(KernelHooks& hooks);
+  void attach(const KernelHooks& hooks);
   Time now() const { return agenda.now; }
-  KernelHooks& hooks() const { return *hooks_; }
+  LinkModel& links() const { return *hooks_.links; }
+  DiskModel& disks() const { return *hooks_.disks; }
+  TimeModel& timing() const { return *hooks_.timing; }
+  KernelObserver& observer() const { return *hooks_.observer; }
+  KernelTrace& trace() const { return *hooks_.trace; }
   Machine& add_machine(Party party, FileSystem disk);
   std::uint64_t draw(Machine& machine) const {
     return choice.draw(Purpose::program_dice, whom_of(machine.party), machine.draws++);
@@ -195,7 +199,7 @@ class Kernel {
   // `status`: as wait() gives it.
   void end_process(Machine& machine, Process& process, int status);
   static void bury(Machine& machine);
-  // Ends all processes of the machine at once; none of them is reported to the hooks.
+  // Ends all processes of the machine at once; none of them is reported to the observer.
   void kill_all(Machine& machine);
   void lose_power(Machine& machine, const PowerLoss& loss);
   // Its wall clock has been set: moves the deadlines that refer to that clock.
@@ -226,7 +230,7 @@ class Kernel {
   void tell_parent(Machine& machine, Process& process);
   void end_command(Machine& machine, const Process& process);
 
-  KernelHooks* hooks_ = nullptr;
+  KernelHooks hooks_;
 };
 
 Limit limit_of(const Process& process, int resource);

@@ -104,10 +104,16 @@ bool Socket::has_byte_out_of_band() const {
   return urgent && option(SOL_SOCKET, SO_OOBINLINE) == 0;
 }
 
-void Network::attach(Agenda& agenda, KernelHooks& hooks, const Choice& choice) {
+void Network::attach(Agenda& agenda, const KernelHooks& hooks, const Choice& choice) {
   agenda_ = &agenda;
-  hooks_ = &hooks;
+  hooks_ = hooks;
   choice_ = &choice;
+}
+
+std::uint64_t Network::enter_link(Party from, Party to, std::string& bytes) const {
+  hooks_.observer->sent(from, to, bytes.size());
+  const bool is_damaged = hooks_.links->transmit(from, to, bytes);
+  return hooks_.trace->is_traced ? hooks_.trace->note_message(from, to, bytes, is_damaged) : 0;
 }
 
 // Nothing that is drawn is kept, so a copy that gets another seed follows that seed from then on.
@@ -123,12 +129,12 @@ void Network::tell(Socket& socket) {
 }
 
 void Network::note(const Socket& socket, const char* what, bool is_reset) const {
-  if (!hooks_->is_traced || socket.machine == socket.remote_machine) return;
-  hooks_->note_connection(socket.machine, socket.remote_machine,
-                          "connection " + std::to_string(socket.local.port) + " - " +
-                              host_name_of(socket.remote_machine, roles) + ':' +
-                              std::to_string(socket.remote.port) + ' ' + what,
-                          is_reset);
+  if (!hooks_.trace->is_traced || socket.machine == socket.remote_machine) return;
+  hooks_.trace->note_connection(socket.machine, socket.remote_machine,
+                                "connection " + std::to_string(socket.local.port) + " - " +
+                                    host_name_of(socket.remote_machine, roles) + ':' +
+                                    std::to_string(socket.remote.port) + ' ' + what,
+                                is_reset);
 }
 
 // Before the reader takes that many bytes.
@@ -136,11 +142,12 @@ void Network::note_part(Socket& reader, const Socket& writer, std::size_t count)
   reader.has_read_part =
       count == reader.in.size() && !writer.sent.empty() && writer.sent.front().is_rest;
   if (reader.has_read_part)
-    hooks_->note(reader.machine,
-                 "has read only a part of a message from " + host_name_of(writer.machine, roles) +
-                     "; the other " + reports::counted(writer.sent.front().bytes.size(), "byte") +
-                     " will come later",
-                 is_client(reader.machine) ? Topic::routine : Topic::detail);
+    hooks_.trace->note(reader.machine,
+                       "has read only a part of a message from " +
+                           host_name_of(writer.machine, roles) + "; the other " +
+                           reports::counted(writer.sent.front().bytes.size(), "byte") +
+                           " will come later",
+                       is_client(reader.machine) ? Topic::routine : Topic::detail);
 }
 
 // ---- addresses
@@ -236,8 +243,8 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
           EADDRNOTAVAIL);
   if (to.is_set()) require(!is_taken(to, socket), EADDRINUSE);
   if (to.port != 0 && is_kept(to, socket)) {
-    if (hooks_->is_traced)
-      hooks_->note(
+    if (hooks_.trace->is_traced)
+      hooks_.trace->note(
           socket.machine,
           "can't bind to port " + std::to_string(to.port) +
               ": a closed connection keeps it for 60 s, unless the server sets SO_REUSEADDR",
@@ -249,7 +256,7 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
     for (int tries = 1; is_taken(to, socket); ++tries, ++ports_given_) {
       // Linux uses one port for connections to different destinations.
       if (tries == kPorts && socket.is_stream && destination != nullptr)
-        hooks_->exceeds("more than " + reports::grouped(kPorts) + " connections at once");
+        hooks_.observer->exceeds("more than " + reports::grouped(kPorts) + " connections at once");
       require(tries < kPorts, EADDRINUSE);
       to.port = static_cast<std::uint16_t>(kFirstPort + (to.port + 1 - kFirstPort) % kPorts);
     }
@@ -297,8 +304,8 @@ void Network::listen(Socket& socket, int backlog) {
           EADDRINUSE);
   socket.state = State::listening;
   socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
-  if (hooks_->is_traced)
-    hooks_->note(socket.machine, "listens on " + to_text(socket.local), Topic::routine);
+  if (hooks_.trace->is_traced)
+    hooks_.trace->note(socket.machine, "listens on " + to_text(socket.local), Topic::routine);
 }
 
 bool Network::connect(Socket& socket, const Endpoint& to) {
@@ -455,14 +462,15 @@ void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> fi
     peer.parcels.push_back({peer.in.size(), bytes.size(), std::move(files)});
   }
   if (std::exchange(socket.has_read_part, false) && is_client(socket.remote_machine))
-    hooks_->note(socket.machine,
-                 "answers " + host_name_of(socket.remote_machine, roles) +
-                     " after reading only the first piece of a request that has arrived in two",
-                 Topic::trouble);
+    hooks_.trace->note(
+        socket.machine,
+        "answers " + host_name_of(socket.remote_machine, roles) +
+            " after reading only the first piece of a request that has arrived in two",
+        Topic::trouble);
   const std::size_t ahead =
       socket.machine == socket.remote_machine
           ? 0
-          : hooks_->split(socket.machine, socket.remote_machine, bytes.size());
+          : hooks_.links->split(socket.machine, socket.remote_machine, bytes.size());
   if (ahead > 0) transmit(socket, Kind::data, bytes.substr(0, ahead));
   bytes.erase(0, ahead);
   transmit(socket, Kind::data, std::move(bytes), is_urgent);
@@ -503,25 +511,25 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
     flying.ticket = 0;
   };
   if (machine == socket.machine) {
-    const Duration delay = socket.is_unix ? Duration() : hooks_->loopback_delay();
+    const Duration delay = socket.is_unix ? Duration() : hooks_.links->loopback_delay();
     delay == Duration() ? receive_datagram(flying) : fly(delay);
     return true;
   }
-  if (hooks_->blocked_until(socket.machine, machine) > agenda_->now) return true;
-  flying.ticket = hooks_->sends(socket.machine, machine, flying.datagram.bytes);
-  const std::vector<Duration> delays = hooks_->datagram_delays(socket.machine, machine);
-  if (delays.empty() && flying.ticket != 0) hooks_->carried(flying.ticket, false, false);
+  if (hooks_.links->blocked_until(socket.machine, machine) > agenda_->now) return true;
+  flying.ticket = enter_link(socket.machine, machine, flying.datagram.bytes);
+  const std::vector<Duration> delays = hooks_.links->datagram_delays(socket.machine, machine);
+  if (delays.empty() && flying.ticket != 0) hooks_.trace->carried(flying.ticket, false, false);
   for (const Duration delay : delays) fly(delay);
   return true;
 }
 
 void Network::receive_datagram(const Flying& flying) {
-  const bool is_reached =
-      !is_unpowered(flying.to) && hooks_->blocked_until(flying.from, flying.to) <= agenda_->now;
+  const bool is_reached = !is_unpowered(flying.to) &&
+                          hooks_.links->blocked_until(flying.from, flying.to) <= agenda_->now;
   Socket* const there =
       is_reached ? bound_to(flying.to, false, flying.destination, flying.datagram.from) : nullptr;
   const bool is_taken = there != nullptr && has_room_for(*there, flying.datagram);
-  if (flying.ticket != 0) hooks_->carried(flying.ticket, is_taken, false);
+  if (flying.ticket != 0) hooks_.trace->carried(flying.ticket, is_taken, false);
   if (is_taken) {
     there->datagrams.push_back(flying.datagram);
     there->charged += charge_for(flying.datagram);
@@ -544,7 +552,7 @@ void Network::consume(Socket& socket, std::size_t count) {
   }
   Socket& writer = sockets_.at(socket.peer);
   const bool was_full = room(writer) == 0;
-  if (hooks_->is_traced) note_part(socket, writer, count);
+  if (hooks_.trace->is_traced) note_part(socket, writer, count);
   socket.in.consume(count);
   if (socket.urgent && socket.urgent->offset < count) socket.urgent.reset();
   if (socket.urgent) socket.urgent->offset -= count;
@@ -587,7 +595,7 @@ void Network::lose_power(Party machine) {
     if (socket.machine != machine) continue;
     socket.has_lost_power = true;
     if (socket.held_since != Time::never() ||
-        hooks_->blocked_until(machine, socket.remote_machine) > agenda_->now)
+        hooks_.links->blocked_until(machine, socket.remote_machine) > agenda_->now)
       drop_sent(socket);
   }
 }

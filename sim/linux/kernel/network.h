@@ -122,7 +122,7 @@ struct Socket {
 class Network {
  public:
   // Required before anything else, and again for a copy.
-  void attach(Agenda& agenda, KernelHooks& hooks, const Choice& choice);
+  void attach(Agenda& agenda, const KernelHooks& hooks, const Choice& choice);
   // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
   bool shares_localhost = false;
   // The seed draws ports, who gets a connection to a shared port, and the exact room of TCP's
@@ -230,9 +230,11 @@ class Network {
   void drop_sent(Socket& socket);
   void probe(Socket& socket);
   void forget_if_done(SocketNumber number);
+  // Hands bytes to a link, which may damage them. Returns a ticket for the trace, or 0.
+  std::uint64_t enter_link(Party from, Party to, std::string& bytes) const;
 
   Agenda* agenda_ = nullptr;
-  KernelHooks* hooks_ = nullptr;
+  KernelHooks hooks_;
   const Choice* choice_ = nullptr;
   std::map<SocketNumber, Socket> sockets_;
   std::vector<std::uint32_t> changes_;

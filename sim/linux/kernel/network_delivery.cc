@@ -43,11 +43,11 @@ void Network::transmit(Socket& from, Kind kind, std::string bytes, bool is_urgen
   if (kind == Kind::reset) kept_ports_.erase(from.number);
   const bool is_local = from.machine == from.remote_machine;
   if (!is_local) {
-    segment.arrives_at = agenda_->now + hooks_->delay(from.machine, from.remote_machine);
+    segment.arrives_at = agenda_->now + hooks_.links->delay(from.machine, from.remote_machine);
     if (kind == Kind::data)
-      segment.ticket = hooks_->sends(from.machine, from.remote_machine, segment.bytes);
-  } else if (kind == Kind::data && !from.is_unix && hooks_->loopback_delay() > Duration()) {
-    segment.arrives_at = agenda_->now + hooks_->loopback_delay();
+      segment.ticket = enter_link(from.machine, from.remote_machine, segment.bytes);
+  } else if (kind == Kind::data && !from.is_unix && hooks_.links->loopback_delay() > Duration()) {
+    segment.arrives_at = agenda_->now + hooks_.links->loopback_delay();
   } else if (from.sent.empty() && kind != Kind::dial) {
     return receive(from, segment);
   }
@@ -92,7 +92,7 @@ bool Network::hold(Socket& from) {
   const Party to = from.remote_machine;
   const bool knocks =
       from.sent.front().kind == Kind::dial || from.sent.front().kind == Kind::confirm;
-  const Time blocked = to == from.machine ? Time() : hooks_->blocked_until(from.machine, to);
+  const Time blocked = to == from.machine ? Time() : hooks_.links->blocked_until(from.machine, to);
   const Socket* const listener = knocks ? bound_to(to, true, from.remote, from.local) : nullptr;
   const bool is_full = listener != nullptr && listener->backlog.size() >= listener->most_backlog;
   // After a timeout, TCP sends nothing new until it hears of the old.
@@ -119,7 +119,8 @@ bool Network::hold(Socket& from) {
 // Its data has just arrived.
 void Network::await_acknowledgement(Socket& from) {
   if (from.machine == from.remote_machine) return;
-  const Time now = agenda_->now, blocked = hooks_->blocked_until(from.remote_machine, from.machine);
+  const Time now = agenda_->now,
+             blocked = hooks_.links->blocked_until(from.remote_machine, from.machine);
   if (blocked <= now) return;
   if (now >= from.acknowledged_at) from.unacknowledged_since = now;
   from.acknowledged_at = retransmission_of(from.unacknowledged_since, blocked, /*is_dial=*/false);
@@ -138,7 +139,7 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
   Socket& to = sockets_.at(from.peer);
   if (segment.kind == Kind::confirm && !to.has_lost_power) admit(to);
   const bool is_gone = to.is_closed || to.state == State::broken || to.has_lost_power;
-  if (segment.ticket != 0) hooks_->carried(segment.ticket, !is_gone, to.is_queued);
+  if (segment.ticket != 0) hooks_.trace->carried(segment.ticket, !is_gone, to.is_queued);
   if (segment.kind == Kind::reset) kept_ports_.erase(to.number);
   if (is_gone) {
     const bool resets = segment.kind != Kind::end && segment.kind != Kind::reset;
@@ -216,7 +217,7 @@ void Network::admit(Socket& made) {
 
 void Network::drop_sent(Socket& socket) {
   for (const Socket::Segment& segment : std::exchange(socket.sent, {}))
-    if (segment.ticket != 0) hooks_->carried(segment.ticket, false, false);
+    if (segment.ticket != 0) hooks_.trace->carried(segment.ticket, false, false);
   socket.sent_bytes = 0;
   socket.held_since = Time::never();
   socket.resumes_at = Time();
@@ -225,7 +226,7 @@ void Network::drop_sent(Socket& socket) {
 void Network::break_off(Socket& socket, int error) {
   drop_sent(socket);
   if (socket.is_closed || socket.state == State::broken) return;
-  if (error == ECONNREFUSED) hooks_->refused(socket.machine, socket.remote);
+  if (error == ECONNREFUSED) hooks_.observer->refused(socket.machine, socket.remote);
   const bool is_reset = error != ECONNREFUSED && error != ETIMEDOUT;
   note(socket, is_reset ? "is reset" : error == ETIMEDOUT ? "times out" : "is refused", is_reset);
   socket.state = State::broken;
@@ -255,8 +256,8 @@ void Network::probe(Socket& socket) {
   if (now < socket.heard_at + idle || !socket.sent.empty()) {
     socket.unanswered_probes = 0;
     socket.keepalive_at = (socket.sent.empty() ? socket.heard_at : now) + idle;
-  } else if (is_unpowered(there) || hooks_->blocked_until(socket.machine, there) > now ||
-             hooks_->blocked_until(there, socket.machine) > now) {
+  } else if (is_unpowered(there) || hooks_.links->blocked_until(socket.machine, there) > now ||
+             hooks_.links->blocked_until(there, socket.machine) > now) {
     const int timeout_ms = socket.tcp_option(TCP_USER_TIMEOUT);  // overrides the count of probes
     const int probes = socket.unanswered_probes++;
     if (timeout_ms > 0 ? probes > 0 && now >= socket.heard_at + milliseconds(timeout_ms)

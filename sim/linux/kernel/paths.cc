@@ -51,14 +51,14 @@ bool is_numbered(const Inode& directory, std::string_view name) {
 // `rest`: what follows the name that is not there.
 void tell_if_missing(const FileSystem& disk, const Viewpoint& from, const Found& found,
                      std::string_view rest) {
-  if (from.hooks == nullptr || found.directory.inode == 0) return;
+  if (from.observer == nullptr || found.directory.inode == 0) return;
   const Inode& directory = disk.at(found.directory.inode);
   if (found.name == "ptmx" && disk.path_of(found.directory.inode) == "/dev")
-    from.hooks->misses("terminals");
+    from.observer->misses("terminals");
   if (directory.special == Special::none || is_numbered(directory, found.name)) return;
   std::string path = disk.path_of(found.directory.inode) + '/' + found.name + std::string(rest);
   if (path.starts_with("/proc/0/")) path.replace(path.find('0'), 1, "PID");
-  from.hooks->misses_path(path);
+  from.observer->misses_path(path);
 }
 
 FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view name,

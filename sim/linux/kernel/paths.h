@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 
 struct Machine;
 struct OpenFile;
-class KernelHooks;
+class KernelObserver;
 
 // All processes and descriptors share one inode in /proc, which has this name: /proc/0/fd/0.
 inline constexpr std::string_view kAnyNumber = "0";
@@ -40,9 +40,9 @@ using Listing = std::vector<std::pair<std::string, FileRef>>;
 struct Viewpoint {
   FileRef directory;  // where a relative path begins
   int pid = 0;
-  const Machine* machine = nullptr;  // null: /proc shows no processes
-  KernelHooks* hooks = nullptr;      // hears of the paths that /proc and /sys lack
-  FileRef root{FileSystem::kRoot};   // where an absolute path begins
+  const Machine* machine = nullptr;    // null: /proc shows no processes
+  KernelObserver* observer = nullptr;  // hears of the paths that /proc and /sys lack
+  FileRef root{FileSystem::kRoot};     // where an absolute path begins
 };
 
 // `follows`: whether a symbolic link at the end is followed. Throws CallFails for what is wrong

@@ -158,7 +158,7 @@ void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signa
   if (count < (signal.number < kFirstQueued ? 1 : kMostQueued))
     pending.push_back(signal);
   else if (signal.number >= kFirstQueued)
-    kernel.hooks().exceeds("more than " + reports::grouped(kMostQueued) + " queued signals");
+    kernel.observer().exceeds("more than " + reports::grouped(kMostQueued) + " queued signals");
   ++machine.numbers_given;
   if (taker != nullptr && taker->state == Thread::State::waits) taker->state = Thread::State::calls;
 }
@@ -166,8 +166,8 @@ void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signa
 void send_fault(Kernel& kernel, Machine& machine, Thread& thread, const Signal& signal) {
   Process& process = machine.processes.at(thread.pid);
   if (signal.number == SIGSEGV && is_room_for_stack(process, thread, signal.value))
-    kernel.hooks().exceeds("a stack of more than " + std::to_string(Window::kStackSize >> 20) +
-                           " MiB");
+    kernel.observer().exceeds("a stack of more than " + std::to_string(Window::kStackSize >> 20) +
+                              " MiB");
   if ((thread.blocked & only(signal.number)) != 0 ||
       process.actions[signal.number].handler <= kIgnored)
     return crash(kernel, machine, thread, signal.number);

@@ -211,7 +211,7 @@ std::optional<Hold> Holder::after_call(const FinishedCall& finished) {
   finished_ = finished;
   const long call = finished.number;
   if (!holding_.is_drawn) {
-    if (kernel_.hooks().is_traced && (call == SYS_clone || call == SYS_clone3 || call == SYS_fork))
+    if (kernel_.trace().is_traced && (call == SYS_clone || call == SYS_clone3 || call == SYS_fork))
       note_creator(static_cast<int>(finished.result));
     return take_listed([call](const auto& one) { return one.hold.call == name_of_call(call); });
   }
@@ -366,31 +366,30 @@ void Holder::hold(Hold hold) {
       one->held_until = std::max(one->held_until, until);
   const std::optional<Duration>& short_hold = kernel_.settings.longest_short_hold;
   thread_.has_long_hold = short_hold && hold.for_us > short_hold->us() && !hold.is_whole;
-  if (kernel_.hooks().is_traced) tell(hold);
+  if (kernel_.trace().is_traced) tell(hold);
   hold.wait_us = (now_ - holding_.began_at).us();
   hold.thread = thread_.id;
   hold.count = 1;
   ++holding_.made;
   if (holding_.long_hold) holding_.until = from;
-  if (hold.call != kThreadStart) kernel_.hooks().held(machine_.party, hold);
+  if (hold.call != kThreadStart) kernel_.observer().held(machine_.party, hold);
   kernel_.holds.push_back({holding_.fault, std::move(hold)});
 }
 
 void Holder::tell(const Hold& hold) {
   // The longer a hold is, the more the story makes of it.
   constexpr std::int64_t kShortUs = 200, kLongUs = 50'000;
-  KernelHooks& hooks = kernel_.hooks();
   const bool is_at_start = hold.call == kThreadStart;
   const std::string who = hold.is_whole ? process_.name : name_of(process_, thread_);
   const std::string how = " held for " + reports::virtual_time(hold.for_us) +
                           (hold.call.empty() ? " at " + hold.code
                            : is_at_start     ? " at its start"
                                              : " after " + hold.call + "()");
-  hooks.note(machine_.party, who + " is" + how,
-             named_                   ? Topic::trouble
-             : hold.for_us < kShortUs ? Topic::routine
-             : hold.for_us < kLongUs  ? Topic::detail
-                                      : Topic::other);
+  kernel_.trace().note(machine_.party, who + " is" + how,
+                       named_                   ? Topic::trouble
+                       : hold.for_us < kShortUs ? Topic::routine
+                       : hold.for_us < kLongUs  ? Topic::detail
+                                                : Topic::other);
   if (!named_) return;
   SeenThread seen = seen_thread(process_, thread_);
   seen.stacks = {is_at_start ? holding_.creators[thread_.id].frames
@@ -398,7 +397,7 @@ void Holder::tell(const Hold& hold) {
   if (finished_.ends_sleep()) seen.slept = finished_.waited;
   kernel_.named_holds.push_back(
       {.words = who + (kernel_.network.nodes > 1 ? " on " + machine_.name : "") + how,
-       .event = hooks.last_event(machine_.party),
+       .event = kernel_.trace().last_event(machine_.party),
        .stack = stack_of(process_, thread_).frames,
        .fault = holding_.fault,
        .nth = *named_,

@@ -60,7 +60,7 @@ bool is_generated(const Call& call, const std::string& path) {
 }
 
 // Returns whether each start must look up this path for itself. The shared folder changes between
-// starts, and an image would hide a missing file from KernelHooks::file_not_found().
+// starts, and an image would hide a missing file from KernelObserver::file_not_found().
 bool needs_own_lookup(const Call& call, const std::string& path) try {
   if (path.find(kSharedFolder) != path.npos) return true;
   if (!call.process.command.traits.notes_missing_files) return false;
@@ -276,9 +276,8 @@ Started start_anew(Kernel& kernel, Machine& machine, const Command& command, Com
 
 Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, Duration late) {
   const auto& [kernel, machine, command, id, window, seed, with_sockets] = recipe;
-  KernelHooks calm;
   Kernel scratch;
-  scratch.attach(calm);
+  scratch.attach({});
   scratch.mechanics = kernel.mechanics;
   scratch.network.roles = kernel.network.roles;
   scratch.settings = kernel.settings;

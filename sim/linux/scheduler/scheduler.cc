@@ -70,7 +70,6 @@ class Turn {
   Turn(Kernel& kernel, Machine& machine)
       : kernel_(kernel),
         machine_(machine),
-        hooks_(kernel.hooks()),
         now_(kernel.agenda.now),
         ends_at_(now_ + kLongestTurn) {}
 
@@ -86,7 +85,8 @@ class Turn {
       if (chosen.thread != nullptr) {
         may_go_on = run_for_a_while(*chosen.thread);
         next = now_;
-      } else if (next == chosen.next_sleeper && next < ends_at_ && !hooks_.interrupts(next)) {
+      } else if (next == chosen.next_sleeper && next < ends_at_ &&
+                 !kernel_.timing().interrupts(next)) {
         now_ = next;  // a short sleep is not worth another turn
       } else {
         break;
@@ -151,7 +151,7 @@ class Turn {
       if (thread.state == ThreadState::waits || thread.state == ThreadState::naps) {
         const Wait& wait = thread.wait;
         if (!(has_news && wait.wants_news) && wait.deadline > now_) {
-          const bool can_wait = wait.is_sleep && dozes(thread) && hooks_.may_skip_time();
+          const bool can_wait = wait.is_sleep && dozes(thread) && kernel_.timing().may_skip_time();
           machine_.has_dozers = machine_.has_dozers || can_wait;
           chosen.next =
               std::min(chosen.next, can_wait ? wait.deadline + kLongestDoze : wait.deadline);
@@ -178,7 +178,7 @@ class Turn {
     return chosen;
   }
 
-  bool must_end() const { return now_ >= ends_at_ || hooks_.interrupts(now_); }
+  bool must_end() const { return now_ >= ends_at_ || kernel_.timing().interrupts(now_); }
 
   bool is_held_at_start(Process& process, Thread& thread) {
     Holder holder(kernel_, machine_, machine_.stall, process, thread);
@@ -265,11 +265,12 @@ class Turn {
     if (!emulate_instruction(kernel_, machine_, thread, fault)) {
       // The JVM, for one, faults on purpose.
       const bool is_handled = process.actions[fault.signal].handler > kIgnored;
-      if (hooks_.is_traced)
-        hooks_.note(machine_.party,
-                    process.name + (is_handled ? " handles a fault at " : " faults at ") +
-                        place_of(machine_.disk, process, thread) + ": " + ::strsignal(fault.signal),
-                    is_handled ? Topic::routine : Topic::other);
+      if (kernel_.trace().is_traced)
+        kernel_.trace().note(machine_.party,
+                             process.name + (is_handled ? " handles a fault at " : " faults at ") +
+                                 place_of(machine_.disk, process, thread) + ": " +
+                                 ::strsignal(fault.signal),
+                             is_handled ? Topic::routine : Topic::other);
       send_fault(kernel_, machine_, thread, {fault.signal, fault.code, 0, fault.address});
     }
     nap(thread, spend_microsecond(thread, pauses ? Activity::pause : Activity::poll));
@@ -299,16 +300,16 @@ class Turn {
   bool try_call(Process& process, Thread& thread) {
     Call call(kernel_, machine_, process, thread);
     const auto number = static_cast<long>(thread.registers.rax);
-    const std::string words = hooks_.traces_calls ? words_of_call(call) : std::string();
+    const std::string words = kernel_.trace().traces_calls ? words_of_call(call) : std::string();
     if (!thread.interruptions.empty()) note_abandoned_handlers(*process.space, thread);
     const long result = perform(call);
     if (result == kWaits) {
       if (thread.state != ThreadState::ended) thread.state = ThreadState::waits;
-      if (hooks_.is_traced && thread.wait.began_at == now_)
-        thread.waits_after = hooks_.last_event(machine_.party);
+      if (kernel_.trace().is_traced && thread.wait.began_at == now_)
+        thread.waits_after = kernel_.trace().last_event(machine_.party);
       return false;
     }
-    if (hooks_.traces_calls) trace(thread, words, result);
+    if (kernel_.trace().traces_calls) trace(thread, words, result);
     kernel_.digest.add(now_.us() ^ number << 48 ^ (result < 0 ? result << 36 : 0));
     Activity activity = result <= 0 || call.is_idle ? Activity::idle : Activity::progress;
     const bool has_waited = thread.wait.has_begun && now_ > thread.wait.began_at;
@@ -363,7 +364,7 @@ class Turn {
   // `loses_nothing`: each pass of its loop is known to be like the one before.
   void nap(Thread& thread, Duration length, bool loses_nothing = false) {
     if (length == Duration() || thread.state != ThreadState::runs ||
-        !(loses_nothing || hooks_.may_skip_time()))
+        !(loses_nothing || kernel_.timing().may_skip_time()))
       return;
     thread.state = ThreadState::naps;
     thread.wait = {.wants_news = true, .deadline = now_ + length, .began_at = now_};
@@ -371,7 +372,7 @@ class Turn {
 
   void end_nap(Thread& thread) {
     constexpr Duration kMostUntold = milliseconds(100);
-    if (hooks_.is_traced)
+    if (kernel_.trace().is_traced)
       thread.skipped =
           thread.skipped + (std::min(now_, thread.wait.deadline) - thread.wait.began_at);
     if (thread.skipped >= kMostUntold) tell_skipped(thread);
@@ -380,28 +381,27 @@ class Turn {
   }
 
   void tell_skipped(Thread& thread) {
-    hooks_.note(machine_.party,
-                name_of(machine_.processes.at(thread.pid), thread) +
-                    " waits busily: the simulator has skipped " +
-                    reports::virtual_time(std::exchange(thread.skipped, {}).us()),
-                Topic::routine);
+    kernel_.trace().note(machine_.party,
+                         name_of(machine_.processes.at(thread.pid), thread) +
+                             " waits busily: the simulator has skipped " +
+                             reports::virtual_time(std::exchange(thread.skipped, {}).us()),
+                         Topic::routine);
   }
 
   void trace(const Thread& thread, const std::string& words, long result) const {
     const int error = result == kRestarts ? EINTR : static_cast<int>(-result);
     const char* const name = result < 0 ? ::strerrorname_np(error) : nullptr;
-    hooks_.note(machine_.party,
-                '[' + std::to_string(thread.id) + "] " + words +
-                    (result == kSetsRegisters ? ""
-                     : name != nullptr        ? std::string(" = ") + name
-                     : result >= 1L << 32     ? " = 0x" + reports::hex16(result).substr(4)
-                                              : " = " + std::to_string(result)),
-                Topic::other);
+    kernel_.trace().note(machine_.party,
+                         '[' + std::to_string(thread.id) + "] " + words +
+                             (result == kSetsRegisters ? ""
+                              : name != nullptr        ? std::string(" = ") + name
+                              : result >= 1L << 32     ? " = 0x" + reports::hex16(result).substr(4)
+                                                       : " = " + std::to_string(result)),
+                         Topic::other);
   }
 
   Kernel& kernel_;
   Machine& machine_;
-  KernelHooks& hooks_;
   Time& now_;
   const Time ends_at_;
 };
@@ -415,7 +415,7 @@ Party step(Kernel& kernel) {
   if (due.kind == Due::Kind::news) agenda.stir(party);
   if (due.kind > Due::Kind::news) kernel.network.happen(due);
   if (due.kind != Due::Kind::turn) return 0;
-  Time next = kernel.hooks().paused_until(party);
+  Time next = kernel.timing().paused_until(party);
   const auto machine = kernel.machines.find(party);
   if (next <= due.at)
     next = machine == kernel.machines.end() ? Time::never() : Turn(kernel, machine->second).take();

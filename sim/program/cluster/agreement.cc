@@ -78,13 +78,13 @@ bool Agreement::take(Party machine, const Exit& exit) {
   if (exit.command.number != round_ || !statements_.contains(machine)) return true;
   look(machine);  // with real processes, its exit may come in the turn of another machine
   Statement& statement = statements_.at(machine);
-  run_.machines.note(
+  run_.journal.note(
       machine,
       "`agree` prints: " + statement.output.substr(0, statement.output.find_last_not_of('\n') + 1));
-  run_.machines.note(machine, end_of(machine, exit, run_.system.roles));
-  statement.error = exit.status == 0 ? ""
-                                     : run_.output.failure_of(machine, exit, "").sentence +
-                                           run_.machines.caveat();
+  run_.journal.note(machine, end_of(machine, exit, run_.system.roles));
+  statement.error = exit.status == 0
+                        ? ""
+                        : run_.output.failure_of(machine, exit, "").sentence + run_.facts.caveat();
   return true;
 }
 

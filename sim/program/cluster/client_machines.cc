@@ -96,7 +96,7 @@ void ClientMachines::send(const Request& request) {
   client.request = &request;
   client.tried_at = run_.world.now();
   client.last_exit.clear();
-  run_.machines.note_try(machine, request);
+  run_.journal.note_try(machine, request);
   client.transport->ask(request);
   run_.machines.arm();
 }
@@ -109,7 +109,7 @@ bool ClientMachines::hang_up(std::uint32_t number) {
   if (client.request == nullptr) return false;
   check_answer_time(client, false);
   has_abandoned_ = true;
-  run_.machines.note_end(kFirstClient + number, TryEnd::abandoned);
+  run_.journal.note_end(kFirstClient + number, TryEnd::abandoned);
   note_reply(client, {may_have_left ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
   client.request = nullptr;
   return may_have_left;
@@ -131,8 +131,7 @@ void ClientMachines::heard_from(Party machine, NodeId node) {
 
 void ClientMachines::look(Party machine) {
   Client& client = clients_[machine - kFirstClient];
-  if (client.request == nullptr || run_.machines.paused_until(machine) > run_.machines.now())
-    return;
+  if (client.request == nullptr || run_.facts.paused_until(machine) > run_.world.now()) return;
   std::optional<Reply> reply = client.transport->reply();
   if (!reply) return;
   client.pieces = 0;
@@ -147,9 +146,9 @@ void ClientMachines::look(Party machine) {
                          reading::in_quotes(reply->text ? "ok " + *reply->text : "ok") +
                          "; expected " + expected);
   check_answer_time(client, reply->kind <= Reply::Kind::no);
-  run_.machines.note_answer(machine, reply->literal, reply->text.value_or(""));
-  run_.machines.note_end(machine,
-                         reply->kind <= Reply::Kind::no ? TryEnd::succeeded : TryEnd::failed);
+  run_.journal.note_answer(machine, reply->literal, reply->text.value_or(""));
+  run_.journal.note_end(machine,
+                        reply->kind <= Reply::Kind::no ? TryEnd::succeeded : TryEnd::failed);
   note_reply(client, *reply);
   client.request = nullptr;
   answered(request.client, answer);
@@ -158,7 +157,7 @@ void ClientMachines::look(Party machine) {
 void ClientMachines::kill(Party machine) {
   const std::uint32_t number = machine - kFirstClient;
   const bool is_asking = clients_[number].request != nullptr;
-  run_.machines.note(machine, "is killed");
+  run_.journal.note(machine, "is killed");
   const bool may_have_left = hang_up(number);
   if (is_asking) answered(number, {may_have_left ? Outcome::lost : Outcome::error});
 }
@@ -172,7 +171,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   if (reply.is_misfit) run_.remark(reply.text.value_or(""));
   if (reply.kind > Reply::Kind::no) {
     failing_since_ = std::min(failing_since_, client.tried_at);
-    return run_.machines.note(
+    return run_.journal.note(
         kFirstClient + request.client,
         (reply.kind == Reply::Kind::fail ? "fail: " : "unknown: ") + reply.text.value_or(""));
   }
@@ -189,12 +188,12 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
 void ClientMachines::has_ended(Party machine, const Exit& exit) {
   std::string& words = clients_[machine - kFirstClient].last_exit;
   words = run_.output.words_of(machine, exit);
-  run_.machines.note(machine, words);
+  run_.journal.note(machine, words);
   if (exit.status != 0)
     ++run_.observations[{Observation::Kind::client_failure, run_.output.summary_of(machine, exit)}];
   if (is_preflight_ && !run_.status.has_confirmed_write() && exit.status != 0 &&
-      !run_.machines.has_used_network(machine))
-    throw FaultyClient("before it has tried to reach a node, " + words + run_.machines.caveat());
+      !run_.facts.has_used_network(machine))
+    throw FaultyClient("before it has tried to reach a node, " + words + run_.facts.caveat());
 }
 
 // Time-skipping is off for two seconds in the middle of `recover_within_ms`, so that a loop which

@@ -32,7 +32,7 @@ class ClientMachines final : public Carrier {
   void send(const Request& request) override;
   bool hang_up(std::uint32_t client) override;
   Time paused_until(std::uint32_t client) const override {
-    return run_.machines.paused_until(kFirstClient + client);
+    return run_.facts.paused_until(kFirstClient + client);
   }
 
   // Requires that none has an open request.

@@ -33,8 +33,7 @@ Drill::Drill(const ProgramRun& run, NodeLives& lives)
 
 bool Drill::has_written() const {
   for (const NodeId node : EachOf{nodes_})
-    if (run_.status.role(node).offers.has_fault(FaultKind::crash) &&
-        run_.machines.has_written(node))
+    if (run_.status.role(node).offers.has_fault(FaultKind::crash) && run_.facts.has_written(node))
       return true;
   return false;
 }
@@ -42,7 +41,7 @@ bool Drill::has_written() const {
 DrillFate Drill::fate() const {
   if (fate_ != DrillFate::struck || kind_ != DrillKind::data_loss) return fate_;
   for (const NodeId node : EachOf{nodes_})
-    if (run_.machines.has_data(node)) return fate_;
+    if (run_.facts.has_data(node)) return fate_;
   return DrillFate::struck_scratch;
 }
 
@@ -86,10 +85,10 @@ void Drill::strike() {
   struck_at_ = run_.world.now();
   for (const NodeId node : EachOf{nodes_}) {
     if (kind_ == DrillKind::cut_off) {
-      run_.machines.note(node.value(), "DRILL: is cut off from all other machines, for good");
-      run_.machines.cut_off(node);
+      run_.journal.note(node.value(), "DRILL: is cut off from all other machines, for good");
+      run_.machines.apply(effects::Isolate{node});
     } else {
-      run_.machines.note(node.value(), "DRILL: is killed, and loses its data");
+      run_.journal.note(node.value(), "DRILL: is killed, and loses its data");
       lives_.reset(node);
     }
   }

@@ -42,7 +42,7 @@ NodeLives::NodeLives(const ProgramRun& run)
 }
 
 void NodeLives::start(NodeId node) {
-  if (is(node, NodeState::unpowered)) run_.machines.power_on(node);
+  if (is(node, NodeState::unpowered)) run_.machines.apply(effects::PowerOn{node});
   if (!all_[node].is_invited)
     run_.status.enter(node, NodeState::resting);
   else if (!is(node, NodeState::up))
@@ -58,8 +58,8 @@ void NodeLives::launch(NodeId node) {
   const bool is_upgraded = life.is_upgraded && !upgraded.empty();
   run_.status.enter(node, NodeState::up);
   life.due = Time::never();
-  run_.machines.note(node.value(), std::string("starts") + (joins ? " with `join`" : "") +
-                                       (is_upgraded ? ", upgraded" : ""));
+  run_.journal.note(node.value(), std::string("starts") + (joins ? " with `join`" : "") +
+                                      (is_upgraded ? ", upgraded" : ""));
   run_.output.forget(node.value());
   life.commands = &(is_upgraded ? upgraded : joins ? own.join : own.run);
   life.bereft.reset();
@@ -85,7 +85,7 @@ void NodeLives::end_processes(NodeId node) {
 
 // `ready` may need longer than a periodic job, and must get to give its verdict.
 void NodeLives::clear_for_next_life(NodeId node) {
-  if (!all_[node].runs_ready || !is_periodic_job(node) || run_.machines.is_running(node))
+  if (!all_[node].runs_ready || !is_periodic_job(node) || run_.facts.is_running(node))
     end_processes(node);
 }
 
@@ -97,7 +97,7 @@ void NodeLives::enter(NodeId node, NodeState state, Duration lasts) {
 }
 
 void NodeLives::halt(NodeId node, const std::string& why) {
-  run_.machines.note(node.value(), why);
+  run_.journal.note(node.value(), why);
   run_.status.enter(node, NodeState::halted);
   all_[node].due = Time::never();
   run_.world.wake(node, run_.checker);
@@ -105,24 +105,31 @@ void NodeLives::halt(NodeId node, const std::string& why) {
 
 // ---- faults and actions
 
-void NodeLives::stop(NodeId node) {
+void NodeLives::apply(const effects::PowerOff& off) {
+  run_.machines.apply(off);
+  run_.status.enter(off.node, NodeState::unpowered);
+}
+
+void NodeLives::apply(const effects::Terminate& stop) {
+  const NodeId node = stop.node;
+  if (stop.upgrades) all_[node].is_upgraded = true;
   if (!is(node, NodeState::up) && !is(node, NodeState::resting)) return;
   enter(node, NodeState::stopping, microseconds(kFailoversToStop * failover_.us()));
   run_.output.forget_node(node.value());  // it has outlived all that it has reported
-  run_.machines.ask_to_stop(node);
+  run_.machines.apply(stop);
   run_.machines.arm();
 }
 
-void NodeLives::kill_process(const PlannedFault& fault, std::uint64_t noise) {
-  Life& life = all_[fault.node];
-  for (const auto& [command, count] : run_.machines.processes_of(fault.node))
+void NodeLives::apply(const effects::KillProcess& loss) {
+  Life& life = all_[loss.node];
+  for (const auto& [command, count] : run_.facts.processes_of(loss.node))
     life.processes[command] = std::max(life.processes[command], count);
   life.was_starting =
-      life.was_starting || run_.world.now() < run_.status.started_at(fault.node) + failover_;
-  life.replaced_by = run_.world.now() + fault.lasts;
+      life.was_starting || run_.world.now() < run_.status.started_at(loss.node) + failover_;
+  life.replaced_by = run_.world.now() + loss.replace_within;
   run_.world.set_alarm(life.replaced_by, World::kBackendAlarm);
-  run_.status.lost_process(fault.node);
-  life.bereft = run_.machines.kill_process(fault, noise);
+  run_.status.lost_process(loss.node);
+  run_.machines.apply(loss);
   run_.machines.arm();
 }
 
@@ -135,7 +142,7 @@ void NodeLives::await_replacement(NodeId node) {
   // Then it has had no set of processes to come back to.
   if (life.was_starting)
     return halt(node, "is stopped by an operator: it has lost a process as it started");
-  ProcessCounts now = run_.machines.processes_of(node);
+  ProcessCounts now = run_.facts.processes_of(node);
   if (std::ranges::any_of(life.processes,
                           [&](const auto& one) { return now[one.first] < one.second; }))
     halt(node, "is stopped by an operator: it lacks a process that it had before the kill");
@@ -143,7 +150,7 @@ void NodeLives::await_replacement(NodeId node) {
 
 void NodeLives::wipe(NodeId node) {
   end_processes(node);
-  run_.machines.wipe(node);
+  run_.machines.apply(effects::WipeDisk{node});
   if (is(node, NodeState::up)) run_.status.enter(node, NodeState::resting);
   run_.status.wiped(node);
 }
@@ -151,7 +158,7 @@ void NodeLives::wipe(NodeId node) {
 void NodeLives::reset(NodeId node) {
   if (!is(node, NodeState::up) && !is(node, NodeState::resting)) return;
   end_processes(node);
-  run_.machines.wipe(node);
+  run_.machines.apply(effects::WipeDisk{node});
   launch(node);
 }
 
@@ -183,7 +190,7 @@ void NodeLives::look() {
       clear_for_next_life(node);  // kills what is left of actions and of `ready`
       launch(node);
     } else if (is(node, NodeState::stopping) && run_.world.now() >= run_.world.paused_until(node)) {
-      const bool runs = run_.machines.is_running(node);
+      const bool runs = run_.facts.is_running(node);
       if (is_due && runs)
         run_.remark("a node still ran ten failovers after SIGTERM, and was killed");
       if (is_due || !runs)
@@ -199,13 +206,13 @@ bool NodeLives::is_ok_exit(NodeId node, const Exit& exit) const {
   if (settings.ok_exits || exit.status != 0) return settings.is_ok_exit(exit.status);
   // A server may end because nobody has asked it for a while.
   constexpr Duration kShortestIdleTimeout = milliseconds(100);
-  return !run_.machines.has_given_up_serving(
+  return !run_.facts.has_given_up_serving(
       node, run_.world.now() >= run_.status.started_at(node) + kShortestIdleTimeout);
 }
 
 Circumstances NodeLives::circumstances_of(Party machine, const Exit& exit) const {
   Circumstances now = run_.status.circumstances(machine);
-  now.may_need_more = now.may_need_more || run_.machines.has_just_refused_option(machine);
+  now.may_need_more = now.may_need_more || run_.facts.has_just_refused_option(machine);
   if (owner_of(exit) == Owner::node) now.is_ok_exit = is_ok_exit(NodeId(machine), exit);
   return now;
 }
@@ -217,7 +224,7 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
   const Circumstances now = circumstances_of(machine, exit);
   const Judgement judgement = judge_end(end, now);
   if (judgement == Judgement::no_verdict)
-    throw CannotRun(output.words_of(machine, exit) + run_.machines.caveat());
+    throw CannotRun(output.words_of(machine, exit) + run_.facts.caveat());
   if (judgement == Judgement::violation || judgement == Judgement::keeps_ending) {
     ObservedOutput::Failure crash = output.failure_of(machine, exit);
     if (judgement == Judgement::keeps_ending)
@@ -248,7 +255,7 @@ void NodeLives::judge_exit(Party machine, Exit exit) {
   const NodeId node(machine);
   if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
   if (exit.is_child && judgement != Judgement::ordinary)
-    run_.machines.note(machine, "a child: " + run_.output.words_of(machine, exit));
+    run_.journal.note(machine, "a child: " + run_.output.words_of(machine, exit));
   if (judgement != Judgement::restarts) return;
   all_[node].steadiness.child_failed(run_.status.started_at(node), run_.world.now());
   all_[node].failed_at = failed_at_ = run_.world.now();
@@ -296,10 +303,10 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   constexpr int kRestartsAsFaults = 5;
   Life& life = all_[node];
   const std::string words = run_.output.words_of(node.value(), exit);
-  if (!is(node, NodeState::up)) return run_.machines.note(node.value(), words);
+  if (!is(node, NodeState::up)) return run_.journal.note(node.value(), words);
   if (judgement == Judgement::lost_process && life.commands->size() > 1 &&
       !run_.world.disk(node).lost && std::exchange(life.bereft, {}) == exit.command) {
-    run_.machines.note(node.value(), words + "; that command is started again");
+    run_.journal.note(node.value(), words + "; that command is started again");
     run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
     return run_.machines.arm();
   }
@@ -316,7 +323,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
       judgement == Judgement::disk_error || judgement == Judgement::lost_process ||
       (judgement == Judgement::restarts && ++life.restarts <= kRestartsAsFaults))
     return halt(node, words);
-  run_.machines.note(node.value(), words);
+  run_.journal.note(node.value(), words);
   clear_for_next_life(node);
   Duration pause = microseconds(failover_.us() / 2 << std::min(life.rests++, 4));
   if (judgement == Judgement::restarts)

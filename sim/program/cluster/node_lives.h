@@ -18,12 +18,11 @@ class NodeLives {
 
   // ---- faults and actions
 
-  // Sends SIGTERM, if the node is up. It halts when its processes have ended, or are overdue.
-  void stop(NodeId node);
-  // The fault kill_process. Requires that the node is up, and has several.
-  void kill_process(const PlannedFault& fault, std::uint64_t noise);
-  // From its next start on.
-  void upgrade(NodeId node) { all_[node].is_upgraded = true; }
+  void apply(const effects::PowerOff& off);
+  // The node halts when its processes have ended, or are overdue.
+  void apply(const effects::Terminate& stop);
+  // Requires that the node is up, and has several processes.
+  void apply(const effects::KillProcess& loss);
   // Leaves the files of its set-up. From then on it runs `join`.
   void wipe(NodeId node);
   // For a drill: starts it again at once, with only the files of its set-up, and with no excuse.
@@ -44,6 +43,8 @@ class NodeLives {
 
   // At each alarm of the stranger, and after each turn of a node.
   void look();
+  // See MachineEvents.
+  void lost_process(NodeId node, CommandId command) { all_[node].bereft = command; }
   // Of any process on any machine. If a node's own command has ended, so does the node's life.
   void judge_exit(Party machine, Exit exit);
   // The same without an effect on any life, as for the exits of the warm-up.

@@ -36,8 +36,8 @@ void Operator::look() {
   open_.remove_if([&](const Open& open) {
     const std::optional<Reply> reply = open.transport ? open.transport->reply() : std::nullopt;
     if (!reply) return false;
-    run_.machines.note(open.request.node.value(), "the operator's " + open.request.words.front() +
-                                                      " gets " + reply->text.value_or("an answer"));
+    run_.journal.note(open.request.node.value(), "the operator's " + open.request.words.front() +
+                                                     " gets " + reply->text.value_or("an answer"));
     open.transport->hang_up();
     settle(open, reply->kind == Reply::Kind::ok);
     return true;
@@ -45,7 +45,7 @@ void Operator::look() {
 }
 
 void Operator::has_ended(NodeId node, const Exit& exit) {
-  run_.machines.note(node.value(), run_.output.words_of(node.value(), exit));
+  run_.journal.note(node.value(), run_.output.words_of(node.value(), exit));
   const auto open = std::ranges::find(open_, exit.command.number, &Open::command);
   if (open == open_.end()) return;
   settle(*open, exit.status == 0);

@@ -116,9 +116,9 @@ void OwnChecks::start(Party machine, const SystemCommand& command, CommandId whi
   const Party node = nth_of(asked, nth).value();
   const bool takes_side = has_faults && draw(2) == 0;
   run_.machines.place_client(machine, takes_side ? node : machine);
-  run_.machines.note(machine, (is_copy ? "starts copy " + std::to_string(id) + " of the test"
-                                       : std::string("starts `finally`")) +
-                                  (takes_side ? ", on the side of " + system_.name_of(node) : ""));
+  run_.journal.note(machine, (is_copy ? "starts copy " + std::to_string(id) + " of the test"
+                                      : std::string("starts `finally`")) +
+                                 (takes_side ? ", on the side of " + system_.name_of(node) : ""));
   run_.output.forget(machine);
   run_.machines.start(machine,
                       filled_late(filled_late(command, "id", std::to_string(id)), "node",
@@ -128,7 +128,7 @@ void OwnChecks::start(Party machine, const SystemCommand& command, CommandId whi
 }
 
 void OwnChecks::stop(Party machine, const std::string& remark) {
-  run_.machines.note(machine, remark);
+  run_.journal.note(machine, remark);
   run_.remark(remark);
   run_.machines.kill(machine);
   run_.machines.arm();
@@ -137,13 +137,13 @@ void OwnChecks::stop(Party machine, const std::string& remark) {
 // Without a sentence if it has succeeded.
 OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
                                          const std::string& whose) {
-  run_.machines.note(machine, whose + end_of(machine, exit, system_.roles));
+  run_.journal.note(machine, whose + end_of(machine, exit, system_.roles));
   if (exit.status == 0) {
     tell_of_lost_failure(machine, exit.command, "exited with 0");
     return {};
   }
   Failure failure = run_.output.failure_of(machine, exit, whose);
-  failure.sentence += run_.machines.caveat();
+  failure.sentence += run_.facts.caveat();
   return failure;
 }
 
@@ -161,7 +161,7 @@ void OwnChecks::tell_of_lost_failure(Party machine, CommandId command, const cha
 void OwnChecks::count_copy(Party machine, bool has_ended) {
   const Copy& copy = copies_.at(machine);
   reports::PromiseEvidence& own = tested_by_command_[copy.command];
-  if (copy.was_answered || (has_ended && !run_.machines.has_used_network(machine))) {
+  if (copy.was_answered || (has_ended && !run_.facts.has_used_network(machine))) {
     run_.count(tested_);
     run_.count(own);
     count_survival();
@@ -384,8 +384,8 @@ void OwnChecks::begin_last_checks() {
 
 bool OwnChecks::has_failure_spoiled(const char* check) {
   if (!aftermath_.can_recover || !lives_.has_failed_since(stage_began_at_)) return false;
-  run_.machines.note(run_.world.stranger(),
-                     std::string("a node has failed while ") + check + " ran, so it is run again");
+  run_.journal.note(run_.world.stranger(),
+                    std::string("a node has failed while ") + check + " ran, so it is run again");
   return true;
 }
 
@@ -439,7 +439,7 @@ void OwnChecks::end_checks() {
   enter(idles ? Stage::idle : Stage::done);
   idle_from_event_ = run_.world.happenings();
   if (!idles) return;
-  run_.machines.note_idling();
+  run_.journal.note_idling();
   run_.world.set_alarm(now() + kIdleTime, World::kBackendAlarm);
 }
 

@@ -58,8 +58,9 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   assertions_ = machines_->warm_up().assertions;
   status_.emplace(system, *run.world);
   for (const NodeId leader : machines_->warm_up().leaders) status_->leads(leader);
-  const ProgramRun shared{system,     *run.scenario, *run.plan, *run.world,   checker(),
-                          *machines_, *status_,      output_,   observations_};
+  const ProgramRun shared{system,    *run.scenario, *run.plan,          *run.world,
+                          checker(), *machines_,    machines_->facts(), machines_->journal(),
+                          *status_,  output_,       observations_};
   clients_.emplace(shared);
   lives_.emplace(shared);
   operator_.emplace(shared, *lives_);
@@ -75,7 +76,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   for (const WarmUp::End& end : machines_->warm_up().exits)
     lives_->judge(end.machine, end.exit, end.output);
   if (!system.chosen.empty())
-    machines_->note(1, "the settings are " + words_of_choice(system.chosen));
+    machines_->journal().note(1, "the settings are " + words_of_choice(system.chosen));
   judge_assertions();  // of the set-up and the warm-up
   return checker();
 }
@@ -95,10 +96,26 @@ HeldServer ProgramCluster::make(const ServerSettings& settings) {
   return std::make_unique<NodeStub>(*this, settings.id);
 }
 
-void ProgramCluster::loses_power(NodeId node, std::int64_t survives_percent, bool is_torn,
-                                 std::uint64_t noise) {
-  machines_->power_off(node, survives_percent, is_torn, noise);
-  status_->enter(node, NodeState::unpowered);
+// An effect goes straight to the machines, unless it changes what is expected of a node.
+void ProgramCluster::apply(const Effect& effect) {
+  if (const auto* const off = std::get_if<effects::PowerOff>(&effect)) return lives_->apply(*off);
+  if (const auto* const stop = std::get_if<effects::Terminate>(&effect))
+    return lives_->apply(*stop);
+  if (const auto* const kill = std::get_if<effects::KillProcess>(&effect))
+    return lives_->apply(*kill);
+  const auto* const disturbance = std::get_if<effects::DisturbClient>(&effect);
+  if (disturbance == nullptr || may_be_disturbed(disturbance->client)) machines_->apply(effect);
+}
+
+bool ProgramCluster::may_be_disturbed(Party client) const {
+  return client != run().world->stranger() &&
+         !(client == Operator::kMachine && system().has_requests);
+}
+
+bool ProgramCluster::has_several_processes(NodeId node) const {
+  const ProcessCounts all = machines_->facts().processes_of(node);
+  return status_->state(node) == NodeState::up && !all.empty() &&
+         (all.size() > 1 || all.begin()->second > 1);
 }
 
 void ProgramCluster::stops(NodeId node) {
@@ -110,25 +127,13 @@ void ProgramCluster::stops(NodeId node) {
 
 void ProgramCluster::strike(World& world, const PlannedFault& fault, std::uint32_t /*index*/,
                             Observer& /*observer*/) {
-  const NodeId node = fault.node;
-  const Party client = kFirstClient + fault.client - 1;
-  // Not keyed by the fault's place in the plan, so that `shrink` can drop other faults.
-  const std::uint64_t noise = world.choice().draw(Purpose::damage_at, node.value(), fault.at.us());
-  switch (fault.kind) {
-    case FaultKind::crash: return machines_->tear_write(node, noise);
-    case FaultKind::fail_call: return machines_->fail_call(fault);
-    case FaultKind::kill_process: return lives_->kill_process(fault, noise);
-    case FaultKind::preemption:
-    case FaultKind::stall: return machines_->hold_threads(fault);
-    case FaultKind::upgrade: lives_->upgrade(node); [[fallthrough]];
-    case FaultKind::stop: return lives_->stop(node);
-    case FaultKind::wipe_disk: lives_->wipe(node); return status_->lost_data(node);
-    case FaultKind::damage_disk:
-      status_->damaged(node);
-      return machines_->damage(node, fault.how, clients_->confirmed_values(), noise);
-    default:
-      if (client != world.stranger() && !(client == Operator::kMachine && system().has_requests))
-        machines_->disturb(client, fault.kind, fault.lasts);
+  if (fault.kind == FaultKind::wipe_disk) {
+    lives_->wipe(fault.node);
+    status_->lost_data(fault.node);
+  } else {
+    status_->damaged(fault.node);
+    apply(effects::DamageFile{fault.node, fault.how, clients_->confirmed_values(),
+                              noise_of(world, fault)});
   }
 }
 
@@ -184,7 +189,7 @@ void ProgramCluster::printed(Party machine, CommandId command, std::string_view 
 
 void ProgramCluster::asserted(Party machine, const std::string& process, std::string_view line) {
   const std::string news = assertions_.read(line, process, system().name_of(machine));
-  if (!news.empty()) machines_->note(machine, process + ": " + news);
+  if (!news.empty()) machines_->journal().note(machine, process + ": " + news);
 }
 
 void ProgramCluster::transmitted(Party from, Party to) {
@@ -201,7 +206,7 @@ void ProgramCluster::transmitted(Party from, Party to) {
 bool ProgramCluster::after_turn(Party machine) {
   if (machine == Operator::kMachine) operator_->look();
   judge_assertions();
-  if (machines_->has_refused_io_uring()) status_->io_uring_refused();
+  if (machines_->facts().has_refused_io_uring()) status_->io_uring_refused();
   const bool is_of_test = own_checks_->look(machine);
   for (const auto& [where, exit] : std::exchange(exits_, {})) take_exit(where, exit);
   if (is_client(machine) && !is_of_test) {

@@ -26,19 +26,19 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void happened(const Happening& happening) override;
   ExtraLoad extra_load(Time faults_over_at) override;
   bool goes_on_at_end(const Aftermath& aftermath) override;
-  Time connections_resume_at() const override { return machines_->connections_resume_at(); }
+  Time connections_resume_at() const override { return machines_->facts().connections_resume_at(); }
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
   bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
 
   HeldServer make(const ServerSettings& settings) override;
-  void loses_power(NodeId node, std::int64_t survives_percent, bool is_torn,
-                   std::uint64_t noise) override;
+  void apply(const Effect& effect) override;
   void stops(NodeId node) override;
   void act(NodeId node, Server& server, Env& env, const Action& action) override;
   NodeSet voters(NodeId node) override { return status_->voters(node); }
-  bool has_written(NodeId node) const override { return machines_->has_written(node); }
+  bool has_written(NodeId node) const override { return machines_->facts().has_written(node); }
+  bool has_several_processes(NodeId node) const override;
   NodeSet partners(NodeId node) const override { return partners_.of(node); }
 
  protected:
@@ -69,12 +69,6 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   };
 
   Cost cost_of(FaultKind /*damage*/) const override { return Cost::node; }
-  void watch_site(const PlannedFault& fault) override { machines_->watch_site(fault); }
-  bool can_kill_process(NodeId node) const override {
-    const ProcessCounts all = machines_->processes_of(node);
-    return status_->state(node) == NodeState::up && !all.empty() &&
-           (all.size() > 1 || all.begin()->second > 1);
-  }
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
               Observer& observer) override;
 
@@ -85,11 +79,15 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void transmitted(Party from, Party to) override;
   void disk_error(NodeId node, DiskError error) override { status_->disk_error(node, error); }
   void delayed(NodeId node, Time until) override { status_->delayed(node, until); }
+  void lost_process(NodeId node, CommandId command) override {
+    lives_->lost_process(node, command);
+  }
   void client_crashed(Party client) override { crashed_clients_.push_back(client); }
   bool after_turn(Party machine) override;
   bool is_timed() const override { return clients_->is_timed(); }
   bool is_ending() const override;
 
+  bool may_be_disturbed(Party client) const;
   void judge_assertions();
   void take_exit(Party machine, const Exit& exit);
   void restart_wedged_nodes();

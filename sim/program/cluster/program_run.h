@@ -14,6 +14,8 @@ struct ProgramRun {
   World& world;
   Checker& checker;
   Machines& machines;
+  const MachineFacts& facts;
+  Journal& journal;
   NodeStatus& status;
   ObservedOutput& output;
   Observations& observations;

@@ -63,7 +63,7 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
   } else if (now >= own.tries_at) {
     own.tries_at = now + milliseconds(limit_ms / 4);  // if this try hangs
     lives_.set_runs_ready(node, true);
-    run_.machines.note(node.value(), "starts `ready`");
+    run_.journal.note(node.value(), "starts `ready`");
     run_.machines.start(node.value(), *ready, command_id(CommandKind::step, ++last_try_));
     run_.machines.arm();
   }
@@ -72,7 +72,7 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
 
 bool Recovery::take(Party machine, const Exit& exit) {
   if (exit.command.kind != CommandKind::step) return false;
-  run_.machines.note(machine, "`ready`: " + run_.output.words_of(machine, exit));
+  run_.journal.note(machine, "`ready`: " + run_.output.words_of(machine, exit));
   if (exit.command.number < first_try_) return true;
   lives_.set_runs_ready(NodeId(machine), false);
   Readiness& own = readiness_[machine];

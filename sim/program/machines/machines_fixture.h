@@ -9,7 +9,7 @@
 
 namespace quorate::sim::program {
 
-class ScriptedMachines : public Machines {
+class ScriptedMachines : public Machines, MachineFacts, Journal {
  public:
   // The programs' end of a channel.
   struct Peer {
@@ -26,7 +26,8 @@ class ScriptedMachines : public Machines {
 
   const System& system() const override { return system_; }
   const WarmUp& warm_up() const override { return warm_up_; }
-  Time now() const override { return {}; }
+  const MachineFacts& facts() const override { return *this; }
+  Journal& journal() override { return *this; }
   void arm() override {}
   void run_due() override {}
   void wake(Party /*machine*/) override {}
@@ -42,7 +43,6 @@ class ScriptedMachines : public Machines {
                                  CommandId /*id*/) override {
     return connect(machine, {});
   }
-  void ask_to_stop(NodeId node) override { record(node.value(), "signal 15"); }
   bool is_running(NodeId node) const override { return running.contains(node.value()); }
   ProcessCounts processes_of(NodeId /*node*/) const override { return {}; }
   void restart_command(NodeId node, const SystemCommand& command, CommandId /*id*/) override {
@@ -57,19 +57,18 @@ class ScriptedMachines : public Machines {
   bool has_used_network(Party /*machine*/) const override { return true; }
 
   bool has_written(NodeId /*node*/) const override { return true; }
-  void power_off(NodeId node, std::int64_t, bool, std::uint64_t) override { kill(node.value()); }
-  void power_on(NodeId /*node*/) override {}
-  void wipe(NodeId node) override { record(node.value(), "is wiped"); }
-  void damage(NodeId, Damage, std::span<const std::string>, std::uint64_t) override {}
-  void cut_off(NodeId node) override { record(node.value(), "is cut off"); }
-  void hold_threads(const PlannedFault&) override {}
-  void fail_call(const PlannedFault& /*fault*/) override {}
-  CommandId kill_process(const PlannedFault& /*fault*/, std::uint64_t /*noise*/) override {
-    return {};
-  }
-  void disturb(Party, FaultKind, Duration) override {}
+  Time connections_resume_at() const override { return {}; }
   Time paused_until(Party /*client*/) const override { return {}; }
-  void note(Party /*machine*/, const std::string& /*text*/) override {}
+
+  void apply(const Effect& effect) override {
+    if (const auto* const off = std::get_if<effects::PowerOff>(&effect)) kill(off->node.value());
+    if (const auto* const stop = std::get_if<effects::Terminate>(&effect))
+      record(stop->node.value(), "signal 15");
+    if (const auto* const wipe = std::get_if<effects::WipeDisk>(&effect))
+      record(wipe->node.value(), "is wiped");
+    if (const auto* const cut = std::get_if<effects::Isolate>(&effect))
+      record(cut->node.value(), "is cut off");
+  }
 
   std::deque<Peer> peers;  // in the order in which they were opened
   std::set<Party> running;

@@ -14,7 +14,7 @@ void CalmCluster::with(const System& system, const std::function<void(CalmCluste
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
       CalmCluster cluster(bed);
-      cluster.kernel_.attach(cluster);
+      cluster.kernel_.attach({.observer = &cluster});
       cluster.kernel_.counting_loops = loops;
       cluster.kernel_.add_machine(kFirstClient, {});
       for (Party node = 1; node <= system.nodes.size(); ++node) cluster.start(node);

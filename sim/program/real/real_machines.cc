@@ -2,7 +2,6 @@
 
 #include <csignal>
 
-#include "core/base/mix.h"
 #include "sim/program/machines/first_start.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/system/drill_keys.h"
@@ -155,26 +154,6 @@ void RealMachines::restart_command(NodeId node, const SystemCommand& command, Co
   rack_.start(node.value(), command, id);
 }
 
-// One with the name of the simulated victim: if possible, that which has made the last call.
-CommandId RealMachines::kill_process(const PlannedFault& fault, std::uint64_t noise) {
-  std::string name;
-  for (const RecordedRun::Change& change : plan_.recorded->changes)
-    if (change.kind == RecordedRun::Change::Kind::lost_process && change.at < now())
-      name = change.process;
-  const Machine& machine = rack_.at(fault.node.value());
-  const auto rank = [&](pid_t pid) {
-    return std::tuple(text_of_file(proc_of(pid) / "comm") == name + '\n',
-                      pid == calls_.last_caller(fault.node), mix(noise + pid));
-  };
-  const std::vector<pid_t> all = machine.processes(/*only_own=*/true);
-  const auto victim = std::ranges::max_element(all, {}, rank);
-  const Machine::Command* const command =
-      victim == all.end() ? nullptr : machine.command_of(*victim);
-  if (command == nullptr) return {};
-  ::kill(*victim, SIGKILL);
-  return command->exit.command;
-}
-
 void RealMachines::note_try(Party client, const Request& request) {
   answered_.erase(client);
   clients_.began(now(), client, request);
@@ -237,33 +216,6 @@ RealMachines::State RealMachines::state_of(Party machine) const {
 
 Time RealMachines::paused_until(Party machine) const {
   return is_client(machine) ? state_of(machine).paused_until : world_.paused_until(NodeId(machine));
-}
-
-void RealMachines::disturb(Party client, FaultKind how, Duration lasts) {
-  State& state = states_[client];
-  Time& end = how == FaultKind::client_pause ? state.paused_until : state.cut_off_until;
-  end = std::max(end, now() + lasts);
-  if (how != FaultKind::client_crash) return;
-  events_.client_crashed(client);
-  wake(client);
-}
-
-// The real ext4 decides which unsynced data survives.
-void RealMachines::power_off(NodeId node, std::int64_t /*survives_percent*/, bool /*is_torn*/,
-                             std::uint64_t /*noise*/) {
-  rack_.power_off(node.value(), plan_.unwritten_files(node, now()));
-  calls_.forget(node.value());
-}
-
-void RealMachines::wipe(NodeId node) { rack_.at(node.value()).disk.restore(); }
-
-void RealMachines::damage(NodeId node, Damage how, std::span<const std::string> /*values*/,
-                          std::uint64_t /*noise*/) {
-  std::size_t nth = 0;
-  for (const RecordedRun::Change& change : plan_.recorded->changes)
-    if (change.kind == RecordedRun::Change::Kind::damage && nth++ == damages_)
-      rack_.at(node.value()).disk.damage(how, change.damage);
-  ++damages_;
 }
 
 }  // namespace quorate::sim::program::real

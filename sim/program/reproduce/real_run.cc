@@ -19,8 +19,6 @@ class RealCluster final : public ProgramCluster {
   RealCluster(const System& system, const RealPlan& plan)
       : ProgramCluster(system), system_(system), plan_(plan) {}
 
-  void cut(NodeId one, NodeId other) override { machines->cut(one, other); }
-
   std::optional<real::RealMachines> machines;
 
  private:

@@ -1,11 +1,12 @@
-// Channels on the sockets and pipes of the simulated kernel. The hooks must outlive them.
+// Channels on the sockets and pipes of the simulated kernel. The run must outlive them.
 #pragma once
 
-#include "sim/program/simulated/run_hooks.h"
+#include "sim/linux/scheduler/launcher.h"
+#include "sim/program/simulated/kernel_run.h"
 
 namespace quorate::sim::program {
 
-std::unique_ptr<Channel> socket_channel(RunHooks& hooks, Party client, const Endpoint& to);
-std::unique_ptr<Channel> pipe_channel(RunHooks& hooks, Party machine, const Started& command);
+std::unique_ptr<Channel> socket_channel(KernelRun& run, Party client, const Endpoint& to);
+std::unique_ptr<Channel> pipe_channel(KernelRun& run, Party machine, const Started& command);
 
 }  // namespace quorate::sim::program

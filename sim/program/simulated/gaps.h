@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "reports/model/observation.h"
-#include "sim/linux/kernel/kernel_hooks.h"
+#include "sim/linux/kernel/kernel_observer.h"
 
 namespace quorate::sim::program {
 
@@ -16,12 +16,12 @@ struct Gaps {
   std::set<std::string> missing_calls;
   std::set<std::string> missing_paths;  // of /proc and /sys, as the programs have spelled them
 
-  std::set<std::string> exceeded_limits;  // see KernelHooks::exceeds()
+  std::set<std::string> exceeded_limits;  // see KernelObserver::exceeds()
   // Whether caveat() and add_to() present a probe, as for io_uring, as a possible cause of failure.
   // A server may give up without it, but a test rarely does.
   bool blames_probes = true;
 
-  // See Machines::caveat().
+  // See MachineFacts::caveat().
   std::string caveat() const;
   // The sorted names of the calls, features and paths that the programs have asked for in vain,
   // without those that runtimes probe for and then do without.
@@ -34,9 +34,9 @@ struct Gaps {
   void add_to(reports::Observations& all) const;
 };
 
-// The base of the hooks under which users' programs run: a calm world that collects the gaps, and
-// recognises a sanitizer's report in any file.
-class GapCollector : public KernelHooks {
+// The base of the observers of users' programs: it collects the gaps, and recognises a sanitizer's
+// report in any file.
+class GapCollector : public KernelObserver {
  public:
   const Gaps& gaps() const { return gaps_; }
 

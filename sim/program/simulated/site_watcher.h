@@ -36,7 +36,7 @@ class SiteWatcher {
   void has_sent(NodeId node) { serving_ |= bit(node); }
   // Sets off the faults that wait for it, and sets Holding::is_at_site.
   void called(const Call& call, long number, long result);
-  // As in KernelHooks.
+  // See DiskModel::fails_call() and takes_part().
   bool fails(const Call& call, CallError error);
   bool takes_part(const Call& call);
   void held(NodeId node);

@@ -38,7 +38,7 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
  public:
   SimulatedFirstStart(Testbed& bed, Kernel& kernel)
       : FirstStart(bed.system), bed_(bed), kernel_(kernel) {
-    kernel.attach(*this);
+    kernel.attach({.observer = this});
   }
 
  private:
@@ -51,11 +51,7 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   void asserted(Party machine, const std::string& process, std::string_view line) override {
     FirstStart::asserted(machine, process, line);
   }
-
-  std::uint64_t sends(Party from, Party to, std::string& /*bytes*/) override {
-    transmitted(from, to);
-    return 0;
-  }
+  void sent(Party from, Party to, std::size_t /*size*/) override { transmitted(from, to); }
 
   Time now() const override { return kernel_.now(); }
   void start_node(Party node, const std::vector<SystemCommand>& commands) override {

@@ -48,10 +48,10 @@ class NodeWaits {
     }
   }
 
-  void add(const RunHooks& hooks, const ObservedOutput& output) {
+  void add(const RunTrace& trace, const ObservedOutput& output) {
     constexpr std::size_t kMostLines = 6;
     add_processes(kMostLines);
-    add_sockets(hooks);
+    add_sockets(trace);
     for (const endings::Cause& cause : output.causes_of_threads(machine_.party))
       say("a thread has died of " + reading::shown(cause.headline, 200), 0, cause.frames);
   }
@@ -233,7 +233,7 @@ class NodeWaits {
     if (waiters.awaited.is_suspect) to_.focus = std::max(to_.focus, thread.waits_after);
   }
 
-  void add_sockets(const RunHooks& hooks) {
+  void add_sockets(const RunTrace& trace) {
     std::set<Party> connected;
     for (auto& [number, file] : machine_.files) {
       const SocketEnd* const end = file.as<SocketEnd>();
@@ -250,7 +250,7 @@ class NodeWaits {
         say("has not read " + reports::counted(socket.in.size(), "byte") + " from " +
             host_name_of(socket.remote_machine, kernel_.network.roles));
     }
-    for (const auto& [ends, last] : hooks.last_connections()) {
+    for (const auto& [ends, last] : trace.last_connections()) {
       if (ends.first != machine_.party || connected.contains(ends.second)) continue;
       say("has no connection with " + host_name_of(ends.second, kernel_.network.roles) +
               "; the last one, at " + reports::virtual_time(last.clue.at_us.value_or(0)) + ": " +
@@ -269,11 +269,11 @@ class NodeWaits {
 
 }  // namespace
 
-void add_waits(RunHooks& hooks, const ObservedOutput& output, FailureDetails& to) {
-  for (auto& [party, machine] : hooks.kernel().machines)
+void add_waits(SimulatedMachines& machines, const ObservedOutput& output, FailureDetails& to) {
+  for (auto& [party, machine] : machines.kernel().machines)
     if (!is_client(party) && !machine.processes.empty())
-      NodeWaits(hooks.kernel(), machine, hooks.in_world({}), machine.name + ": ", to)
-          .add(hooks, output);
+      NodeWaits(machines.kernel(), machine, machines.run().in_world({}), machine.name + ": ", to)
+          .add(machines.trace(), output);
 }
 
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to) {

@@ -4,12 +4,12 @@
 
 #include "sim/harness/run/failure_details.h"
 #include "sim/program/output/observed_output.h"
-#include "sim/program/simulated/run_hooks.h"
+#include "sim/program/simulated/simulated_machines.h"
 
 namespace quorate::sim::program {
 
 // Sets FailureDetails::waits, and the focus if a wait is suspicious.
-void add_waits(RunHooks& hooks, const ObservedOutput& output, FailureDetails& to);
+void add_waits(SimulatedMachines& machines, const ObservedOutput& output, FailureDetails& to);
 // For a machine that is alone: all its threads.
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to);
 

@@ -331,18 +331,18 @@ TEST_CASE("file system: an exchange of two names is atomic") {
   CHECK(disk.outcomes() == Outcomes{"f=a g=b", "f=b g=a"});
 }
 
-TEST_CASE("file system: the hooks hear of the paths that /proc and /sys lack") {
-  struct : sim::program::KernelHooks {
+TEST_CASE("file system: the observer hears of the paths that /proc and /sys lack") {
+  struct : sim::program::KernelObserver {
     void misses_path(const std::string& path) override { paths.insert(path); }
     std::set<std::string> paths;
-  } hooks;
+  } observer;
   Machine machine;
   machine.disk = fresh_disk("node-1", "", {});
   machine.processes[7].pid = 7;
   for (const char* path : {"/proc/self/io", "/proc/7/io", "/proc/8", "/proc/7/fd/3", "/data/none",
                            "/sys/fs/cgroup/cpu.max"})
-    CHECK_FALSE(find_path(machine.disk, {{}, 7, &machine, &hooks}, path, true).file);
-  CHECK_THROWS_AS(find_path(machine.disk, {{}, 7, &machine, &hooks}, "/sys/kernel/mm", true),
+    CHECK_FALSE(find_path(machine.disk, {{}, 7, &machine, &observer}, path, true).file);
+  CHECK_THROWS_AS(find_path(machine.disk, {{}, 7, &machine, &observer}, "/sys/kernel/mm", true),
                   CallFails);
-  CHECK(hooks.paths == Outcomes{"/proc/PID/io", "/sys/fs/cgroup/cpu.max", "/sys/kernel/mm"});
+  CHECK(observer.paths == Outcomes{"/proc/PID/io", "/sys/fs/cgroup/cpu.max", "/sys/kernel/mm"});
 }

@@ -13,11 +13,11 @@ namespace quorate::sim::program {
 namespace {
 
 // Two machines. Each way takes 200 us, and machine 2 listens.
-struct TwoMachines : KernelHooks {
+struct TwoMachines : LinkModel {
   using State = Socket::State;
 
   TwoMachines() {
-    network.attach(agenda, *this, choice);
+    network.attach(agenda, {.links = this}, choice);
     network.nodes = 2;
     listener = &listen();
   }

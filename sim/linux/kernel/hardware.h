@@ -1,0 +1,81 @@
+// The hardware below the simulated kernel: it decides how long things take, and what fails.
+//
+// The defaults are healthy hardware. A run overrides them with the state of its faults. Times are
+// the kernel's.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/harness/spec/site.h"
+#include "sim/harness/world/pipe.h"
+
+namespace quorate::sim::program {
+
+class Call;  // sim/linux/calls/call.h
+
+class LinkModel {
+ public:
+  virtual ~LinkModel() = default;
+
+  virtual Duration delay(Party /*from*/, Party /*to*/) { return microseconds(200); }
+  // Returns the delay of TCP data and UDP datagrams within one machine.
+  virtual Duration loopback_delay() { return {}; }
+  // Returns a delay for each copy of a UDP datagram that arrives: none if it is lost.
+  virtual std::vector<Duration> datagram_delays(Party from, Party to) { return {delay(from, to)}; }
+  // Returns the time before which the link carries nothing.
+  virtual Time blocked_until(Party /*from*/, Party /*to*/) const { return {}; }
+  // How many bytes of a write arrive ahead of the rest. 0: all arrive together.
+  virtual std::size_t split(Party /*from*/, Party /*to*/, std::size_t /*size*/) { return 0; }
+  // How many bytes a socket that has room for all takes from a write that must not wait.
+  virtual std::size_t takes(Party /*from*/, Party /*to*/, std::size_t size) { return size; }
+  // Called for all bytes that enter the link. It may damage them, and returns whether it has.
+  virtual bool transmit(Party /*from*/, Party /*to*/, std::string& /*bytes*/) { return false; }
+};
+
+class DiskModel {
+ public:
+  virtual ~DiskModel() = default;
+
+  virtual Duration sync_time(Party /*machine*/) { return microseconds(200); }
+  // What a call takes in addition for each name that it makes or removes.
+  virtual Duration name_time() { return {}; }
+  // Asked at the end of a sync. `is_doomed`: fails_call() has chosen this sync.
+  virtual bool fails_sync(Party /*machine*/, bool /*is_doomed*/) { return false; }
+  // Asked just before a call does something to the disk for which Linux may return that error.
+  // This and fails_open() are asked only if KernelObserver::watches_calls.
+  virtual bool fails_call(const Call& /*call*/, CallError /*error*/) { return false; }
+  // Returns whether opening an existing file fails with EIO.
+  virtual bool fails_open(const Call& /*call*/) { return false; }
+  // Returns whether a part of a write still fits, after fails_call() has chosen it for ENOSPC. If
+  // so, the attempt to write the rest fails.
+  virtual bool takes_part(const Call& /*call*/) { return false; }
+  // Asked at each read and write of a file that the programs have stored.
+  virtual bool fails_read(Party /*machine*/) { return false; }
+  virtual bool fails_write(Party /*machine*/) { return false; }
+  // The free bytes of a disk that is nearly full.
+  virtual std::optional<std::uint64_t> room(Party /*machine*/) { return {}; }
+  // Allocates disk space. Returns false if the bytes do not fit; the program then sees a full disk.
+  virtual bool takes_room(Party /*machine*/, std::uint64_t /*bytes*/) { return true; }
+  virtual void gives_room(Party /*machine*/, std::uint64_t /*bytes*/) {}
+
+  bool may_tear_writes = false;  // so machines keep their Machine::last_write
+};
+
+// When a machine may run, and what its wall clock shows.
+class TimeModel {
+ public:
+  virtual ~TimeModel() = default;
+
+  virtual Time paused_until(Party /*machine*/) const { return {}; }
+  // Returns how far the machine's wall clock is ahead: its initial offset plus all steps.
+  virtual Duration wall_step(Party /*machine*/) const { return {}; }
+  // Whether a machine whose time has run ahead to `at` must let others act before its next call.
+  virtual bool interrupts(Time /*at*/) const { return false; }
+  // False: a limit of time is running, which the naps of a busy wait (idleness.h) must not use up.
+  virtual bool may_skip_time() const { return true; }
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,57 @@
+// What the simulated kernel reports about its programs. The defaults ignore it all.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/harness/spec/scenario.h"
+#include "sim/harness/world/pipe.h"
+#include "sim/linux/interface/addresses.h"
+#include "sim/linux/interface/exit.h"
+
+namespace quorate::sim::program {
+
+class Call;  // sim/linux/calls/call.h
+
+class KernelObserver {
+ public:
+  virtual ~KernelObserver() = default;
+
+  // A machine has sent that many bytes to another one.
+  virtual void sent(Party /*from*/, Party /*to*/, std::size_t /*size*/) {}
+  // Moment::append: it has changed a file or a name. Moment::truncation, besides: it has renamed,
+  // removed or shortened a file. Moment::syncing, Moment::sync: a sync has begun, or is complete.
+  virtual void did(Party /*machine*/, Moment /*what*/) {}
+  // A thread is held. If that is after a call, it is the last one that the machine has made.
+  virtual void held(Party /*machine*/, const Hold& /*hold*/) {}
+  virtual void printed(Party /*machine*/, CommandId /*command*/, std::string_view /*process*/,
+                       std::string_view /*line*/) {}
+  // A process has written a line to kAssertionsFile.
+  virtual void asserted(Party /*machine*/, const std::string& /*process*/,
+                        std::string_view /*line*/) {}
+  virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
+  // Another process than a command's main one has crashed, or has exited with an error.
+  virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
+  // Nothing listens where a program has tried to connect.
+  virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
+  // Returns whether these bytes, which a server writes to a regular file, may explain its end. The
+  // kernel then adds them to Exit::own_words, as if they had gone to standard error.
+  virtual bool is_diagnostic(std::string_view /*bytes*/) const { return false; }
+  // A command with CommandTraits::notes_missing_files has looked for a file that does not exist.
+  virtual void file_not_found(const std::string& /*path*/) {}
+  // A call has returned. Called only if `watches_calls`.
+  virtual void called(const Call& /*call*/, long /*number*/, long /*result*/) {}
+  // A program has made a system call that the table of calls marks as partial or refused.
+  virtual void meets_limit(long /*call*/) {}
+  // A call, or a use of one, that the simulator does not have. The program gets an error.
+  virtual void misses(const std::string& /*call*/) {}
+  // The simulator lacks this path below /proc or /sys. A process's number is written as "PID".
+  virtual void misses_path(const std::string& /*path*/) {}
+  // A program has been denied what Linux would have given, and goes on. `limit` says what it has
+  // asked for, as in "a stack of more than 8 MiB". Limits that end the run are in limits.h.
+  virtual void exceeds(const std::string& /*limit*/) {}
+
+  bool watches_calls = false;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,52 @@
+// The links of a simulated run: they follow the world's faults, and set off those of the clients.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "sim/program/simulated/run_processors.h"
+#include "sim/program/simulated/run_trace.h"
+
+namespace quorate::sim::program {
+
+class RunLinks final : public LinkModel {
+ public:
+  RunLinks(KernelRun& run, RunTrace& trace, RunProcessors& processors)
+      : run_(run), trace_(trace), processors_(processors) {}
+
+  // The client is on that node's side of every partition.
+  void place_client(Party client, Party node) { homes_[client] = node; }
+  // A client's fault, which sets in at one of that client's next messages.
+  void disturb(Party client, FaultKind how, Duration lasts);
+  // Blocks all links of the node for the rest of the run.
+  void cut_off(NodeId node);
+
+  Duration delay(Party from, Party to) override;
+  std::vector<Duration> datagram_delays(Party from, Party to) override;
+  Time blocked_until(Party from, Party to) const override;
+  std::size_t split(Party from, Party to, std::size_t size) override;
+  std::size_t takes(Party from, Party to, std::size_t size) override;
+  bool transmit(Party from, Party to, std::string& bytes) override;
+
+ private:
+  struct Disturbance {
+    FaultKind how = FaultKind::client_pause;
+    Time until;
+  };
+
+  std::uint64_t draw_for(Party from, Party to);
+  void count_message(Party client);
+  void begin_disturbance(Party client, FaultKind how, Time until);
+
+  KernelRun& run_;
+  World& world_ = run_.world;
+  RunTrace& trace_;
+  RunProcessors& processors_;
+  const NodeSet lossy_ = nodes_where(run_.system.roles, has_lossy_udp);
+  const Duration failover_ = milliseconds(run_.system.failover_ms);
+  std::map<Party, Party> homes_;
+  std::map<Party, std::vector<Disturbance>> disturbances_;  // that have not set in yet
+  std::map<Party, Time> cut_off_until_;                     // by the world's time
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,62 @@
+// Passes on what the programs of a simulated run do: to the test, to the faults that wait for it,
+// and to the record of the run.
+#pragma once
+
+#include <set>
+#include <span>
+#include <vector>
+
+#include "sim/program/simulated/run_trace.h"
+#include "sim/program/simulated/testbed.h"
+
+namespace quorate::sim::program {
+
+class RunObserver final : public GapCollector {
+ public:
+  RunObserver(KernelRun& run, RunTrace& trace, const Gaps& of_warm_up, bool lists_sites);
+
+  // Starts to watch for the call that the fault is aimed at, if there is one.
+  void watch_site(const PlannedFault& fault);
+  // Before a command starts on that machine.
+  void remember_files_of_tests(const Testbed& bed, Party machine, CommandId id);
+  // Empty: `finally` has missed no file that a copy of `test` has written.
+  const std::string& missed_file_of_test() const { return missed_file_of_test_; }
+  // The ends of the calls by which nodes have changed a disk or sent, since forget_instants().
+  std::span<const Time> instants() const { return instants_; }
+  void forget_instants() { instants_.clear(); }
+  std::uint64_t bytes_sent() const { return bytes_sent_; }
+  // Whether a node has shortened, renamed or removed a file.
+  bool has_shortened_file() const { return has_shortened_file_; }
+  // Where a client was last refused a connection.
+  const Endpoint& last_refusal() const { return last_refusal_; }
+
+  void sent(Party from, Party to, std::size_t size) override;
+  void did(Party machine, Moment what) override;
+  void called(const Call& call, long number, long result) override;
+  void file_not_found(const std::string& path) override;
+  void held(Party machine, const Hold& hold) override;
+  void printed(Party machine, CommandId command, std::string_view process,
+               std::string_view line) override;
+  void exited(Party machine, const Exit& exit) override;
+  void child_failed(Party machine, const Exit& exit) override { exited(machine, exit); }
+  void refused(Party machine, const Endpoint& to) override {
+    if (is_client(machine)) last_refusal_ = to;
+  }
+  void asserted(Party machine, const std::string& process, std::string_view line) override {
+    run_.events.asserted(machine, process, line);
+  }
+
+ private:
+  KernelRun& run_;
+  World& world_ = run_.world;
+  RunTrace& trace_;
+  std::vector<Time> instants_;
+  std::uint64_t bytes_sent_ = 0;
+  bool is_last_caller_node_ = false, has_shortened_file_ = false;
+  Endpoint last_refusal_;
+  std::set<Party> machines_of_tests_;
+  std::set<std::string> files_of_tests_;
+  std::string missed_file_of_test_;
+};
+
+}  // namespace quorate::sim::program
