@@ -150,10 +150,9 @@ class DiagramPainter {
     int top = box.top + (box.height - static_cast<int>(box.lines.size()) * kLine) / 2;
     for (const Diagram::Line& line : box.lines) {
       const int width = text_width(line.text);
-      const bool is_centred = item.shape == band || item.shape == pause;
-      const int left = box.left + (is_centred ? (box.width - width) / 2 : kPadding);
-      if (item.shape == arrow || item.shape == pause)
-        rect("paper", {left - 3, top, width + 6, kLine});
+      const int left = box.left + (item.shape == band ? (box.width - width) / 2 : item.shape == pause ? -kPadding - width  // among the times
+ : kPadding);
+      if (item.shape == arrow) rect("paper", {left - 3, top, width + 6, kLine});
       text("", left, top, line);
       top += kLine;
     }

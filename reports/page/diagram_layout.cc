@@ -33,8 +33,10 @@ class DiagramLayouter {
   static constexpr int kLeastWidth = 640;    // of the lanes together, for the text of a band
   static constexpr int kNarrowestNote = 220;
   static constexpr int kWidestNote = 780;
+  static constexpr int kRoomyGap = 190;  // between two lifelines, if the diagram has few
   static constexpr int kClearance = 14;  // between a text and the lifeline beside it
   static constexpr int kRowGap = 5;
+  static constexpr std::size_t kFewItems = 16;  // so few leave room on a screen for wider gaps
   static constexpr int kPaddings = 2 * DiagramLayout::kPadding;
 
   static int width_of(const std::vector<Diagram::Line>& lines) {
@@ -60,6 +62,8 @@ class DiagramLayouter {
     for (std::size_t lane = 0; lane < diagram_.lanes.size(); ++lane)
       for (const std::size_t side : {lane, lane + 1})
         room[side] += text_width(diagram_.lanes[lane].name) / 2 + kClearance;
+    for (std::size_t i = 1; i < diagram_.lanes.size(); ++i)
+      room[i] = std::max(room[i], std::min(kRoomyGap, widest_note_ / 3));
     const auto widen = [&room](std::size_t first, std::size_t last, int width) {
       for (std::size_t i = first; i <= last; ++i)
         room[i] = std::max(room[i], width / static_cast<int>(last - first + 1) + kClearance);
@@ -79,8 +83,11 @@ class DiagramLayouter {
     for (const int gap : room) spare -= gap;
     const int extra = std::max(spare, 0) / static_cast<int>(room.size());
     int x = DiagramLayout::kMargin;
-    if (diagram_.has_clock && !diagram_.items.empty())
-      x += text_width(virtual_time(diagram_.items.back().at_us)) + DiagramLayout::kPadding;
+    int gutter = 0;
+    for (const Item& item : diagram_.items)
+      gutter = std::max(gutter, item.shape == pause ? width_of(item.lines) - kPaddings
+                                                    : text_width(virtual_time(item.at_us)));
+    if (diagram_.has_clock) x += gutter + DiagramLayout::kPadding;
     layout_.left = x;
     layout_.lanes.clear();
     for (const int gap : room) layout_.lanes.push_back(x += gap + extra);
@@ -96,7 +103,7 @@ class DiagramLayouter {
       Box box = box_within(item, layout_.right - layout_.left);
       box.left = layout_.left;
       box.width = layout_.right - layout_.left;
-      box.height += item.shape == band ? 4 : -4;
+      box.height += item.shape == band ? 4 : -8;
       return box;
     }
     const int x = layout_.lanes[item.lane];
@@ -115,8 +122,8 @@ class DiagramLayouter {
 
   // Whether the next item has room in the row that begins with the item `first`.
   bool fits_beside(std::size_t first, const Item& item, const Box& box) const {
-    if (item.shape != note || item.left_out > 0 || !diagram_.has_clock ||
-        item.at_us - diagram_.items[first].at_us >= Diagram::kInstantUs)
+    if (item.shape != note || item.tone != Diagram::Tone::plain || item.left_out > 0 ||
+        !diagram_.has_clock || item.at_us - diagram_.items[first].at_us >= Diagram::kInstantUs)
       return false;
     for (std::size_t i = first; i < layout_.boxes.size(); ++i) {
       const Box& other = layout_.boxes[i];
@@ -128,13 +135,14 @@ class DiagramLayouter {
   }
 
   void place_items() {
+    const int gap = diagram_.items.size() <= kFewItems ? 2 * kRowGap : kRowGap;
     std::size_t first_of_row = 0;
     int bottom = DiagramLayout::kHeadHeight;
     for (const Item& item : diagram_.items) {
       Box box = box_of(item);
       box.begins_row = !fits_beside(first_of_row, item, box);
       if (box.begins_row) first_of_row = layout_.boxes.size();
-      box.top = box.begins_row ? bottom + kRowGap : layout_.boxes[first_of_row].top;
+      box.top = box.begins_row ? bottom + gap : layout_.boxes[first_of_row].top;
       bottom = std::max(bottom, box.bottom() + (item.shape == arrow ? 2 : 0));
       layout_.boxes.push_back(std::move(box));
     }

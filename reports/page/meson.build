@@ -1,7 +1,7 @@
 # reports/page: a run as an HTML page or an SVG diagram, and a sweep as an HTML page.
 reports_page_sources = files(
-  'diagram.cc', 'diagram_layout.cc', 'index_page.cc', 'page.cc', 'run_diagram.cc',
-  'step_choice.cc', 'steps.cc')
+  'diagram.cc', 'diagram_layout.cc', 'failed_test_page.cc', 'index_page.cc', 'page.cc',
+  'run_diagram.cc', 'step_choice.cc', 'steps.cc')
 
 # The page's files are compiled in. Each script stands on those before it.
 page_scripts = []

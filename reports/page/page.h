@@ -38,7 +38,7 @@ struct Page {
     int lane = kNoLane;
     int peer = kNoLane;
     std::string words = {};
-    std::string label = {};  // shorter, for a diagram; of a send, the message alone
+    std::string label = {};  // its words in a diagram; of a send, the message alone
     std::string lesson = {};
     std::uint64_t cause = 0;
     std::uint64_t step = 0;
@@ -49,6 +49,7 @@ struct Page {
     bool is_routine = false;
     bool is_damaged = false;
     bool is_harm = false;  // it reports the damage that a fault has done
+    bool is_needed_hold = false;
     Weight weight = Weight::usual;
   };
 
@@ -80,6 +81,7 @@ struct Page {
 
   // For the diagrams.
   bool tells_story = false;  // the first diagram has only the steps that explain the failure
+  std::vector<std::uint64_t> short_story;      // its events
   std::set<std::uint64_t> disputed;            // the requests that contradict each other
   std::optional<std::int64_t> drawn_until_us;  // a check may find a violation long after it
   std::optional<Clue> ending;  // the violation that has ended the run, and so has no event

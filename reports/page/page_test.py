@@ -112,7 +112,8 @@ class Browser:
 
     def open(self, url: str) -> None:
         self.call("Page.navigate", url="about:blank")
-        self.call("Page.navigate", url=url)
+        opened = self.call("Page.navigate", url=url)
+        assert "errorText" not in opened, opened
         deadline = time.monotonic() + 60
         is_ready = {"expression": "document.readyState === 'complete' && "
                     "(document.scripts.length ? location.hash : document.title) !== ''"}
@@ -175,7 +176,7 @@ class PageTest(unittest.TestCase):
         self.assertEqual(self.browser.errors, [])
 
     def json_of(self, *words: str) -> Any:
-        done = subprocess.run([self.quorate, *words, "--json"], cwd=self.folder,
+        done = subprocess.run([self.quorate, words[0], "--json", *words[1:]], cwd=self.folder,
                               stdout=subprocess.PIPE, check=False)
         self.assertIn(done.returncode, (0, 1))
         return json.loads(done.stdout)
@@ -239,7 +240,7 @@ class Rest(PageTest):
         self.assertCountEqual(browser.texts(".message text"), arrows)
 
     def test_a_long_run_has_more_steps_and_back_returns_to_its_story(self) -> None:
-        self.show("why", "elected_swarm", "--seed=28", "--mistake=follower_reads_behind",
+        self.show("why", "deposed_leader_that_reads", "--mistake=reads_unconfirmed",
                   "--runs=8", "--jobs=1")
         browser = self.browser
         self.assertIn("WRONG ANSWER", self.drawn(".note.wrong"))
@@ -406,6 +407,14 @@ class Rest(PageTest):
             self.assertEqual(len(self.browser.texts("a")), links)
         self.browser.open(self.browser.value("document.links[0].href"))
         self.assertIn("always_ok_is_on_quorum", self.drawn(".band.wrong"))
+
+    @unittest.skipUnless(os.uname().machine == "x86_64", "programs run only there")
+    def test_a_failed_test_shows_its_output(self) -> None:
+        self.json_of("test", "--seeds=1", "--jobs=1", "--pages=tests", "--",
+                     "sh", "-c", "echo '<b>2 of 3</b>'; false")
+        self.open("tests/index.html")
+        self.browser.open(self.browser.value("document.links[0].href"))
+        self.assertIn("<b>2 of 3</b>", self.drawn(".note"))
 
     def test_a_history_has_the_same_page(self) -> None:
         events = [(0, "invoke", "write", 1), (0, "ok", "write", 1),

@@ -14,13 +14,6 @@ namespace quorate::reports {
 
 namespace {
 
-// Workloads pad their values with dots, which would fill the diagram.
-std::string diagram_label(std::string text, std::size_t at_most) {
-  for (std::size_t at = 0; (at = text.find("....", at)) != std::string::npos;)
-    text.replace(at, text.find_first_not_of('.', at) - at, "...");
-  return sim::reading::shown(text, at_most);
-}
-
 // Goes through the events once, and turns the chosen steps into items.
 class DiagramBuilder {
  public:
@@ -62,10 +55,7 @@ class DiagramBuilder {
   // A time is long if it stands out from the usual delay of a message.
   static constexpr std::int64_t kShortestPauseUs = 5000;
   static constexpr std::int64_t kFlightsInPause = 10;
-  // In bytes. The timeline has the whole texts.
-  static constexpr std::size_t kLongestOnArrow = 56;
-  static constexpr std::size_t kLongestInNote = 180;
-  static constexpr std::size_t kLongestInBand = 500;
+  static constexpr std::size_t kLongestText = 400;  // bytes; the timeline has the whole text
 
   // Clients are on the left, where requests come from.
   void add_lanes() {
@@ -82,19 +72,21 @@ class DiagramBuilder {
 
   // Of the answers that contradict each other, the last one counts as wrong.
   void find_marks() {
+    std::uint64_t last = 0;
     for (const std::uint64_t step : chosen_) {
       const Page::Event& event = steps_.event(step);
       if (event.type != "answer" || !page_.disputed.contains(event.request)) continue;
-      last_disputed_ = step;
+      last = step;
       marks_[step] = marks_[steps_.link_of(step)] = Tone::evidence;
     }
-    if (last_disputed_ != 0 && steps_.event(last_disputed_).at_us == page_.violated_at_us)
-      marks_[last_disputed_] = marks_[steps_.link_of(last_disputed_)] = Tone::wrong;
+    if (last != 0 && steps_.event(last).at_us == page_.violated_at_us)
+      marks_[last] = marks_[steps_.link_of(last)] = Tone::wrong;
     else if (steps_.has(page_.focus) && steps_.event(page_.focus).at_us == page_.violated_at_us)
       marks_[steps_.step_of(page_.focus)] = Tone::wrong;
   }
 
   Tone tone_of(std::uint64_t step) const {
+    if (steps_.event(step).is_needed_hold) return Tone::needed;
     if (const auto mark = marks_.find(step); mark != marks_.end()) return mark->second;
     return steps_.event(step).is_harm || steps_.event(step).is_damaged ? Tone::fault : Tone::plain;
   }
@@ -132,7 +124,7 @@ class DiagramBuilder {
     add({.shape = Shape::band,
          .tone = Tone::wrong,
          .at_us = at_us,
-         .lines = {{"VIOLATED: " + diagram_label(words, kLongestInBand), step}}});
+         .lines = {{page_.verdict + ": " + sim::reading::shown(words, kLongestText), step}}});
   }
 
   void add_fault(std::uint64_t step) {
@@ -148,32 +140,31 @@ class DiagramBuilder {
     add({.shape = Shape::band,
          .tone = tone,
          .at_us = steps_.event(step).at_us,
-         .lines = {{tag + diagram_label(steps_.event(step).words, kLongestInBand), step}}});
+         .lines = {{tag + words_of(step), step}}});
   }
 
-  std::string words_of_note(std::uint64_t step) const {
+  std::string words_of(std::uint64_t step) const {
     const Page::Event& event = steps_.event(step);
-    std::string words = event.type == "note" && !event.label.empty() ? event.label : event.words;
-    for (const Clue& clue : page_.trail)  // which also says what became of the value
-      if (clue.event == step && event.type == "store") words = clue.words;
-    if (const std::string name = page_.lanes[static_cast<std::size_t>(event.lane)] + ": ";
-        words.starts_with(name))
-      words.erase(0, name.size());
-    const bool is_wrong = step == last_disputed_ && tone_of(step) == Tone::wrong;
-    return (is_wrong && event.outcome == "ok" ? "WRONG ANSWER: " : "") +
-           diagram_label(words, kLongestInNote);
+    const bool is_wrong_answer = event.outcome == "ok" && tone_of(step) == Tone::wrong;
+    return (is_wrong_answer        ? "WRONG ANSWER: "
+            : event.is_needed_hold ? "NEEDED: "
+                                   : "") +
+           sim::reading::shown(event.label.empty() ? event.words : event.label, kLongestText);
   }
 
-  // What a party does within an instant goes into one box.
+  // What a party does within an instant goes into one box. In a failure the order between lanes
+  // may be the point, so there a note never moves up past another item.
   void add_note(std::uint64_t step) {
     Item note{.tone = tone_of(step),
               .at_us = steps_.event(step).at_us,
               .lane = lanes_.at(steps_.event(step).lane),
-              .lines = {{words_of_note(step), step}}};
-    const auto last = std::find_if(items_.rbegin(), items_.rend(),
-                                   [&note](const Item& item) { return touches(item, note.lane); });
-    if (page_.has_clock && last != items_.rend() && last->shape == Shape::note &&
-        last->tone == note.tone && note.at_us - last->at_us < Diagram::kInstantUs)
+              .lines = {{words_of(step), step}}};
+    const auto last = std::find_if(items_.rbegin(), items_.rend(), [&](const Item& item) {
+      return page_.has_failed || touches(item, note.lane);
+    });
+    if (last != items_.rend() && last->shape == Shape::note && last->lane == note.lane &&
+        last->tone == note.tone &&
+        note.at_us - last->at_us < (page_.has_clock ? Diagram::kInstantUs : 1))
       last->lines.push_back(note.lines.front());
     else
       add(std::move(note));
@@ -183,7 +174,7 @@ class DiagramBuilder {
     const Page::Event& event = steps_.event(send);
     Item item{Shape::arrow, tone_of(send), event.at_us, lanes_.at(event.lane),
               lanes_.at(event.peer)};
-    std::string label = diagram_label(event.label, kLongestOnArrow);
+    std::string label = event.label;
     if (event.is_damaged) label += " (damaged)";
     if (const std::uint64_t end = steps_.link_of(send); end == 0) {
       item.fate = Diagram::Fate::under_way;
@@ -262,7 +253,6 @@ class DiagramBuilder {
   const std::int64_t long_us_;
   std::map<int, std::size_t> lanes_;     // the diagram's, by the page's
   std::map<std::uint64_t, Tone> marks_;  // by step
-  std::uint64_t last_disputed_ = 0;
   std::vector<Item> items_;
   std::map<std::uint64_t, std::size_t> departures_;  // places in `items_`, by step
   std::set<std::size_t> unused_;                     // departures that their arrows do not need

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace quorate::reports {
 
@@ -22,8 +23,13 @@ class StepChooser {
     if (take_all_within(kScreen + kScreen / 3)) return chosen_;
     room_ = kScreen;
     take_causes(page_.focus);
-    take_faults(Page::Need::replaceable);
     take_story();
+    take_faults(Page::Need::replaceable);
+    take_aftermath();
+    for (const std::uint64_t answer : disputed_answers_) take_causes(answer);
+    room_ = kScreen + kScreen / 5;
+    const std::vector<std::uint64_t> so_far(chosen_.rbegin(), chosen_.rend());
+    for (const std::uint64_t step : so_far) take_origin(step);
     return chosen_;
   }
 
@@ -69,6 +75,7 @@ class StepChooser {
       if (!page_.disputed.contains(event.request)) continue;
       take(steps_.last_try_of(event.request));
       if (event.type != "answer") continue;
+      disputed_answers_.push_back(n);
       take(n);
       take(steps_.link_of(n));
     }
@@ -89,7 +96,9 @@ class StepChooser {
       const Page::Event& event = steps_.event(n);
       if (event.step == steps_.event(fault).step) {
         if (event.type == "down") down.insert(event.lane);
-        if (event.is_harm && ++effects <= kMostEffects) take(n);
+        if (!event.is_harm || ++effects > kMostEffects) continue;
+        take(n);
+        if (page_.trail.empty()) take_notable(last_before(fault, "store", event.lane));
       } else if (down.empty()) {
         return;
       } else if (event.type == "up" && down.erase(event.lane) > 0) {
@@ -108,23 +117,74 @@ class StepChooser {
       for (std::uint64_t before = n - 1; before > event.cause && steps_.has(before); --before) {
         const Page::Event& other = steps_.event(before);
         if (other.step != event.step || chosen_.size() >= enough) break;
-        if (other.lane == event.lane && other.type != "send") take_notable(before);
+        if (other.lane == event.lane && other.type != "send" && other.type != "receive" &&
+            other.request == 0)
+          take_notable(before);
       }
-      n = event.cause;
+      n = event.type == "answer" ? steps_.link_of(n) : event.cause;
     }
   }
 
+  // The story was chosen before it was known which faults are needed.
   void take_story() {
-    for (auto n = page_.story.rbegin(); n != page_.story.rend(); ++n)
-      if (steps_.has(*n) && steps_.event(*n).type == "fault" &&
-          page_.need_of(*n) != Page::Need::unneeded)
-        take_fault(*n);
-    for (auto n = page_.story.rbegin(); n != page_.story.rend(); ++n) take_notable(*n);
+    for (auto n = page_.short_story.rbegin(); n != page_.short_story.rend(); ++n) {
+      if (!steps_.has(*n)) continue;
+      const std::uint64_t fault = fault_behind(*n);
+      if (fault != 0 && page_.need_of(fault) == Page::Need::unneeded) continue;
+      if (fault != 0) take_fault(fault);
+      take(*n);
+    }
+  }
+
+  // Returns the fault that an event is, or whose damage it reports in the same turn, or else 0.
+  std::uint64_t fault_behind(std::uint64_t number) const {
+    const Page::Event& event = steps_.event(number);
+    if (event.type != "fault" && event.type != "down" && !event.is_harm) return 0;
+    for (std::uint64_t n = number; steps_.has(n) && steps_.event(n).step == event.step; --n)
+      if (steps_.event(n).type == "fault") return n;
+    return 0;
+  }
+
+  // A stall is reported long after it has begun. Takes the last things that each party has tried.
+  void take_aftermath() {
+    if (!steps_.has(page_.focus) || steps_.event(page_.focus).at_us == page_.violated_at_us) return;
+    std::set<int> seen;  // nodes, and the clients as one
+    for (std::uint64_t n = steps_.end(); --n > page_.focus;) {
+      const Page::Event& event = steps_.event(n);
+      if ((event.type == "note" || event.type == "answer") && steps_.is_notable(n) &&
+          seen.insert(std::min(event.lane, static_cast<int>(page_.nodes))).second)
+        take(n);
+    }
+  }
+
+  // No step should come out of nowhere: takes the request of an answer, the crash before a restart,
+  // or the message to which a node reacts.
+  void take_origin(std::uint64_t step) {
+    const Page::Event& event = steps_.event(step);
+    if (event.type == "answer") {
+      take(steps_.last_try_of(event.request));
+      take(steps_.link_of(step));
+    } else if (event.type == "up") {
+      const std::uint64_t down = last_before(step, "down", event.lane);
+      if (down != 0) take(fault_behind(down) != 0 ? fault_behind(down) : down);
+    } else if (event.type != "send" && event.type != "lead") {
+      std::uint64_t n = step;
+      while (steps_.has(n) && steps_.event(n).lane == event.lane) n = steps_.event(n).cause;
+      if (steps_.has(n) && steps_.event(n).type == "send") take(n);
+    }
+  }
+
+  // Returns 0 if the lane has no earlier event of that type.
+  std::uint64_t last_before(std::uint64_t number, std::string_view type, int lane) const {
+    for (std::uint64_t n = number; n-- > steps_.first();)
+      if (steps_.event(n).lane == lane && steps_.event(n).type == type) return n;
+    return 0;
   }
 
   const Page& page_;
   const RunSteps& steps_;
   std::set<std::uint64_t> chosen_;
+  std::vector<std::uint64_t> disputed_answers_;  // the latest first
   std::size_t room_ = 0;
 };
 

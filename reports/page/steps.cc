@@ -1,6 +1,7 @@
 #include "reports/page/steps.h"
 
 #include <algorithm>
+#include <deque>
 #include <set>
 
 namespace quorate::reports {
@@ -50,11 +51,13 @@ void RunSteps::link_messages() {
   }
 }
 
-// A try is shown by the first message that its client sends after it.
+// A try is shown by the first message that its client sends after it. The reply is the last message
+// before the answer, but pipelined requests are answered in the order of the replies.
 void RunSteps::link_requests() {
   struct Client {
     std::vector<std::uint64_t> unsent;
-    std::uint64_t last_reply = 0;
+    std::set<std::uint64_t> open;       // requests
+    std::deque<std::uint64_t> replies;  // their arrivals, in the latest turn that had any
   };
   std::map<int, Client> clients;
   for (std::uint64_t n = first(); n < end(); ++n) {
@@ -64,7 +67,8 @@ void RunSteps::link_requests() {
       if (last_tries_.contains(one.request)) entry(n).is_notable = false;
       last_tries_[one.request] = n;
       client.unsent.push_back(n);
-      client.last_reply = 0;
+      client.open.insert(one.request);
+      if (client.open.size() == 1) client.replies.clear();
     } else if (one.type == "send" && !client.unsent.empty()) {
       const std::uint64_t request = event(client.unsent.front()).request;
       std::erase_if(client.unsent, [&](std::uint64_t tried) {
@@ -72,14 +76,18 @@ void RunSteps::link_requests() {
         return event(tried).request == request;
       });
     } else if (one.type == "receive") {
-      client.last_reply = step_of(n);
+      if (!client.replies.empty() && event(client.replies.back()).step != one.step)
+        client.replies.clear();
+      client.replies.push_back(n);
     } else if (one.type == "answer") {
       std::erase_if(client.unsent,
                     [&](std::uint64_t tried) { return event(tried).request == one.request; });
-      entry(n).link = client.last_reply;
-      const bool repeats_reply = client.last_reply != 0 && one.outcome == "ok" &&
-                                 one.words.find(event(client.last_reply).label) != one.words.npos;
-      if (repeats_reply) entry(n).is_notable = false;
+      client.open.erase(one.request);
+      if (client.replies.empty()) continue;
+      entry(n).link = step_of(client.open.empty() ? client.replies.back() : client.replies.front());
+      client.replies.pop_front();
+      const bool repeats_reply = one.label.find(event(link_of(n)).label) != std::string::npos;
+      if (repeats_reply && one.outcome == "ok") entry(n).is_notable = false;
     }
   }
 }
@@ -90,7 +98,7 @@ void RunSteps::link_turn(std::uint64_t from, std::uint64_t to) {
   std::map<std::pair<int, int>, std::uint64_t> sends;  // by lane and peer
   for (std::uint64_t n = from; n < to; ++n) {
     const Page::Event& one = event(n);
-    if (one.type == "note" && !one.label.empty()) narrated.insert(one.lane);
+    if (one.type == "note" && is_notable(n)) narrated.insert(one.lane);
     if (one.type == "send") sends[{one.lane, one.peer}] = n;
   }
   for (std::uint64_t n = from; n < to; ++n) {

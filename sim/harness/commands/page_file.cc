@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <map>
 
+#include "reports/page/failed_test_page.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/sweep_progress.h"
 #include "sim/harness/explain/replay.h"
@@ -54,6 +55,8 @@ namespace {
 std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
                                               const reports::ReplayResult& run,
                                               const std::string& unwritten, bool is_reticent) {
+  if (!run.violations.empty() && run.violations.front().check == reports::kTestCheck)
+    return reports::page_of_failed_test(run);
   if (sim::Supervisor::calls_off()) return {};
   const bool is_shrunk = run.short_story && !run.short_story->scenario.empty();
   const sim::Scenario scenario =
@@ -64,6 +67,7 @@ std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
       sim::replay(kind, scenario, is_shrunk ? run.short_story->seed : run.seed);
   add_why_to(shown, kind, scenario, is_reticent);
   reports::Page page = sim::page_of(kind, scenario, shown);
+  if (is_shrunk) page.facts.push_back("shrunk to " + run.short_story->shrunk_to);
   if (sim::Supervisor::calls_off()) return {};
   return page;
 }

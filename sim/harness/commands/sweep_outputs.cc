@@ -47,6 +47,8 @@ void add_demands(const ReportArguments& arguments, reports::SweepResult& result)
   result.needs_drills = result.needs_drills || arguments.needs_drills;
 }
 
+constexpr std::string_view kIndexMark = R"("generator" content="quorate")";
+
 std::string index_in(const std::string& folder) {
   return (std::filesystem::path(folder) / "index.html").string();
 }
@@ -64,8 +66,7 @@ std::set<std::string> file_names_in(const std::string& folder) {
 void remove_old_reports(const ReportArguments& arguments) {
   remove_old_file("--junit", arguments.junit, "<testsuites");
   remove_old_file("--sarif", arguments.sarif, "/sarif-");
-  if (!arguments.pages.empty())
-    remove_old_file("--pages", index_in(arguments.pages), R"("generator" content="quorate")");
+  if (!arguments.pages.empty()) remove_old_file("--pages", index_in(arguments.pages), kIndexMark);
 }
 
 SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs,
@@ -79,7 +80,12 @@ SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> i
   if (!arguments_.pages.empty()) {
     inputs.push_back(arguments_.sarif);
     make_folder("--pages", arguments_.pages);
-    index_.emplace("--pages", index_in(arguments_.pages), inputs);
+    const std::string index = index_in(arguments_.pages);
+    remove_old_file("--pages", index, kIndexMark);
+    if (std::error_code absent; std::filesystem::file_size(index, absent) > 0 && !absent)
+      complain("--pages: " + index + " was not written by quorate, so it is left as it is");
+    else
+      index_.emplace("--pages", index, inputs);
   }
   if (arguments_.failures.empty()) return;
   failures_.emplace(arguments_.failures);

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "reports/text/violation_text.h"
+#include "sim/harness/explain/story_row.h"
 #include "sim/harness/fault/plan.h"
 #include "sim/harness/run/runs.h"
 #include "sim/support/text/wording.h"
@@ -31,23 +32,30 @@ Page::Weight diagram_weight(const RunEvent& event) {
     case lead: return event.term == 0 || event.step == 0 ? minor : observed;
     case up: return event.step == 0 ? minor : observed;
     case store:
-    case sync: return observed;
+    case sync: return event.text.empty() ? observed : usual;
     default: return usual;
   }
 }
 
+std::string diagram_label(const RunEvent& event) {
+  using enum RunEvent::Type;
+  constexpr std::size_t kLongestOnArrow = 56, kLongest = 180;  // bytes
+  if (event.type == up && event.step > 0) return "restarts";
+  const bool has_caption = event.type == send || (event.type == note && !event.caption.empty());
+  return reading::shown(with_short_words(has_caption ? event.caption : event.words()),
+                        event.type == send ? kLongestOnArrow : kLongest);
+}
+
 Page::Event page_event(const RunEvent& event, std::size_t nodes) {
-  constexpr std::size_t kLongestLabel = 200;  // bytes
   const auto lane_of = [nodes](Party party) {
     return static_cast<int>(is_client(party) ? nodes + party - kFirstClient : party - 1);
   };
-  const bool has_label = event.type == RunEvent::Type::send || event.type == RunEvent::Type::note;
   return {.type = kTypeNames[static_cast<std::size_t>(event.type)],
           .at_us = event.at.us(),
           .lane = event.party == 0 ? Page::kNoLane : lane_of(event.party),
           .peer = event.peer == 0 ? Page::kNoLane : lane_of(event.peer),
           .words = event.words(),
-          .label = has_label ? reading::shown(event.caption, kLongestLabel) : "",
+          .label = diagram_label(event),
           .lesson = event.lesson,
           .cause = event.cause,
           .step = event.step,
@@ -75,8 +83,7 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
     const reports::Violation& violation = result.violations.front();
     page.sentence = violation.sentence;
     page.facts.push_back(reports::check_text(violation));
-    if (!violation.clause.empty())
-      page.facts.push_back(violation.clause + ": " + violation.clause_says);
+    if (!violation.clause.empty()) page.facts.push_back("expected: " + violation.clause_says);
     if (violation.stalled_at_us)
       page.facts.push_back("progress stops at " + reports::virtual_time(*violation.stalled_at_us));
     page.violated_at_us = violation.at_us;
@@ -93,7 +100,29 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
   page.facts.push_back(result.cluster);
 }
 
-// A cluster with a fixed leader gets ready in the same way each time.
+// Adds what only the whole run, or the explanation of its failure, shows about single events.
+void annotate(const reports::ReplayResult& result, Page& page) {
+  const auto find = [&page](std::uint64_t number) {
+    const bool is_there = number >= page.first && number - page.first < page.events.size();
+    return is_there ? &page.events[number - page.first] : nullptr;
+  };
+  for (Page::Event& event : page.events)
+    if (const Page::Event* cause = find(event.cause); cause != nullptr && event.type == "store")
+      event.is_harm = cause->type == "fault";
+  for (const reports::Clue& hold : page.holds)
+    if (Page::Event* event = find(hold.event)) event->is_needed_hold = true;
+  if (!result.short_story) return;
+  // A row also says how often its line repeats, and what a write has done to the missing value.
+  for (const reports::ShortStory::Row& row : result.short_story->rows) {
+    page.short_story.push_back(row.event);
+    Page::Event* const event = find(row.event);
+    if (event != nullptr && (event->type == "note" || event->type == "store") && !event->is_harm &&
+        !row.who.empty() && row.what != with_short_words(event->words))
+      event->label = row.what;
+  }
+}
+
+// The store with a fixed leader gets ready in the same way each time.
 void play_down_start(Page& page) {
   const auto first = std::ranges::find_if(page.events, [](const Page::Event& event) {
     return event.type == "request" || event.type == "fault";
@@ -109,7 +138,8 @@ void add_ending(const RunResult& run, std::size_t survived, TimeWindow window, P
   for (const std::uint32_t request : run.violated()->requests) page.disputed.insert(request + 1);
   if (survived > run.further_violations().size()) return;
   const Violated& last = survived == 0 ? *run.violated() : run.further_violations().back();
-  if (window.has(last.at)) page.ending = {last.sentence + " (" + last.check + ')', 0, last.at.us()};
+  if (window.has(last.at))
+    page.ending = {with_short_words(last.sentence) + " (" + last.check + ')', 0, last.at.us()};
 }
 
 }  // namespace
@@ -133,7 +163,6 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
 
   RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
   std::size_t survived = 0;
-  std::uint64_t last_fault = 0;
   options.on_event = [&](const RunEvent& event) {
     if (event.type == RunEvent::Type::violation) ++survived;
     while (event.party >= kFirstClient + plan.clients)  // one of the cluster's own
@@ -144,14 +173,12 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
     if (page.is_cut_short || (page.events.empty() && event.at < window.from)) return;
     if (is_full) page.events.pop_front();
     page.events.push_back(page_event(event, page.nodes));
-    if (event.type == RunEvent::Type::fault) last_fault = event.number;
-    if (event.type == RunEvent::Type::store && last_fault != 0 && event.cause == last_fault)
-      page.events.back().is_harm = true;
     page.first = event.number + 1 - page.events.size();
   };
   const RunResult run = run_one(kind, scenario, result.seed, options);
   add_ending(run, survived, window, page);
-  if (!scenario.elects) play_down_start(page);
+  annotate(result, page);
+  if (kind.is_trusted() && !scenario.elects) play_down_start(page);
   if (!goes_on) page.drawn_until_us = page.violated_at_us;
   const bool is_whole = window.from == Time() && window.to == Time::never();
   page.tells_story = page.has_failed && is_whole && !goes_on;

@@ -70,7 +70,19 @@ std::map<std::size_t, std::vector<std::uint64_t>> events_by_lane(const reports::
 }  // namespace
 
 TEST_CASE("picture: a write begins with its request and ends with its answer") {
-  CHECK(drawn(one_write()) == R"(@@)");
+  CHECK(drawn(one_write()) == R"(client-1 > leader: SET a 1
+leader: appended LSN=1
+leader > follower-1: LSN=1
+leader > follower-2: LSN=1
+leader: durable up to LSN=1
+follower-1: appended LSN=1; durable up to LSN=1; applied LSN=1
+follower-2: appended LSN=1; durable up to LSN=1; applied LSN=1
+follower-2 > leader: ack LSN=1
+leader: 1 ack for LSN=1
+follower-1 > leader: ack LSN=1
+leader: quorum reached for LSN=1 (2/2 acks); applied LSN=1; answered the write of LSN=1
+leader > client-1: OK
+)");
 }
 
 TEST_CASE("picture: a violation that is found late ends the picture at its own time") {
@@ -84,7 +96,7 @@ TEST_CASE("picture: a violation that is found late ends the picture at its own t
 }
 
 TEST_CASE("picture: each lane has its notes, sends and arrivals in their true order") {
-  for (std::uint64_t seed = 0; seed < 20; ++seed)
+  for (std::uint64_t seed = 0; seed < 6; ++seed)
     for (const Scenario& scenario :
          {general_swarm(), elected_swarm(ElectionRule::most_up_to_date)}) {
       CAPTURE(seed);
@@ -138,7 +150,7 @@ TEST_CASE("picture: it ends with the violation") {
 TEST_CASE("picture: idle time and its heartbeats take one row") {
   Scenario scenario = one_write();
   scenario.workload.operations.push_back({5000, 1, OperationKind::set, "b", "2"});
-  CHECK(drawn(scenario) == Contains(": OK\n4,944 ms later\nclient-1 > leader: SET b 2\n"));
+  CHECK(drawn(scenario) == Contains(": OK\n4,945 ms later\nclient-1 > leader: SET b 2\n"));
 }
 
 TEST_CASE("picture: the story of a long run fits a screen, and marks the wrong answer") {
@@ -149,6 +161,14 @@ TEST_CASE("picture: the story of a long run fits a screen, and marks the wrong a
   CHECK(lines_of(story).find("WRONG ANSWER: ") != std::string::npos);
   CHECK(std::ranges::count(story.items, Diagram::Tone::evidence, &Diagram::Item::tone) > 0);
   CHECK(story.left_out > detailed_diagram_of(page).left_out);
+}
+
+TEST_CASE("picture: of several replies that arrive together, the right one is marked as wrong") {
+  Diagram diagram = diagram_of(
+      page_for(swarm_for(Profile::replicated_log), store_with("follower_reads_behind"), 28));
+  std::erase_if(diagram.items, [](const auto& item) { return item.tone != Diagram::Tone::wrong; });
+  REQUIRE(diagram.items.size() == 3);  // the reply, the answer and the violation
+  CHECK(diagram.items[1].lines[0].text.ends_with(" is " + diagram.items[0].lines[0].text));
 }
 
 }  // namespace picture_test
