@@ -143,15 +143,14 @@ class DiagramPainter {
     out_.append("<g class=\"").append(kShapes[static_cast<std::size_t>(item.shape)]);
     out_.append(" ").append(kTones[static_cast<std::size_t>(item.tone)]).append("\">\n");
     if (item.shape == note || item.shape == band) rect("box", box);
-    if (item.shape == departure)
-      rect("tip", {box.left - 3, box.top + box.height / 2 - 3, 6, 6});
+    if (item.shape == departure) rect("tip", {box.left - 3, box.top + box.height / 2 - 3, 6, 6});
     if (item.shape == pause)
       path("break", box.left, box.top + box.height / 2, 'h' + std::to_string(box.width));
     int top = box.top + (box.height - static_cast<int>(box.lines.size()) * kLine) / 2;
     for (const Diagram::Line& line : box.lines) {
       const int width = text_width(line.text);
-      const int left = box.left + (item.shape == band ? (box.width - width) / 2 : item.shape == pause ? -kPadding - width  // among the times
- : kPadding);
+      int left = box.left + (item.shape == band ? (box.width - width) / 2 : kPadding);
+      if (item.shape == pause) left = box.left - kPadding - width;  // among the times
       if (item.shape == arrow) rect("paper", {left - 3, top, width + 6, kLine});
       text("", left, top, line);
       top += kLine;

@@ -47,9 +47,12 @@ class DiagramLayouter {
 
   static Box box_within(const Item& item, int width) {
     Box box;
-    for (const Diagram::Line& line : item.lines)
-      for (std::string& text : lines_within(line.text, width - kPaddings))
-        box.lines.push_back({std::move(text), line.event});
+    const std::string indent = item.lines.size() > 1 ? "  " : "";  // of a line's continuation
+    for (const Diagram::Line& line : item.lines) {
+      const auto parts = lines_within(line.text, width - kPaddings - text_width(indent));
+      for (std::size_t i = 0; i < parts.size(); ++i)
+        box.lines.push_back({(i > 0 ? indent : "") + parts[i], line.event});
+    }
     box.width = width_of(box.lines);
     box.height = std::max(static_cast<int>(box.lines.size()), 1) * DiagramLayout::kLineHeight + 4;
     return box;
@@ -107,7 +110,7 @@ class DiagramLayouter {
       return box;
     }
     const int x = layout_.lanes[item.lane];
-    if (item.shape == departure) return {.left = x, .height = 12};
+    if (item.shape == departure) return {.left = x, .height = DiagramLayout::kLineHeight};
     if (item.shape == note) {
       Box box = box_within(item, widest_note_);
       box.left = x - box.width / 2;

@@ -2,7 +2,6 @@
 
 #include <doctest/doctest.h>
 
-#include <random>
 #include <sstream>
 
 #include "reports/page/diagram_layout.h"
@@ -26,18 +25,18 @@ Diagram with_lanes(std::size_t count) {
   return diagram;
 }
 
-Diagram random_diagram(std::uint64_t seed) {
-  std::mt19937_64 random(seed);
-  const std::size_t lanes = 2 + random() % 10;
+Diagram drawn_from(std::uint64_t seed) {
+  const auto draw = [&seed] { return (seed = seed * 6364136223846793005U + 1) >> 33; };
+  const std::size_t lanes = 2 + draw() % 10;
   Diagram diagram = with_lanes(lanes);
   for (std::int64_t i = 0; i < 30; ++i) {
-    std::string text(random() % (1U << random() % 9), 'x');
-    for (char& c : text) c = random() % 12 == 0 ? ' ' : c;
-    const std::size_t lane = random() % lanes;
-    diagram.items.push_back({.shape = random() % 2 == 0 ? note : Diagram::Shape(random() % 5),
+    std::string text(draw() % (1U << draw() % 9), 'x');
+    for (char& c : text) c = draw() % 12 == 0 ? ' ' : c;
+    const std::size_t lane = draw() % lanes;
+    diagram.items.push_back({.shape = draw() % 2 == 0 ? note : Diagram::Shape(draw() % 5),
                              .at_us = i * 200,
                              .lane = lane,
-                             .to = (lane + 1 + random() % (lanes - 1)) % lanes,
+                             .to = (lane + 1 + draw() % (lanes - 1)) % lanes,
                              .lines = {{text}}});
   }
   return diagram;
@@ -53,7 +52,7 @@ bool overlap(const DiagramLayout::Box& one, const DiagramLayout::Box& other) {
 TEST_CASE("diagram: each text is within its box, and no two boxes overlap") {
   for (std::uint64_t seed = 0; seed < 40; ++seed) {
     CAPTURE(seed);
-    const Diagram diagram = random_diagram(seed);
+    const Diagram diagram = drawn_from(seed);
     const DiagramLayout layout = layout_of(diagram);
     for (std::size_t i = 0; i < layout.boxes.size(); ++i) {
       const DiagramLayout::Box& box = layout.boxes[i];

@@ -33,6 +33,10 @@ void add_test_hold(Page& page, const NeededHold& hold) {
 
 }  // namespace
 
+bool is_failed_test(const ReplayResult& run) {
+  return !run.violations.empty() && run.violations.front().check == kTestCheck;
+}
+
 Page page_of_failed_test(const ReplayResult& run) {
   constexpr std::size_t kMostOutputLines = 20;
   const Violation& violation = run.violations.front();
@@ -49,6 +53,14 @@ Page page_of_failed_test(const ReplayResult& run) {
   page.waits = violation.waits;
   if (!violation.needed_speed.empty()) page.facts.push_back(violation.needed_speed + " causes it");
   for (const NeededHold& hold : violation.needed_holds) add_test_hold(page, hold);
+  if (violation.needed_holds.empty())
+    for (const Clue& hold : violation.holds)
+      add_test_note(page, "threads", hold.words).is_harm = true;
+  page.why = run.why;
+  if (page.why) {  // its events are not this page's
+    for (Chance& chance : page.why->chances) chance.event = 0;
+    for (FaultNeed& fault : page.why->faults) fault.event = 0;
+  }
   const std::span output(violation.last_lines);
   for (const std::string& line : output.last(std::min(output.size(), kMostOutputLines)))
     add_test_note(page, "last output", line);

@@ -7,7 +7,9 @@
 
 namespace quorate::reports {
 
-// Requires a run with a violation.
+bool is_failed_test(const ReplayResult& run);
+
+// Requires is_failed_test(run).
 Page page_of_failed_test(const ReplayResult& run);
 
 }  // namespace quorate::reports

@@ -6,6 +6,7 @@
 #include "reports/formats/xml.h"
 #include "reports/model/summary.h"
 #include "reports/page/page_files.h"
+#include "reports/text/screen.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/words.h"
 
@@ -62,6 +63,7 @@ std::string header(const SweepResult& sweep, const Summary& summary) {
 }
 
 std::string failure(const FailureSummary& found, const std::set<std::string>& neighbours) {
+  constexpr std::size_t kLongestSentence = 500;
   const ReplayResult* const run = found.run;
   const std::string page = run == nullptr ? "" : run->page.substr(run->page.rfind('/') + 1);
   std::string markup = text("span", (found.is_known ? "known, " : "") + found.rate, "rate");
@@ -70,7 +72,7 @@ std::string failure(const FailureSummary& found, const std::set<std::string>& ne
   if (run != nullptr && !run->violations.empty()) {
     const std::optional<ShortStory>& story = run->short_story;
     const std::string& sentence = story ? story->sentence : run->violations.front().sentence;
-    if (sentence != found.cause) markup += text("p", sentence);
+    if (sentence != found.cause) markup += text("p", fitted(sentence, kLongestSentence));
     std::string origin = found.check + "; " + run->scenario + ", seed " + std::to_string(run->seed);
     if (story && !story->shrunk_to.empty()) origin += ", shrunk to " + story->shrunk_to;
     markup += text("p", origin, "aside") + command(story ? story->replay : run->repro);

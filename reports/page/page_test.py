@@ -257,6 +257,8 @@ class Rest(PageTest):
             with self.subTest(swarm):
                 self.show("replay", swarm)
                 self.assertGreater(len(self.browser.texts(".message")), 10)
+        self.browser.value("document.querySelector('svg').style.fontSize = '18px'")
+        self.assertNotEqual(self.browser.value(MISPLACED_LABELS), [], "the check notices nothing")
 
     def test_the_timeline_opens_at_the_violation_with_its_story(self) -> None:
         run = self.show("why", "crc_failure_reship", "--mistake=counts_crc_failure", "--runs=8")

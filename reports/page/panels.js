@@ -137,7 +137,7 @@ class Panels {
       return row;
     };
     const time = (/** @type {number} */ at) =>
-      element('span', 'time', at < 0 ? 'the start' : timeText(this.run, at));
+      element('span', 'time', at < 0 ? 'the start' : millisecondsText(at));
     if (why.chances.length > 0) {
       byId('why').append(heading('The chance of this failure',
         `in ${why.runs} runs that go on from there with new random choices`));

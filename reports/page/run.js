@@ -1,5 +1,5 @@
 // The run that the page shows: the data of reports/page/page.cc as linked events and spans of time.
-/* exported loadRun, countUpTo, endOfTurn, standingAt, timeText, grouped, whoOf */
+/* exported loadRun, countUpTo, endOfTurn, standingAt, timeText, millisecondsText, grouped, whoOf */
 'use strict';
 
 /**
@@ -239,10 +239,14 @@ function grouped(count) {
 
 /**
  * Milliseconds without their unit: "1,204.500".
- * @param {Run} run @param {number} us
+ * @param {number} us
  */
-function timeText(run, us) {
+function millisecondsText(us) {
   const whole = Math.round(us);
-  if (!run.head.has_clock) return grouped(whole);
   return `${grouped(Math.floor(whole / 1000))}.${String(whole % 1000).padStart(3, '0')}`;
+}
+
+/** @param {Run} run @param {number} at */
+function timeText(run, at) {
+  return run.head.has_clock ? millisecondsText(at) : grouped(Math.round(at));
 }

@@ -116,7 +116,10 @@ class DiagramBuilder {
     const Page::Event& event = steps_.event(step);
     if (event.type == "fault") return add_fault(step);
     if (event.type == "violation") return add_violation(event.words, event.at_us, step);
-    if (event.type == "send" && event.peer != event.lane) return add_send(step);
+    if (event.lane == Page::kNoLane)
+      return add({.shape = Shape::band, .at_us = event.at_us, .lines = {{words_of(step), step}}});
+    if (event.type == "send" && event.peer != event.lane && lanes_.contains(event.peer))
+      return add_send(step);
     add_note(step);
   }
 

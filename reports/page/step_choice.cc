@@ -158,7 +158,7 @@ class StepChooser {
   }
 
   // No step should come out of nowhere: takes the request of an answer, the crash before a restart,
-  // or the message to which a node reacts.
+  // or the message to which a node reacts, and the one before that.
   void take_origin(std::uint64_t step) {
     const Page::Event& event = steps_.event(step);
     if (event.type == "answer") {
@@ -168,10 +168,19 @@ class StepChooser {
       const std::uint64_t down = last_before(step, "down", event.lane);
       if (down != 0) take(fault_behind(down) != 0 ? fault_behind(down) : down);
     } else if (event.type != "send" && event.type != "lead") {
-      std::uint64_t n = step;
-      while (steps_.has(n) && steps_.event(n).lane == event.lane) n = steps_.event(n).cause;
-      if (steps_.has(n) && steps_.event(n).type == "send") take(n);
+      const std::uint64_t message = message_behind(step);
+      take(message);
+      if (message != 0 && steps_.event(message).lane < static_cast<int>(page_.nodes))
+        take_notable(message_behind(message));
     }
+  }
+
+  // Returns the send of the message that has caused an event, or 0.
+  std::uint64_t message_behind(std::uint64_t number) const {
+    const int lane = steps_.event(number).lane;
+    while (steps_.has(number) && steps_.event(number).lane == lane)
+      number = steps_.event(number).cause;
+    return steps_.has(number) && steps_.event(number).type == "send" ? number : 0;
   }
 
   // Returns 0 if the lane has no earlier event of that type.

@@ -45,9 +45,7 @@ void RunSteps::link_messages() {
     const std::string_view cause = event(one.cause).type;
     const bool is_end = one.type == "receive" || one.type == "loss";
     if (is_end) entry(one.cause).link = n;
-    if (is_end || (one.type == "delivery" && cause == "receive") ||
-        (one.type == "down" && cause == "fault"))
-      join(n, one.cause);
+    if (is_end || (one.type == "delivery" && cause == "receive")) join(n, one.cause);
   }
 }
 
@@ -94,11 +92,18 @@ void RunSteps::link_requests() {
 
 // Removes the repetitions among the events [from, to) of one turn.
 void RunSteps::link_turn(std::uint64_t from, std::uint64_t to) {
+  std::map<int, std::uint64_t> faults;                 // by the lane of their node
   std::set<int> narrated;                              // lanes
   std::map<std::pair<int, int>, std::uint64_t> sends;  // by lane and peer
   for (std::uint64_t n = from; n < to; ++n) {
     const Page::Event& one = event(n);
     if (one.type == "note" && is_notable(n)) narrated.insert(one.lane);
+    if (one.type == "fault") faults[one.peer] = n;
+    if (one.type == "down" && faults.contains(one.lane)) join(n, faults[one.lane]);
+    // A program's machine announces its start just before it is up.
+    if (one.type == "up" && n > from && event(n - 1).type == "note" &&
+        event(n - 1).lane == one.lane && !is_notable(n - 1))
+      join(n - 1, n);
     if (one.type == "send") sends[{one.lane, one.peer}] = n;
   }
   for (std::uint64_t n = from; n < to; ++n) {

@@ -13,6 +13,21 @@ function prepareViews() {
   }
 }
 
+/**
+ * Shrinks a diagram that is a little too large, so that all of it is in sight.
+ * @param {HTMLElement} figure
+ */
+function fitDiagram(figure) {
+  const leastScale = 0.75;
+  const svg = /** @type {SVGSVGElement} */ (figure.firstElementChild);
+  const {width, height} = svg.viewBox.baseVal;
+  svg.style.height = svg.style.width = '';
+  const scale = Math.min((figure.offsetWidth - 1) / width, (figure.offsetHeight - 1) / height);
+  if (scale >= 1 || scale < leastScale) return;
+  svg.style.width = `${width * scale}px`;
+  svg.style.height = `${height * scale}px`;
+}
+
 /** @param {string} view */
 function showView(view) {
   for (const button of byId('views').querySelectorAll('button')) {
@@ -27,6 +42,8 @@ function showView(view) {
   for (const figure of document.querySelectorAll('figure')) {
     const wasHidden = figure.hidden;
     figure.hidden = figure.id !== `${view}-diagram`;
+    if (figure.hidden) continue;
+    fitDiagram(figure);
     const wrong = figure.querySelector('.wrong');
     if (wasHidden && view === 'steps' && wrong) wrong.scrollIntoView({block: 'center'});
   }

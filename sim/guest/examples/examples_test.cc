@@ -43,7 +43,7 @@ TEST_CASE("examples: a picture shows the messages, the crash and the violation")
   Example first("first");
   CHECK(first.run("./first replay small --seed 5 --picture -") == 1);
   CHECK(first.out.starts_with("<"));
-  CHECK(first.says(">0 SET k0 c1.0<"));
+  CHECK(first.says(">1 SET k0 c1.1<"));
   CHECK(first.says("node-1 loses power"));
   CHECK(first.says("(always_linearizable)"));
   CHECK(first.run("./first replay small --picture run.png") == 2);

@@ -55,8 +55,8 @@ namespace {
 std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
                                               const reports::ReplayResult& run,
                                               const std::string& unwritten, bool is_reticent) {
-  if (!run.violations.empty() && run.violations.front().check == reports::kTestCheck)
-    return reports::page_of_failed_test(run);
+  // A replay would not find again which holds the test needs.
+  if (reports::is_failed_test(run)) return reports::page_of_failed_test(run);
   if (sim::Supervisor::calls_off()) return {};
   const bool is_shrunk = run.short_story && !run.short_story->scenario.empty();
   const sim::Scenario scenario =

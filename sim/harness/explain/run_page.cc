@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include <quorate/words.h>
+
+#include "reports/page/failed_test_page.h"
+#include "reports/text/screen.h"
 #include "reports/text/violation_text.h"
 #include "sim/harness/explain/story_row.h"
 #include "sim/harness/fault/plan.h"
@@ -41,9 +45,10 @@ std::string diagram_label(const RunEvent& event) {
   using enum RunEvent::Type;
   constexpr std::size_t kLongestOnArrow = 56, kLongest = 180;  // bytes
   if (event.type == up && event.step > 0) return "restarts";
-  const bool has_caption = event.type == send || (event.type == note && !event.caption.empty());
-  return reading::shown(with_short_words(has_caption ? event.caption : event.words()),
-                        event.type == send ? kLongestOnArrow : kLongest);
+  if (event.type == send)
+    return reading::shown(with_short_words(split_once(event.caption).command), kLongestOnArrow);
+  const bool has_caption = event.type == note && !event.caption.empty();
+  return reading::shown(with_short_words(has_caption ? event.caption : event.words()), kLongest);
 }
 
 Page::Event page_event(const RunEvent& event, std::size_t nodes) {
@@ -81,7 +86,7 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
   page.why = result.why;
   if (page.has_failed) {
     const reports::Violation& violation = result.violations.front();
-    page.sentence = violation.sentence;
+    page.sentence = reports::fitted(violation.sentence, violation.sentence.size());
     page.facts.push_back(reports::check_text(violation));
     if (!violation.clause.empty()) page.facts.push_back("expected: " + violation.clause_says);
     if (violation.stalled_at_us)
@@ -147,6 +152,7 @@ void add_ending(const RunResult& run, std::size_t survived, TimeWindow window, P
 Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::ReplayResult& result,
              bool goes_on, TimeWindow window) {
   constexpr std::uint64_t kAfterFocus = Page::kMostEvents / 10;
+  if (reports::is_failed_test(result)) return reports::page_of_failed_test(result);
   Page page;
   add_verdict(result, page);
   reports::ShellCommand command = command_for(kind, "replay", scenario.file, result.seed);
