@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "sim/harness/commands/shell_fixture.h"
+#include "sim/harness/scenario/schema_fixture.h"
 
 namespace readme_test {
 namespace {
@@ -333,20 +334,16 @@ TEST_CASE("the command lines of each page end as it says and print what it quote
   CHECK(examples >= 30);
 }
 
-TEST_CASE("the picture in the lesson is the one that its command draws") {
+TEST_CASE("the diagrams of the manual are those that their commands draw" *
+          doctest::test_suite("smoke")) {
   Folder folder;
-  int pictures = 0;
-  for (const Example& example : examples_of("sim/docs/store/lesson.md")) {
-    const std::size_t option = example.arguments.find("--picture ");
-    if (option == std::string::npos || example.quoted.empty()) continue;
-    std::istringstream rest(example.arguments.substr(option));
-    std::string name;
-    rest >> name >> name;
-    folder.play(example.arguments);
-    CHECK(folder.text_of(name) == text_of(kRoot / "sim/docs/pictures" / name));
-    ++pictures;
+  for (const auto& [page, name] : std::map<std::string, std::string>{
+           {"README.md", "stale.svg"}, {"sim/docs/store/lesson.md", "late.svg"}}) {
+    for (const Example& example : examples_of(page))
+      if (example.arguments.find("--picture " + name) != std::string::npos)
+        folder.play(example.arguments);
+    quorate::sim::reading::check_generated("sim/docs/pictures/" + name, folder.text_of(name));
   }
-  CHECK(pictures == 1);
 }
 
 TEST_CASE("the packages that README.md installs are among those that CI installs") {
