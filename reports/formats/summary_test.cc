@@ -178,12 +178,12 @@ TEST_CASE("summary: the gravest objection decides the verdict, and ends the last
 TEST_CASE("summary: an unreadable answer is the cause of an outage, but not of a wrong value") {
   SweepResult sweep = clean();
   sweep.violations = sweep.scenarios[0].violations = 1;
-  sweep.failures = {{"", "", {{0, 1, {3}}}}};
+  sweep.failures = {{"", "a stale read", {{0, 1, {3}}}}};
   ReplayResult& run = sweep.failures[0].first.emplace();
   warn(run.observations, WarningName::unreadable_answer, "unreadable");
   run.violations = {{"eventually_serves", "no write succeeds", 0, {}}};
   CHECK(summarize(sweep).failures[0].cause == "unreadable");
-  run.violations = {{"always_linearizable", "a stale read", 0, {}}};
+  run.violations = {{"always_linearizable", "a stale read of k1", 0, {}}};
   CHECK(summarize(sweep).failures[0].cause == "a stale read");
 }
 

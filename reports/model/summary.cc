@@ -16,11 +16,14 @@ namespace {
 std::string cause_of_failure(const std::string& group, const std::optional<ReplayResult>& run) {
   if (!run || run->violations.empty()) return group;
   if (std::string obstacle = obstacle_in(*run); !obstacle.empty()) return obstacle;
-  const std::optional<ShortStory>& story = run->short_story;
-  if (story && !story->cause.empty()) return group;
   const Violation& first = run->violations.front();
-  if (!first.finding.message.empty()) return first.finding.message;
-  return story ? story->sentence : first.sentence;
+  const sim::endings::Finding& finding = first.finding;
+  if (!finding.message.empty())
+    return finding.message + (finding.functions.empty() ? "" : ", in " + finding.functions.front());
+  // A group such as "a stale read" says it best. A pattern, a line of code or a scenario does not.
+  if (group.find('*') == group.npos && !finding.source && !is_expectation(first.check))
+    return group;
+  return run->short_story ? run->short_story->sentence : first.sentence;
 }
 
 std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {

@@ -4,6 +4,7 @@
 
 #include "reports/model/summary.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 
@@ -25,6 +26,15 @@ ShortStory story_to_show(const ReplayResult& run) {
   story.waits = first.waits;
   story.holds = first.holds;
   return story;
+}
+
+std::vector<std::string> own_frame_lines(const sim::endings::Finding& finding) {
+  std::vector<std::string> lines;
+  for (const sim::endings::Frame& frame : finding.frames)
+    if (frame.origin == sim::endings::Origin::user && frame.source)
+      lines.push_back(frame.function + " at " + sim::without_folder(frame.source->file) + ':' +
+                      std::to_string(frame.source->line));
+  return lines;
 }
 
 // Returns where the run has crashed, hangs or races, or the transactions that have no order.
@@ -67,6 +77,7 @@ Screen event_lines(std::vector<ShortStory::Row> rows, std::size_t most_lines, st
   };
   std::size_t time_columns = 0, name_columns = 0;
   for (ShortStory::Row& row : rows) {
+    if (row.is_fault) row.what.insert(0, "FAULT: ");
     row.who = fitted(row.who, kLongestName);
     time_columns = std::max(time_columns, 2 + time_of(row).size());
     name_columns = std::max(name_columns, 2 + columns_of(row.who));
@@ -96,7 +107,10 @@ std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
   constexpr std::size_t kSentenceLines = 4;
   constexpr std::size_t kFrameLines = 3;  // the headline, and the empty lines around the story
   const std::size_t columns = options.screen_columns;
-  const ShortStory story = story_to_show(run);
+  ShortStory story = story_to_show(run);
+  // The innermost frames are often those of a library, and would take all the room.
+  if (auto own = own_frame_lines(run.violations.front().finding); !own.empty())
+    story.stack = std::move(own);
   Screen what(columns);
   what.row("", obstacle_in(run), 2);
   what.row("", story.sentence + (story.cause.empty() ? "" : " (" + story.cause + ')'),

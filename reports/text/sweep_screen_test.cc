@@ -50,7 +50,7 @@ SweepResult failing() {
   ShortStory& story = run.short_story.emplace();
   story.rows = {{1'300, "node-1", "writes k0 to /data/store.log, without a sync"},
                 {1'500, "client-1", "SET k0 c1.1" + std::string(3000, '.') + ": OK"},
-                {100'000, "node-1", "LOSES POWER", 0, true},
+                {100'000, "node-1", "loses power", 0, true},
                 {120'000, "client-1", "GET k0: not found"}};
   story.sentence = "a lost write of k0";
   story.cause = "not synced";
@@ -110,7 +110,7 @@ TEST_CASE("screen: a failure fits however long its parts are, and keeps its faul
       CHECK((columns_of(line) <= kScreenColumns || line.ends_with(story.replay)));
     }
     CHECK(text.find(story.replay) != text.npos);
-    CHECK(text.find("LOSES POWER") != text.npos);
+    CHECK(text.find("loses power") != text.npos);
   }
 }
 

@@ -137,7 +137,7 @@ TEST_CASE("reports: a sweep stopped at a violation, the verdict follows what bro
   sweep.scenarios[1].runs = 8;
   sweep.scenarios[1].violations = 1;
   sweep.scenarios[1].first = violated();
-  sweep.failures = {{"always_ok_is_durable", "somewhere", {{1, 1, {7}}}, violated()}};
+  sweep.failures = {{"always_ok_is_durable", "LSN * was answered", {{1, 1, {7}}}, violated()}};
   sweep.scenarios.push_back({"c.json", "", 0, 0, 0, 0, {}});
   sweep.probes[1].count = 0;
   const std::string text = text_of(sweep);

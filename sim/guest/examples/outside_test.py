@@ -81,12 +81,13 @@ class Outside(unittest.TestCase):
 
 class Pages(Outside):
     def play(self, console):
-        """Runs each command. The lines quoted after it must be in its output."""
+        """Runs each command. Its output must have the quoted lines, where ... is any text."""
         for line in console.splitlines():
             if line.startswith("$ "):
                 output = self.shell(line[2:], 1 if line.endswith("# exit code 1") else 0)
             elif line != "...":
-                self.assertIn(line, output.splitlines(), output)
+                pattern = ".*".join(map(re.escape, line.split("...")))
+                self.assertRegex(output, f"(?m)^{pattern}$")
 
     def patch(self, file, diff):
         for hunk in diff.split("@@\n"):
