@@ -5,6 +5,7 @@
 #include <cmath>
 #include <map>
 
+#include "reports/model/liveness.h"
 #include "reports/model/test_outcome.h"
 #include "sim/support/text/words.h"
 
@@ -143,7 +144,7 @@ std::string word_for(SweepVerdict verdict) {
 std::string obstacle_in(const ReplayResult& run) {
   if (run.violations.empty()) return {};
   const std::string& check = run.violations.front().check;
-  const bool is_outage = check.starts_with("eventually_");
+  const bool is_outage = is_liveness_check(check);
   for (const auto& [one, count] : run.observations) {
     using enum WarningName;
     if (one.warning == refused_bind && (is_outage || check == "always_alive")) return one.text;

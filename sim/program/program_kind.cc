@@ -1,5 +1,6 @@
 #include "sim/program/program_kind.h"
 
+#include "reports/model/liveness.h"
 #include "reports/model/warning.h"
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/fault/site_faults.h"
@@ -278,7 +279,7 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,
   };
   if (violated.waited > Duration())
     remark = "; quorate has waited " + seconds(violated.waited.us() / 1000);
-  if (!remark.empty() || violated.check.starts_with("eventually_"))
+  if (!remark.empty() || reports::is_liveness_check(violated.check))
     remark += "; the limit is " + seconds(scenario.recover_within_ms) +
               ", and the system file's `recover_within_ms` sets it";
   if (!system_.choices.empty())

@@ -41,7 +41,8 @@ class Shell {
   // Returns the exit code; $Q is quorate.
   int run(const std::string& command) {
     const std::string line =
-        std::string(has_details ? "export QUORATE_DETAILS=1" : "unset QUORATE_DETAILS") + "; cd '" + path_.string() + "' && Q='" QUORATE_BINARY "' && { " + command + "\n} >out 2>err";
+        std::string(has_details ? "export QUORATE_DETAILS=1" : "unset QUORATE_DETAILS") + "; cd '" +
+        path_.string() + "' && Q='" QUORATE_BINARY "' && { " + command + "\n} >out 2>err";
     const int status = std::system(line.c_str());
     REQUIRE(WIFEXITED(status));
     out = text_of("out");

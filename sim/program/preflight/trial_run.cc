@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "core/base/bad_input.h"
+#include "reports/model/liveness.h"
 #include "reports/model/result.h"
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/run/runs.h"
@@ -164,7 +165,7 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
       if ((has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain))
         return {kLargeValueBytes, kMargin * bytes, {}, sizes.have_verdicts};
       if (run.has_ended_by_failure() && !plain.has_ended_by_failure() &&
-          !run.violated()->check.starts_with("eventually_"))
+          !reports::is_liveness_check(run.violated()->check))
         sizes.mangled = kMargin * bytes;
       break;
     }

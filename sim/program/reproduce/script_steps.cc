@@ -4,6 +4,7 @@
 
 #include <sstream>
 
+#include "reports/model/liveness.h"
 #include "sim/harness/workload/jobs.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/host/host_files.h"
@@ -169,7 +170,7 @@ class StepWriter {
   void add_requests(const Life& life, std::vector<Item>& to) const {
     const Time end = end_of_judged_requests();
     const std::string& check = run_.result.violated()->check;
-    bool may_wait = check == "always_keeps_writes" || check.starts_with("eventually_");
+    bool may_wait = check == "always_keeps_writes" || reports::is_liveness_check(check);
     for (const Try* const one : telling_tries(recorded_)) {
       const bool is_open = has_no_answer(*one);
       const bool is_needed = is_judged(*one) && !is_open &&

@@ -29,25 +29,25 @@ const std::string kChecksOfRoles = R"("clients_ask": "front", "test": "./store t
     "finally": "./ask {address:db} 'read kept' 'ok yes'",
     "roles": {"db": {"init": "./ask {address} 'write kept yes' ok"}, "front": {},)";
 
-TEST_CASE_FIXTURE(Drills, "drills: the last line names a failure that no exit code has told") {
-  const auto last_line_with = [&](const std::string& test, const std::string& finally) {
+TEST_CASE_FIXTURE(Drills, "drills: a warning names a failure that no exit code has told") {
+  const auto warns_of = [&](const std::string& test, const std::string& finally) {
     const std::string asks = "cd ${0%/*}; ./ask $1 'write a b' ok";
     write("test.sh", asks + "; " + test);
     write("finally.sh", asks + " || exit 1; " + finally);
     REQUIRE(sweep(R"("nodes": 1, "without": "crash", "test": "sh ./test.sh {node}",
                      "finally": "sh ./finally.sh {node}")") == 0);
-    return last_line();
+    return out.find("warning[printed_failure]") != out.npos;
   };
   write("node.c", "#include <assert.h>\nint main(int a) { assert(a == 2); }");
   compile("node", "node.c");
-  CHECK(last_line_with("echo 'FAIL: read 1'; sleep 999", "true")
-            .ends_with("`test` has printed a failure and then run on until it was killed\n"));
-  CHECK(last_line_with("true", "./node & wait")
-            .ends_with("`finally` has printed a failure and then exited with 0\n"));
+  CHECK(warns_of("echo 'FAIL: read 1'; sleep 999", "true"));
+  CHECK(says("`test` has printed a failure and then run on until it was killed\n"));
+  CHECK(warns_of("true", "./node & wait"));
+  CHECK(says("`finally` has printed a failure and then exited with 0\n"));
   CHECK(says("Assertion `a == * failed"));
-  CHECK(last_line_with("echo Assertion failed: lost", "true").ends_with("then exited with 0\n"));
-  CHECK(last_line_with("echo 'FAILED to connect, retrying'; echo 'error: refused'", "echo FAIL: 0")
-            .ends_with("no violation\n"));
+  CHECK(warns_of("echo Assertion failed: lost", "true"));
+  CHECK_FALSE(
+      warns_of("echo 'FAILED to connect, retrying'; echo 'error: refused'", "echo FAIL: 0"));
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: an empty file is data, too") {
@@ -116,10 +116,10 @@ TEST_CASE_FIXTURE(Drills, "drills: a role that no check needs is named, unless i
   CHECK(says("db is cut off for good: noticed by `finally`"));
   CHECK(says("front loses its data: noticed by `test`"));
   CHECK(says("idle loses its data: left out"));
-  CHECK(last_line().ends_with("but the checks would not notice if idle were cut off for good\n"));
+  CHECK(says("[missed_drill]: no check would notice if idle were cut off for good\n"));
   CHECK(text_of("out.xml").find("<skipped message=\"NOT NOTICED") != std::string::npos);
   CHECK(sweep(idle, "--need-drills") == 5);
-  CHECK(sweep(kChecksOfRoles + R"("idle": {"run": "sleep 9999", "drills": []}})",
+  CHECK(sweep(kChecksOfRoles + R"("idle": {"run": "sleep 9999", "drills": [], "ready": "true"}})",
               "--need-drills") == 0);
   CHECK(last_line().ends_with("no violation\n"));
 }
@@ -146,7 +146,7 @@ TEST_CASE_FIXTURE(Drills, "drills: a store that writes through a mapping has dat
       pause();)");
   CHECK(sweep(kKnocks +
               R"(, "nodes": 1, "setup": "truncate -s 1 data", "node-1": {"run": "./node"})") == 0);
-  CHECK(last_line().ends_with("would not notice if the system lost its data\n"));
+  CHECK(says("[missed_drill]: no check would notice if the system lost its data\n"));
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: one that shows as a known failure is noticed, with a warning") {

@@ -1,0 +1,11 @@
+// The checks of liveness, which fail because something has not happened in time.
+#pragma once
+
+#include <string_view>
+
+namespace quorate::reports {
+
+// Stored results and kept failures know a check only by its name.
+constexpr bool is_liveness_check(std::string_view name) { return name.starts_with("eventually_"); }
+
+}  // namespace quorate::reports
