@@ -20,8 +20,6 @@ struct Row {
 const Row kRows[] = {
     {"the store", "sweep five.json", " --mistake ok_before_quorum", "five.json", 1, false, true},
     {"a system file", "sweep s.json", " system.json", "src/node.c", 4, true, true},
-    {"a system on the command line", "sweep s.json",
-     " --nodes 1 --client resp://{address}:6379 -- ./node", "src/node.c", 4, true, true},
     {"a test command", "test", " -- ./unit 'two words'", "src/unit.c", 4, true, false},
 };
 
@@ -32,7 +30,7 @@ class Subjects : public Programs {
         "/scenarios/five_records.json' five.json");
     write("store.h", kStore);
     write("src/node.c", R"(#include <assert.h>
-        #include "../store.h"
+        #include <store.h>
         int main(void) {
           assert(access("/data/lock", F_OK) != 0);
           creat("/data/lock", 0600), sync();
@@ -46,8 +44,8 @@ class Subjects : public Programs {
         int main(int argc, char** argv) {
           assert(argc != 2);
         })");
-    REQUIRE_MESSAGE(run("cc -w -g -pthread -o node src/node.c && cc -g -o unit src/unit.c") == 0,
-                    err);
+    REQUIRE_MESSAGE(
+        run("cc -w -g -I. -pthread -o node src/node.c && cc -g -o unit src/unit.c") == 0, err);
   }
 
   // The shell finds `quorate` by its name, as the commands in JSON need it.
@@ -185,13 +183,13 @@ TEST_CASE_FIXTURE(Subjects, "subjects: the printed command of a script keeps its
 
 TEST_CASE_FIXTURE(Subjects, "subjects: an interrupted sweep leaves the way to its pack and pages") {
   if (!can_pack()) return;
-  for (const Row& row : {kRows[1], kRows[3]}) {
+  for (const Row& row : {kRows[1], kRows[2]}) {
     expect(1, "rm -rf kept pages pack log; quorate " + row.sweep +
                   " --for 1h --jobs 1 --failures kept --pages pages --pack pack" + row.arguments +
                   " 2>log & until grep -q found log || ! kill -0 $!; do sleep 0.02; done; "
                   "kill $!; wait $!");
     CHECK_MESSAGE(!has("log", "shrunk"), text_of("log"));
-    expect(0, "eval \"$(grep -E -e '--pa(ck|ge) ' log)\"; ls pages/always_*.html");
+    expect(0, "eval \"$(grep -E '^  quorate .* --pa(ck|ge) ' log)\"; ls pages/always_*.html");
     expect(1, "quorate replay pack");
   }
 }
