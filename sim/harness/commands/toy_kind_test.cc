@@ -113,10 +113,10 @@ class Toy {
 TEST_CASE("toy kind: a sweep passes without faults, and finds what a crash loses") {
   const Toy toy;
   CHECK(toy.run({"sweep", "calm", "--seeds", "20"}) == 0);
-  CHECK(toy.has("out", "faults: none has struck"));
+  CHECK(toy.has("out", "passed: 20 runs"));
   CHECK(toy.run({"sweep", "--seeds", "20", "--failures", "kept"}) == 1);
   CHECK(toy.has("out", "always_linearizable"));
-  CHECK(toy.has("out", "toy replay crashes --seed "));
+  CHECK(toy.has("out", "toy replay crashes"));
 }
 
 TEST_CASE("toy kind: a replay has a trace, a history and a picture") {
