@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "reports/text/text_report.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
-#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 namespace {

@@ -1,8 +1,8 @@
 // A replay in both worlds, in text.
 #include "reports/text/text_report.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/words.h"
-#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 

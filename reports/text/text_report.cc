@@ -6,10 +6,10 @@
 #include "reports/text/failure_screen.h"
 #include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
-#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
-#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 
@@ -137,8 +137,8 @@ std::string violation_text(const ReplayResult& run) {
   out += listed("Also broken in this run", others);
   if (run.real) out += '\n' + confirmation_text(*run.real);
   if (!run.explain.empty() && !run.repro.empty() && !run.why)
-    out += "\nTo see when it became likely, and to get a page of it:\n  " + shown_command(run.explain) +
-           '\n';
+    out += "\nTo see when it became likely, and to get a page of it:\n  " +
+           shown_command(run.explain) + '\n';
   if (!run.repro.empty()) out += "\nTo see it again:\n  " + shown_command(run.repro) + '\n';
   if (!run.shrink.empty()) out += "\nTo make it smaller:\n  " + shown_command(run.shrink) + '\n';
   if (!run.history.empty())

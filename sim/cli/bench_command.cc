@@ -5,6 +5,7 @@
 #include "core/base/config/config.h"
 #include "core/posix/posix_error.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/subject.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/print_result.h"
 #include "sim/harness/commands/sweep_progress.h"
@@ -14,7 +15,6 @@
 #include "sim/store/real/bench.h"
 #include "sim/support/system/temp_folder.h"
 #include "sim/support/text/words.h"
-#include "sim/cli/subject.h"
 
 namespace quorate::cli {
 

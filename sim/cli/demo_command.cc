@@ -13,8 +13,8 @@
 #include "sim/store/real/errors.h"
 #include "sim/store/real/failover_demo.h"
 #include "sim/store/real/lesson_demo.h"
-#include "sim/support/text/wording.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/wording.h"
 
 namespace quorate::cli {
 

@@ -37,7 +37,8 @@ int run(int argc, char** argv) {
   for (const auto add : {add_node, add_stress}) add(program);
   add_mistakes(program, store);
   program.group("More commands");
-  for (const auto add : {add_scenarios, add_checks, add_explore, add_merge, add_check, add_bench, add_manual})
+  for (const auto add :
+       {add_scenarios, add_checks, add_explore, add_merge, add_check, add_bench, add_manual})
     add(program);
   return run_program(program, argc, argv);
 }

@@ -72,7 +72,8 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   result.scenario = scenario.file;
   result.about = scenario.about;
   result.seed = seed;
-  result.simulated = sim::command_for(sim::StoreKind(), "replay", scenario.file, seed).with({"--trace"}).line();
+  result.simulated =
+      sim::command_for(sim::StoreKind(), "replay", scenario.file, seed).with({"--trace"}).line();
   const sim::Course course = sim::course_of(scenario, seed);
   if (course.violated) {
     result.outcome = "broken";
