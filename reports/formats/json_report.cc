@@ -45,7 +45,7 @@ void map_source_line(const JsonMapping& parent, std::optional<SourceLine>& sourc
   if (parent.reads()) source.emplace();
   const JsonMapping json = parent["source"];
   json["file"].text(source->file);
-  json["line"].count(source->line);
+  json["line"].count(source->line, 1);
 }
 
 void map_frame(const JsonMapping& json, sim::endings::Frame& frame) {
@@ -438,11 +438,6 @@ void map_failures(const JsonMapping& json, SweepResult& sweep) {
   with_faults["ended_by_failure"].count(runs.ended_by_failure);
 }
 
-void map_source(const JsonMapping& json, SourceLine& source) {
-  json["file"].text(source.file);
-  json["line"].count(source.line, 1);
-}
-
 void map_resume(const JsonMapping& json, Resume& resume, const SweepResult& sweep) {
   json["build"].digest(resume.build);
   json["samples"].list(resume.samples, [&sweep](const JsonMapping& item, Resume::Sample& sample) {
@@ -513,8 +508,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   }
   if (json.has("arguments", !sweep.system.arguments.empty()))
     json["arguments"].text(sweep.system.arguments);
-  if (json.has("source", sweep.source.has_value()))
-    map_source(json["source"], sweep.source ? *sweep.source : sweep.source.emplace());
+  map_source_line(json, sweep.source);
   if (json.has("version", !sweep.version.empty())) json["version"].text(sweep.version);
   json["commit"].text_or_null(sweep.commit);
   if (json.has("scenario_noun", sweep.scenario_noun != SweepResult().scenario_noun))
