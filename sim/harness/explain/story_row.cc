@@ -43,7 +43,8 @@ reports::ShortStory::Row story_row(const RunEvent& event, std::string_view words
     words.remove_prefix(words.find(' ', who.size()) + 1);
   else if (is_fault)
     who.clear();
-  return {event.at.us(), who, with_short_words(words), event.number, is_fault};
+  const bool is_damage = event.type == RunEvent::Type::receive && event.is_damaged;
+  return {event.at.us(), who, with_short_words(words), event.number, is_fault || is_damage};
 }
 
 }  // namespace quorate::sim

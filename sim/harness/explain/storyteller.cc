@@ -166,7 +166,10 @@ void Storyteller::keep_standing(const RunEvent& event) {
   standing.is_known = true;
   if (event.type == up) standing = {true, true, 0, {}, {}, 0, std::move(standing.described)};
   if (event.type == up && event.step > 0) last_start_ = event.number;
-  if (event.type == down) standing.is_up = false;
+  if (event.type == down) {
+    standing.is_up = false;
+    last_down_ = event;
+  }
   if (event.type == lead) standing.term = event.term;
   if (event.type == note && !event.is_routine && event.salience == Salience::usual)
     standing.last_note = event.text;
@@ -242,8 +245,8 @@ bool Storyteller::is_implied(const RunEvent& event) const {
   const RunEvent* const cause = recent(event.cause);
   switch (event.type) {
     case up: return true;
-    case down: return is_crash || (cause != nullptr && cause->type == fault);
-    case lead: return event.step == 0;
+    case down: return scenario_.offers.has_files || (cause != nullptr && cause->type == fault);
+    case lead: return event.step == 0 || (event.term == 0 && scenario_.offers.has_files);
     case send:
     case receive: return !is_crash && (is_client(event.party) || is_client(event.peer));
     case note:  // the banner of the first start
@@ -527,6 +530,34 @@ void Storyteller::drop_printed_stack() {
     for (const std::uint64_t number : printed) lines_.erase(number);
 }
 
+// Its fault, and the node's states before and after it, which show what the node has forgotten.
+void Storyteller::stress_last_crash() {
+  using enum RunEvent::Type;
+  if (last_down_.number == 0) return;
+  Line* before = nullptr;
+  for (auto& [number, line] : lines_) {
+    if (line.event.type == fault && line.event.step == last_down_.step) line.weight += kLastTurn;
+    if (line.event.type != state || line.event.party != last_down_.party) continue;
+    if (number < last_down_.number) {
+      before = &line;
+      continue;
+    }
+    line.weight += kLastAct;
+    if (before != nullptr) before->weight += kLastAct;
+    return;
+  }
+}
+
+// The faults of a run that is hardly shrunk would leave no row for their effects.
+void Storyteller::drop_light_faults() {
+  constexpr std::size_t kMostFaults = 4;
+  std::vector<std::pair<std::int64_t, std::uint64_t>> faults;
+  for (const auto& [number, line] : lines_)
+    if (line.event.type == RunEvent::Type::fault) faults.emplace_back(line.weight, number);
+  std::ranges::sort(faults, std::greater());
+  for (std::size_t i = kMostFaults; i < faults.size(); ++i) lines_.erase(faults[i].second);
+}
+
 // With few rows, the last turns would crowd out what a node has made of a damaged message, and the
 // lines that have two of the names and numbers in the violation's sentence.
 void Storyteller::stress_suspects() {
@@ -546,13 +577,15 @@ void Storyteller::stress_suspects() {
 
 std::vector<reports::ShortStory::Row> Storyteller::tell_briefly(
     const std::vector<reports::Clue>& trail) {
-  constexpr std::size_t kMostRowsForClues = 4;
+  constexpr std::size_t kMostRowsForClues = 5;
   // The screen also needs room for a stack, a cycle, or what programs' threads wait for.
   const std::size_t clues = is_liveness(violated_) && scenario_.offers.has_files
                                 ? kMostRowsForClues
                                 : violated_.finding.frames.size() + 2 * violated_.cycle.size();
   const std::size_t count = reports::ShortStory::kMostRows - std::min(clues, kMostRowsForClues);
   stress_suspects();
+  stress_last_crash();
+  drop_light_faults();
   add_trail(trail);
   if (!violated_.finding.frames.empty()) drop_printed_stack();
   std::erase_if(lines_, [](const auto& one) {

@@ -87,6 +87,8 @@ class Storyteller {
   std::vector<const Line*> choose(std::size_t count, std::int64_t least_weight = INT64_MIN) const;
   bool is_implied(const RunEvent& event) const;
   void stress_suspects();
+  void stress_last_crash();
+  void drop_light_faults();
   void drop_printed_stack();
   void add_trail(const std::vector<reports::Clue>& trail);
   std::vector<std::string> standings() const;
@@ -109,6 +111,7 @@ class Storyteller {
   std::uint64_t last_write_ = 0;          // the answer of the last one that succeeded
   std::vector<std::uint64_t> last_acts_;  // before the latest crash
   std::uint64_t last_crash_ = 0;
+  RunEvent last_down_;
   std::uint64_t last_start_ = 0;
   std::uint64_t last_involved_ = 0;
 };

@@ -31,6 +31,34 @@ TEST_CASE("story: it has the number that falls, the disputed one, and both sides
   CHECK(story.find("commit 200\n") == std::string::npos);
 }
 
+TEST_CASE("short story: many faults leave room for what the last crash has made a node forget") {
+  using enum RunEvent::Type;
+  Scenario scenario;
+  scenario.offers.has_files = true;
+  Storyteller teller(scenario, {"always_one_leader", "", "two nodes lead", Time(2000)});
+  std::uint32_t number = 0;
+  const auto add = [&](RunEvent::Type type, const std::string& text) {
+    RunEvent event{type, Time(++number), type == fault ? 0U : 1U, 1, text};
+    event.number = event.fault = number;
+    event.step = type == down ? number - 1 : number;
+    teller.add(event);
+  };
+  add(state, "has voted");
+  add(fault, "leader loses power");
+  add(down, "");
+  add(up, "");
+  add(state, "has no vote");
+  for (char link = 'a'; link <= 'z'; ++link) add(fault, std::string("cuts ") + link);
+  add(note, "writes v.......... to /var/lib/some/deep/folder/wal/log");
+  reports::Violation told;
+  teller.tell(told);
+  std::string story;
+  for (const reports::ShortStory::Row& row : teller.tell_briefly({})) story += row.what + "; ";
+  CAPTURE(story);
+  CHECK(story.starts_with("has voted; loses power; has no vote; cuts "));
+  CHECK(story.ends_with("writes v... to deep/folder/wal/log; "));
+}
+
 TEST_CASE("story: it has a program's last request and line before its crash, and not its banner") {
   using enum RunEvent::Type;
   const Scenario scenario;

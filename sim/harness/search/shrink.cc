@@ -39,8 +39,8 @@ constexpr int kPercentForHolds = 50;
 
 // Where each run counts, a change is tried with this many other seeds in each round.
 constexpr std::uint64_t kOtherSeedsByRound[] = {0, 3, kUsualOtherSeeds};
-// The limits of a brief shrink: a fraction of a second for linked nodes, and seconds for programs.
-constexpr std::uint64_t kBriefWork = 200'000, kBriefCostlyWork = 600'000, kBriefCostlyRuns = 40;
+// The limits of a brief shrink: about a second for linked nodes, and seconds for programs.
+constexpr std::uint64_t kBriefWork = 1'000'000, kBriefCostlyWork = 600'000, kBriefCostlyRuns = 40;
 
 std::int64_t load_of(const Scenario& scenario) {
   const WorkloadSpec& work = scenario.workload;

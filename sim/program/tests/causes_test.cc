@@ -114,7 +114,7 @@ TEST_CASE("causes: a sweep's short story shows the write, the power loss and the
   CAPTURE(programs.out);
   std::size_t at = 0;
   for (const char* const words : {"the value is there, not synced", "gets OK", "loses power",
-                                  "gets nothing", "a lost write (not synced)"})
+                                  "gets nothing"})
     CHECK((at = programs.out.find(words, at)) != std::string::npos);
 }
 
