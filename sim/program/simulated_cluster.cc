@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "reports/model/result.h"
+#include "reports/model/warning.h"
 #include "sim/harness/fault/site_faults.h"
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/world/cannot_run.h"
@@ -140,11 +141,19 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   InstalledFile::require_unchanged();
   ProgramCluster::add_coverage(to);
   add_unused_parts_of_disks(to.not_looked_at);
-  if (!has_node_answered() && simulated_->observer().last_refusal().is_set())
-    if (std::string why =
-            wrong_address(simulated_->kernel(), simulated_->observer().last_refusal());
-        !why.empty())
-      to.observations[{Observation::Kind::remark, std::move(why)}] = 1;
+  const Endpoint& refusal = simulated_->observer().last_refusal();
+  if (!has_node_answered() && refusal.is_set()) {
+    if (std::string why = wrong_address(simulated_->kernel(), refusal); !why.empty()) {
+      to.observations[{Observation::Kind::remark, why}] = 1;
+      warn(to.observations, reports::WarningName::wrong_address, std::move(why));
+    }
+  }
+  for (const auto& [machine, port] : simulated_->kernel().network.refused_ports)
+    if (!is_client(machine))
+      warn(to.observations, reports::WarningName::refused_bind,
+           host_name_of(machine, run().world->roles()) + " can't bind to port " +
+               std::to_string(port) +
+               " without SO_REUSEADDR: a closed connection keeps it for 60 s");
   simulated_->observer().gaps().add_to(to.observations);
   if (const std::string& path = simulated_->observer().missed_file_of_test(); !path.empty())
     to.observations[{Observation::Kind::remark,

@@ -243,6 +243,7 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
           EADDRNOTAVAIL);
   if (to.is_set()) require(!is_taken(to, socket), EADDRINUSE);
   if (to.port != 0 && is_kept(to, socket)) {
+    refused_ports.emplace(socket.machine, to.port);
     if (hooks_.trace->is_traced)
       hooks_.trace->note(
           socket.machine,
@@ -261,6 +262,7 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
       to.port = static_cast<std::uint16_t>(kFirstPort + (to.port + 1 - kFirstPort) % kPorts);
     }
   }
+  if (socket.is_stream) refused_ports.erase({socket.machine, to.port});
   if (shares_localhost) owners_[{socket.is_stream, to.port, to.ip}] = socket.machine;
   socket.local = std::move(to);
 }

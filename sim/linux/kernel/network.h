@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include <set>
 #include "core/base/buffer.h"
 #include "sim/harness/world/choice.h"
 #include "sim/linux/interface/addresses.h"
@@ -125,6 +126,9 @@ class Network {
   void attach(Agenda& agenda, const KernelHooks& hooks, const Choice& choice);
   // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
   bool shares_localhost = false;
+  // The ports that a machine could not bind because of a closed connection, and has not bound
+  // since.
+  std::set<std::pair<Party, std::uint16_t>> refused_ports;
   // The seed draws ports, who gets a connection to a shared port, and the exact room of TCP's
   // buffers. Otherwise all runs have the same.
   bool is_drawn = false;

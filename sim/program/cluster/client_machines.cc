@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/model/warning.h"
 #include "sim/harness/check/final_reads.h"
 #include "sim/harness/workload/registers.h"
 #include "sim/harness/world/cannot_run.h"
@@ -168,7 +169,10 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   if (request.is_write())
     for (FailoverClock& clock : failovers)
       clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
-  if (reply.is_misfit) run_.remark(reply.text.value_or(""));
+  if (reply.is_misfit) {
+    run_.remark(reply.text.value_or(""));
+    warn(run_.observations, reports::WarningName::unreadable_answer, reply.text.value_or(""));
+  }
   if (reply.kind > Reply::Kind::no) {
     failing_since_ = std::min(failing_since_, client.tried_at);
     return run_.journal.note(

@@ -6,8 +6,8 @@ end_to_end_tests += {'sim/program/tests': [
   'init', 'installed_files', 'instruction_length', 'job_queues', 'known', 'limits', 'lives',
   'lost_processes', 'machines', 'network', 'own_checks', 'own_solution', 'own_store', 'packs',
   'printed_commands', 'program_format', 'programs', 'real', 'recovery', 'request_kinds', 'results',
-  'roles', 'runtimes', 'sabotage', 'searches', 'sites', 'starts', 'swarms', 'system_file',
-  'tours', 'verdicts', 'warm_up', 'workloads']}
+  'roles', 'runtimes', 'sabotage', 'screens', 'searches', 'sites', 'starts', 'swarms',
+  'system_file', 'tours', 'verdicts', 'warm_up', 'workloads']}
 slow_tests += {'sim/program/tests': [
   'applications', 'bug_reports', 'conformance', 'disks', 'elsewhere', 'examples', 'known',
   'own_store', 'packs', 'real', 'recovery', 'results', 'runtimes', 'sabotage', 'sites', 'swarms']}

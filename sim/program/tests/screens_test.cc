@@ -1,0 +1,96 @@
+// The short report and the warnings of a sweep, as a user meets them.
+#include <nlohmann/json.hpp>
+
+#include "reports/text/screen.h"
+#include "sim/program/tests/programs_fixture.h"
+#include "sim/support/text/strings.h"
+
+namespace quorate::sim::program::screens_test {
+
+struct Screens : Programs {
+  Screens() { has_details = false; }
+
+  // Checks that the sweep fails on one screen, with `cause` at its top and in its last line.
+  void check_screen(const std::string& arguments, const std::string& cause) {
+    REQUIRE_MESSAGE(run("$Q sweep --jobs 1 " + arguments) == 1, out, err);
+    const std::string screen = out;
+    CAPTURE(screen);
+    const std::deque<std::string> lines = split_lines(screen);
+    CHECK(lines.size() <= reports::kScreenLines);
+    CHECK(contains_any(lines.at(1), {cause}));
+    CHECK(contains_any(lines.back(), {cause}));
+    for (const std::string& line : lines)
+      CHECK(
+          (line.size() <= reports::kScreenColumns || starts_with_any(line, {"replay", "shrink"})));
+    CHECK(run(between(screen, "\nreplay ")) == 1);
+    CHECK(split_lines(out).at(1) == lines[1]);
+  }
+};
+
+constexpr const char* kOneRun = "s.json --system system.json --seeds 1";
+
+TEST_CASE_FIXTURE(Screens, "screens: a failure of the store, and its full report on request") {
+  check_screen("general_swarm --mistake skips_crc", "follower-1 wrote");
+  const std::string replay = "$Q replay general_swarm --seed 3 --mistake skips_crc";
+  CHECK(run(replay + " --details") == 1);
+  const std::string full = out;
+  CHECK(split_lines(full).size() > reports::kScreenLines);
+  CHECK(run("QUORATE_DETAILS=1 " + replay) == 1);
+  CHECK(out == full);
+}
+
+TEST_CASE_FIXTURE(Screens, "screens: a crash") {
+  make_server("", "*(volatile int*)0 = 1");
+  write_scenario("");
+  check_screen(kOneRun, "Segmentation fault");
+}
+
+TEST_CASE_FIXTURE(Screens, "screens: an answer that the client can't read is the cause") {
+  make_server(R"(const int is_restart = open("began", O_CREAT | O_EXCL, 0644) < 0;)",
+              R"(if (is_restart) answer = ":1\r\n")", R"(, "recover_within_ms": 1000)");
+  write_scenario(
+      R"({"at_ms": 30, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
+  check_screen(kOneRun, "is answered with an integer");
+}
+
+TEST_CASE_FIXTURE(Screens, "screens: a refused bind is the cause, unless a later one succeeds") {
+  const std::string no_reuse = "\n#define setsockopt(...)\n";
+  make_server(no_reuse, "", R"(, "recover_within_ms": 1000)");
+  write_scenario(
+      R"({"at_ms": 30, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
+  check_screen(kOneRun, "can't bind to port 6379");
+
+  make_server(no_reuse + "#define bind(...) while (bind(__VA_ARGS__)) sleep(1)\n", "",
+              R"(, "recover_within_ms": 70000)");
+  CHECK(run("$Q replay s.json --system system.json --json --trace") == 0);
+  CHECK(says("can't bind"));
+  CHECK_FALSE(contains_any(out, {"refused_bind"}));
+}
+
+TEST_CASE_FIXTURE(Screens, "screens: a warning survives a merge, and can be allowed or denied") {
+  write("store.c",
+        std::string("#include <string.h>\n#define strcpy(to, from) memcpy(to, from, 50)\n") +
+            kStore + "int main(void) { serve(); }");
+  compile("store", "store.c");
+  const std::string system = R"({"run": "./store", "client": "resp://{address}:6379", "nodes": 1,
+                                 "without": "crash")";
+  write("system.json", system + '}');
+  const std::string sweep = "$Q sweep system.json calm late_threads --seeds 2 --jobs 1 ";
+  for (const char* shard : {"1/2", "2/2"})
+    REQUIRE(run(sweep + "--results r --shard " + shard) == 0);
+  REQUIRE(run("$Q merge r --json") == 0);
+  const nlohmann::json warnings = nlohmann::json::parse(out).at("warnings");
+  REQUIRE(warnings.size() == 1);
+  CHECK(warnings[0].at("name") == "long_values");
+  CHECK(run("$Q merge r --deny no_effect,long_values") == 5);
+  CHECK(run("$Q merge --deny all --allow long_values r") == 0);
+  CHECK(run("$Q merge r --deny long_value") == 2);
+  CHECK(run(sweep + "--shard 1/2 --deny all") == 2);
+
+  write("system.json", system + R"(, "allow": ["long_values"]})");
+  CHECK(run(sweep + "--deny all --results allowed") == 0);
+  CHECK(run("$Q merge allowed --deny all") == 0);
+  CHECK(run("$Q merge allowed --deny long_values") == 5);
+}
+
+}  // namespace quorate::sim::program::screens_test
