@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "reports/model/liveness.h"
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/explain/story_row.h"
 #include "sim/harness/run/trace.h"
@@ -84,7 +85,7 @@ std::map<std::string_view, std::uint64_t> named_numbers(std::string_view text) {
   return numbers;
 }
 
-bool is_liveness(const Violated& violated) { return violated.check.starts_with("eventually_"); }
+bool is_liveness(const Violated& violated) { return reports::is_liveness_check(violated.check); }
 
 }  // namespace
 

@@ -21,6 +21,7 @@
 #include "sim/harness/spec/topology.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/words.h"
+#include "reports/model/liveness.h"
 
 namespace quorate::sim {
 
@@ -225,7 +226,7 @@ class Shrinker {
   // next seeds must pass with it, or else also fail with the original value.
   void lower_patience() {
     constexpr std::uint64_t kSeeds = 12;
-    if (!options_.may_lower_patience || !best_.violated.check.starts_with("eventually_")) return;
+    if (!options_.may_lower_patience || !reports::is_liveness_check(best_.violated.check)) return;
     for (const std::int64_t ms : {1'000, 2'000, 5'000}) {
       if (ms >= best_.scenario.recover_within_ms || is_over()) return;
       Scenario candidate = best_.scenario;

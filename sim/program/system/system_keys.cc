@@ -201,7 +201,7 @@ Fields<System> keys_of_clients() {
       field("max_value_bytes", &System::max_value_bytes, whole(1, kLongestDrawnValue),
             {"The longest value that the built-in swarms write. By default it is 20,000 or 1,000 "
              "bytes, if values of three times that size work without faults, and otherwise 16. If "
-             "longer ones are confirmed and then read wrongly, the last line of a sweep says so, "
+             "longer ones are confirmed and then read wrongly, a warning says so, "
              "unless this key is set.",
              kWithClient})};
 }
