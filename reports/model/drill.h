@@ -12,7 +12,7 @@ struct Drill {
   enum class Outcome : std::uint8_t {
     noticed,
     unnoticed,
-    no_data,   // left out, since the machines have written nothing
+    no_data,   // left out, since the machines have written at most scratch files
     not_made,  // no run has come to a verdict on it
   };
 
