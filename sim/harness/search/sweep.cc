@@ -43,7 +43,8 @@ void Sweeper::take_first_runs() {
   std::vector<std::uint64_t> seen(scenarios_.size());
   bool has_news = false;
   for (const auto& [planned, run] : start_->runs) {
-    if (earlier_ && ++seen[planned.scenario] <= earlier_->scenarios[planned.scenario].runs) continue;
+    if (earlier_ && ++seen[planned.scenario] <= earlier_->scenarios[planned.scenario].runs)
+      continue;
     has_news = tally_.add(planned, run) || has_news;
     if (planned.scenario != start_->tour)
       schedule_.played(planned, run.took_us, run.happenings + run.coverage.work);
@@ -148,7 +149,9 @@ reports::SweepResult Sweeper::run() {
         !options_.keep_going && (fails(outcome) || (outcome.is_given_up() && !is_costly));
     // A run that meets a limit takes long, and leaves the sweep undecided anyway. So the time is
     // then up even for scenarios that have had no run yet.
-    if (is_costly && outcome.is_given_up() && !kind_.traits().most_undecided_runs && elapsed_us() >= plan_.lasts_us.value_or(INT64_MAX)) stops = true;
+    if (is_costly && outcome.is_given_up() && !kind_.traits().most_undecided_runs &&
+        elapsed_us() >= plan_.lasts_us.value_or(INT64_MAX))
+      stops = true;
     if (stops) {
       kind_.warm_workers().forget_expected();
       schedule_.wind_down(planned.scenario);
