@@ -38,8 +38,10 @@ std::span<const Format> formats() {
       {"doctest", uncoloured<read_doctest>, {}, {"[doctest]"}},
       {"go_test", read_go_test, {"FAIL\t"}, {"FAIL\n", "FAIL\t", "exit status", "ok "}},
       {"googletest", uncoloured<read_googletest>, {}, {"[ ", "[="}},
+      {"jest", uncoloured<read_jest>, {}, {"Tests: ", "Ran all test suites"}},
       {"junit", read_junit, {}, {"Tests run:"}},
       {"junit_launcher", uncoloured<read_junit_launcher>, {}, {"[ "}},
+      {"mocha", uncoloured<read_mocha>},
       {"node_test",
        uncoloured<read_node_spec>,
        {"ℹ tests ", "ℹ suites ", "ℹ pass ", "ℹ fail ", "ℹ cancelled ", "ℹ skipped ", "ℹ todo ",
@@ -47,6 +49,7 @@ std::span<const Format> formats() {
       {"pytest", uncoloured<read_pytest>, {}, {"="}},
       {"tap", read_tap, {}, {"ok ", "not ok "}},
       {"unittest", uncoloured<read_unittest>, {}, {"FAILED ("}},
+      {"vitest", uncoloured<read_vitest>, {}, {" Test Files "}},
       // Loggers, and servers with reports of their own.
       {"glog", read_glog, {}, {}, glog_level},
       {"mysql", read_mysql},

@@ -4,7 +4,7 @@ endings_sources = files(
   'origins.cc', 'output.cc', 'read_cpp_tests.cc', 'read_go.cc', 'read_junit.cc', 'read_loggers.cc',
   'read_native.cc', 'read_node_tests.cc', 'read_python.cc', 'read_rust.cc',
   'read_virtual_machines.cc', 'rust_names.cc', 'script_verdicts.cc', 'source_line.cc',
-  'symbolizer.cc')
+  'symbolizer.cc', 'thread_dump.cc')
 
 support_tests += {'sim/support/endings': [
   'formats', 'groups', 'last_words', 'rust_names', 'symbolizer']}

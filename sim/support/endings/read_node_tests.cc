@@ -1,5 +1,5 @@
-// The two reporters of Node's test runner: spec, and the Test Anything Protocol, which others
-// print as well.
+// The test frameworks of Node: mocha, jest, vitest, and the two reporters of its own runner. One of
+// these is the Test Anything Protocol, which others print as well.
 #include <charconv>
 #include <map>
 
@@ -35,7 +35,7 @@ std::string node_source(std::string call) {
   if (call.ends_with(')')) call = call.substr(call.find('(') + 1);
   if (call.starts_with("async ")) call = between(call, " ");
   if (call.starts_with("file://")) call = between(call, "//");
-  if (origin_of("", call) != Origin::user) return {};
+  if (origin_of("", call) != Origin::user || call.starts_with("node_modules/")) return {};
   const std::size_t column = call.rfind(':');
   return column != call.npos && call.find(':') < column ? call.substr(0, column) : "";
 }
@@ -105,6 +105,38 @@ bool has_unfinished_plan(const Output& output) {
   return results < planned;
 }
 
+// The error in the lines [at, end): its message, perhaps a diff or an excerpt of the code, and
+// calls.
+Cause check_in_section(const Output& output, const std::string& test, std::size_t at,
+                       std::size_t end) {
+  Lines error, calls;
+  bool is_in_message = true;
+  std::size_t last = at;
+  for (std::size_t nth = at; nth < end; ++nth) {
+    const std::string text = output.text(nth);
+    const bool is_call = output.is_indented(nth) && starts_with_any(text, {"at ", "❯ "});
+    const std::size_t bar = text.find('|');
+    const bool is_code = bar != text.npos && text.find_first_not_of("> 0123456789") == bar;
+    if (is_call) {
+      calls.push_back(text.starts_with("at ") ? between(text, " ")
+                                              : text.substr(text.rfind(' ') + 1));
+      last = nth;
+    }
+    if (is_call || is_code || starts_with_any(text, {"+ expected", "- Expected", "⎯"}))
+      is_in_message = false;
+    if (is_in_message && !text.empty()) error.push_back(text);
+  }
+  Cause check = node_check(test, error, calls, at - 1);
+  check.end = last + 1;
+  return check;
+}
+
+// Returns the first line from there on that has one of those beginnings, or else output.size().
+std::size_t next_heading(const Output& output, std::size_t at, StringList beginnings) {
+  while (at < output.size() && !starts_with_any(output[at], beginnings)) ++at;
+  return std::min(at, output.size());
+}
+
 }  // namespace
 
 void read_tap(const Output& output, Causes& found) {
@@ -156,6 +188,57 @@ void read_node_spec(const Output& output, Causes& found) {
   // Of a run that was cut short. A suite that only has failed tests has no error.
   for (auto& [result, check] : unlisted)
     if (!check.source.empty()) found.push_back(std::move(check));
+}
+
+// "2 failing" is followed by numbered sections. A title has a line for each suite, and ends with
+// ':'.
+void read_mocha(const Output& output, Causes& found) {
+  for (std::size_t at = 0; at < output.size(); ++at) {
+    if (!output[at].ends_with(" failing") ||
+        !contains_any(output[at - 1], {" passing (", " pending"}))
+      continue;
+    const int count = std::atoi(output.text(at).c_str());
+    const auto section = [&](int number) {
+      return next_heading(output, at, {"  " + std::to_string(number) + ") "});
+    };
+    for (int number = 1; number <= count && (at = section(number)) < output.size(); ++number) {
+      std::string test = between(output[at], ") ");
+      while (indentation_of(output[++at]) > 6) test += '/' + output.text(at);  // errors have 5 or 6
+      if (test.ends_with(':')) test.pop_back();
+      std::size_t end = next_heading(output, at, {"      at "});
+      while (output[end].starts_with("      at ")) ++end;
+      found.push_back(check_in_section(output, test, at, std::min(end, section(number + 1))));
+      found.back().summary = found.back().end;
+    }
+  }
+}
+
+void read_jest(const Output& output, Causes& found) {
+  bool has_failed_file = false;
+  for (std::size_t at = 0; at < output.size(); ++at) {
+    if (starts_with_any(trimmed(output[at]), {"FAIL ", "PASS "}))
+      has_failed_file = trimmed(output[at]).starts_with('F');
+    if (!has_failed_file || !output[at].starts_with("  ● ") || output[at] == "  ● Console")
+      continue;
+    std::size_t end = at + 1;
+    while (end < output.size() && (output[end].empty() || output[end].starts_with("    "))) ++end;
+    found.push_back(check_in_section(output, between(output[at], "● "), at + 1, end));
+    found.back().summary = output.find(end, {"Test Suites: "});
+  }
+}
+
+// Tests with the same error have their headings one below the other, and share a section.
+void read_vitest(const Output& output, Causes& found) {
+  constexpr std::string_view kHeading = " FAIL  ";
+  const std::optional<std::size_t> list = output.find(0, {"⎯ Failed Tests ", "⎯ Failed Suites "});
+  for (std::size_t at = list.value_or(output.size()); at < output.size(); ++at) {
+    if (!output[at].starts_with(kHeading)) continue;
+    std::size_t error = at;
+    while (output[error].starts_with(kHeading)) ++error;
+    found.push_back(check_in_section(output, between(output[at], kHeading), error,
+                                     next_heading(output, error, {"⎯"})));
+    found.back().summary = output.find(error, {" Test Files "});
+  }
 }
 
 }  // namespace quorate::sim::endings

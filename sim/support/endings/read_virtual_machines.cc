@@ -57,7 +57,8 @@ Cause exception_above(const Output& output, std::size_t at, std::string_view cal
 void read_exceptions(const Output& output, std::string_view call_mark, Causes& found) {
   const std::size_t first = found.size();
   for (std::size_t at = 1; at < output.size(); ++at) {
-    if (!output[at].starts_with(call_mark)) continue;
+    // The name of a test may begin with "at", too.
+    if (!output[at].starts_with(call_mark) || !contains_any(output[at], {":", "(", "<"})) continue;
     Cause thrown = exception_above(output, at, call_mark);
     at = thrown.end;
     if (found.size() > first && output[thrown.line].starts_with("Caused by: ")) {

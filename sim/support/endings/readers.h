@@ -36,6 +36,9 @@ void read_catch2(const Output& output, Causes& found);
 // read_node_tests.cc
 void read_tap(const Output& output, Causes& found);
 void read_node_spec(const Output& output, Causes& found);
+void read_mocha(const Output& output, Causes& found);
+void read_jest(const Output& output, Causes& found);
+void read_vitest(const Output& output, Causes& found);
 // read_loggers.cc
 void read_glog(const Output& output, Causes& found);
 LogLevel glog_level(std::string_view line);
