@@ -4,6 +4,7 @@
 #include <bit>
 #include <cmath>
 #include <set>
+#include <span>
 
 #include "sim/harness/fault/variations.h"
 
@@ -69,6 +70,7 @@ std::uint64_t Schedule::Seeds::operator[](std::uint64_t nth) const {
 Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs)
     : lasts_us_(plan.lasts_us),
       has_costly_runs_(plan.has_costly_runs),
+      is_of_tests_(plan.is_of_tests),
       jobs_(static_cast<std::uint64_t>(jobs)),
       reached_(plan.first_seed) {
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), is_swarm);
@@ -88,7 +90,7 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
           std::max(static_cast<double>(plan.together_of.at(lanes_.size())) / kTestsPerShare, 1.0);
     lanes_.push_back({.seeds = seeds,
                       .is_test = is_test,
-                      .is_together = is_together,
+                      .together_of = is_together ? plan.together_of.at(lanes_.size()) : 0,
                       .shares = shares,
                       .left = seeds.size()});
   }
@@ -103,6 +105,7 @@ void Schedule::add_runs(std::size_t scenario, std::uint64_t most,
 
 // Without a time limit a round has all the stages that can be foreseen.
 std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
+  if (lasts_us_) drop_suites_longer_than(*lasts_us_ - elapsed_us);
   if (has_costly_runs_)
     return is_out_of_time(elapsed_us) ? std::vector<PlannedRun>() : next_costly_round();
   std::vector<PlannedRun> round = next_stage(elapsed_us);
@@ -132,20 +135,38 @@ std::vector<PlannedRun> Schedule::likely_after(std::vector<PlannedRun> round,
   return likely;
 }
 
+// Before its first run, a suite is expected to take as long as its single tests. But it starts
+// only once, and the quickest test stands for the time of a start.
+void Schedule::drop_suites_longer_than(std::int64_t us) {
+  const auto mean_us = [](const Lane& lane) {
+    return lane.runs == 0 ? 0 : lane.spent_us / static_cast<double>(lane.runs);
+  };
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Lane& suite = lanes_[i];
+    if (suite.together_of == 0 || suite.together_of > i) continue;
+    const auto tests = std::span(lanes_).subspan(i - suite.together_of, suite.together_of);
+    const double start_us = mean_us(*std::ranges::min_element(tests, {}, mean_us));
+    double expected_us = start_us;
+    for (const Lane& test : tests) expected_us += mean_us(test) - start_us;
+    if ((suite.runs > 0 ? mean_us(suite) : expected_us) > static_cast<double>(us)) drop(i);
+  }
+}
+
 // Each round adds half as many runs as have been made.
 std::vector<PlannedRun> Schedule::next_costly_round() const {
   std::vector<PlannedRun> round;
   std::uint64_t runs = 0;
   double swarms = 0, tests = 0;
-  for (std::size_t i = 0; i < lanes_.size(); ++i)
-    if (lanes_[i].is_together && lanes_[i].counted_runs == 0) add_runs(i, 1, round);
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
     const Lane& lane = lanes_[i];
-    if (lane.counted_runs == 0 && !lane.is_together)
+    if (lane.counted_runs == 0 && lane.together_of == 0)
       add_runs(i, 1 + static_cast<std::uint64_t>(lane.shares / kSharesPerFirstRun), round);
     runs += lane.counted_runs;
     (lane.is_test ? tests : swarms) += lane.shares;
   }
+  if (!round.empty()) return round;
+  for (std::size_t i = 0; i < lanes_.size(); ++i)
+    if (lanes_[i].counted_runs == 0) add_runs(i, 1, round);
   if (!round.empty()) return round;
   // The lanes by their work per share, in the middle of their next run.
   std::set<std::pair<double, std::size_t>> queue;
@@ -155,7 +176,11 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
     if (planned[i] == lane.left) return;
     const std::uint64_t work = lane.work + lane.work / lane.counted_runs * (2 * planned[i] + 1) / 2;
     const double all = lane.is_test ? tests * (kTestsPart - 1) : swarms;
-    queue.emplace(static_cast<double>(work) * all / lane.shares, i);
+    const std::uint64_t made = lane.runs + planned[i];
+    if (lane.is_favoured && made < kFirstStage)
+      queue.emplace(-static_cast<double>(kFirstStage - made), i);
+    else
+      queue.emplace(static_cast<double>(work) * all / lane.shares, i);
   };
   for (std::size_t i = 0; i < lanes_.size(); ++i) enqueue(i);
   while (!queue.empty() && round.size() < std::clamp(runs / 2, kFirstStage, kRoundRunsPerJob)) {
@@ -275,7 +300,9 @@ bool Schedule::is_in_first_round() const {
 }
 
 bool Schedule::is_out_of_time(std::int64_t elapsed_us) const {
-  return lasts_us_ && elapsed_us >= *lasts_us_ && !is_in_first_round();
+  if (!lasts_us_ || elapsed_us < *lasts_us_) return false;
+  return is_of_tests_ ? std::ranges::any_of(lanes_, [](const Lane& lane) { return lane.runs > 0; })
+                      : !is_in_first_round();
 }
 
 std::uint64_t Schedule::runs_left() const {

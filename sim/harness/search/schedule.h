@@ -42,8 +42,11 @@ struct SweepPlan {
   bool favours_swarms = false;
   Shard shard = {};
   bool has_costly_runs = false;
-  // By scenario: NodeKind::together_of(). Such a one begins with seed 0, before all others.
+  // By scenario: NodeKind::together_of(). Such a one begins with seed 0, after the first round.
   std::map<std::size_t, std::uint64_t> together_of = {};
+  // The scenarios are a user's tests. There may be thousands, so the time limit ends even the first
+  // round.
+  bool is_of_tests = false;
 };
 
 // All that the shards of one sweep must agree on.
@@ -61,6 +64,9 @@ class Schedule {
   std::vector<PlannedRun> likely_after(std::vector<PlannedRun> round, std::size_t count) const;
   // That scenario gets no further run. The rest of the round must be planned again.
   void drop(std::size_t scenario) { lanes_[scenario].left = 0; }
+  // That test has failed. Its first 16 runs come before the further runs of all others, so that
+  // the report can tell how often it fails, and when.
+  void favour(std::size_t test) { lanes_[test].is_favoured = lanes_[test].together_of == 0; }
   // `work`: its events, and what Coverage::work adds.
   void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work = 1);
   // An earlier process has made the first `runs` of this scenario. Call it before any round.
@@ -71,7 +77,7 @@ class Schedule {
   // costly runs ends at once.
   void wind_down(std::size_t scenario);
 
-  // Never before each scenario has had a run.
+  // Never before each scenario has had a run; with tests, never before one of them has.
   bool is_out_of_time(std::int64_t elapsed_us) const;
   // The highest seed that was run, apart from scenarios' own.
   std::uint64_t reached() const { return reached_; }
@@ -98,8 +104,9 @@ class Schedule {
 
   struct Lane {
     Seeds seeds;
-    bool is_test = false;  // and has to leave time to swarms
-    bool is_together = false;
+    bool is_test = false;           // and has to leave time to swarms
+    std::uint64_t together_of = 0;  // the number of the lanes before it that it runs together
+    bool is_favoured = false;
     double shares = 1;  // of the time, among swarms or among tests
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
@@ -112,6 +119,7 @@ class Schedule {
 
   std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);
   std::vector<PlannedRun> next_costly_round() const;
+  void drop_suites_longer_than(std::int64_t us);
   void add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round) const;
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
   bool is_in_first_round() const;
@@ -121,6 +129,7 @@ class Schedule {
 
   std::optional<std::int64_t> lasts_us_;
   bool has_costly_runs_;
+  bool is_of_tests_;
   std::uint64_t jobs_;
   std::uint64_t reached_;
   std::uint64_t most_work_ = 1;  // of one run

@@ -166,4 +166,28 @@ TEST_CASE("any number of shards plays each run exactly once") {
   }
 }
 
+TEST_CASE("single tests come first, and their suite runs only if it fits into the time") {
+  const auto within = [](std::int64_t us) {
+    return played(std::vector(4, swarm()),
+                  {.last_seed = 0,
+                   .lasts_us = us,
+                   .has_costly_runs = true,
+                   .together_of = {{3, 3}},
+                   .is_of_tests = true},
+                  {10, 100, 100, 190});
+  };
+  CHECK(within(500) == std::vector<Seeds>{{0}, {0}, {0}, {0}});
+  CHECK(within(300) == std::vector<Seeds>{{0}, {0}, {0}, {}});
+  CHECK(within(50) == std::vector<Seeds>{{0}, {0}, {}, {}});
+}
+
+TEST_CASE("a test that has failed gets 16 runs, however long they are") {
+  Schedule schedule({swarm(), swarm()}, {.has_costly_runs = true, .is_of_tests = true}, 1);
+  schedule.played({0, 0}, 1, 1);
+  schedule.played({1, 0}, 1, 1'000'000);
+  CHECK(std::ranges::count(schedule.next_round(0), 1U, &PlannedRun::scenario) == 0);
+  schedule.favour(1);
+  CHECK(std::ranges::count(schedule.next_round(0), 1U, &PlannedRun::scenario) == 15);
+}
+
 }  // namespace quorate::sim::schedule_test

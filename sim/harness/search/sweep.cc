@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/model/test_outcome.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/run/warm_workers.h"
+#include "sim/harness/search/failure_place.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/pace.h"
 #include "sim/harness/search/shrink.h"
@@ -17,9 +19,17 @@ namespace {
 
 SweepPlan plan_for(const NodeKind& kind, const std::vector<Scenario>& scenarios, SweepPlan plan) {
   plan.has_costly_runs = !kind.shares_process();
+  plan.is_of_tests = kind.traits().scenario_noun == reports::kTestNoun;
   for (std::size_t i = 0; i < scenarios.size(); ++i)
     if (const auto tests = kind.together_of(scenarios[i])) plan.together_of[i] = *tests;
   return plan;
+}
+
+void favour_failed_tests(const Violated& violated, const std::vector<Scenario>& tests,
+                         Schedule& schedule) {
+  for (const Violated& one : failures_in(violated))
+    if (const auto test = std::ranges::find(tests, one.test, &Scenario::file); test != tests.end())
+      schedule.favour(static_cast<std::size_t>(test - tests.begin()));
 }
 
 }  // namespace
@@ -157,6 +167,8 @@ reports::SweepResult Sweeper::run() {
       schedule_.wind_down(planned.scenario);
     }
     schedule_.played(planned, outcome.took_us, outcome.happenings + outcome.coverage.work);
+    if (plan_.is_of_tests && outcome.violated())
+      favour_failed_tests(*outcome.violated(), scenarios_, schedule_);
     const bool is_over = schedule_.is_out_of_time(elapsed_us());
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
       options_.checkpoint(so_far());
