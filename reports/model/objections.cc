@@ -1,7 +1,9 @@
 #include "reports/model/objections.h"
 
 #include "reports/model/sweep_warnings.h"
+#include "reports/model/test_outcome.h"
 #include "sim/support/text/strings.h"
+#include "sim/support/text/words.h"
 
 namespace quorate::reports {
 
@@ -14,6 +16,16 @@ std::string missing_shards_text(const Shards& shards) {
   if (numbers.empty()) return {};
   return (numbers.size() == 1 ? "shard " : "shards ") + sim::join(numbers, ",") + " of " +
          std::to_string(shards.count) + " did not finish";
+}
+
+std::string omitted_tests_text(const SweepResult& sweep) {
+  if (!is_of_tests(sweep) || !is_whole(sweep)) return {};
+  std::uint64_t omitted = 0;
+  for (const SweptScenario& test : sweep.scenarios)
+    omitted += test.runs == 0 && test.together_of == 0 ? 1 : 0;
+  return omitted == 0 ? ""
+                      : "the sweep has ended before " + counted(omitted, "test") +
+                            " could run; --for gives it more time";
 }
 
 std::string missed_probes_text(const SweepResult& sweep) {
@@ -51,6 +63,7 @@ std::vector<Objection> objections_to(const SweepResult& sweep) {
     add(interrupted, "the sweep finishes", "the sweep was interrupted");
   add(worthless, "requests are answered", never_answered(sweep));
   add(undecided, kAllRunsEnd, given_up_text(sweep));
+  add(undecided, "each test runs", omitted_tests_text(sweep));
   add(undecided, "each promise is checked", unjudged_text(sweep));
   if (is_whole(sweep))
     add(undecided, "needed drills are noticed", missed_drills_text(sweep, /*only_needed=*/true));

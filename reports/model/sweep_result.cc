@@ -60,9 +60,8 @@ double rate_bound_after(std::uint64_t clean_runs) {
 
 // The runs of one test say nothing about another, and a few say next to nothing.
 std::optional<double> bound_for_each_test(const SweepResult& sweep) {
-  constexpr std::uint64_t kFewestSeeds = 30;
   const std::uint64_t seeds = fewest_seeds_of_passed_tests(sweep);
-  return seeds < kFewestSeeds ? std::nullopt : std::optional(rate_bound_after(seeds));
+  return seeds < kFewestTellingSeeds ? std::nullopt : std::optional(rate_bound_after(seeds));
 }
 
 }  // namespace

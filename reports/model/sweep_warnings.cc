@@ -77,6 +77,20 @@ void add_scenario_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
          "They had too many possible orders, no final reads, or no second run."});
 }
 
+void add_seed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
+  if (!is_of_tests(sweep) || !is_whole(sweep) || sweep.violations > known_runs(sweep)) return;
+  if (const std::uint64_t seeds = fewest_seeds_of_passed_tests(sweep);
+      seeds > 0 && seeds < kFewestTellingSeeds)
+    to.push_back({WarningName::few_seeds,
+                  "a test has passed with only " + counted(seeds, "seed") +
+                      ", so even a frequent flake may be missed",
+                  "Raise --for or --seeds, or select fewer tests."});
+  for (const SweptScenario& test : sweep.scenarios)
+    if (test.together_of > 0 && test.runs == 0)
+      to.push_back({WarningName::few_seeds, test.file + " has had no run, for lack of time",
+                    "Tests that disturb each other would be missed. Raise --for."});
+}
+
 // A name takes precedence over "all", and then --deny over --allow.
 void apply_policy(const SweepResult& sweep, Warning& warning) {
   for (const std::string_view word : {to_text(warning.name), std::string_view(kAllWarnings)}) {
@@ -94,6 +108,7 @@ std::vector<Warning> warnings_of(const SweepResult& sweep) {
   add_failover_warning(sweep.observations, all);
   add_drill_warnings(sweep, all);
   add_scenario_warnings(sweep, all);
+  add_seed_warnings(sweep, all);
   for (const Failure& failure : sweep.failures) {
     if (!is_tolerated(failure)) continue;
     std::string text = test_of(failure, sweep) + " fails after a long delay or at an extreme speed";

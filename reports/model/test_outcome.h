@@ -30,6 +30,9 @@ const std::string& test_of(const Failure& failure, const SweepResult& sweep);
 // The scenario that runs that test together with the others, or null.
 const SweptScenario* together_with(const SweptScenario& test, const SweepResult& sweep);
 
+// With fewer seeds, a pass says next to nothing about flakes.
+inline constexpr std::uint64_t kFewestTellingSeeds = 30;
+
 // Without the runs that were skipped. 0 if none has passed.
 std::uint64_t fewest_seeds_of_passed_tests(const SweepResult& sweep);
 

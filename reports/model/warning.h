@@ -30,6 +30,8 @@ enum class WarningName : std::uint8_t {
   unmet_assertion,
   unchecked_run,
   depends_on_speed,
+  few_seeds,
+  unchecked_leaks,
   unmerged_shard,
 };
 
@@ -39,7 +41,7 @@ inline constexpr std::string_view kWarningNames[] = {
     "unobserved_role", "tolerated_abort", "printed_failure", "unfinished_agree",
     "long_values",     "refused_bind",    "wrong_address",   "unreadable_answer",
     "wrong_failover",  "unmet_assertion", "unchecked_run",   "depends_on_speed",
-    "unmerged_shard"};
+    "few_seeds",       "unchecked_leaks", "unmerged_shard"};
 
 constexpr std::string_view to_text(WarningName name) {
   return kWarningNames[static_cast<std::size_t>(name)];

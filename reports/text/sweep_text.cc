@@ -46,7 +46,7 @@ class SweepText {
 
   // What failed comes first, and the simulator's own figures only on request.
   std::string of_tests() const {
-    std::string text = failed_tests_text(sweep_) + kept_stories() +
+    std::string text = failed_tests_text(sweep_, options_.details) + kept_stories() +
                        named("Runs without a verdict", given_up_runs(sweep_)) +
                        skipped_tests_text(sweep_, options_.details) +
                        listed("Worth knowing", observed(Kind::remark)) + kept();

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "reports/model/test_outcome.h"
+#include "sim/support/endings/groups.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -62,6 +64,15 @@ std::vector<std::string> verdict_on_delays(const Failure& failure, const Violati
   return {};
 }
 
+// Whether chance would put all `failures` into these `runs`, and none into the `other_runs`, less
+// than once in a hundred times. This is Fisher's exact test.
+bool is_beyond_chance(std::uint64_t failures, std::uint64_t runs, std::uint64_t other_runs) {
+  double chance = 1;
+  for (std::uint64_t nth = 0; nth < std::min(failures, runs) && chance >= 0.01; ++nth)
+    chance *= static_cast<double>(runs - nth) / static_cast<double>(runs + other_runs - nth);
+  return chance < 0.01;
+}
+
 // Empty if the test fails in this way both alone and with the others.
 std::string alone_or_together(const Failure& failure, const SweepResult& sweep) {
   const BrokenSeeds& broken = failure.broken.front();
@@ -75,7 +86,9 @@ std::string alone_or_together(const Failure& failure, const SweepResult& sweep) 
         alone->runs - alone->violations - alone->skipped - alone->given_up.runs;
     if (alone->violations > 0 || passed == 0)
       return "that is in runs together with the other tests";
-    return "only together with the other tests; alone it has passed " + counted(passed, "run");
+    return std::string(is_beyond_chance(broken.runs, first.runs, passed) ? "only"
+                                                                         : "that is in runs") +
+           " together with the other tests; alone it has passed " + counted(passed, "run");
   }
   const SweptScenario* const together = together_with(first, sweep);
   if (together == nullptr || broken.runs < first.runs) return {};
@@ -84,7 +97,7 @@ std::string alone_or_together(const Failure& failure, const SweepResult& sweep) 
     if (&sweep.scenarios[one.broken.back().scenario] == together &&
         (one.test == failure.test || one.test == together->file))
       others += one.broken.back().runs;
-  if (others > 0 || together->runs == 0) return {};
+  if (others > 0 || !is_beyond_chance(broken.runs, first.runs, together->runs)) return {};
   return together->violations < together->runs
              ? "only alone: it passes together with the others, so it needs one of them"
              : "it has not failed together with the others, but others have";
@@ -103,6 +116,68 @@ TextLines circumstances_of(const Violation& violation) {
       lines.push_back("  " + wait->stack[nth]);
   }
   return lines;
+}
+
+// The end of the output, for a failure that nothing else locates.
+TextLines output_lines(const ReplayResult& run, std::size_t most) {
+  const Violation& violation = run.violations.front();
+  if (violation.finding.source || !violation.waits.empty() || run.violations.size() > 1) return {};
+  TextLines lines;
+  bool has_news = false;
+  for (const std::string& line : violation.last_lines) {
+    if (sim::trimmed(line).empty()) continue;
+    has_news = has_news || !sim::contains_any(violation.sentence, {sim::trimmed(line)});
+    lines.push_back("| " + line);
+  }
+  if (!has_news) return {};
+  return {lines.end() - static_cast<std::ptrdiff_t>(std::min(most, lines.size())), lines.end()};
+}
+
+// Failures of different tests that have one message. The first is described in full.
+using SameFailures = std::vector<const Failure*>;
+
+// Empty if the failure needs an entry of its own. One that fails the sweep must have the same line.
+std::string shared_message(const Failure& failure) {
+  if (!failure.first || failure.first->violations.empty()) return {};
+  const sim::endings::Finding& finding = failure.first->violations.front().finding;
+  if (!finding.source) return {};
+  return (is_tolerated(failure)
+              ? ""
+              : finding.source->file + ':' + std::to_string(finding.source->line)) +
+         '\n' + sim::endings::without_numbers(finding.message);
+}
+
+std::vector<SameFailures> entries_of_tests(const SweepResult& sweep, bool names_all) {
+  const auto margin_of = [](const Failure* one) {
+    return one->first->violations.front().margin_us;
+  };
+  std::vector<SameFailures> entries;
+  std::map<std::string, std::size_t> by_message;
+  for (const Failure& failure : sweep.failures) {
+    if (!is_tolerated(failure) && is_known(failure, sweep)) continue;
+    const std::string message = names_all ? "" : shared_message(failure);
+    const auto [found, is_new] = by_message.try_emplace(message, entries.size());
+    if (is_new || message.empty() ||
+        std::ranges::count(entries[found->second], failure.test, &Failure::test) > 0) {
+      entries.push_back({&failure});
+      continue;
+    }
+    SameFailures& same = entries[found->second];
+    same.insert(margin_of(&failure) < margin_of(same.front()) ? same.begin() : same.end(),
+                &failure);
+  }
+  return entries;
+}
+
+std::string other_tests_line(const SameFailures& same, const SweepResult& sweep) {
+  constexpr std::size_t kMostNames = 3;
+  TextLines names;
+  for (std::size_t nth = 1; nth < same.size() && nth <= kMostNames; ++nth)
+    names.push_back(test_of(*same[nth], sweep));
+  if (names.empty()) return {};
+  return "    the same message in " + counted(same.size() - 1, "other test") +
+         " (see --details): " + printable(sim::join(names, ", ")) +
+         (same.size() - 1 > kMostNames ? ", ...\n" : "\n");
 }
 
 bool have_same_story(const Failure& one, const Failure& other) {
@@ -128,6 +203,8 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
     lines.insert(lines.begin(), std::move(line));
   for (std::string& line : circumstances_of(first)) lines.push_back(std::move(line));
   lines.resize(std::min(lines.size(), kMostLinesOfFailure - 2));
+  for (std::string& line : output_lines(*failure.first, kMostLinesOfFailure - 2 - lines.size()))
+    lines.push_back(std::move(line));
   lines.push_back(shown_command(failure.first->repro));
 
   std::string text = head + printable(first.sentence) + '\n';
@@ -135,17 +212,18 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
   return text;
 }
 
-std::string failed_tests_text(const SweepResult& sweep) {
+std::string failed_tests_text(const SweepResult& sweep, bool names_all) {
   std::string failed, tolerated;
   const Failure* last = nullptr;
-  for (const Failure& failure : sweep.failures) {
-    if (!is_tolerated(failure) && is_known(failure, sweep)) continue;
+  for (const SameFailures& same : entries_of_tests(sweep, names_all)) {
+    const Failure& failure = *same.front();
     std::string& text = is_tolerated(failure) ? tolerated : failed;
     const std::string own = failed_test_text(failure, sweep);
     if (last != nullptr && have_same_story(*last, failure))
       text += "    also in that run:" + own.substr(1, own.find('\n'));
     else
       text += '\n' + own;
+    text += other_tests_line(same, sweep);
     last = &failure;
   }
   return (failed.empty() ? "" : "\nFailed tests:\n" + failed) +

@@ -13,8 +13,9 @@ namespace quorate::reports {
 inline constexpr std::size_t kMostLinesOfFailure = 15;
 std::string failed_test_text(const Failure& failure, const SweepResult& sweep);
 
-// The failures that fail the sweep, and then those that depend on speed. Empty without any.
-std::string failed_tests_text(const SweepResult& sweep);
+// The failures that fail the sweep, and then those that depend on speed. Tests with the same
+// message share an entry, unless `names_all`. Empty without any.
+std::string failed_tests_text(const SweepResult& sweep, bool names_all);
 
 // Tests with the same reason share a line, unless `names_all`. Empty without any.
 std::string skipped_tests_text(const SweepResult& sweep, bool names_all);
