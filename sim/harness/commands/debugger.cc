@@ -151,7 +151,8 @@ int run_up_to(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uin
   const std::string breakpoints = runner.cluster().breakpoints(NodeId(turn.node));
   std::ofstream("/proc/self/fd/" + std::to_string(file))
       << "define leave\nend\n"
-      << (breakpoints.empty() ? "echo Its code is not loaded yet; try `later`.\\n\n"
+      << (breakpoints.empty() ? "echo Its code is not loaded yet (try `later`), or runs in a "
+                                "process that gdb can't see, as with a sanitizer.\\n\n"
                               : breakpoints + "continue\narrive\n");
   turn_is_next();
   while (is_running) is_running = runner.advance();

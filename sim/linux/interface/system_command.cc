@@ -75,6 +75,11 @@ void add_to_path(const std::string& folder, std::string& path) {
     path += ':' + folder;
 }
 
+bool turns_off_leak_checks(std::string_view options) {
+  const std::size_t last = options.rfind("detect_leaks=");
+  return last != options.npos && options.substr(last).starts_with("detect_leaks=0");
+}
+
 std::string why_not_found(const std::string& name, const fs::path& folder) {
   const std::string problem = "there is no executable file " + in_quotes(name);
   if (name.starts_with('$') || name.starts_with('~') || name == "cd" || name == "exec" ||
@@ -164,6 +169,11 @@ void add_usual_variables(TextsByName& variables) {
                     {"ANTITHESIS_SDK_LOCAL_OUTPUT", kAssertionsFile},
                     {"ANTITHESIS_OUTPUT_DIR", fs::path(kAssertionsFile).parent_path()},
                     {"ASAN_OPTIONS", "detect_leaks=0"}});
+  // LeakSanitizer needs ptrace. It reads both variables, and the last setting counts.
+  for (const char* const name : {"ASAN_OPTIONS", "LSAN_OPTIONS"})
+    if (const auto options = variables.find(name);
+        options != variables.end() && !turns_off_leak_checks(options->second))
+      options->second += ":detect_leaks=0";
 }
 
 std::vector<std::string> environment_of(const TextsByName& variables) {

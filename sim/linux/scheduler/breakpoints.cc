@@ -7,6 +7,22 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+bool is_in_helper(const Space& space) { return space.real_files().folder() != "/proc/self"; }
+
+}  // namespace
+
+bool is_hidden_from_gdb(const Machine& machine) {
+  bool has_any = false;
+  for (const auto& [pid, process] : machine.processes) {
+    if (!process.space || process.status) continue;
+    if (!is_in_helper(*process.space)) return false;
+    has_any = true;
+  }
+  return has_any;
+}
+
 [[gnu::noinline, gnu::used]] void quorate_thread_is_next(Address resumes_at) {
   asm volatile("" : : "r"(resumes_at));
 }
@@ -18,7 +34,8 @@ std::string breakpoints_in(const Machine& machine) {
   };
   std::string symbols, forgetting, stops, in_abort, in_runtime = "0";
   for (const auto& [pid, process] : machine.processes) {
-    if (!process.space || process.space->window().number == 0) continue;
+    if (!process.space || process.space->window().number == 0 || is_in_helper(*process.space))
+      continue;
     for (const auto& [at, region] : process.space->regions()) {
       // A file gets no symbols if gdb would split its name.
       if (region.path.empty() || region.shared != 0 ||

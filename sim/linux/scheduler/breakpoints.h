@@ -8,8 +8,11 @@
 namespace quorate::sim::program {
 
 // As Cluster::breakpoints(). It stops where the next thread goes on, leaves libc, and stops at a
-// crash. Requires that the processes share the simulator's, and that their calls are not patched.
+// crash. It leaves out processes in helpers. Requires that calls are not patched.
 std::string breakpoints_in(const Machine& machine);
+
+// Whether the machine has running processes, and all of them are in helpers (real_memory.h).
+bool is_hidden_from_gdb(const Machine& machine);
 
 // gdb waits here for a thread, and only then sets its breakpoint at `resumes_at`. An earlier one
 // could be overwritten by a switch point.
