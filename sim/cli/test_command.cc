@@ -56,8 +56,9 @@ void add_test(Program& program) {
   command.footer =
       "The tests of Go, Rust, GoogleTest, doctest, Catch2, pytest, unittest, node:test\n"
       "and JUnit run one by one and all together; so do those of `go test` and `cargo\n"
-      "test`. Any other command is one test. Each gets your environment and a copy of\n"
-      "the project. By default each test gets 1000 seeds, within two minutes in all.\n"
+      "test`. Those of `ctest` and `meson test` run one by one. Any other command is\n"
+      "one test. Each gets your environment and a copy of the project. By default each\n"
+      "test gets 1000 seeds, within two minutes in all.\n"
       "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided.";
 }
 

@@ -96,6 +96,10 @@ int sweep_tests(const TestCommand& subject, const SweepRequest& request,
     complain("this program has no tests");
     return kFine;
   }
+  if (const sim::program::TestProgram& first = kind->programs().front();
+      kind->programs().size() == 1 && !kind->options.is_whole && first.framework() == nullptr &&
+      !first.invocation().declared)
+    complain("this command counts as one test; --help names those that are swept test by test");
   const SweepOutcome sweep = run_sweep(*kind, request);
   pack_first_failure(pack, *kind, sweep);
   if (interrupted()) return sweep.exit_code;
@@ -116,7 +120,9 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
   const sim::Scenario& scenario = replay.scenario;
   const std::uint64_t seed = replay.seed;
   if (kind.options.is_debugged) {
-    const std::uint64_t event = run_in_new_process(kind, scenario, seed).violated() ? 0 : 1;
+    const sim::RunResult trial = run_in_new_process(kind, scenario, seed);
+    if (trial.is_bad_input()) throw BadInput(trial.cannot_run());
+    const std::uint64_t event = trial.violated() ? 0 : 1;
     kind.options.on_output = print_to;
     return debug(kind, scenario, seed, event, /*goes_on=*/false);
   }
@@ -135,11 +141,12 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
       run.violated()
           ? "the test fails: " + run.violated()->sentence
           : "no verdict: " + (run.cannot_run().empty() ? reports::kAtLimit : run.cannot_run())));
-  if (run.violated())
+  if (run.violated()) {
     for (const sim::FurtherFailure& also : run.violated()->also)
       complain(reports::printable("it also fails: " + also.sentence));
-  std::cerr << reports::listed("The stack", sim::stack_lines(run.violated()->finding.frames))
-            << reports::waits_text(sim::clues_of(run.failure_details.waits));
+    std::cerr << reports::listed("The stack", sim::stack_lines(run.violated()->finding.frames));
+  }
+  std::cerr << reports::waits_text(sim::clues_of(run.failure_details.waits));
   return run.violated() ? kViolated : kUndecided;
 }
 

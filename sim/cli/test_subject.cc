@@ -60,6 +60,16 @@ struct PackedProgram {
   sim::program::OpenFilesLimit open_files = {};
 };
 
+void map_declared_test(const sim::JsonMapping& json, sim::program::DeclaredTest& test) {
+  json["name"].text(test.name);
+  json["project"].text(test.project);
+  json["should_fail"].flag(test.should_fail);
+  json["tap"].flag(test.speaks_tap);
+  json["skip_exit_code"].count(test.skip_exit_code);
+  json["skip_patterns"].texts(test.skip_patterns);
+  json["timeout_ms"].count(test.timeout_ms);
+}
+
 void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
   sim::program::Invocation& invocation = program.invocation;
   std::vector<std::string> variables = sim::program::environment_of(invocation.variables);
@@ -68,6 +78,8 @@ void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
   json["folder"].text(invocation.folder);
   json["variables"].texts(variables);
   json["prefix"].text(program.prefix);
+  if (auto& declared = invocation.declared; json.has("declared", declared.has_value()))
+    map_declared_test(json["declared"], declared ? *declared : declared.emplace());
   json["whole"].flag(program.test.is_whole);
   json["without"].texts(program.programs.without);
   json["time_limit"].text(program.test.time_limit);

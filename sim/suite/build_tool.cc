@@ -123,8 +123,12 @@ Built build_tests(const Invocation& tool) {
       auto program = unpacked<Invocation>(contents_of(note));
       sorted[{prefix_of(program, tool), note.path()}] = std::move(program);
     }
-  Built built{{}, count_notes(notes.path(), ".native")};
-  if (sorted.empty() && built.native_doctests == 0 &&
+  Built built;
+  if (const std::size_t doctests = count_notes(notes.path(), ".native"); doctests > 0)
+    built.not_swept =
+        reports::counted(doctests, "doctest") +
+        " that rustdoc builds separately; each has run once, outside of the simulator";
+  if (sorted.empty() && built.not_swept.empty() &&
       contains_any(result.output, {"test result: ok. "}) && !tool_words(tool.words).is_go)
     throw BadInput(
         "Cargo has run the tests by itself, since its configuration has a runner; set "

@@ -14,13 +14,13 @@ struct BuiltProgram {
 };
 
 struct Built {
-  std::vector<BuiltProgram> programs;  // sorted by their prefixes, which differ
-  std::uint64_t native_doctests = 0;   // that have run outside, as Cargo's runner can't sweep them
+  std::vector<BuiltProgram> programs;
+  std::string not_swept;  // "2 disabled tests"; empty if there are none
 };
 
 bool is_build_tool(const Arguments& words);
 
-// Requires that. Throws BadInput.
+// Requires that. The programs are sorted by their prefixes, which differ. Throws BadInput.
 Built build_tests(const Invocation& tool);
 
 // As the tool's runner: leaves a note of the program in that folder, and returns.

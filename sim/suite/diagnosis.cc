@@ -142,8 +142,9 @@ class Diagnosis {
   }
 
   void add_margin(reports::Violation& violation) {
-    // Fifty tests of a suite may have a margin, so those with many calls get fewer runs.
-    constexpr std::uint64_t kCallsWithoutHolds = 8000, kFewestRuns = 2;
+    // Fifty tests of a suite may have a margin, so those with many calls get fewer runs. With
+    // eight, a test that fails every other run is put down to speed once in 256 times.
+    constexpr std::uint64_t kCallsWithoutHolds = 8000, kFewestRuns = 8;
     const RunResult run =
         run_one(kind_, whole_, whole_.seed, {.checks_repeats = false, .lists_holds = true});
     const std::uint64_t runs = kCallsWithoutHolds / (run.coverage.work + 1);

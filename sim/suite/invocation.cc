@@ -44,6 +44,10 @@ void adopt_from_go_test(Invocation& test) {
 
 }  // namespace
 
+bool is_unsteady_variable(std::string_view name) {
+  return std::ranges::count(kUnsteadyVariables, name) > 0;
+}
+
 std::string contents_of(const fs::path& file) {
   return (std::ostringstream() << std::ifstream(file).rdbuf()).str();
 }
@@ -55,7 +59,7 @@ Invocation Invocation::here(Arguments words) {
     const std::string both = *one, name = both.substr(0, both.find('=')),
                       value = both.substr(both.find('=') + 1);
     if (name == "PWD") given.has_moved = !fs::equivalent(value, given.folder, none);
-    if (std::ranges::count(kUnsteadyVariables, name) == 0) given.variables[name] = value;
+    if (!is_unsteady_variable(name)) given.variables[name] = value;
   }
   given.is_of_build_tool = given.variables.contains("CARGO_MANIFEST_DIR");
   const fs::path build_folder = fs::path(given.words.front()).parent_path().parent_path();

@@ -1,10 +1,23 @@
 // A command as its caller has started it: the user, or a build tool.
 #pragma once
 
+#include <optional>
+
 #include "sim/linux/interface/system_command.h"
 #include "sim/suite/frameworks/arguments.h"
 
 namespace quorate::sim::program {
+
+// What CTest or Meson declares about one of its tests.
+struct DeclaredTest {
+  std::string name;
+  std::string project;  // a folder that the test sees, since it may be built outside of its sources
+  bool should_fail = false;
+  bool speaks_tap = false;                      // its output is in the Test Anything Protocol
+  int skip_exit_code = 0;                       // 0: it has none
+  std::vector<std::string> skip_patterns = {};  // for lines of its output
+  std::uint32_t timeout_ms = 0;                 // 0: it has none
+};
 
 struct Invocation {
   // With the folder and the variables of this process. Throws BadInput.
@@ -28,7 +41,11 @@ struct Invocation {
   TextsByName variables = {};
   bool has_moved = false;  // a build tool has started it, in another folder than its own caller's
   bool is_of_build_tool = false;  // `go test` or Cargo
+  std::optional<DeclaredTest> declared = {};
 };
+
+// Whether shells and tools change that variable by themselves. Tests do not inherit these.
+bool is_unsteady_variable(std::string_view name);
 
 std::string contents_of(const std::filesystem::path& file);
 

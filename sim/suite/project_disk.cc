@@ -44,6 +44,7 @@ FileSystem project_disk(const Invocation& given, const SystemCommand& command) {
   const std::string& folder = given.folder;
   const TextsByName& variables = given.variables;
   std::vector<std::string> folders{project_of(folder)};
+  if (given.declared) folders.push_back(given.declared->project);
   for (const auto& [name, value] : variables) {  // such as a PYTHONPATH below /tmp
     std::istringstream paths(name == "TMPDIR" || name == "XDG_RUNTIME_DIR" ? "" : value);
     for (std::string path; std::getline(paths, path, ':');)
@@ -56,6 +57,7 @@ FileSystem project_disk(const Invocation& given, const SystemCommand& command) {
     if (variables.contains(name) && variables.at(name).starts_with('/'))
       make_private(made, host::resolved(variables.at(name)));
   make_private(made, project_of(folder));
+  if (given.declared) make_private(made, given.declared->project);
   return made;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -59,6 +60,38 @@ RunOutcome outcome_of_failure(const Test& test, const Outputs& outputs,
   return {failed};
 }
 
+// Returns the outcome of a program that has printed the Test Anything Protocol and exited with 0.
+RunOutcome outcome_of_tap(const Outputs& outputs) {
+  using enum RunOutcome::Kind;
+  std::optional<std::uint64_t> planned;
+  std::uint64_t results = 0, skips = 0;
+  for (const std::string& line : outputs.lines) {
+    if (line.starts_with("Bail out!")) return {failed, reading::shown(line, kLongestQuote)};
+    if (line.starts_with("1..")) planned = std::strtoull(line.c_str() + 3, nullptr, 10);
+    if (!starts_with_any(line + ' ', {"ok ", "not ok "})) continue;
+    if (line.starts_with("not") && !contains_ignoring_case(line, "# TODO")) return {failed};
+    ++results;
+    skips += contains_ignoring_case(line, "# SKIP") ? 1 : 0;
+  }
+  if (planned.value_or(results) != results)
+    return {failed, "it has not run as many tests as its plan says"};
+  return {skips == results ? skipped : passed};
+}
+
+RunOutcome declared_outcome(const DeclaredTest& test, const Outputs& outputs, bool has_failed) {
+  using enum RunOutcome::Kind;
+  if (has_failed && exit_code_in(outputs) == test.skip_exit_code)
+    return {skipped, "exit code " + std::to_string(test.skip_exit_code) + last_line_of(outputs)};
+  for (const std::string& text : test.skip_patterns)
+    for (const LinePattern pattern(text); const std::string& line : outputs.lines)
+      if (pattern.is_in(line)) return {skipped, std::string(trimmed(line))};
+  RunOutcome outcome{has_failed ? failed : passed};
+  if (test.speaks_tap && !has_failed) outcome = outcome_of_tap(outputs);
+  if (!test.should_fail || outcome.kind == skipped) return outcome;
+  if (outcome.kind == failed) return {passed};
+  return {failed, "it is declared with `should_fail`, but passes"};
+}
+
 std::string some_of(const std::vector<std::string>& names) {
   return reading::shown(names.front(), kLongestQuote) +
          (names.size() == 1 ? "" : " and " + reports::counted(names.size() - 1, "other"));
@@ -69,6 +102,8 @@ std::string some_of(const std::vector<std::string>& names) {
 RunOutcome outcome_of(const Test& test, const Outputs& outputs, const TestResults& results,
                       bool has_failed) {
   using enum RunOutcome::Kind;
+  if (const auto& declared = test.program->invocation().declared)
+    return declared_outcome(*declared, outputs, has_failed);
   if (test.program->framework() == nullptr) {
     const auto is_cached = [](const std::string& line) {
       return line.starts_with("ok  \t") && contains_any(line, {"\t(cached)"});

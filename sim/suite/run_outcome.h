@@ -9,10 +9,10 @@ struct RunOutcome {
   enum class Kind : std::uint8_t { passed, failed, skipped, undecided };
 
   Kind kind = Kind::passed;
-  std::string reason = {};  // set if the run is skipped or undecided
+  std::string reason = {};  // empty if the run passes, or if its output tells why it fails
 };
 
-// Requires that the command has ended. A failed command never passes, whatever its results say.
+// Requires that the command has ended. A failed command passes only if it is declared to fail.
 RunOutcome outcome_of(const Test& test, const Outputs& outputs, const TestResults& results,
                       bool has_failed);
 

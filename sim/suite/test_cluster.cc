@@ -1,7 +1,9 @@
 #include "sim/suite/test_cluster.h"
 
+#include "reports/model/warning.h"
 #include "sim/harness/run/black_box_cluster.h"
 #include "sim/harness/run/recorder.h"
+#include "sim/harness/run/run_again.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/build_id.h"
 #include "sim/linux/scheduler/breakpoints.h"
@@ -11,6 +13,7 @@
 #include "sim/program/simulated/waits.h"
 #include "sim/suite/blame.h"
 #include "sim/suite/run_outcome.h"
+#include "sim/support/endings/groups.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -27,19 +30,22 @@ class TestCluster final : public BlackBoxCluster {
 
   Checker& begin(const RunContext& run) override {
     machine_.reset();
-    if (run.attempt == 0) exchanged_ = {};
+    if (run.attempt == 0) {
+      exchanged_ = {};
+      harmless_gaps_.reset();
+    }
     failure_details_ = {};
     skip_reason_.reset();
     remarks_.clear();
     test_ = &kind_.test_of(*run.scenario);
     const TestProgram& program = *test_->program;
     const std::string date = kind_.date_of(*run.scenario);
+    if (harmless_gaps_) harmless_gaps_ = program.harmless_gaps(*test_, date);
     timing_.begin(*run.scenario, *run.plan, date, Time() + time_limit(), [&](Exchanged& exchanged) {
       return program.start_quietly(*test_, date, exchanged);
     });
     machine_ = program.start(*test_, {run.plan->world.seed, date}, timing_.speed(), exchanged_);
     machine_->is_traced = run.recorder != nullptr;
-    if (run.lists_build_ids) machine_->kernel().code_of_ended.emplace();
     return BlackBoxCluster::begin(run);
   }
   HeldServer make(const ServerSettings& /*settings*/) override {
@@ -59,12 +65,20 @@ class TestCluster final : public BlackBoxCluster {
     World& world = *run().world;
     const auto slices = machine_->kernel().slices;
     advance();
+    if (options_.is_debugged && is_hidden_from_gdb(machine_->machine()))
+      throw FaultySystem(
+          "--gdb: this program needs a process of its own, which gdb can't see. That is so with "
+          "sanitizers and Go's -race; sweep a build without them");
     world.digest_decision(machine_->kernel().digest.value());
     // gdb stops only at events, and only where code runs.
     if (run().recorder != nullptr && options_.is_debugged && machine_->kernel().slices != slices)
       run().recorder->note_routine(NodeId(1), "has a turn");
     if (!machine_->status() && machine_->next_at() <= Time() + time_limit() && !is_too_busy())
       return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kBackendAlarm);
+    if (machine_->status() != 0 && !harmless_gaps_ && !machine_->suspect_gaps().empty()) {
+      harmless_gaps_.emplace();  // begin() finds them, as only one machine can exist at a time
+      throw RunAgain();
+    }
     if (!options_.files_to.empty())
       export_changes(machine_->users_files(), test_->program->disk().end(), options_.files_to);
     conclude();
@@ -83,8 +97,11 @@ class TestCluster final : public BlackBoxCluster {
     to.evidence["test"].faults_are_holds = true;
     machine_->gaps().add_to(to.observations);
     to.work = machine_->kernel().calls;
-    if (const auto& ended = machine_->kernel().code_of_ended)
-      to.build_ids = build_ids_in(machine_->kernel(), *ended);
+    if (run().lists_build_ids)
+      to.build_ids = build_ids_in(machine_->kernel(), *machine_->kernel().code_of_ended);
+    if (machine_->has_skipped_leak_check())
+      reports::warn(to.observations, reports::WarningName::unchecked_leaks,
+                    "AddressSanitizer does not look for leaks here, since that needs ptrace");
   }
   std::vector<MadeHold> made_holds() const override { return machine_->kernel().holds; }
   FailureDetails failure_details() const override {
@@ -142,6 +159,8 @@ class TestCluster final : public BlackBoxCluster {
       case RunOutcome::Kind::undecided: throw CannotRun(reason);
       case RunOutcome::Kind::skipped: skip_reason_ = with_gaps(reason); return;
       case RunOutcome::Kind::failed:
+        if (!reason.empty())
+          return violate(blame(*test_, results, {{endings::without_numbers(reason), reason}}));
         return violate(
             blame(*test_, results,
                   machine_->failures(framework != nullptr ? framework->traits.failure_exit_code : 0,
@@ -166,9 +185,15 @@ class TestCluster final : public BlackBoxCluster {
   void violate(std::vector<FurtherFailure> failures) {
     if (const std::optional<std::string> limit = machine_->gaps().limit_met())
       throw CannotRun("it has failed after " + *limit);
+    std::vector<std::string> gaps = machine_->suspect_gaps();
+    if (harmless_gaps_)
+      for (const std::string& harmless : *harmless_gaps_) std::erase(gaps, harmless);
+    if (!gaps.empty())
+      throw CannotRun("it has asked for what the simulator lacks (" + join(gaps, ", ") +
+                      "), and then failed: " + failures.front().sentence);
     checker().verdict().violate({.check = std::string(reports::kTestCheck),
                                  .clause = {},
-                                 .sentence = failures.front().sentence + machine_->gaps().caveat(),
+                                 .sentence = failures.front().sentence,
                                  .at = run().world->now(),
                                  .anomaly = failures.front().anomaly,
                                  .is_at_extreme_speed = timing_.is_extreme(machine_->kernel()),
@@ -178,15 +203,14 @@ class TestCluster final : public BlackBoxCluster {
   }
 
   std::vector<SeenFailure> hang(Duration limit) {
-    const bool is_deadlock = machine_->is_deadlocked(), is_busy = is_too_busy();
+    const bool is_busy = is_too_busy();
     std::vector<SeenFailure> failures = machine_->failed_checks();
-    machine_->add_stacks(failure_details_);
+    const bool is_deadlock = machine_->examine_hang(failure_details_);
     const std::string spent = is_busy ? reports::counted(kMostEvents / 2, "system call")
                                       : reports::virtual_time(limit.us()) + " of virtual time";
     const SeenFailure hang =
-        is_deadlock
-            ? SeenFailure{"deadlock", "deadlock: all threads wait, and nothing will wake them"}
-            : SeenFailure{"time limit", "it has not ended after " + spent};
+        is_deadlock ? SeenFailure{"deadlock", "deadlock: threads wait, and nothing will wake them"}
+                    : SeenFailure{"time limit", "it has not ended after " + spent};
     if (is_deadlock || ((options_.time_limit || test_->program->time_limit()) && !is_busy)) {
       failures.insert(failures.begin(), hang);
       return failures;
@@ -204,6 +228,7 @@ class TestCluster final : public BlackBoxCluster {
   const Test* test_ = nullptr;
   RunTiming timing_;
   Exchanged exchanged_;
+  std::optional<std::vector<std::string>> harmless_gaps_;  // only if an attempt has needed them
   std::unique_ptr<TestMachine> machine_;
   FailureDetails failure_details_;
   std::optional<std::string> skip_reason_;

@@ -8,6 +8,7 @@
 #include "sim/linux/cpu/processor.h"
 #include "sim/program/system/date.h"
 #include "sim/suite/build_tool.h"
+#include "sim/suite/declared_tests.h"
 #include "sim/suite/diagnosis.h"
 #include "sim/suite/test_cluster.h"
 #include "sim/support/text/wording.h"
@@ -31,7 +32,7 @@ std::vector<std::string> TestKind::load(const Arguments& words,
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
 
   std::vector<std::string> notices;
-  const bool is_tool = is_build_tool(words);
+  const bool is_tool = is_build_tool(words) || declares_tests(words);
   const bool was_one_test =
       is_tool || (typed.framework() && typed.framework()->traits.was_one_test);
   if (was_one_test && !options.is_whole && stored.contains(typed.file_name())) {
@@ -65,6 +66,7 @@ void TestKind::take_tests() {
   for (const TestProgram& program : programs_)
     for (const Test& test : program.tests()) tests_[test.name] = &test;
   const bool has_jit =
+      !programs_.front().invocation().declared &&
       std::set<std::string>{"node", "nodejs", "java"}.contains(programs_.front().file_name());
   scenario_text_ = test_scenario_text({options.demands, options.without, has_jit});
   // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
@@ -72,7 +74,8 @@ void TestKind::take_tests() {
 }
 
 std::vector<std::string> TestKind::load_built_programs() {
-  Built built = build_tests(*invocation_);
+  Built built = is_build_tool(invocation_->words) ? build_tests(*invocation_)
+                                                  : list_declared_tests(*invocation_);
   programs_.clear();
   bool has_tests = false;
   for (BuiltProgram& one : built.programs) {
@@ -81,9 +84,8 @@ std::vector<std::string> TestKind::load_built_programs() {
     has_tests = has_tests || !program.tests().empty();
   }
   if (!has_tests) throw CannotRun("the command has no test to run");
-  if (built.native_doctests == 0) return {};
-  return {"not swept: " + reports::counted(built.native_doctests, "doctest") +
-          " that rustdoc builds separately; each has run once, outside of the simulator"};
+  if (built.not_swept.empty()) return {};
+  return {"not swept: " + built.not_swept};
 }
 
 const Test& TestKind::test_of(const Scenario& scenario) const {
@@ -142,8 +144,8 @@ std::unique_ptr<Cluster> TestKind::make_cluster() const {
 
 // Without the files that `go test -cover` has named.
 const Arguments& TestKind::typed_words() const {
-  return is_build_tool(invocation_->words) ? invocation_->words
-                                           : programs_.front().invocation().words;
+  const Invocation& first = programs_.front().invocation();
+  return is_build_tool(invocation_->words) || first.declared ? invocation_->words : first.words;
 }
 
 reports::ShellCommand TestKind::arguments() const {

@@ -9,6 +9,7 @@
 #include "sim/program/simulated/waits.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/groups.h"
+#include "sim/support/endings/thread_dump.h"
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
@@ -76,6 +77,22 @@ bool is_go_monitor(const Process& process, const Thread& thread) {
                             &CodeAddress::function) > 0;
 }
 
+bool is_jvm(const Process& process) {
+  return process.space && std::ranges::any_of(process.space->regions(), [](const auto& region) {
+           return region.second.path.ends_with("/libjvm.so");
+         });
+}
+
+bool has_address_sanitizer(const std::string& path) {
+  static std::map<std::string, bool> by_path;
+  const auto [entry, is_new] = by_path.try_emplace(path);
+  if (!is_new) return entry->second;
+  const InstalledFile& file = *InstalledFile::at(path);
+  const Elf64_Shdr table = file.section(".dynstr");
+  const auto names = file.items<char>(table.sh_offset, table.sh_size);
+  return entry->second = contains_any({names.data(), names.size()}, {"__asan_init"});
+}
+
 std::vector<SeenFailure> seen_in(const endings::Causes& checks, const Invocation& invocation) {
   std::vector<SeenFailure> failures;
   for (const endings::Cause& check : checks) {
@@ -114,6 +131,7 @@ TestMachine::TestMachine(const Invocation& invocation, std::uint64_t seed,
                   exchanged),
       invocation_(invocation) {
   kernel().mechanics.patches_calls = !options.is_debugged;
+  kernel().code_of_ended.emplace();
 }
 
 void TestMachine::start(const Launch& launch, FileSystem disk) {
@@ -126,6 +144,7 @@ void TestMachine::start(const Launch& launch, FileSystem disk) {
 
 void TestMachine::resume(const TestImage& image, const Launch& launch) {
   LoneMachine::resume(image.machine);
+  kernel().code_of_ended.emplace();
   output_ = image.output;
   images_wall_step_ = image.wall_step;
   put_files(machine().disk, launch);
@@ -232,7 +251,7 @@ std::vector<SeenFailure> TestMachine::failures(int usual_exit_code,
   return failures;
 }
 
-bool TestMachine::is_deadlocked() {
+bool TestMachine::waits_forever() {
   constexpr Duration kLongestDelivery = milliseconds(100);
   if (next_at() < kernel().now() + kLongestDelivery) return false;  // a message may be on its way
   return machine().next_timer_at == Time::never() &&
@@ -243,15 +262,10 @@ bool TestMachine::is_deadlocked() {
          });
 }
 
-void TestMachine::add_stacks(FailureDetails& to) {
-  to.output = excerpt_at(lines().size());
-  add_waits(kernel(), machine(), to);
-  std::set<int> of_go;
-  for (const auto& [id, thread] : machine().threads)
-    if (is_go_monitor(machine().processes.at(thread.pid), thread)) of_go.insert(thread.pid);
+endings::Lines TestMachine::ask_for_stacks(const std::set<int>& pids) {
   output_.clear();
   machine().stall = machine().preemption = {};
-  for (const int pid : of_go) {
+  for (const int pid : pids) {
     const auto is_alive = [&] {
       return machine().processes.contains(pid) && !machine().processes.at(pid).status;
     };
@@ -259,7 +273,48 @@ void TestMachine::add_stacks(FailureDetails& to) {
     for (const Time end = kernel().now() + milliseconds(60'000); is_alive() && next_at() < end;)
       advance();
   }
-  add_goroutines(lines(), to);
+  return lines();
+}
+
+// A JVM always has timers, so only its own dump tells whether it is deadlocked.
+bool TestMachine::examine_hang(FailureDetails& to) {
+  const bool is_deadlocked = waits_forever();
+  to.output = excerpt_at(lines().size());
+  add_waits(kernel(), machine(), to);
+  std::set<int> of_go, of_java;
+  bool is_only_java = true;  // apart from the scripts that wait for it
+  for (const auto& [id, thread] : machine().threads) {
+    const Process& process = machine().processes.at(thread.pid);
+    if (is_go_monitor(process, thread)) of_go.insert(thread.pid);
+    if (is_jvm(process))
+      of_java.insert(thread.pid);
+    else if (thread.state != Thread::State::waits || thread.wait.deadline != Time::never())
+      is_only_java = false;
+  }
+  const endings::Lines printed = ask_for_stacks(of_java);
+  const endings::ThreadDump dump = endings::thread_dump_in(endings::Output(printed));
+  if (!dump.threads.empty() && is_only_java) to.waits.clear();
+  for (const endings::Cause& thread : dump.threads)
+    to.waits.push_back({invocation_.without_values(thread.headline), 0, thread.frames});
+  add_goroutines(ask_for_stacks(of_go), to);
+  return is_deadlocked || dump.has_cycle ||
+         (dump.waits_forever && is_only_java && of_java.size() == 1);
+}
+
+std::vector<std::string> TestMachine::suspect_gaps() const {
+  std::vector<std::string> names = gaps().lacking();
+  std::erase_if(names, [this](const std::string& name) {
+    const std::string path = name.starts_with("/proc/PID/") ? between(name, "PID") : name;
+    return gaps().missing_paths.contains(name) && !contains_any(output_, {path});
+  });
+  return names;
+}
+
+bool TestMachine::has_skipped_leak_check() {
+  const auto options = invocation_.variables.find("ASAN_OPTIONS");
+  if (options != invocation_.variables.end() && contains_any(options->second, {"detect_leaks=0"}))
+    return false;
+  return std::ranges::any_of(*kernel().code_of_ended, has_address_sanitizer);
 }
 
 }  // namespace quorate::sim::program

@@ -56,9 +56,15 @@ class TestMachine final : public LoneMachine {
   std::vector<SeenFailure> failures(int usual_exit_code, FailureDetails& failure_details) const;
   // These two are of a command that has not ended.
   std::vector<SeenFailure> failed_checks() const;
-  bool is_deadlocked();
-  // Adds all stacks. Go programs end by that, as they are made to print their goroutines.
-  void add_stacks(FailureDetails& to);
+  // Adds all stacks, and returns whether the command is deadlocked. Go programs end by that, as
+  // they are made to print their goroutines.
+  bool examine_hang(FailureDetails& to);
+
+  // Returns what the simulator lacks, and may have made the command fail. Programs look for many
+  // files that they do not need, so a file counts only if the output names it.
+  std::vector<std::string> suspect_gaps() const;
+  // Whether a process that has ended would have been checked for leaks on a real machine.
+  bool has_skipped_leak_check();
 
   Duration sync_time(Party /*machine*/) override { return times_.sync; }
   Duration name_time() override { return times_.name; }
@@ -71,6 +77,9 @@ class TestMachine final : public LoneMachine {
 
  private:
   void hear(std::string_view bytes) override;
+  bool waits_forever();
+  // Sends SIGQUIT, and returns what is printed then.
+  endings::Lines ask_for_stacks(const std::set<int>& pids);
   std::string without_hidden_bytes(std::string text) const;
   endings::Lines lines() const;
   // Returns the lines around that one, as a report may show them.

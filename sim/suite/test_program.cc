@@ -57,6 +57,10 @@ TestProgram::TestProgram(Invocation invocation, std::string prefix, const TestOp
   for (const std::string& both : command_.environment)
     launch_.variables[both.substr(0, both.find('='))] = both.substr(both.find('=') + 1);
 
+  if (const std::optional<DeclaredTest>& declared = invocation_.declared) {
+    if (declared->timeout_ms > 0) time_limit_ = milliseconds(declared->timeout_ms);
+    return;
+  }
   const std::string contents = host::contents_of(command_.path);
   framework_ = framework_of(launch_, contents);
   // With Go's own timer no deadlock would be seen as one. But a test may ask when that runs out.
@@ -87,6 +91,7 @@ const FileSystem& TestProgram::disk() const {
 void TestProgram::take_as_one_test() {
   framework_ = nullptr;
   tests_ = {{prefix_.empty() ? file_name() : prefix_ + "main", Test::Scope::whole, this}};
+  if (invocation_.declared) tests_.front().name = invocation_.declared->name;
 }
 
 void TestProgram::list_tests(bool may_select_none) {
@@ -234,7 +239,7 @@ std::unique_ptr<TestMachine> TestProgram::start(const Test& test, const DatedSee
   if (!options_.on_output) return machine;
   machine->on_output = options_.on_output;
   // What its image has printed; a further attempt does not repeat it.
-  if (exchanged.counting_loops.empty())
+  if (exchanged.counting_loops.empty() && exchanged.output == Exchanged().output)
     machine->on_output(STDOUT_FILENO, machine->printed_so_far());
   return machine;
 }
@@ -244,6 +249,28 @@ std::unique_ptr<TestMachine> TestProgram::start_quietly(const Test& test, const 
   std::unique_ptr<TestMachine> machine = make_machine(test, {.seed = 1, .date = date}, exchanged);
   machine->draw_settings(kSpeeds[0]);
   return machine;
+}
+
+const std::vector<std::string>& TestProgram::harmless_gaps(const Test& test,
+                                                           const std::string& date) const {
+  constexpr std::uint64_t kTries = 6;  // enough for a test that fails every other run
+  const auto [entry, is_new] = harmless_gaps_.try_emplace({test.name, date});
+  Exchanged exchanged;
+  for (std::uint64_t seed = 0; is_new && seed < kTries;) {
+    try {
+      const std::unique_ptr<TestMachine> machine = make_machine(test, {seed, date}, exchanged);
+      machine->draw_settings(kSpeeds[0]);
+      while (!machine->status() && machine->next_at() <= Time() + kUsualTimeLimit)
+        machine->advance();
+      if (machine->status() == 0) return entry->second = machine->gaps().lacking();
+      ++seed;
+      exchanged = {};
+    } catch (const RunAgain&) {  // `exchanged` has what the next attempt needs
+    } catch (const CannotRun&) {
+      break;
+    }
+  }
+  return entry->second;
 }
 
 }  // namespace quorate::sim::program

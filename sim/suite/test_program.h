@@ -60,7 +60,7 @@ class TestProgram {
   const Invocation& invocation() const { return invocation_; }
   const std::string& prefix() const { return prefix_; }
   std::string file_name() const;
-  // Of the whole program, as `go test` gives it by default.
+  // Of the whole program, as `go test` gives it by default, or as CTest declares it.
   std::optional<Duration> time_limit() const { return time_limit_; }
   // The name of the scenario, also for a test that is missing from the list.
   std::string name_of(const std::string& reported) const;
@@ -73,6 +73,10 @@ class TestProgram {
   // Likewise for a run that nobody sees, at the usual speed and always with the same seed.
   std::unique_ptr<TestMachine> start_quietly(const Test& test, const std::string& date,
                                              Exchanged& exchanged) const;
+
+  // Returns what the simulator lacks, and the test has asked for in a run that passed nonetheless.
+  // The first call makes a few runs without holds. Requires that no machine exists.
+  const std::vector<std::string>& harmless_gaps(const Test& test, const std::string& date) const;
 
   // Of `go test -cover`: the file that it expects, which may be none. Nothing without -cover.
   const std::optional<std::string>& cover_profile() const { return cover_profile_; }
@@ -101,6 +105,7 @@ class TestProgram {
   std::vector<Test> tests_;
   mutable std::optional<FileSystem> disk_;
   mutable std::map<DatedSeed, std::optional<TestImage>> images_;
+  mutable std::map<std::pair<std::string, std::string>, std::vector<std::string>> harmless_gaps_;
 };
 
 }  // namespace quorate::sim::program

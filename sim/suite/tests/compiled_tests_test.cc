@@ -68,13 +68,28 @@ TEST_CASE_FIXTURE(GoTests, "go: tests that fail only together, or only alone" * 
     func TestSecond(t *testing.T) { if !isSetUp { t.Fatal("not set up") } })");
   CHECK(sweep("--seeds 1 --first-seed 7 --junit junit.xml -- ./p.test -test.run 'Left|Right'") ==
         1);
-  CHECK(says("only together with the other tests; alone it has passed 1 run"));
+  CHECK(says("that is in runs together with the other tests; alone it has passed 1 run"));
   CHECK(says(" --test '(all together)' --seed 0 "));
-  CHECK(text_of("junit.xml").find("only together") != std::string::npos);
+  CHECK(text_of("junit.xml").find("together with") != std::string::npos);
   CHECK(run(printed_command()) == 1);
   CHECK(sweep("--seeds 2 --without together -- ./p.test -test.run 'Left|Right'") == 0);
+  CHECK(sweep("--seeds 16 -- ./p.test -test.run 'Left|Right'") == 1);
+  CHECK(says("only together with the other tests"));
   CHECK(sweep("--seeds 2 -- ./p.test -test.run 'First|Second'") == 1);
+  CHECK_FALSE(mentions("only alone"));
+  CHECK(sweep("--seeds 5 -- ./p.test -test.run 'First|Second'") == 1);
   CHECK(says("only alone: it passes together with the others"));
+}
+
+TEST_CASE_FIXTURE(GoTests, "go: tests with one message share an entry" * Needs{"go"}) {
+  build(R"(func elect(t *testing.T, term int) { t.Fatal("no leader in term", term) }
+    func TestA(t *testing.T) { elect(t, 1) }
+    func TestB(t *testing.T) { elect(t, 2) }
+    func TestC(t *testing.T) { t.Fatal("no leader in term 3") })");
+  CHECK(sweep("--seeds 1 -- ./p.test") == 1);
+  CHECK(says("the same message in 1 other test (see --details): TestB\n\n  TestC   "));
+  CHECK(sweep("--seeds 1 --details -- ./p.test") == 1);
+  CHECK(says("\n  TestB   1 of 1 seed fails"));
 }
 
 TEST_CASE_FIXTURE(GoTests, "go: a known flake is known also among the others" * Needs{"go"}) {

@@ -68,7 +68,7 @@ TEST_CASE_FIXTURE(Suites,
   write("test_two.py", "def test_a(worker_id): assert worker_id == 'master'\ndef test_b(): pass\n");
   CHECK(sweep("--seeds 1 -- pytest-3 -n 1") == 1);
   CHECK(says("test_two.py::test_a   1 of 1 seed fails"));
-  CHECK(says("only together with the other tests"));
+  CHECK(says("together with the other tests"));
 }
 
 TEST_CASE_FIXTURE(Suites, "unittest: modules and scripts" * Needs{"/usr/bin/python3"}) {
@@ -148,6 +148,40 @@ TEST_CASE_FIXTURE(Suites, "junit: methods, with their parameters" * Needs{"javac
         "SumTest#wrong(org.junit.jupiter.api.TestInfo) failed; SumTest$Inner#right passed; "
         "(all together) failed");
   CHECK(nlohmann::json::parse(out).at("failures").size() == 1);
+}
+
+TEST_CASE_FIXTURE(Suites, "mocha, jest and vitest: each failed test is named, with its assertion") {
+  for (const std::string name : {"mocha", "jest", "vitest"}) {
+    CAPTURE(name);
+    run("grep -v '^=> ' '" QUORATE_SOURCE_ROOT "/sim/support/endings/samples/" + name +
+        ".txt' >output");
+    CHECK(sweep("--seeds 1 -- sh -c 'cat output; exit 1'") == 1);
+    for (const char* const part : {".js:4: ", "adds up)", "still open (in ", "is late)"})
+      CHECK(says(part));
+    CHECK_FALSE(mentions("exit code"));
+  }
+}
+
+TEST_CASE_FIXTURE(Suites, "java: a deadlock fails, with its stacks" * Needs{"javac"}) {
+  write("Stuck.java", R"(public class Stuck {
+      static void nap(long ms) { try { Thread.sleep(ms); } catch (Exception e) {} }
+      static void move(Object a, Object b) { synchronized (a) { nap(99); synchronized (b) {} } }
+      public static void main(String[] how) throws Exception {
+        if (how[0].equals("waits")) new java.util.concurrent.CountDownLatch(1).await();
+        new Thread(() -> move("a", "b")).start();
+        if (how[0].equals("cycle")) new Thread(() -> move("b", "a")).start();
+        nap(999999999);
+      }
+    })");
+  REQUIRE_MESSAGE(run("javac Stuck.java") == 0, err);
+  CHECK(sweep("--seeds 1 -- java Stuck cycle") == 1);
+  CHECK(says("deadlock: "));
+  CHECK(says("is BLOCKED (on object monitor)\n      Stuck.move at Stuck.java:3"));
+  CHECK(run("$Q run --test java --seed 0 --time-limit 5s -- java Stuck waits") == 1);
+  CHECK(says("deadlock: "));
+  CHECK(says("Stuck.main at Stuck.java:5"));
+  CHECK(run("$Q run --test java --seed 0 --time-limit 5s -- java Stuck sleeps") == 1);
+  CHECK(says("it has not ended"));
 }
 
 }  // namespace scripted_tests_test

@@ -1,0 +1,18 @@
+// `ctest` and `meson test` as the command of `quorate test`.
+//
+// The tool runs outside of the simulator, and only tells which tests its arguments select. Each is
+// then a program of its own, with the arguments, folder and variables that the tool would give it.
+#pragma once
+
+#include "sim/suite/build_tool.h"
+
+namespace quorate::sim::program {
+
+// False also for a mode in which the tool can't list its tests, such as a script of CTest.
+bool declares_tests(const Arguments& words);
+
+// Requires declares_tests(). The programs are sorted by their declared names, which differ. Meson
+// builds them first. Throws BadInput and ScenarioError.
+Built list_declared_tests(const Invocation& tool);
+
+}  // namespace quorate::sim::program

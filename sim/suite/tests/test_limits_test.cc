@@ -1,0 +1,51 @@
+// `quorate test` at the limits of the simulator and of what it can read.
+#include "sim/suite/tests/suites_fixture.h"
+
+namespace test_limits_test {
+
+struct Sanitized : Suites {
+  Sanitized() {
+    write("freed.c", R"(#include <stdlib.h>
+      int main(int argc, char** argv) {
+        int* volatile p = malloc(4);
+        return free(p), argc > 1 && *p;
+      })");
+    compile("freed", "freed.c", "-g -fsanitize=address");
+  }
+};
+
+TEST_CASE_FIXTURE(Sanitized, "limits: a sanitizer keeps its options, but looks for no leaks") {
+  const std::string options = "ASAN_OPTIONS=exitcode=7:detect_leaks=1 LSAN_OPTIONS=detect_leaks=1 ";
+  CHECK(run(options + "$Q test --jobs 1 --seeds 1 -- ./freed") == 0);
+  CHECK(says("warning[unchecked_leaks]"));
+  CHECK(run(options + "$Q test --jobs 1 --seeds 1 -- sh -c './freed use; test $? = 7'") == 0);
+  CHECK(says("warning[unchecked_leaks]"));
+  CHECK(run("ASAN_OPTIONS=detect_leaks=0 $Q test --jobs 1 --seeds 1 --deny unchecked_leaks -- "
+            "./freed") == 0);
+}
+
+TEST_CASE_FIXTURE(Sanitized, "limits: --gdb refuses a program that gdb can't see") {
+  CHECK(run("$Q run --test freed --seed 0 --gdb -- ./freed use </dev/null") == 2);
+  CHECK(says("which gdb can't see"));
+}
+
+TEST_CASE_FIXTURE(Suites, "limits: what the simulator lacks is no failure, and hides no flake") {
+  compile_main(R"(return open("/dev/ptmx", O_RDWR) < 0 && (argc == 1 || time(0) % 3 == 0);)");
+  CHECK(sweep("--seeds 9 -- ./node") == 4);
+  CHECK(says("what the simulator lacks (terminals), and then failed: exit code 1"));
+  CHECK(run(printed_command()) == 4);
+  CHECK(sweep("--seeds 9 -- ./node flaky") == 1);
+  CHECK(run(printed_command()) == 1);
+  CHECK(sweep("--seeds 1 -- sh -c 'cat /proc/vmstat'") == 4);
+  CHECK(sweep("--seeds 1 -- sh -c 'test -e /proc/vmstat; false'") == 1);
+}
+
+TEST_CASE_FIXTURE(Suites,
+                  "limits: an unknown command is one test, and shows the end of its output") {
+  CHECK(sweep("--seeds 1 -- sh -c 'seq 99; exit 3'") == 1);
+  CHECK(says("counts as one test"));
+  CHECK(says("    | 98\n    | 99\n"));
+  CHECK(std::ranges::count(out, '\n') <= 20);
+}
+
+}  // namespace test_limits_test
