@@ -235,7 +235,7 @@ TEST_CASE("costly runs: a worker goes on to the next round, and no run is made f
   // The first round has only seed 0.
   kind.on_start = [&](const Start& start) {
     if (start.seed == 3) *has_gone_on = true;
-    while (start.seed == 0 && !*has_gone_on) ::usleep(1000);
+    while (start.seed == 0 && !*has_gone_on) compute_a_while();
   };
   const reports::SweepResult result = swept(kind, 20, 2);
   const ScriptedKind alone;

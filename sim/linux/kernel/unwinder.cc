@@ -222,8 +222,8 @@ CodeFacts& facts_of(const InstalledFile& file, Address linked) {
   static std::map<std::pair<std::string, Address>, CodeFacts> known;
   if (const auto found = known.find({file.path, linked}); found != known.end())
     return found->second;
-  static std::map<const InstalledFile*, GoTable> go_tables;
-  CodeFacts facts{go_tables.try_emplace(&file, file).first->second.frame_at(linked), {}};
+  static std::map<std::string, GoTable> go_tables;
+  CodeFacts facts{go_tables.try_emplace(file.path, file).first->second.frame_at(linked), {}};
   if (!facts.go) facts.symbol = symbol_at(file, linked);
   return known.emplace(std::pair(file.path, linked), std::move(facts)).first->second;
 }

@@ -113,8 +113,8 @@ TEST_CASE("causes: a sweep's short story shows the write, the power loss and the
   REQUIRE(programs.run("$Q sweep s.json --system system.json --seeds 1") == 1);
   CAPTURE(programs.out);
   std::size_t at = 0;
-  for (const char* const words : {"the value is there, not synced", "gets OK", "loses power",
-                                  "gets nothing"})
+  for (const char* const words :
+       {"the value is there, not synced", "gets OK", "loses power", "gets nothing"})
     CHECK((at = programs.out.find(words, at)) != std::string::npos);
 }
 

@@ -54,7 +54,8 @@ std::string words(const RunResult& outcome) {
       std::to_string(outcome.committed) + " " + std::to_string(outcome.nodes) + " " +
       std::to_string(outcome.answers.ok) + " " + std::to_string(outcome.answers.timeout) + " " +
       std::to_string(outcome.answers.error) + " " + std::to_string(outcome.answers.lost);
-  if (outcome.violated()) text += " " + outcome.violated()->check + " " + outcome.violated()->sentence;
+  if (outcome.violated())
+    text += " " + outcome.violated()->check + " " + outcome.violated()->sentence;
   return text;
 }
 
