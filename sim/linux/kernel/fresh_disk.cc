@@ -245,6 +245,7 @@ FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
   add_late_files(disk);
   for (const std::string& folder : folders) {
     const std::string top = folder.substr(1, folder.find('/', 1) - 1);
+    if (top == "proc" || top == "sys") continue;  // the host's kernel must not show
     const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;
     if (own.contains(top) && disk.at(own.at(top)).under == nullptr)
       make_directory(disk, folder).under = InstalledFile::at(folder);

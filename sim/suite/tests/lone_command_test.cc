@@ -35,6 +35,12 @@ TEST_CASE("run: an input that never ends is read only if the command waits for i
   }
 }
 
+TEST_CASE("run: an argument below /proc does not show the host's file") {
+  Programs programs;
+  CHECK(programs.run("$Q run -- cat /proc/vmstat") == 1);
+  CHECK(programs.out.empty());
+}
+
 TEST_CASE("run: the command sees the current folder, and leaves nothing in it") {
   Programs programs;
   programs.write("old", "seen\n");
