@@ -12,7 +12,8 @@ namespace {
 
 const ScenariosResult kTwo{"/share/scenarios",
                            {{"a", "ack_quorum", "One write.", "/share/scenarios/a.json"},
-                            {"b", "replicated_log", "Two\x1b writes.", "/share/scenarios/b.json"}}};
+                            {"b", "replicated_log", "Two\x1b writes.", "/share/scenarios/b.json"}},
+                           "quorate replay a"};
 
 template <class Write>
 std::string written(Write write) {

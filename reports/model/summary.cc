@@ -24,7 +24,9 @@ std::string cause_of_failure(const std::string& group, const std::optional<Repla
   // A group such as "a stale read" says it best. A pattern, a line of code or a scenario does not.
   if (group.find('*') == group.npos && !finding.source && !is_expectation(first.check))
     return group;
-  return run->short_story ? run->short_story->sentence : first.sentence;
+  const std::optional<ShortStory>& story = run->short_story;
+  if (story && !story->cause.empty()) return "a confirmed write was lost (" + story->cause + ')';
+  return story ? story->sentence : first.sentence;
 }
 
 std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {

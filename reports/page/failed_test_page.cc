@@ -51,6 +51,7 @@ Page page_of_failed_test(const ReplayResult& run) {
   page.stack = violation.stack;
   page.holds = violation.holds;
   page.waits = violation.waits;
+  page.facts.push_back(violation.check);
   if (!violation.needed_speed.empty()) page.facts.push_back(violation.needed_speed + " causes it");
   for (const NeededHold& hold : violation.needed_holds) add_test_hold(page, hold);
   if (violation.needed_holds.empty())

@@ -138,7 +138,8 @@ void add_next_steps(const ReplayResult& run, Screen& to) {
   to.verbatim("replay", shown_command(story_to_show(run).replay));
   to.verbatim("shrink", shown_command(run.shrink));
   to.verbatim("page", run.page);
-  to.verbatim("history", run.history);
+  if (!run.history.empty())
+    to.verbatim("history", shown_command(ShellCommand{{"quorate", "check", run.history}}));
 }
 
 }  // namespace quorate::reports
