@@ -24,7 +24,8 @@ TEST_CASE("bench: a write to a program costs its calls, and one that fails is no
   CHECK_THROWS_AS(cost("abort()"), CannotRun);
 }
 
-TEST_CASE("the work of a run counts the installed files that it reads, however few its calls") {
+TEST_CASE("the work of a run counts the installed files that it reads, however few its calls" *
+          doctest::test_suite("smoke")) {
   using namespace quorate::sim;
   Programs programs;
   programs.write("script", std::string(800'000, 'x'));

@@ -64,7 +64,8 @@ TEST_CASE("clients: {node} aims one at each node in turn, and means nothing to t
   CHECK(programs.says("sh| <{node}> {node} {node}\n"));
 }
 
-TEST_CASE("clients: a wrong value after the first run is a violation, and no slip") {
+TEST_CASE("clients: a wrong value after the first run is a violation, and no slip" *
+          doctest::test_suite("smoke")) {
   Programs programs;
   make_store(programs, "if (*value) strcat(value, \"'\")");
   CHECK(programs.run("$Q replay calm system.json --seed 5") == 1);

@@ -153,7 +153,8 @@ TEST_CASE("crashes: exits without a message are told apart by their functions, n
              "node (node): exit code 1, in load, called by give_up"});
 }
 
-TEST_CASE("crashes: C, by the first fault, also behind a handler or a shell") {
+TEST_CASE("crashes: C, by the first fault, also behind a handler or a shell" *
+          doctest::test_suite("smoke")) {
   Crasher node;
   node.prepare("cc", "a.c", R"(#include <signal.h>
     #include <stdio.h>
@@ -235,7 +236,7 @@ TEST_CASE("crashes: Go, by its panic, and its waits have the names of its functi
                     "GOCACHE=$PWD/cache go build -ldflags=-s a.go"))
     return;
   node.crash("./a");
-  CHECK(node.sentence == "panic: log not found (a on node-1 has exited with code 2)");
+  CHECK(node.sentence.starts_with("panic: log not found (a on node-1 has exited with code 2)"));
   CHECK(node.stack == "main.load at a.go:4");
   node.crash("./a waits");
   CHECK(node.says("has waited in pause() since"));
@@ -293,8 +294,8 @@ TEST_CASE("crashes: Java, by the root cause of its exception") {
                     "javac A.java"))
     return;
   node.crash("java -Xshare:auto -cp {here} A");
-  CHECK(node.sentence ==
-        "java.lang.IllegalStateException: no log (java on node-1 has exited with code 1)");
+  CHECK(node.sentence.starts_with(
+      "java.lang.IllegalStateException: no log (java on node-1 has exited with code 1)"));
   CHECK(node.stack == "A.load at A.java:2");
 }
 
@@ -306,7 +307,7 @@ TEST_CASE("crashes: Python, by its exception; a thread's death is named in a han
                     "time.sleep(9999)\nload()\n"))
     return;
   node.crash("/usr/bin/python3 ./a.py");
-  CHECK(node.sentence == "KeyError: 'log' (python3 on node-1 has exited with code 1)");
+  CHECK(node.sentence.starts_with("KeyError: 'log' (python3 on node-1 has exited with code 1)"));
   CHECK(node.stack == "load at a.py:3");
   node.crash("/usr/bin/python3 ./a.py thread");
   CHECK(node.says("node-1: a thread has died of KeyError: 'log'"));

@@ -50,7 +50,7 @@ TEST_CASE_FIXTURE(Drills, "drills: a warning names a failure that no exit code h
       warns_of("echo 'FAILED to connect, retrying'; echo 'error: refused'", "echo FAIL: 0"));
 }
 
-TEST_CASE_FIXTURE(Drills, "drills: an empty file is data, too") {
+TEST_CASE_FIXTURE(Drills, "drills: an empty file is data, too" * doctest::test_suite("smoke")) {
   write("system.json",
         R"({"nodes": 1, "run": "sh -c ': >order; exec sleep 9999'", )" + kKnocks + '}');
   CHECK(run("$Q sweep calm --system system.json --seeds 2 --jobs 1 --need-drills") == 5);

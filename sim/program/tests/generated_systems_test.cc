@@ -86,7 +86,8 @@ class Sweeps : public Programs {
   }
 };
 
-TEST_CASE("generated systems: those of a night have every key of a system file") {
+TEST_CASE("generated systems: those of a night have every key of a system file" *
+          doctest::test_suite("smoke")) {
   std::string all;
   for (std::uint64_t seed = 0; seed < kSystemsPerNight; ++seed)
     all += GeneratedSystem(seed).buggy.dump();

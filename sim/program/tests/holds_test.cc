@@ -94,7 +94,8 @@ TEST_CASE("holds: a sound program with a spin lock passes") {
   CHECK(racer.sweep(100) == 0);
 }
 
-TEST_CASE("holds: a scenario can hold a function, and only a needed hold is named") {
+TEST_CASE("holds: a scenario can hold a function, and only a needed hold is named" *
+          doctest::test_suite("smoke")) {
   Racer racer;
   racer.compile("racer", "tests/racer.c");
   racer.run_as("./racer");

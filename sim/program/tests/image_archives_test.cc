@@ -72,7 +72,7 @@ class Archives : public Images {
 };
 
 TEST_CASE_FIXTURE(Archives, "images: layers add, replace and hide files, in each format" *
-                                Needs{"busybox"} * Needs{"zstd"}) {
+                                doctest::test_suite("smoke") * Needs{"busybox"} * Needs{"zstd"}) {
   run("mkdir -p a/srv/old/deep a/srv/kept a/opt b/srv/old b/srv/link && cd a && echo 1 >srv/one && "
       "ln srv/one srv/two && "
       "touch srv/gone srv/old/deep/x srv/kept/y 'srv/\xc3\xa4 b' && ln -s /opt srv/link && echo s "

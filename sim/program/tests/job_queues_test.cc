@@ -44,7 +44,7 @@ TEST_CASE_FIXTURE(Queue,
 }
 
 TEST_CASE_FIXTURE(Queue, "jobs: a worker that stops after an error of its disk is restarted" *
-                             Needs{"redis-server"}) {
+                             doctest::test_suite("smoke") * Needs{"redis-server"}) {
   fix_worker();
   run(R"(sed -i '/^while/a echo >note-$((n=n+1)) || sleep 9999' worker.sh)");
   write("s.json", R"({"about": "A test.", "workload": {"writes": 6, "think_us": 90000},

@@ -53,7 +53,8 @@ TEST_CASE("limits: neither untouched memory nor that of other nodes counts") {
   CHECK(programs.run("$Q replay calm system.json") == 0);
 }
 
-TEST_CASE("limits: pauses count as calls, unless their loop counts down to a call") {
+TEST_CASE("limits: pauses count as calls, unless their loop counts down to a call" *
+          doctest::test_suite("smoke")) {
   Programs programs;
   programs.write("system.json",
                  R"({"nodes": 1, "run": "./node", "finally": "sleep 1", "max_calls": 3000})");

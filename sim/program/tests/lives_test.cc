@@ -77,7 +77,7 @@ TEST_CASE("damage: sendfile() gets EIO like any read") {
   CHECK(programs.says("file: Input/output error"));
 }
 
-TEST_CASE("damage: a read and a write get EIO") {
+TEST_CASE("damage: a read and a write get EIO" * doctest::test_suite("smoke")) {
   Programs programs;
   make_system(programs, R"(
       const int file = open("file", O_RDWR | O_CREAT, 0644);

@@ -26,7 +26,8 @@ class LostProcess : public Programs {
   bool has(const std::string& text) const { return out.find(text) != std::string::npos; }
 };
 
-TEST_CASE_FIXTURE(LostProcess, "lost processes: a node that replaces it keeps running") {
+TEST_CASE_FIXTURE(LostProcess, "lost processes: a node that replaces it keeps running" *
+                                   doctest::test_suite("smoke")) {
   CHECK(replay_with_parent("") == 0);
   CHECK(says("gets SIGKILL"));
   CHECK(!has("lacks a process"));

@@ -23,7 +23,8 @@ struct Machines : Programs {
 
 }  // namespace
 
-TEST_CASE_FIXTURE(Machines, "machines: a waiting call keeps its file, whoever gets the number") {
+TEST_CASE_FIXTURE(Machines, "machines: a waiting call keeps its file, whoever gets the number" *
+                                doctest::test_suite("smoke")) {
   build(R"(
     int file, ends[2];
     void* syncs(void* unused) { printf("fsync %d\n", fsync(file)); }

@@ -9,5 +9,7 @@ end_to_end_tests += {'sim/program/tests': [
   'roles', 'runtimes', 'sabotage', 'screens', 'searches', 'sites', 'starts', 'swarms',
   'system_file', 'tours', 'verdicts', 'warm_up', 'workloads']}
 slow_tests += {'sim/program/tests': [
-  'applications', 'bug_reports', 'conformance', 'disks', 'elsewhere', 'examples', 'known',
-  'own_store', 'packs', 'real', 'recovery', 'results', 'runtimes', 'sabotage', 'sites', 'swarms']}
+  'applications', 'bench', 'bug_reports', 'clients', 'conformance', 'crashes', 'disks', 'drills',
+  'elsewhere', 'examples', 'generated_systems', 'holds', 'image_archives', 'job_queues', 'known',
+  'limits', 'lives', 'lost_processes', 'machines', 'own_checks', 'own_store', 'packs', 'programs',
+  'real', 'recovery', 'results', 'runtimes', 'sabotage', 'searches', 'sites', 'swarms', 'verdicts']}

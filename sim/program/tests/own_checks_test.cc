@@ -101,7 +101,8 @@ TEST_CASE_FIXTURE(Own, "own checks: a sweep finds money that a bank loses in a c
   CHECK(says("\n  needed "));
 }
 
-TEST_CASE_FIXTURE(Own, "own checks: copies start again during the faults, each with its own id") {
+TEST_CASE_FIXTURE(Own, "own checks: copies start again during the faults, each with its own id" *
+                           doctest::test_suite("smoke")) {
   REQUIRE(replay(R"("test": "echo I am {id} at {node} of {each:{id}}")", kPause) == 0);
   const std::vector<std::string> ids = all("I am (\\d+) at 127.0.1.[123] of 1,2,3\n");
   CHECK(ids.size() > 8);

@@ -42,7 +42,8 @@ TEST_CASE("programs: so it is with clients of the user's own, also static ones")
   }
 }
 
-TEST_CASE("programs: chance comes from the seed, also that of rdrand and rdtsc") {
+TEST_CASE("programs: chance comes from the seed, also that of rdrand and rdtsc" *
+          doctest::test_suite("smoke")) {
   Programs programs;
   programs.compile_main(R"(
     unsigned long drawn = 0, urandom = 0;

@@ -130,7 +130,8 @@ TEST_CASE("searches: a candidate of `shrink` has the digest of the run from the 
   CHECK(compared.different == 0);
 }
 
-TEST_CASE("searches: a run ends at the read that no order explains") {
+TEST_CASE("searches: a run ends at the read that no order explains" *
+          doctest::test_suite("smoke")) {
   Programs programs;
   programs.make_server("", R"(if (strstr(in, "GET")) answer = "$5\r\nwrong\r\n")");
   programs.write("s.json", R"({"about": "Many requests.", "network": {"split_percent": 0},

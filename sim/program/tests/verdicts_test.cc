@@ -56,7 +56,8 @@ TEST_CASE_FIXTURE(Worker, "verdicts: `ok_exits` allows the code of `timeout`, an
   CHECK(sweep(kRestarts + R"("run": "sh -c '{here}/node; exit 3'", "ok_exits": [3])") == 1);
 }
 
-TEST_CASE_FIXTURE(Worker, "verdicts: a violation names `restarts` only if that would allow it") {
+TEST_CASE_FIXTURE(Worker, "verdicts: a violation names `restarts` only if that would allow it" *
+                              doctest::test_suite("smoke")) {
   const std::string loop = R"("run": "sh -c 'until {here}/node; do sleep 0.1; done'")";
   const std::string at_second_start =
       R"(if (symlink(".", "1") == 0 || symlink(".", "2")) pause();)";

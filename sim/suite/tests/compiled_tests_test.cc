@@ -48,7 +48,8 @@ TEST_CASE_FIXTURE(GoTests, "go: -exec, with coverage, subtests and goroutines" *
   CHECK(err.empty());
 }
 
-TEST_CASE_FIXTURE(GoTests, "go: QUORATE_CACHE says where the test program is kept" * Needs{"go"}) {
+TEST_CASE_FIXTURE(GoTests, "go: QUORATE_CACHE says where the test program is kept" *
+                               doctest::test_suite("smoke") * Needs{"go"}) {
   write_package("p", "func TestGood(t *testing.T) {}");
   CHECK(run(kCaches + "QUORATE_CACHE=$PWD/own $Q test --seeds 1 -- go test -vet=off ./p") == 0);
   CHECK(run("test -x own/*/p.test -a ! -e cache/quorate") == 0);

@@ -2,4 +2,5 @@
 suite_tests += {'sim/suite/tests': [
   'compiled_tests', 'declared_tests', 'lone_command', 'scripted_tests', 'subjects', 'team_week',
   'test_command', 'test_limits', 'test_timing']}
-slow_tests += {'sim/suite/tests': ['test_command', 'test_timing']}
+slow_tests += {'sim/suite/tests': [
+  'compiled_tests', 'scripted_tests', 'subjects', 'team_week', 'test_command', 'test_timing']}

@@ -29,7 +29,7 @@ def test_other(): assert 0
 }
 
 TEST_CASE_FIXTURE(Suites, "pytest: a run begins after the collection, with its own chance" *
-                              Needs{"pytest-3"}) {
+                              doctest::test_suite("smoke") * Needs{"pytest-3"}) {
   write("test_image.py", R"(import os, random, time
 IMPORTED = time.time(), os.urandom(8).hex()
 def test_it():

@@ -175,7 +175,8 @@ TEST_CASE_FIXTURE(Subjects,
   CHECK(says("no database"));
 }
 
-TEST_CASE_FIXTURE(Subjects, "subjects: the printed command of a script keeps its line breaks") {
+TEST_CASE_FIXTURE(Subjects, "subjects: the printed command of a script keeps its line breaks" *
+                                doctest::test_suite("smoke")) {
   expect(1, "$Q test --seeds 1 --jobs 1 -- sh -c 'true\nexit 3\n' >report");
   expect(1, R"(grep -o -m1 "$Q run .*" report | bash)");
   CHECK(says("the test fails"));

@@ -118,7 +118,8 @@ if way % 3 == 0: load_orders('{"a": 1}'[:way % 8])
   week("src/shop.py", 2, "true", "true");
 }
 
-TEST_CASE_FIXTURE(Team, "team: a known crash stays known if its caller becomes a tail call") {
+TEST_CASE_FIXTURE(Team, "team: a known crash stays known if its caller becomes a tail call" *
+                            doctest::test_suite("smoke")) {
   write("a.c", R"(#include <time.h>
     int* volatile missing;
     __attribute__((noinline)) void trim(void) { *missing = 1; }
