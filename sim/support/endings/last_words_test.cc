@@ -42,6 +42,18 @@ TEST_CASE("last words: a signal outranks any text that does not explain it") {
               {SIGSEGV, 2}) == "panic: runtime error: nil, in main.f");
 }
 
+TEST_CASE("last words: a signal has the same group whether or not a sanitizer catches it") {
+  const auto reported = [](const std::string& error, int signal) {
+    return group("==7==ERROR: " + error + " on\n    #0 0x5f1 in load /src/a.c:2\nSUMMARY: " +
+                     error + " /src/a.c:2 in load\n",
+                 {signal, 1});
+  };
+  CHECK(reported("AddressSanitizer: SEGV", SIGSEGV) == "Segmentation fault, in load");
+  CHECK(reported("AddressSanitizer: stack-overflow", SIGSEGV) == "Segmentation fault, in load");
+  CHECK(reported("ThreadSanitizer: FPE", SIGFPE) == group("", {SIGFPE}) + ", in load");
+  CHECK(reported("AddressSanitizer: double-free", 0) == "AddressSanitizer: double-free, in load");
+}
+
 TEST_CASE("last words: a report names an exit unless the process has given up for another reason") {
   CHECK(group(kPanic, {.exit_code = 2}) == "panic, in main.f");
   CHECK(group(kPanic + "exit status 2\nFAIL\tsums\t0.1s\nFAIL\n", kExit) == "panic, in main.f");

@@ -1,4 +1,7 @@
 // C and C++: what their libraries and the sanitizers print.
+#include <csignal>
+#include <cstring>
+
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/readers.h"
 #include "sim/support/text/strings.h"
@@ -45,6 +48,15 @@ std::vector<CodeAddress> sanitizer_frames(const Output& output, std::size_t from
            call.ends_with(')') ? between(call.substr(blank), "(", "+0x") : call.substr(blank + 1)});
   }
   return frames;
+}
+
+// A signal that a sanitizer has caught is the same crash as in a build without the sanitizer.
+std::string type_in_summary(std::string_view line) {
+  const std::string error = between(line, "Sanitizer: ", " ");
+  if (error == "SEGV" || error == "stack-overflow") return ::strsignal(SIGSEGV);
+  if (error == "BUS") return ::strsignal(SIGBUS);
+  if (error == "FPE") return ::strsignal(SIGFPE);
+  return between(line, ": ", " ") + ' ' + error;
 }
 
 }  // namespace
@@ -101,7 +113,7 @@ void read_sanitizers(const Output& output, Causes& found) {
     found.push_back({.kind = Cause::Kind::memory_fault,
                      .certainty = report ? Certainty::certain : Certainty::likely,
                      .headline = between(line, "SUMMARY: "),
-                     .type = between(line, ": ", " ") + ' ' + between(line, "Sanitizer: ", " "),
+                     .type = type_in_summary(line),
                      .frames = sanitizer_frames(output, report.value_or(at), at),
                      .exit_code = kAnyExitCode,
                      .may_abort = true,
