@@ -24,7 +24,8 @@ std::string key_that_allows(const ProcessEnd& end, const Exit& exit, Circumstanc
       if (code != WEXITSTATUS(exit.status)) key += std::to_string(code) + ", ";
     key += std::to_string(WEXITSTATUS(exit.status)) + ']';
   }
-  return judge_end(end, now) == Judgement::restarts ? "if that is normal, set " + key : "";
+  if (judge_end(end, now) != Judgement::restarts) return {};
+  return key + " is only for a role that is meant to end like this";
 }
 
 }  // namespace
