@@ -188,6 +188,8 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
 
 sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& request,
                              bool has_stated_end) {
+  if (!request.strategy.empty() && request.strategy != "uniform")
+    tell_strategies_are_gone("--strategy");
   const std::string commit = commit_of(request);
   sim::SweepOptions options{.plan = plan_of(kind, request, commit),
                             .jobs = {jobs_for(kind, request.jobs), &interrupted()},
@@ -203,6 +205,11 @@ sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& requ
   options.jobs.longest_run_us =
       std::max(options.plan.lasts_us.value_or(INT64_MAX), kLeastPatienceUs);
   return options;
+}
+
+bool favours_swarms(const SweepRequest& request, const std::vector<sim::Scenario>& scenarios) {
+  return !request.lasts.empty() ||
+         (request.seeds.empty() && std::ranges::any_of(scenarios, sim::is_swarm));
 }
 
 // Only where the sweep would otherwise pass. An interrupt leaves it unfinished.
@@ -222,6 +229,12 @@ void add_drills(const sim::NodeKind& kind, const std::vector<sim::PlannedDrill>&
   for (std::size_t i = 0; i < result.drills.size(); ++i)
     if (result.drills[i].outcome == reports::Drill::Outcome::unnoticed)
       result.observations.merge(reports::Observations(planned[i].warnings_if_unnoticed));
+}
+
+// For the work before and after the seeds. An interrupted sweep leaves it out, since its time
+// counts against --for when it is continued.
+void add_time(reports::SweepResult& result, std::int64_t us) {
+  if (!result.interrupted) result.seconds += static_cast<double>(us) / 1e6;
 }
 
 void announce_shrinking(const sim::SweepOptions& options, const reports::SweepResult& result) {
@@ -300,19 +313,14 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
   sim::SweepOptions options = options_of(sound, request, has_stated_end);
-  const bool is_shard = !request.shard.empty();
-  if (is_shard) check_shard_needs_nothing(request.report);
+  if (!request.shard.empty()) check_shard_needs_nothing(request.report);
   const UnderTest tested(sound, request.scenarios, request.mistake);
-  options.plan.favours_swarms =
-      options.plan.lasts_us ||
-      (request.seeds.empty() && std::ranges::any_of(tested.scenarios, sim::is_swarm));
+  options.plan.favours_swarms = favours_swarms(request, tested.scenarios);
   check_needed_probes(request.report, sound.probes_of(tested.scenarios));
   const HistoryFolder histories(request.history);
   if (!request.results.empty()) make_folder("--results", request.results);
-  SweepOutputs outputs(request.report, request.scenarios, is_shard);
+  SweepOutputs outputs(request.report, request.scenarios, /*is_shard=*/!request.shard.empty());
   std::string result_file = result_file_of(request, options.plan.shard);
-  if (!request.strategy.empty() && request.strategy != "uniform")
-    tell_strategies_are_gone("--strategy");
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
   const sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
@@ -331,13 +339,16 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   if (!result_file.empty()) continue_or_clear(tested.kind, sweeper, result_file);
   outputs.save(sweeper.so_far(), /*result_file=*/{});  // or a killed sweep would leave old reports
 
+  const std::int64_t kept_began_us = sim::wall_us();
   kept = sim::run_kept(tested.kind, outputs.failure_files(), options, doing, [&](auto& so_far) {
     kept = so_far;
     options.checkpoint(sweeper.so_far());
   });
   options.known = sim::KnownFailures(kept);
   tested.kind.add_known_assertions(options.known.assertions());
+  const std::int64_t kept_us = sim::wall_us() - kept_began_us;
   reports::SweepResult result = sweeper.run();
+  const std::int64_t swept_us = sim::wall_us();
   result.kept = kept;
   add_drills(tested.kind, start.prepared.drills, options, doing, result);
   if (!request.no_shrink && !request.report.details) sweeper.shorten_stories(result, doing);
@@ -347,6 +358,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
     sim::shrink_failures(tested.kind, start.scenarios, result, options, doing);
   }
   if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
+  add_time(result, kept_us + sim::wall_us() - swept_us);
   end_progress();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
@@ -409,7 +421,8 @@ void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind)
       "--keep-going", &request.keep_going,
       "do not stop after the first violation (implied by --failures, --shard and --results)");
   command.add("--no-shrink", &request.no_shrink,
-              "tell the story of a failing run without shrinking it first (implied by --details)");
+              "tell the story of a failing run without shrinking it first (implied by --details); "
+              "--failures still shrinks what it keeps");
   add_mistake_option(command, kind, request.mistake);
   add_strategy_option(command, request.strategy);
   add_result_options(command, request);
