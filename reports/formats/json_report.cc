@@ -61,6 +61,11 @@ void map_finding(const JsonMapping& json, sim::endings::Finding& finding) {
   if (json.has("functions", !finding.functions.empty())) json["functions"].texts(finding.functions);
 }
 
+void add_proposal(const JsonMapping& json, const std::optional<ProposedMatch>& proposal) {
+  if (!proposal) return;
+  json.derived("proposed_match", JsonObject{{"file", proposal->file}, {"match", proposal->match}});
+}
+
 void map_violation(const JsonMapping& json, Violation& violation) {
   json["check"].text(violation.check);
   json["clause"].text(violation.clause);
@@ -370,9 +375,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   if (json.has("rare")) json["rare"].flag(failure.is_rare);
   if (json.has("symptoms", !failure.messages.empty()))
     json["symptoms"].list(failure.messages, map_message, sweep);
-  if (const auto proposal = json.reads() ? std::nullopt : proposed_match(failure, sweep))
-    json.derived("proposed_match",
-                 JsonObject{{"file", proposal->file}, {"match", proposal->match}});
+  if (!json.reads()) add_proposal(json, proposed_match(failure, sweep));
 }
 
 void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& sweep) {
@@ -414,6 +417,7 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
     json.derived("symptoms", sim::reading::JsonList{own->finding.message});
   if (std::vector<std::string> others = other_messages(kept, sweep); !others.empty())
     json["new_symptoms"].texts(others);
+  add_proposal(json, proposed_match(kept, sweep));
 }
 
 void map_joint(const JsonMapping& json, JointFailures& joint, const SweepResult& sweep) {

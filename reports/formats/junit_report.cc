@@ -231,7 +231,8 @@ std::vector<TestCase> cases_of(const SweepResult& sweep) {
   for (const KeptFailure& kept : sweep.kept) tests.push_back(kept_case(sweep, kept));
   for (const Drill& drill : sweep.drills) tests.push_back(drill_case(sweep, drill));
   const Summary summary = summarize(sweep);
-  for (const Objection& one : summary.objections) tests.push_back(objection_case(sweep, one));
+  for (const Objection& one : summary.objections)
+    if (!one.is_itemized) tests.push_back(objection_case(sweep, one));
   std::map<WarningName, int> counts;
   for (const Warning& one : summary.warnings)
     tests.push_back(warning_case(one, ++counts[one.name]));

@@ -59,7 +59,7 @@ class SarifRun {
           is_known(failure, sweep));
     }
     for (const KeptFailure& kept : sweep.kept)
-      if (kept.story && (kept.shows_another || failure_of(kept, sweep) == nullptr))
+      if (adds_failure(kept, sweep))
         add(kept.check, kept.place, kept.story, kept.file, "Kept in " + kept.file,
             !kept.fails_sweep());
   }

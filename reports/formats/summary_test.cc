@@ -106,6 +106,7 @@ void check_warning_in_all_formats(SweepResult sweep, const std::string& name) {
   Rendered denied(sweep);
   CHECK(denied.json["verdict"] == "warnings_denied");
   CHECK(has(denied.junit, "<failure message=\"" + text));
+  CHECK(has(denied.junit, R"(failures="1" errors="0")"));
   CHECK(denied.sarif["executionSuccessful"] == false);
 
   sweep.allowed_warnings = {name};
@@ -154,7 +155,7 @@ TEST_CASE("summary: the gravest objection decides the verdict, and ends the last
     const std::string& reason = summary.objections.front().text;
     Rendered all(sweep);
     CHECK((all.screen.ends_with(reason + '\n') && all.details.ends_with(reason + '\n')));
-    CHECK(has(all.junit, reason));
+    CHECK((summary.objections.front().is_itemized || has(all.junit, reason)));
     CHECK(all.json["reasons"][0]["text"] == reason);
     CHECK(all.sarif["toolExecutionNotifications"][0]["message"]["text"] == reason);
   };
@@ -173,6 +174,41 @@ TEST_CASE("summary: the gravest objection decides the verdict, and ends the last
   check_verdict(SweepVerdict::worthless);
   sweep.shards = {2, {1}, {2}};
   check_verdict(SweepVerdict::incomplete);
+}
+
+TEST_CASE("summary: a missed drill fails one case of JUnit") {
+  SweepResult sweep = with_warning(WarningName::missed_drill);
+  sweep.needs_drills = true;
+  CHECK(has(Rendered(sweep).junit, R"(failures="1" errors="0")"));
+  sweep.drills[0].is_needed = true;
+  CHECK(has(Rendered(sweep).junit, R"(failures="0" errors="1")"));
+}
+
+TEST_CASE("summary: a known failure that was reworded counts once, and a match is proposed") {
+  SweepResult sweep = clean();
+  ReplayResult run;
+  run.violations = {{"always_alive", "kv has exited", 0, {}}};
+  run.violations[0].finding.message = "failed to lock kv.pid: File exists";
+  KeptFailure kept{"a.json", "always_alive", "cannot create kv.pid: File exists", ""};
+  kept.is_known = kept.shows_another = true;
+  kept.story = run;
+  sweep.kept = {kept};
+  SUBCASE("in its own run") {}
+  SUBCASE("in the runs of two files") { sweep.kept.push_back(kept); }
+  SUBCASE("also with a seed") {
+    sweep.violations = sweep.scenarios[0].violations = 1;
+    sweep.failures = {{"always_alive", "failed to lock", {{0, 1, {3}}}}};
+    sweep.failures[0].first = run;
+  }
+  CHECK(summarize(sweep).failures.size() == 1);
+  Rendered all(sweep);
+  CHECK(all.json["kept"][0]["proposed_match"]["match"] == "kv\\.pid: File exists");
+  CHECK(has(all.screen, R"("match": "kv)"));
+  CHECK(has(all.screen, "its run now fails in another way"));
+
+  sweep.kept.push_back(kept);
+  sweep.kept.back().story->violations[0].finding.message = "the log is torn";
+  CHECK(summarize(sweep).failures.size() == 2);
 }
 
 TEST_CASE("summary: an unreadable answer is the cause of an outage, but not of a wrong value") {

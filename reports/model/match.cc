@@ -67,6 +67,34 @@ std::string shared_pattern(const Finding& one, const Finding& other) {
   return "in " + literal_pattern(one.functions.front()) + "([,;]|$)";
 }
 
+// If the file's run now fails in another way, only its stored fields describe its failure.
+std::optional<Finding> own_finding(const KeptFailure& kept, const SweepResult& sweep) {
+  if (const Violation* const own = own_violation(kept, sweep)) return own->finding;
+  if (!kept.shows_another) return {};
+  return Finding{.role = kept.role,
+                 .message = kept.place,
+                 .source = source_line_in(kept.place),
+                 .functions = kept.functions};
+}
+
+std::optional<ProposedMatch> proposal_for(const Violation* seen, const SweepResult& sweep) {
+  if (seen == nullptr) return {};
+  for (const KeptFailure& kept : sweep.kept) {
+    if (!kept.is_known || kept.check != seen->check || !kept.match.empty()) continue;
+    const std::optional<Finding> known = own_finding(kept, sweep);
+    if (!known) continue;
+    if (std::string match = shared_pattern(*known, seen->finding); !match.empty())
+      return ProposedMatch{kept.file, std::move(match)};
+  }
+  return {};
+}
+
+std::string advice_for(const std::optional<ProposedMatch>& proposal) {
+  if (!proposal) return {};
+  return "If this is the known bug of " + printable(proposal->file) + ", add to that file:\n" +
+         "  \"match\": " + sim::reading::json_line(printable(proposal->match)) + ",\n";
+}
+
 }  // namespace
 
 std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResult& sweep) {
@@ -88,24 +116,21 @@ std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResu
 }
 
 std::optional<ProposedMatch> proposed_match(const Failure& failure, const SweepResult& sweep) {
-  const Violation* const seen = first_violation(failure.first);
   const KeptFailure* const own_file = kept_of(failure, sweep);
-  if (seen == nullptr || (own_file != nullptr && own_file->is_known)) return {};
-  for (const KeptFailure& kept : sweep.kept) {
-    if (!kept.is_known || kept.check != failure.check || !kept.match.empty()) continue;
-    const Violation* const known = own_violation(kept, sweep);
-    if (known == nullptr) continue;
-    if (std::string match = shared_pattern(known->finding, seen->finding); !match.empty())
-      return ProposedMatch{kept.file, std::move(match)};
-  }
-  return {};
+  if (own_file != nullptr && own_file->is_known) return {};
+  return proposal_for(first_violation(failure.first), sweep);
+}
+
+std::optional<ProposedMatch> proposed_match(const KeptFailure& kept, const SweepResult& sweep) {
+  return kept.fails_sweep() ? proposal_for(first_violation(kept.story), sweep) : std::nullopt;
 }
 
 std::string match_advice(const Failure& failure, const SweepResult& sweep) {
-  const std::optional<ProposedMatch> proposal = proposed_match(failure, sweep);
-  if (!proposal) return {};
-  return "If this is the known bug of " + printable(proposal->file) + ", add to that file:\n" +
-         "  \"match\": " + sim::reading::json_line(printable(proposal->match)) + ",\n";
+  return advice_for(proposed_match(failure, sweep));
+}
+
+std::string match_advice(const KeptFailure& kept, const SweepResult& sweep) {
+  return advice_for(proposed_match(kept, sweep));
 }
 
 }  // namespace quorate::reports

@@ -22,8 +22,11 @@ struct ProposedMatch {
 // each other. Crashes do if their innermost function is the same; other failures do if their
 // messages share several words in a row.
 std::optional<ProposedMatch> proposed_match(const Failure& failure, const SweepResult& sweep);
+// The same for the failure in the run of a kept file.
+std::optional<ProposedMatch> proposed_match(const KeptFailure& kept, const SweepResult& sweep);
 
 // Returns that proposal as two lines, which must not be wrapped. Empty without a proposal.
 std::string match_advice(const Failure& failure, const SweepResult& sweep);
+std::string match_advice(const KeptFailure& kept, const SweepResult& sweep);
 
 }  // namespace quorate::reports

@@ -58,6 +58,9 @@ std::vector<Objection> objections_to(const SweepResult& sweep) {
   const auto add = [&all](SweepVerdict verdict, const char* requirement, std::string text) {
     if (!text.empty()) all.push_back({verdict, requirement, std::move(text)});
   };
+  const auto sum_up = [&all](SweepVerdict verdict, const char* requirement, std::string text) {
+    if (!text.empty()) all.push_back({verdict, requirement, std::move(text), /*is_itemized=*/true});
+  };
   add(incomplete, "all shards finish", missing_shards_text(sweep.shards));
   if (sweep.interrupted && sweep.shards.missing.empty())
     add(interrupted, "the sweep finishes", "the sweep was interrupted");
@@ -66,13 +69,14 @@ std::vector<Objection> objections_to(const SweepResult& sweep) {
   add(undecided, "each test runs", omitted_tests_text(sweep));
   add(undecided, "each promise is checked", unjudged_text(sweep));
   if (is_whole(sweep))
-    add(undecided, "needed drills are noticed", missed_drills_text(sweep, /*only_needed=*/true));
+    sum_up(undecided, "needed drills are noticed", missed_drills_text(sweep, /*only_needed=*/true));
   add(probes_missed, "needed probes are reached", missed_probes_text(sweep));
   if (sweep.needs_drills && is_whole(sweep) && sweep.violations == known_runs(sweep)) {
     if (sweep.drills.empty()) add(drills_missed, "drills are made", "no drill was made");
-    add(drills_missed, "all drills are noticed", missed_drills_text(sweep, /*only_needed=*/false));
+    sum_up(drills_missed, "all drills are noticed",
+           missed_drills_text(sweep, /*only_needed=*/false));
   }
-  add(warnings_denied, "no denied warning occurs", denied_warnings_text(sweep));
+  sum_up(warnings_denied, "no denied warning occurs", denied_warnings_text(sweep));
   return all;
 }
 

@@ -10,8 +10,9 @@ namespace quorate::reports {
 
 struct Objection {
   SweepVerdict verdict = SweepVerdict::undecided;
-  std::string requirement;  // which the sweep has not met: "all shards finish"
-  std::string text;         // "shard 3 of 16 did not finish"
+  std::string requirement;   // which the sweep has not met: "all shards finish"
+  std::string text;          // "shard 3 of 16 did not finish"
+  bool is_itemized = false;  // it only sums up drills or warnings, which reports also list
 };
 
 // Returns them in the order of their verdicts, so the first one decides.

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <cmath>
 #include <map>
+#include <tuple>
 
 #include "reports/model/liveness.h"
 #include "reports/model/test_outcome.h"
@@ -29,6 +30,18 @@ std::string cause_of_failure(const std::string& group, const std::optional<Repla
   return story ? story->sentence : first.sentence;
 }
 
+bool fail_alike(const std::optional<ReplayResult>& one, const std::optional<ReplayResult>& other) {
+  const auto traits = [](const Violation& violation) {
+    const sim::endings::Finding& finding = violation.finding;
+    return std::tuple(
+        violation.check, finding.role, finding.functions, finding.source ? finding.source->line : 0,
+        shape_of_message(finding.message.empty() ? violation.sentence : finding.message));
+  };
+  const Violation* const left = first_violation(one);
+  const Violation* const right = first_violation(other);
+  return left != nullptr && right != nullptr && traits(*left) == traits(*right);
+}
+
 std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
   std::vector<FailureSummary> all;
   for (const Failure& failure : sweep.failures) {
@@ -43,7 +56,7 @@ std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
                    .kept = kept_of(failure, sweep)});
   }
   for (const KeptFailure& kept : sweep.kept)
-    if (kept.story && (kept.shows_another || failure_of(kept, sweep) == nullptr))
+    if (adds_failure(kept, sweep))
       all.push_back({.check = kept.check,
                      .cause = cause_of_failure(kept.place, kept.story),
                      .rate = "kept",
@@ -134,6 +147,17 @@ std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
 }
 
 }  // namespace
+
+bool adds_failure(const KeptFailure& kept, const SweepResult& sweep) {
+  if (!kept.story) return false;
+  if (!kept.shows_another) return failure_of(kept, sweep) == nullptr;
+  for (const Failure& failure : sweep.failures)
+    if (!is_known(failure, sweep) && fail_alike(failure.first, kept.story)) return false;
+  return std::ranges::none_of(sweep.kept, [&](const KeptFailure& other) {
+    const bool takes_precedence = !other.shows_another || &other < &kept;
+    return takes_precedence && other.fails_sweep() && fail_alike(other.story, kept.story);
+  });
+}
 
 std::string word_for(SweepVerdict verdict) {
   if (verdict == SweepVerdict::passed) return "passed";

@@ -43,6 +43,10 @@ struct Summary {
 
 Summary summarize(const SweepResult& sweep);
 
+// Returns whether the file's run shows a failure that is not reported for a seed or another file.
+// `kept` must be an element of `sweep.kept`.
+bool adds_failure(const KeptFailure& kept, const SweepResult& sweep);
+
 // Returns "PROBES MISSED" for the verdict that JSON calls "probes_missed".
 std::string word_for(SweepVerdict verdict);
 

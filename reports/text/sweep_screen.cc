@@ -73,9 +73,12 @@ class SweepScreen {
                                 (kept->is_new ? R"(; "known": true accepts it))" : ")"));
       rows.row("", kept->is_known ? known_text(*kept, sweep_) : nearby_text(*kept, sweep_), 3);
     }
+    std::string advice;
     if (failure.failure != nullptr)
-      for (const std::string& line : sim::split_lines(match_advice(*failure.failure, sweep_)))
-        rows.verbatim("", line);
+      advice = match_advice(*failure.failure, sweep_);
+    else if (failure.kept != nullptr)
+      advice = match_advice(*failure.kept, sweep_);
+    for (const std::string& line : sim::split_lines(advice)) rows.verbatim("", line);
     const std::size_t used = std::min(kScreenLines, rows.size() + lines_below);
     return failure_screen(*failure.run, kScreenLines - used, options_) + rows.text();
   }
@@ -104,6 +107,9 @@ class SweepScreen {
     std::vector<std::string> fixed_files, warnings;
     for (const KeptFailure& kept : sweep_.kept)
       if (state_of(kept, sweep_) == KeptState::mended) fixed_files.push_back(kept.file);
+    for (const KeptFailure& kept : sweep_.kept)
+      if (kept.shows_another && !adds_failure(kept, sweep_))
+        rows.verbatim("kept", kept.file + " (its run now fails in another way, as above)");
     rows.row("fixed", sim::join(fixed_files, ", "));
     for (const Objection& objection : summary_.objections) rows.row("besides", objection.text);
     for (const Warning& warning : summary_.warnings)
