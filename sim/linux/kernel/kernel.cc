@@ -272,7 +272,8 @@ unsigned Kernel::due_events(Machine& machine, const Thread& asking, FileNumber f
   return poll(machine, asking, watched) & interest.events;
 }
 
-void Kernel::print(Machine& machine, const Process& process, Log& log, std::string_view bytes) {
+void Kernel::print(Machine& machine, const Process& process, Log& log,
+                   std::string_view bytes) const {
   constexpr std::size_t kLongestLine = 1000;  // the rest of a longer one is dropped
   std::string& line = log.unfinished_line;
   machine.bytes_printed += bytes.size();
@@ -288,7 +289,8 @@ void Kernel::print(Machine& machine, const Process& process, Log& log, std::stri
   }
 }
 
-void Kernel::write_assertions(Machine& machine, const Process& process, std::string_view bytes) {
+void Kernel::write_assertions(Machine& machine, const Process& process,
+                              std::string_view bytes) const {
   constexpr std::size_t kLongestLine = 1 << 20;
   std::string& line = machine.unfinished_assertions[process.pid];
   for (std::size_t end = 0;; bytes.remove_prefix(end + 1)) {
@@ -433,7 +435,7 @@ void Kernel::tell_parent(Machine& machine, Process& process) {
                 signal_of_child(process.pid, *process.status, process.exit_signal));
 }
 
-void Kernel::end_command(Machine& machine, const Process& process) {
+void Kernel::end_command(Machine& machine, const Process& process) const {
   for (auto& [pid, other] : machine.processes) {
     if (!settings.follows_daemons || !process.command.traits.may_be_daemon ||
         *process.status != 0 || process.crash.signal != 0 || other.status || other.is_dismissed ||

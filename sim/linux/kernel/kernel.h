@@ -183,9 +183,9 @@ class Kernel {
   unsigned due_events(Machine& machine, const Thread& asking, FileNumber file,
                       const Epoll::Interest& interest);
   // Bytes for a node's standard output.
-  void print(Machine& machine, const Process& process, Log& log, std::string_view bytes);
+  void print(Machine& machine, const Process& process, Log& log, std::string_view bytes) const;
   // Bytes for kAssertionsFile. Each process has lines of its own.
-  void write_assertions(Machine& machine, const Process& process, std::string_view bytes);
+  void write_assertions(Machine& machine, const Process& process, std::string_view bytes) const;
 
   // ---- threads and processes. What has ended stays in its map until bury() is called.
 
@@ -228,7 +228,7 @@ class Kernel {
   void close_file(Machine& machine, OpenFile& file);
   void unlock(Machine& machine, std::uint64_t owner);
   void tell_parent(Machine& machine, Process& process);
-  void end_command(Machine& machine, const Process& process);
+  void end_command(Machine& machine, const Process& process) const;
 
   KernelHooks hooks_;
 };

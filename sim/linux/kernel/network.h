@@ -231,7 +231,7 @@ class Network {
   void await_answer(Socket& socket);
   void receive_datagram(const Flying& flying);
   void break_off(Socket& socket, int error);
-  void drop_sent(Socket& socket);
+  void drop_sent(Socket& socket) const;
   void probe(Socket& socket);
   void forget_if_done(SocketNumber number);
   // Hands bytes to a link, which may damage them. Returns a ticket for the trace, or 0.

@@ -215,7 +215,7 @@ void Network::admit(Socket& made) {
   tell(*listener);
 }
 
-void Network::drop_sent(Socket& socket) {
+void Network::drop_sent(Socket& socket) const {
   for (const Socket::Segment& segment : std::exchange(socket.sent, {}))
     if (segment.ticket != 0) hooks_.trace->carried(segment.ticket, false, false);
   socket.sent_bytes = 0;
