@@ -154,7 +154,7 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
 
 // The tours take the combinations of the settings in turn.
 TourPlan ProgramKind::plan_tours() const {
-  const Swarm& swarm = *std::ranges::find(scenarios_, "tour", &Swarm::name);
+  const Swarm& swarm = *std::ranges::find(scenarios_, "each_restart", &Swarm::name);
   const std::vector<TextsByName> all = combinations_of(system_.choices);
   TourPlan plan{.scenario = read_scenario(format(), swarm.text, swarm.name),
                 .least_runs = all.size()};

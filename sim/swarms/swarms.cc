@@ -16,9 +16,10 @@ using namespace reading;
 
 struct SwarmRow {
   std::string_view name;
-  std::int64_t shares = 0;    // in the default sweep of costly runs
-  bool is_for_cheap = false;  // it is in the other default sweep
-  bool is_on_demand = false;  // it joins the default sweep only if the first runs call for it
+  std::int64_t shares = 0;       // in the default sweep of costly runs
+  bool is_for_cheap = false;     // it is in the other default sweep
+  bool is_on_demand = false;     // it joins the default sweep only if the first runs call for it
+  std::string_view salt = name;  // a renamed swarm keeps its runs
 };
 
 // Simple ones come first: what they find is quickly read.
@@ -58,7 +59,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"loose_messages"},
     {"quick_restarts"},
     {"mixed"},
-    {"tour", 1, false, true},
+    {"each_restart", 1, false, true, "tour"},
 };
 
 JsonObject file_called(std::string_view name) {
@@ -87,7 +88,7 @@ void add_shapes(JsonObject& swarm, const JsonList& shapes) {
 
 void make_costly(const SwarmRow& row, const JsonList& shapes, JsonObject& swarm) {
   std::int64_t salt = 0;
-  for (const char c : row.name) salt = (salt * 257 + c) % 999'999'937;
+  for (const char c : row.salt) salt = (salt * 257 + c) % 999'999'937;
   swarm.insert(swarm.begin() + 1, {{"salt", salt}, {"shares", row.shares}});
   auto& faults =
       std::get<JsonObject>(std::ranges::find(swarm, "random_faults", &JsonMember::key)->value.held);
@@ -186,7 +187,7 @@ std::vector<Swarm> trimmed_swarms(
     const std::string name(row.name);
     JsonObject swarm = file_called(name);
     if (is_costly && name != "calm")
-      make_costly(row, name == "tour" ? JsonList() : variations_of(shapes), swarm);
+      make_costly(row, name == "each_restart" ? JsonList() : variations_of(shapes), swarm);
     const bool has_point = trimmer.trim(swarm, format.shape());
     if (!has_point && !is_costly) continue;
     if (adapt) adapt(name, swarm);

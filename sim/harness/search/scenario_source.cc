@@ -24,8 +24,11 @@ bool is_name(const std::string& word) { return word.find_first_of("/.") == std::
 std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word) {
   std::error_code none;
   const bool is_file = fs::exists(word, none) && !fs::is_directory(word, none);
+  const auto is_meant = [&word](const std::string& name) {
+    return name == word || (name == "each_restart" && word == "tour");  // its former name
+  };
   for (NamedScenario& scenario : kind.scenarios())
-    if (scenario.name == word && (scenario.file.empty() || !is_file)) return std::move(scenario);
+    if (is_meant(scenario.name) && (scenario.file.empty() || !is_file)) return std::move(scenario);
   return {};
 }
 

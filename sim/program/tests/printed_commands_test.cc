@@ -49,7 +49,7 @@ TEST_CASE("printed commands: the list of scenarios marks those that a default sw
   CHECK(programs.says("power_cuts\n"));
   REQUIRE(programs.run("$Q sweep system.json --seeds 1 --jobs 1 --keep-going --json | "
                        "sed -n 's/^      \"file\": \"\\(.*\\)\",/\\1/p' | sort -u | "
-                       "grep -v tour") == 0);  // which has only its own few seeds
+                       "grep -v each_restart") == 0);  // which has only its own few seeds
   CHECK(programs.out == marked);
 }
 

@@ -36,7 +36,7 @@ class Toured : public Programs {
 TEST_CASE_FIXTURE(Toured, "tours: they count once, with any number of jobs and shards") {
   const Json whole = result_of("sweep --seeds 1 --jobs 1");
   const Json& tour = whole.at("scenarios").back();
-  CHECK(tour.at("file") == "tour");
+  CHECK(tour.at("file") == "each_restart");
   CHECK(tour.at("runs") == 4);
   for (const std::string shard : {"1/2", "2/2"})
     result_of("sweep --seeds 1 --jobs 2 --results parts --shard " + shard);
@@ -50,8 +50,9 @@ TEST_CASE_FIXTURE(Toured, "tours: one that fails ends the sweep, and its seed re
   const Json result = result_of("sweep --seeds 9 --jobs 2");
   CHECK(result.at("runs") <= 5);
   const Json& failed = result.at("scenarios").back().at("first");
-  CHECK(result_of("replay tour --seed " + failed.at("seed").dump()).at("digest") ==
-        failed.at("digest"));
+  for (const std::string name : {"each_restart", "tour"})
+    CHECK(result_of("replay " + name + " --seed " + failed.at("seed").dump()).at("digest") ==
+          failed.at("digest"));
   CHECK(result_of("sweep --seeds 9 --jobs 1").at("runs") == result.at("runs"));
 }
 
