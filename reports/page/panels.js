@@ -22,6 +22,16 @@ function heading(title, remark = '') {
   return element('h2', '', `${title} `, element('small', '', remark));
 }
 
+/** @param {Why['faults'][number]} fault */
+function evidenceFor(fault) {
+  if (fault.runs === 0) return '';
+  if (fault.needed && fault.failed_with <= fault.failed_without) {
+    return ' (without it, this very run does not fail in this way)';
+  }
+  return ` (of ${fault.runs} similar runs, ${fault.failed_with} failed with it` +
+    ` and ${fault.failed_without} without)`;
+}
+
 class Panels {
   /** @param {Timeline} timeline */
   constructor(timeline) {
@@ -118,7 +128,7 @@ class Panels {
     if (clues.length > 0) byId('clues').append(heading(title));
     for (const clue of clues) {
       const time = clue.at_us === undefined ? [] :
-        [element('span', 'time', timeText(this.run, clue.at_us))];
+        [element('span', 'time', `${millisecondsText(clue.at_us)} ms`)];
       const frames = clue.stack.map((frame) => element('code', 'frame', frame));
       const row = element(clue.event ? 'button' : 'div', 'row', ...time,
         element('span', 'words', clue.words, ...frames));
@@ -129,15 +139,14 @@ class Panels {
 
   /** @param {Why} why */
   fillWhy(why) {
-    const percent = (/** @type {number} */ failed, runs = why.runs) =>
-      Math.round(100 * failed / runs);
+    const percent = (/** @type {number} */ failed) => Math.round(100 * failed / why.runs);
     const line = (/** @type {number} */ event, /** @type {HTMLElement[]} */ ...cells) => {
       const row = element('button', 'row', ...cells);
       row.dataset.event = String(event);
       return row;
     };
     const time = (/** @type {number} */ at) =>
-      element('span', 'time', at < 0 ? 'the start' : millisecondsText(at));
+      element('span', 'time', at < 0 ? 'the start' : `${millisecondsText(at)} ms`);
     if (why.chances.length > 0) {
       byId('why').append(heading('The chance of this failure',
         `in ${why.runs} runs that go on from there with new random choices`));
@@ -151,13 +160,10 @@ class Panels {
     }
     if (why.faults.length > 0) byId('why').append(heading('The faults'));
     for (const fault of why.faults) {
-      const shares = fault.runs === 0 ? '' :
-        ` ${percent(fault.failed_with, fault.runs)} % with it,` +
-        ` ${percent(fault.failed_without, fault.runs)} % without`;
       const need = fault.needed ? 'needed' : fault.group ? 'replaceable' : 'not needed';
       byId('why').append(line(fault.event, time(fault.at_us),
         element(fault.needed || fault.group ? 'strong' : 'span', 'who', need),
-        element('span', 'words', fault.words, element('small', '', shares))));
+        element('span', 'words', fault.words, element('small', '', evidenceFor(fault)))));
     }
     for (const group of why.groups) byId('why').append(element('p', 'caption', group.words));
     if (why.fails_without_faults) {

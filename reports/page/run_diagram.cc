@@ -181,6 +181,7 @@ class DiagramBuilder {
     if (event.is_damaged) label += " (damaged)";
     if (const std::uint64_t end = steps_.link_of(send); end == 0) {
       item.fate = Diagram::Fate::under_way;
+      label += " (in flight)";
     } else if (steps_.event(end).type == "loss") {
       item.fate = Diagram::Fate::lost;
       item.tone = Tone::fault;

@@ -20,7 +20,10 @@ class StepChooser {
     take_faults(Page::Need::needed);
     for (const auto* clues : {&page_.trail, &page_.holds})
       for (const Clue& clue : *clues) take(clue.event);
-    if (take_all_within(kScreen + kScreen / 3)) return chosen_;
+    if (take_all_within(kScreen + kScreen / 3)) {
+      take_reactions();
+      return chosen_;
+    }
     room_ = kScreen;
     take_causes(page_.focus);
     take_story();
@@ -133,6 +136,17 @@ class StepChooser {
       if (fault != 0 && page_.need_of(fault) == Page::Need::unneeded) continue;
       if (fault != 0) take_fault(fault);
       take(*n);
+    }
+  }
+
+  // Takes what the story says that nodes have made of the chosen messages.
+  void take_reactions() {
+    for (const std::uint64_t n : page_.story) {
+      if (!steps_.has(n) || !steps_.has(n - 1) || steps_.event(n).type != "note") continue;
+      const Page::Event& before = steps_.event(n - 1);
+      if (before.type == "receive" && before.lane == steps_.event(n).lane &&
+          chosen_.contains(steps_.step_of(n - 1)))
+        take(n);
     }
   }
 

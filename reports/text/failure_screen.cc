@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "reports/model/summary.h"
+#include "reports/text/violation_text.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/table.h"
@@ -37,18 +38,34 @@ std::vector<std::string> own_frame_lines(const sim::endings::Finding& finding) {
   return lines;
 }
 
-// Returns where the run has crashed, hangs or races, or the transactions that have no order.
-Screen clue_lines(const ShortStory& story, std::size_t columns) {
-  constexpr std::size_t kMostFrames = 4, kMostLines = 6;
-  Screen lines(columns);
-  for (const std::string& frame : story.stack) lines.row("  in ", frame);
-  lines.truncate(kMostFrames);
-  for (const std::vector<Clue>* clues : {&story.holds, &story.waits}) {
-    for (const Clue& clue : *clues) {
-      lines.row("  ", clue.words, 2);
-      if (!clue.stack.empty()) lines.row("    ", clue.stack.front());
+// Waits without a frame say less than the story. Of those, only the first and the last one stay: a
+// main thread, and any remark that follows the threads.
+void add_waits(const std::vector<Clue>& waits, Screen& to) {
+  for (const Clue& wait : waits) {
+    if (!wait.stack.empty()) {
+      to.row("  ", wait.words, 2);
+      to.row("    ", wait.stack.front());
+    } else if (&wait == &waits.front() || &wait == &waits.back()) {
+      to.row("  ", wait.words, waits.size() == 1 ? 2 : 1);
     }
   }
+}
+
+// Returns where the run has crashed, hangs or races, or the transactions that have no order.
+Screen clue_lines(const ShortStory& story, const sim::endings::Finding& finding,
+                  std::size_t columns) {
+  constexpr std::size_t kMostFrames = 4, kMostLines = 6;
+  Screen lines(columns);
+  // The innermost frames are often those of a library, and would take all the room.
+  const std::vector<std::string> own = own_frame_lines(finding);
+  for (const std::string& frame : own.empty() ? story.stack : own) lines.row("  in ", frame);
+  lines.truncate(kMostFrames);
+  lines.row("  ", symbols_advice(story.stack));
+  for (const Clue& hold : story.holds) {
+    lines.row("  ", hold.words, 2);
+    if (!hold.stack.empty()) lines.row("    ", hold.stack.front());
+  }
+  add_waits(story.waits, lines);
   lines.truncate(kMostLines);
   for (std::size_t i = 0; i < story.cycle.size(); ++i) {
     const CycleStep& step = story.cycle[i];
@@ -100,6 +117,12 @@ Screen last_lines_of(const Violation& violation, std::size_t most_lines, std::si
   return lines;
 }
 
+std::string remark_on_shrinking(const ShortStory& story, std::uint64_t original_seed) {
+  if (story.shrunk_to.empty()) return {};
+  return " (shrunk to " + printable(story.shrunk_to) +
+         (story.seed == original_seed ? "" : ", with seed " + std::to_string(story.seed)) + ')';
+}
+
 }  // namespace
 
 std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
@@ -107,10 +130,7 @@ std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
   constexpr std::size_t kSentenceLines = 4;
   constexpr std::size_t kFrameLines = 3;  // the headline, and the empty lines around the story
   const std::size_t columns = options.screen_columns;
-  ShortStory story = story_to_show(run);
-  // The innermost frames are often those of a library, and would take all the room.
-  if (auto own = own_frame_lines(run.violations.front().finding); !own.empty())
-    story.stack = std::move(own);
+  const ShortStory story = story_to_show(run);
   Screen what(columns);
   what.row("", obstacle_in(run), 2);
   what.row("", story.sentence + (story.cause.empty() ? "" : " (" + story.cause + ')'),
@@ -118,14 +138,13 @@ std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
 
   const std::size_t used = kFrameLines + what.size();
   const std::size_t room = std::max(most_lines, used + kFewestEvents) - used;
-  Screen clues = clue_lines(story, columns);
+  Screen clues = clue_lines(story, run.violations.front().finding, columns);
   clues.truncate(room - kFewestEvents);
   const Screen events = story.rows.empty()
                             ? last_lines_of(run.violations.front(), room - clues.size(), columns)
                             : event_lines(story.rows, room - clues.size(), columns);
   return painted("VIOLATED", Paint::bad, options.colour) + ": " + printable(run.scenario) +
-         ", seed " + std::to_string(run.seed) +
-         (story.shrunk_to.empty() ? "" : " (shrunk to " + printable(story.shrunk_to) + ')') + '\n' +
+         ", seed " + std::to_string(run.seed) + remark_on_shrinking(story, run.seed) + '\n' +
          what.text() + clues.text() + (events.size() == 0 ? "" : '\n' + events.text()) + '\n';
 }
 

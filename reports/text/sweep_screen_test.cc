@@ -56,6 +56,7 @@ SweepResult failing() {
   story.cause = "not synced";
   story.replay = "quorate replay dense@2:a2d";
   story.shrunk_to = "1 write and 1 fault";
+  story.seed = 2;
   SweepResult sweep = passing();
   sweep.violations = sweep.scenarios[1].violations = 1;
   sweep.failures = {{"always_linearizable", "a lost write (not synced)", {{1, 1, {2}}}, run}};
@@ -84,6 +85,25 @@ TEST_CASE("screen: the wording of one failure, and of several") {
   sweep.scenarios[0].violations = 3;
   sweep.violations += 3;
   check_snapshot("several_failures", text_of(sweep));
+}
+
+TEST_CASE("screen: the wording of a new seed, and of code without symbols") {
+  ReplayResult run = *failing().failures[0].first;
+  ShortStory& story = *run.short_story;
+  story.seed = 7;
+  story.stack = {"libkv.so.2+0x1d705"};
+  story.waits = {{"kv [100] polls"},
+                 {"kv [101] sleeps"},
+                 {.words = "kv [102] waits", .stack = {"load at kv.c:30"}},
+                 {"a connection is not accepted"}};
+  check_snapshot("without_symbols", text_of(run));
+}
+
+TEST_CASE("screen: the last line of tests ends with the cause of their only failure") {
+  SweepResult sweep = failing();
+  sweep.scenario_noun = "test";
+  const std::string in_full = sim::split_lines(text_of(sweep, {.details = true})).back();
+  CHECK(sim::split_lines(text_of(sweep)).back() == in_full + ": a lost write of k7");
 }
 
 TEST_CASE("screen: a failure fits however long its parts are, and keeps its fault and command") {

@@ -10,6 +10,7 @@
 #include "reports/model/test_outcome.h"
 #include "reports/text/cost_text.h"
 #include "reports/text/failure_text.h"
+#include "reports/text/screen.h"
 #include "reports/text/summary_text.h"
 #include "reports/text/sweep_screen.h"
 #include "reports/text/tests_text.h"
@@ -25,6 +26,19 @@ namespace {
 
 std::string reached_of(std::size_t all, std::size_t missed) {
   return grouped(all - missed) + " of " + grouped(all);
+}
+
+// If the tests have a single failure, adds its cause to the conclusion.
+Summary with_only_cause(Summary summary) {
+  constexpr std::size_t kLongestCause = 60;
+  if (summary.verdict != SweepVerdict::violated ||
+      std::ranges::count(summary.failures, false, &FailureSummary::is_known) != 1)
+    return summary;
+  const FailureSummary& only = summary.failures.front();
+  const bool has_run = only.run != nullptr && !only.run->violations.empty();
+  summary.conclusion +=
+      ": " + fitted(has_run ? only.run->violations.front().sentence : only.cause, kLongestCause);
+  return summary;
 }
 
 class SweepText {
@@ -58,7 +72,7 @@ class SweepText {
     if (const std::optional<double> bound = failure_rate_bound(sweep_))
       text += "Each test that has passed fails in fewer than 1 of " +
               grouped(std::floor(1 / *bound), 0) + " such runs (95 % confidence).\n";
-    text += last_line_of(summary_, options_);
+    text += last_line_of(options_.details ? summary_ : with_only_cause(summary_), options_);
     return text.substr(text.find_first_not_of('\n'));
   }
 

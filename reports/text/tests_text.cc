@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "reports/model/test_outcome.h"
+#include "reports/text/violation_text.h"
 #include "sim/support/endings/groups.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
@@ -109,6 +110,8 @@ TextLines circumstances_of(const Violation& violation) {
   for (const std::string& frame : violation.stack) lines.push_back("in " + frame);
   constexpr std::size_t kMostFrames = 4;
   lines.resize(std::min(lines.size(), kMostFrames));
+  if (std::string advice = symbols_advice(violation.stack); !advice.empty())
+    lines.push_back(std::move(advice));
   // Go's goroutines come last, and say more than its threads.
   for (auto wait = violation.waits.rbegin(); wait != violation.waits.rend(); ++wait) {
     lines.push_back(wait->words);

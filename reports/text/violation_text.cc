@@ -96,6 +96,14 @@ std::string check_text(const Violation& violation) {
   return violation.check + " (" + violation.tier + ')';
 }
 
+std::string symbols_advice(const std::vector<std::string>& stack) {
+  if (stack.empty()) return {};
+  const std::string file = stack.front().substr(0, stack.front().find("+0x"));
+  if (file == stack.front() || file.find(".so") == file.npos || file.find(' ') != file.npos)
+    return {};
+  return "(debug symbols for " + file + " would name its functions)";
+}
+
 std::string holds_text(const std::vector<Clue>& holds) {
   return clues_text("The holds of threads that matter", holds);
 }

@@ -11,6 +11,10 @@ namespace quorate::reports {
 // "always_one_leader (guarantee)": the check, with its tier if it has one.
 std::string check_text(const Violation& violation);
 
+// If the innermost frame is a bare address in a library, returns a line on how to get its name.
+// Otherwise returns an empty string.
+std::string symbols_advice(const std::vector<std::string>& stack);
+
 // A paragraph on Violation::holds. Empty if there are none.
 std::string holds_text(const std::vector<Clue>& holds);
 

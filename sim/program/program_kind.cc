@@ -278,8 +278,10 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,
     return ms < 10'000 ? reports::grouped(ms) + " ms" : reports::grouped(ms / 1000) + " s";
   };
   if (violated.waited > Duration())
-    remark = "; quorate has waited " + seconds(violated.waited.us() / 1000);
-  if (!remark.empty() || reports::is_liveness_check(violated.check))
+    remark = "; quorate has waited " + seconds(violated.waited.us() / 1000) + " in vain";
+  // Beside a lost write, the limit would look like its cause.
+  const bool is_overdue = !remark.empty() && !violated.is_loss;
+  if (is_overdue || reports::is_liveness_check(violated.check))
     remark += "; the limit is " + seconds(scenario.recover_within_ms) +
               ", and the system file's `recover_within_ms` sets it";
   if (!system_.choices.empty())

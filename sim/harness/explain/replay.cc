@@ -20,7 +20,7 @@ namespace {
 
 reports::ShortStory short_story_of(const reports::Violation& violation, Storyteller& storyteller,
                                    const RunResult& run) {
-  return {.rows = storyteller.tell_briefly(violation.trail),
+  return {.rows = storyteller.tell_briefly(violation.trail, violation.waits),
           .sentence = violation.sentence,
           .cause = run.violated()->cause_of_loss,
           .stack = violation.stack,

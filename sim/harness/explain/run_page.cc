@@ -95,6 +95,8 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
     page.focus = violation.event;
     page.story = violation.story_events;
     page.stack = violation.stack;
+    if (std::string advice = reports::symbols_advice(page.stack); !advice.empty())
+      page.stack.push_back(std::move(advice));
     page.holds = violation.holds;
     page.waits = violation.waits;
     page.trail = violation.trail;

@@ -108,6 +108,7 @@ void Storyteller::add(const RunEvent& event) {
   if (event.is_of_node()) keep_standing(event);
   if (event.is_of_node()) drop_banner(event);
   if (event.type == RunEvent::Type::down) stress_last_acts(event.party);
+  follow_restart(event);
   follow_text(event);
   if (event.request != 0) follow_request(event);
   if (lines_.size() > kMostCandidates) forget_old_lines();
@@ -214,6 +215,24 @@ void Storyteller::stress_last_acts(Party node) {
     acts.push_back(event->number);
   }
   if (!standings_[NodeId(node)].is_starting || last_acts_.empty()) last_acts_ = std::move(acts);
+}
+
+// A fault's line says that its node goes down and comes back. An exit has no such line.
+void Storyteller::follow_restart(const RunEvent& event) {
+  using enum RunEvent::Type;
+  if ((event.type != down && event.type != up) || recent_.size() < 2) return;
+  const RunEvent& before = recent_[recent_.size() - 2];
+  const bool is_announced =
+      before.type == note && before.party == event.party && before.at == event.at;
+  const RunEvent& told = is_announced ? before : event;
+  const auto is_its_fault = [&event](const RunEvent& one) {
+    return one.type == fault && (one.number == event.cause || one.at == event.at);
+  };
+  if (event.type == up) {
+    if (const auto ended = exits_.extract(event.party)) last_restart_ = {ended.mapped(), told};
+  } else if (std::ranges::none_of(recent_, is_its_fault)) {
+    exits_[event.party] = told;
+  }
 }
 
 void Storyteller::offer(const RunEvent& event, std::int64_t weight) {
@@ -451,6 +470,8 @@ std::vector<std::string> Storyteller::standings() const {
       line += " (down)";
     else if (standing.term != 0)
       line += " (leads)";
+    else if (standing.state.empty() && standing.last_note.empty())
+      line += " (up)";
     if (!standing.state.empty())
       line += ": " + standing.state;
     else if (!standing.last_note.empty())
@@ -576,16 +597,99 @@ void Storyteller::stress_suspects() {
   }
 }
 
+void Storyteller::insist_on(const RunEvent& event) {
+  Line& line = line_of(event);
+  line.weight += kFollowed;
+  line.is_implied = false;
+}
+
+// Those in the violation's sentence.
+std::set<Party> Storyteller::named_nodes() const {
+  const std::set<std::string> mentioned = divided(violated_.sentence).numbered;
+  std::set<Party> nodes;
+  for (Party n = 1; n <= kMaxNodes; ++n)
+    if (standings_[NodeId(n)].is_known && mentioned.contains(name_of(n, scenario_)))
+      nodes.insert(n);
+  return nodes;
+}
+
+// Of the turn in which a check has failed: what the node has got, and its last reply to a client.
+void Storyteller::stress_last_messages() {
+  using enum RunEvent::Type;
+  const RunEvent *got = nullptr, *reply = nullptr;
+  for (const RunEvent& event : recent_) {
+    if (event.step != recent_.back().step || !event.is_of_node()) continue;
+    if (event.type == delivery) got = &event;
+    if (event.type == send && is_client(event.peer) && !event.is_routine) reply = &event;
+  }
+  if (got != nullptr) stress_deliveries_like(*got);
+  if (reply != nullptr) insist_on(*reply);
+}
+
+// Nodes count messages, such as votes. So this shows from whom else the named nodes have got that
+// message, and whom it has made a leader.
+void Storyteller::stress_deliveries_like(const RunEvent& last) {
+  using enum RunEvent::Type;
+  constexpr std::size_t kMostTurns = 4;
+  const auto message_of = [](std::string_view words) { return words.substr(words.find(':') + 1); };
+  const std::set<Party> named = named_nodes();
+  std::set<std::uint64_t> turns;
+  for (auto event = recent_.rbegin(); event != recent_.rend() && turns.size() < kMostTurns;
+       ++event) {
+    if (event->type != delivery || !named.contains(event->party) ||
+        message_of(event->words()) != message_of(last.words()))
+      continue;
+    insist_on(*event);
+    line_of(*event).times = 1;  // its repeats have rows of their own
+    turns.insert(event->step);
+  }
+  for (const RunEvent& event : recent_)
+    if (event.type == lead && event.term != 0 && turns.contains(event.step)) insist_on(event);
+}
+
+// A bystander is a node from which the named nodes have had only routine messages of late.
+void Storyteller::play_down_bystanders() {
+  const std::set<Party> named = named_nodes();
+  if (named.empty()) return;
+  std::set<Party> involved = named;
+  for (const RunEvent& event : recent_)
+    if (event.type == RunEvent::Type::receive && !event.is_routine && named.contains(event.party))
+      involved.insert(event.peer);
+  for (auto& [number, line] : lines_)
+    if (line.event.is_of_node() && !involved.contains(line.event.party)) line.weight /= 2;
+}
+
+// A node's new state may already say that it leads.
+void Storyteller::merge_leads_into_states() {
+  Line* state = nullptr;
+  for (auto& [number, line] : lines_) {
+    const RunEvent& event = line.event;
+    if (event.type == RunEvent::Type::state) state = &line;
+    if (event.type != RunEvent::Type::lead || state == nullptr || state->event.step != event.step ||
+        state->event.party != event.party || !state->event.words().starts_with(event.words()))
+      continue;
+    state->weight = std::max(state->weight, line.weight);
+    line.is_implied = true;
+  }
+}
+
 std::vector<reports::ShortStory::Row> Storyteller::tell_briefly(
-    const std::vector<reports::Clue>& trail) {
+    const std::vector<reports::Clue>& trail, const std::vector<reports::Clue>& waits) {
   constexpr std::size_t kMostRowsForClues = 5;
   // The screen also needs room for a stack, a cycle, or what programs' threads wait for.
-  const std::size_t clues = is_liveness(violated_) && scenario_.offers.has_files
-                                ? kMostRowsForClues
-                                : violated_.finding.frames.size() + 2 * violated_.cycle.size();
+  std::size_t clues = violated_.finding.frames.size() + 2 * violated_.cycle.size() +
+                      std::min<std::size_t>(waits.size(), 2);
+  for (const reports::Clue& wait : waits)
+    if (!wait.stack.empty()) ++clues;
   const std::size_t count = reports::ShortStory::kMostRows - std::min(clues, kMostRowsForClues);
   stress_suspects();
   stress_last_crash();
+  for (const RunEvent& event : last_restart_) insist_on(event);
+  if (!is_liveness(violated_) && violated_.requests.empty() && !has_met_followed_) {
+    stress_last_messages();
+    play_down_bystanders();
+  }
+  merge_leads_into_states();
   drop_light_faults();
   add_trail(trail);
   if (!violated_.finding.frames.empty()) drop_printed_stack();

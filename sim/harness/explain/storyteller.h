@@ -37,9 +37,10 @@ class Storyteller {
   // Fills in the story, the standings, and the event at which the story opens: `cause`, unless
   // that is 0.
   void tell(reports::Violation& violation, std::uint64_t cause = 0);
-  // Returns the rows of the short story, with the steps of a lost value's `trail`. Call it once,
-  // after tell().
-  std::vector<reports::ShortStory::Row> tell_briefly(const std::vector<reports::Clue>& trail);
+  // Returns the rows of the short story, with the steps of a lost value's `trail`. They leave room
+  // for `waits`. Call it once, after tell().
+  std::vector<reports::ShortStory::Row> tell_briefly(const std::vector<reports::Clue>& trail,
+                                                     const std::vector<reports::Clue>& waits = {});
 
  private:
   // An event that may be told, and those that only repeat it.
@@ -88,6 +89,13 @@ class Storyteller {
   bool is_implied(const RunEvent& event) const;
   void stress_suspects();
   void stress_last_crash();
+  void follow_restart(const RunEvent& event);
+  void insist_on(const RunEvent& event);
+  std::set<Party> named_nodes() const;
+  void stress_last_messages();
+  void stress_deliveries_like(const RunEvent& last);
+  void play_down_bystanders();
+  void merge_leads_into_states();
   void drop_light_faults();
   void drop_printed_stack();
   void add_trail(const std::vector<reports::Clue>& trail);
@@ -112,6 +120,8 @@ class Storyteller {
   std::vector<std::uint64_t> last_acts_;  // before the latest crash
   std::uint64_t last_crash_ = 0;
   RunEvent last_down_;
+  std::map<Party, RunEvent> exits_;     // of the nodes that are down without a fault
+  std::vector<RunEvent> last_restart_;  // such an exit, and the start after it
   std::uint64_t last_start_ = 0;
   std::uint64_t last_involved_ = 0;
 };

@@ -41,6 +41,7 @@ TEST_CASE("short story: many faults leave room for what the last crash has made 
     RunEvent event{type, Time(++number), type == fault ? 0U : 1U, 1, text};
     event.number = event.fault = number;
     event.step = type == down ? number - 1 : number;
+    event.cause = type == down ? number - 1 : 0;
     teller.add(event);
   };
   add(state, "has voted");
@@ -111,3 +112,54 @@ TEST_CASE("story: of many crashes it has the first one after a disputed answer")
   teller.tell(told);
   CHECK(std::ranges::count(told.story_events, 2U) == 1);
 }
+
+namespace storyteller_test {
+
+using enum RunEvent::Type;
+
+// Events at the same time are one turn.
+std::string told_briefly(const char* check, const char* sentence, std::vector<RunEvent> events) {
+  Scenario scenario;
+  scenario.offers.has_files = true;
+  Storyteller teller(scenario, {check, "", sentence, events.back().at});
+  std::uint64_t number = 0;
+  for (RunEvent& event : events) {
+    event.number = ++number;
+    event.step = static_cast<std::uint64_t>(event.at.us());
+    teller.add(event);
+  }
+  reports::Violation told;
+  teller.tell(told);
+  std::string story;
+  for (const reports::ShortStory::Row& row : teller.tell_briefly({})) story += row.what + "; ";
+  return story;
+}
+
+TEST_CASE("short story: it has the last exit and restart, however long ago") {
+  std::vector<RunEvent> events{{note, Time(1), 1, 0, "exits"},
+                               {down, Time(1), 1},
+                               {note, Time(2), 1, 0, "starts"},
+                               {up, Time(2), 1}};
+  for (int i = 3; i < 3000; ++i)
+    events.push_back({note, Time(i), 1, 0, "try " + std::to_string(i)});
+  CHECK(told_briefly("always_alive", "it has crashed", events).starts_with("exits; starts; "));
+}
+
+TEST_CASE("short story: it has the reply at which a check fails") {
+  CHECK(told_briefly("always_on_quorum", "too early",
+                     {{note, Time(1), 1, 0, "gives up"},
+                      {send, Time(1), 1, kFirstClient, "sends OK"}}) == "gives up; sends OK; ");
+}
+
+TEST_CASE("short story: it has each vote of the named nodes, no bystander, and no row twice") {
+  CHECK(told_briefly("always_one_leader", "follower-1 and follower-2 lead",
+                     {{state, Time(1), 5, 0, "idle"},
+                      {delivery, Time(2), 2, 1, "from a: vote"},
+                      {delivery, Time(3), 3, 4, "from b: vote"},
+                      {delivery, Time(4), 3, 4, "from b: vote", "", false, /*is_routine=*/true},
+                      {state, Time(4), 3, 0, "leads, log empty"},
+                      {.type = lead, .at = Time(4), .party = 3, .text = "leads", .term = 1}}) ==
+        "from a: vote; from b: vote; from b: vote; leads, log empty; ");
+}
+
+}  // namespace storyteller_test

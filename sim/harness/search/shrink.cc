@@ -49,11 +49,11 @@ std::int64_t load_of(const Scenario& scenario) {
 }
 
 // Returns "1 write and 2 faults".
-std::string load_and_faults(const Scenario& scenario) {
+std::string load_and_faults(const Scenario& scenario, std::uint64_t faults) {
   return reports::counted(static_cast<std::uint64_t>(load_of(scenario)),
                           scenario.workload.operations.empty() ? "write" : "request") +
          " and " +
-         (scenario.faults.empty() ? "no fault" : reports::counted(scenario.faults.size(), "fault"));
+         (faults == 0 ? "no fault" : reports::counted(faults, "fault"));
 }
 
 // Such a run may have taken long, and has counted no work.
@@ -490,7 +490,10 @@ std::optional<reports::ShortStory> shrink_briefly(const NodeKind& kind, const Sc
       retell(kind, shrunk, shrunk.seed, shrinker.last_taken());
   if (!told || !told->short_story) return {};
   reports::ShortStory story = *told->short_story;
-  story.shrunk_to = load_and_faults(shrunk);
+  // Only faults that have struck count, but a run whose process has died has no such figure.
+  std::uint64_t faults = shrunk.faults.size();
+  if (told->happenings > 0) faults = std::min<std::uint64_t>(faults, told->faults);
+  story.shrunk_to = load_and_faults(shrunk, faults);
   story.scenario = shrunk.file;
   story.seed = shrunk.seed;
   return story;

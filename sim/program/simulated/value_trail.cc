@@ -11,6 +11,7 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr std::size_t kLongestSought = 32;  // bytes; a value begins with its name
+constexpr std::string_view kNotSynced = ", not synced";
 
 reports::Clue of_node(const std::string& name, reports::Clue event) {
   event.words = name + ": " + event.words;
@@ -105,7 +106,7 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
                                   bool is_power_loss) {
   const std::string where = deed.find(after.path) == std::string::npos ? " in " + after.path : "";
   switch (after.held) {
-    case Held::unsynced: return "the value is there" + where + ", not synced";
+    case Held::unsynced: return "the value is there" + where + std::string(kNotSynced);
     case Held::synced: return "the value is durable" + where;
     case Held::only_cached:
       return "the value stays in the cache" + where + ", but will never reach the disk";
@@ -160,7 +161,9 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor 
     if (file.held == Held::no)
       node.last_gone = {times_gone_++, cause_of(before, machine.disk, id, actor)};
     if (before.held == Held::unsynced && file.held == Held::synced && !is_power_loss) {
-      node.steps[file.step].words += " until " + reports::virtual_time(event.at_us.value_or(0));
+      std::string& words = node.steps[file.step].words;
+      if (words.ends_with(kNotSynced)) words.resize(words.size() - kNotSynced.size());
+      words += ", and is synced at " + reports::virtual_time(event.at_us.value_or(0));
       continue;
     }
     if (!is_power_loss)  // the step tells of its failed sync

@@ -44,7 +44,7 @@ TEST_CASE_FIXTURE(Application, "applications: a write may show as late as the sy
 
 TEST_CASE_FIXTURE(Application, "applications: a report of a loss says how long it has waited") {
   CHECK(replay(late_store(9999), kFewWrites) == 1);
-  CHECK((says("is lost; quorate has waited 12") && says("the limit is 20 s")));
+  CHECK((says("is lost; quorate has waited 12") && lacks("the limit is")));
 }
 
 TEST_CASE_FIXTURE(Application,

@@ -119,6 +119,22 @@ TEST_CASE("picture: a record that changes on its way, is shown damaged") {
   CHECK(drawn(scenario) == Contains("follower-1 > leader: LSN=1 arrived damaged\n"));
 }
 
+TEST_CASE("picture: a story shows what a node has counted, and what has not arrived yet") {
+  reports::Page page = page_for(one_write());
+  const auto counted = std::ranges::find_if(page.events, [](const reports::Page::Event& event) {
+    return event.words.starts_with("counted ack LSN=1");
+  });
+  REQUIRE(counted != page.events.end());
+  counted->weight = reports::Page::Weight::minor;
+  counted->label = "counts it";
+  page.story = {page.first + static_cast<std::uint64_t>(counted - page.events.begin())};
+  page.drawn_until_us = counted->at_us;
+  page.tells_story = true;
+  const doctest::String lines = lines_of(diagram_of(page)).c_str();
+  CHECK(lines == doctest::Contains("counts it"));
+  CHECK(lines == doctest::Contains("ack LSN=1 (in flight)"));
+}
+
 TEST_CASE("picture: what is under way when a connection is cut, is shown lost") {
   Scenario scenario = one_write();
   FaultEntry cut;
