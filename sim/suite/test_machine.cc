@@ -53,16 +53,21 @@ SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
   const endings::Termination end = termination_of(exit);
   SeenFailure failure;
   set_finding(failure, finding_of_end(said, end, exit.crash.frames, exit.crash.memo), invocation);
-  failure.secret_anomaly = group_of_end(said, end, failure.finding);
+  const bool has_line = said.is_certain && !said.cause->source.empty();
+  // An edit can move another assertion to this line, so the condition counts where it is known.
+  const auto group = [&] {
+    if (!has_line) return group_of_end(said, end, failure.finding);
+    return said.cause->place() + (said.cause->quotes_code ? ": " + said.cause->message : "");
+  };
+  failure.secret_anomaly = group();
   said.message = invocation.without_values(said.message);
   if (said.cause)
     for (std::string* const text : {&said.cause->headline, &said.cause->message})
       *text = invocation.without_values(*text);
-  failure.anomaly = group_of_end(said, end, failure.finding);
+  failure.anomaly = group();
   failure.sentence = failure.finding.message;
   if (said.is_certain) failure.test = said.cause->test;
-  if (said.is_certain && !said.cause->source.empty()) {
-    failure.anomaly = failure.secret_anomaly = said.cause->place();
+  if (has_line) {
     failure.sentence = said.cause->place() + ": " + said.cause->message;
   } else if (!said.is_certain && end.signal != 0) {
     failure.sentence = failure.anomaly + (said.message.empty() ? "" : ": " + said.message);

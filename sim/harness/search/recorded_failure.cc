@@ -153,6 +153,11 @@ bool was_message_at(const std::string& place, const std::string& message, const 
   return ::fnmatch(glob.c_str(), (' ' + between(now, "", "; id ")).c_str(), FNM_NOESCAPE) == 0;
 }
 
+// Up to grouping 3 the place of a test's assert() lacked its condition.
+bool was_assertion_at(const std::string& place, const std::string& now) {
+  return now.starts_with(place + ": Assertion ");
+}
+
 // Debug information has no scope for a static function or a lambda of C++ that is inlined.
 bool is_same_function(const std::string& one, const std::string& other) {
   return one == other || one.ends_with("::" + other) || other.ends_with("::" + one);
@@ -184,7 +189,8 @@ Likeness likeness_of(const RecordedFailure& record, const Violated& one, const S
   if (reports::failure_id({}, place) == reports::failure_id({}, record.place))
     return has_message(record, one) ? Likeness::same : Likeness::same_place;
   if (std::ranges::count(record.places_of_twins, place) > 0) return Likeness::none;
-  if (without_line_numbers(place) == without_line_numbers(record.place) && has_message(record, one))
+  const std::string before = without_line_numbers(record.place), now = without_line_numbers(place);
+  if ((now == before || was_assertion_at(before, now)) && has_message(record, one))
     return Likeness::shifted;
   if (is_rebuilt(record, one.finding.functions, place)) return Likeness::shifted;
   return record.has_formerly_covered(one, place) || is_renamed(record, one, scenario)
@@ -216,7 +222,8 @@ bool RecordedFailure::has_formerly_covered(const Violated& failure,
     return false;
   if (!functions.empty() && (finding.functions.empty() || finding.functions[0] != functions[0]))
     return false;
-  return was_message_at(former_place, finding.message, new_place) ||
+  return was_assertion_at(former_place, new_place) ||
+         was_message_at(former_place, finding.message, new_place) ||
          (!finding.frames.empty() && was_crash_at(former_place, finding, new_place));
 }
 

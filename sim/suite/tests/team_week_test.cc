@@ -135,6 +135,24 @@ TEST_CASE_FIXTURE(Team, "team: a known crash stays known if its caller becomes a
   }
 }
 
+TEST_CASE_FIXTURE(Team, "team: another assert() on the line of a known one is new") {
+  write("a.c", R"(#include <assert.h>
+    #include <time.h>
+    int main(void) { assert(time(0) % 2); })");
+  command = "./a";
+  compile("a", "a.c");
+  CHECK(sweep_day() == "a: a.c:3: Assertion `time(0) % 2' failed.\n");
+  mark_known();
+  // Up to grouping 3 the place had only the line.
+  must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 4/"grouping": 3/' kept/*)");
+  must("sed -i '1s/^/\\n/' a.c");
+  compile("a", "a.c");
+  CHECK(sweep_day() == "");
+  must("sed -i 's/% 2/% 2 != 0/' a.c");
+  compile("a", "a.c");
+  CHECK(sweep_day() == "a: a.c:4: Assertion `time(0) % 2 != 0' failed.\n");
+}
+
 TEST_CASE_FIXTURE(Team, "team: a value is hidden in a message, and the failure keeps its id") {
   compile_main(R"(if (time(0) % 2) return puts("postgres has closed the connection"), 1;)");
   command = "./node";

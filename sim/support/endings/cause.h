@@ -31,8 +31,8 @@ struct Cause {
   Kind kind = Kind::error;
   Certainty certainty = Certainty::likely;
   std::string headline = {};
-  std::string type =
-      {};  // "KeyError", or "panic"; empty if only the headline tells what has failed
+  // "KeyError", or "panic"; empty if only the headline tells what has failed.
+  std::string type = {};
   std::vector<CodeAddress> frames = {};  // as printed with it; the innermost first
   std::string origin = {};  // the type of the first exception of its chain, if that is another
 
@@ -40,6 +40,7 @@ struct Cause {
   std::string source = {};   // "src/log.cc:12"; a failed check's headline begins with it
   std::string message = {};  // without the source, and without lines that a log may have added
   std::string test = {};     // "TestParts/b"
+  bool quotes_code = false;  // the message is the condition, without any value of this run
 
   // The end of a process that fits it.
   std::optional<int> exit_code = {};  // nothing: the report does not lead to an exit by itself

@@ -69,6 +69,7 @@ void read_libc(const Output& output, Causes& found) {
       cause.kind = Cause::Kind::assertion;
       cause.source = source_in(line);
       cause.message = line.substr(line.find("Assertion "));
+      cause.quotes_code = true;
     } else if (line.starts_with("Assertion failed: ")) {  // musl
       cause.kind = Cause::Kind::assertion;
       cause.certainty = Certainty::possible;
