@@ -111,8 +111,8 @@ class SarifRun {
     const Violation* violation = first_violation(story);
     const bool has_clause = violation != nullptr && !violation->clause_says.empty();
     rules_.emplace(check, has_clause ? violation->clause + ": " + violation->clause_says : check);
-    std::string text =
-        printable(violation != nullptr ? violation->sentence : place) + ".\n" + printable(runs);
+    std::string text = printable(violation != nullptr ? violation->sentence : place);
+    text += (text.ends_with('.') ? "\n" : ".\n") + printable(runs);
     if (violation != nullptr && !violation->tier.empty())
       text += "\nCheck: " + printable(check_text(*violation));
     if (violation != nullptr && !violation->cycle.empty())

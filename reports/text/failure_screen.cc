@@ -58,7 +58,8 @@ Screen clue_lines(const ShortStory& story, const sim::endings::Finding& finding,
   Screen lines(columns);
   // The innermost frames are often those of a library, and would take all the room.
   const std::vector<std::string> own = own_frame_lines(finding);
-  for (const std::string& frame : own.empty() ? story.stack : own) lines.row("  in ", frame);
+  for (const std::string& frame : own.empty() ? story.stack : own)
+    lines.row(frame.starts_with("(compile ") ? "  " : "  in ", frame);
   lines.truncate(kMostFrames);
   lines.row("  ", symbols_advice(story.stack));
   for (const Clue& hold : story.holds) {
@@ -99,12 +100,16 @@ Screen event_lines(std::vector<ShortStory::Row> rows, std::size_t most_lines, st
     time_columns = std::max(time_columns, 2 + time_of(row).size());
     name_columns = std::max(name_columns, 2 + columns_of(row.who));
   }
-  Screen lines(columns, time_columns + name_columns + 2);
+  const std::size_t label_columns = time_columns + name_columns + 2;
+  // Spare lines go to the long rows that are nearest to the failure.
+  std::size_t first_wrapped = rows.size();
+  for (std::size_t used = rows.size(); first_wrapped > 0 && used < most_lines;)
+    if (label_columns + columns_of(fitted(rows[--first_wrapped].what, SIZE_MAX)) > columns) ++used;
+  Screen lines(columns, label_columns);
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::string time = time_of(rows[i]);
-    const bool has_spare_line = lines.size() + (rows.size() - i) < most_lines;
     lines.row(std::string(time_columns - time.size(), ' ') + time + "  " + rows[i].who,
-              rows[i].what, has_spare_line ? 2 : 1);
+              rows[i].what, i >= first_wrapped ? 2 : 1);
   }
   return lines;
 }

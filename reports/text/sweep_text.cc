@@ -251,8 +251,7 @@ class SweepText {
   std::string kept_stories() const {
     std::string text;
     for (const KeptFailure& one : sweep_.kept)
-      if (one.fails_sweep() && (one.shows_another || failure_of(one, sweep_) == nullptr))
-        text += story(*one.story);
+      if (one.fails_sweep() && adds_failure(one, sweep_)) text += story(*one.story);
     return text;
   }
 
