@@ -97,7 +97,8 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a kill replaces a power loss where i
   CHECK(run("sed -i 's/os$/os, time; began = time.time()/; s/path in values/& and time.time() > "
             "began + 1/' "
             "server.py; bash bug.repro.sh") == 0);
-  CHECK(run("sed -i 's/began + 1/began + 5/' server.py; WAIT=600 bash bug.repro.sh") == 0);
+  if (is_thorough())
+    CHECK(run("sed -i 's/began + 1/began + 5/' server.py; WAIT=600 bash bug.repro.sh") == 0);
   CHECK((run("WAIT=1m bash bug.repro.sh") == 2 && says("seconds")));
   CHECK((run("HERE=nowhere bash bug.repro.sh") == 2 && says("server.py")));
 }
