@@ -111,7 +111,12 @@ class SystemReader {
             "there is no file " + in_quotes(*path.text()) +
             "; write the secret's value into it, or run `quorate init` again with another --out");
       std::string value = host::contents_of(file);
+      if (value.starts_with("\xEF\xBB\xBF")) value.erase(0, 3);
       if (value.ends_with('\n')) value.pop_back();
+      // A value of several lines, such as a key in PEM, keeps its own line ends.
+      if (const std::size_t end = value.find_first_of("\r\n");
+          end != value.npos && value.find_first_not_of("\r\n", end) == value.npos)
+        value.resize(end);
       system_.secrets[name] = {file, value};
     }
   }

@@ -125,6 +125,16 @@ TEST_CASE("system file: init is tried until it succeeds, once and with the serve
   CHECK(programs.says("never: No such file"));
 }
 
+TEST_CASE("system file: a secret has the same value however an editor has saved its line") {
+  Programs programs;
+  programs.write("system.json", R"({"nodes": 1, "run": "sleep 999", "secrets": {"PW": "pw"},
+      "finally": "test {secret:PW} = swordfish"})");
+  for (const std::string saved : {"swordfish", "swordfish\n\n", "\uFEFFswordfish\r\n"}) {
+    programs.write("pw", saved);
+    CHECK_MESSAGE(programs.run("$Q replay calm system.json") == 0, saved);
+  }
+}
+
 TEST_CASE("system file: without crashes no swarm starts a node twice, and the sweep says so") {
   Programs programs;
   // Node 1 serves from memory. The nodes claim to lead in turn, and none survives a restart.
