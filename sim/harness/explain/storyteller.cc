@@ -572,12 +572,12 @@ void Storyteller::stress_last_crash() {
 
 // The faults of a run that is hardly shrunk would leave no row for their effects.
 void Storyteller::drop_light_faults() {
-  constexpr std::size_t kMostFaults = 4;
+  constexpr std::size_t kFaultsTold = 4;
   std::vector<std::pair<std::int64_t, std::uint64_t>> faults;
   for (const auto& [number, line] : lines_)
     if (line.event.type == RunEvent::Type::fault) faults.emplace_back(line.weight, number);
   std::ranges::sort(faults, std::greater());
-  for (std::size_t i = kMostFaults; i < faults.size(); ++i) lines_.erase(faults[i].second);
+  for (std::size_t i = kFaultsTold; i < faults.size(); ++i) lines_.erase(faults[i].second);
 }
 
 // With few rows, the last turns would crowd out what a node has made of a damaged message, and the
