@@ -24,12 +24,7 @@ const Violation* own_violation(const KeptFailure& kept, const SweepResult& sweep
 }
 
 std::string literal_pattern(const std::string& text) {
-  std::string pattern;
-  for (const char c : text) {
-    if (std::string_view("\\^$.|?*+()[]{}").find(c) != std::string_view::npos) pattern += '\\';
-    pattern += c;
-  }
-  return pattern;
+  return sim::with_backslashes(text, R"(\^$.|?*+()[]{})");
 }
 
 std::vector<std::string> words_of_message(const std::string& message) {

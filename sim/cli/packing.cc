@@ -13,7 +13,6 @@
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/image/archive_writer.h"
-#include "sim/linux/image/container_image.h"
 #include "sim/program/reproduce/pack.h"
 #include "sim/suite/project_disk.h"
 #include "sim/support/json/json_text.h"
@@ -173,7 +172,7 @@ void require_same_run(const std::string& pack, std::uint64_t digest) {
   const sim::ToolResult replay = run_quorate({{"quorate", "replay", pack, "--json"}}, cache.path());
   if (replay.output.starts_with('{')) {
     const sim::reading::JsonValue result = sim::reading::parse_json(replay.output, "the replay");
-    if (sim::program::text_member(&result, "digest") == reports::hex16(digest)) return;
+    if (text_member(&result, "digest") == reports::hex16(digest)) return;
   }
   throw sim::CannotRun("--pack: the pack does not repeat the run, so it was not kept\n" +
                        replay.errors);

@@ -27,24 +27,9 @@ JsonValue parse_listing(std::string_view text) {
   return reading::parse_json(text, "the list of tests", text.size());
 }
 
-const JsonValue& member_of(const JsonValue& object, std::string_view key) {
-  static const JsonValue kNull;
-  const JsonValue* const found = object.object() ? find(*object.object(), key) : nullptr;
-  return found != nullptr ? *found : kNull;
-}
-
-reading::JsonList items_of(const JsonValue& value) {
-  return value.list() ? *value.list() : reading::JsonList();
-}
-
-std::string string_of(const JsonValue& value) {
-  return value.text() ? *value.text() : value.number() ? value.number()->digits : "";
-}
-
-Arguments strings_of(const JsonValue& value) {
-  Arguments strings;
-  for (const JsonValue& item : items_of(value)) strings.push_back(string_of(item));
-  return strings;
+std::string string_of(const JsonValue* value) {
+  if (value == nullptr) return "";
+  return value->text() ? *value->text() : value->number() ? value->number()->digits : "";
 }
 
 // ---- either tool
@@ -81,7 +66,7 @@ struct CtestEntry {
   Arguments command;
   JsonValue properties;
 
-  const JsonValue& operator[](std::string_view name) const { return member_of(properties, name); }
+  const JsonValue* operator[](std::string_view name) const { return member_of(&properties, name); }
 };
 using CtestEntries = std::multimap<std::string, CtestEntry>;  // by name
 
@@ -90,13 +75,14 @@ CtestEntries entries_of_ctest(const Invocation& tool) {
   const std::size_t begin = ('\n' + result.output).find("\n{");
   if (!result.has_succeeded || begin == std::string::npos) refuse_listing(result);
   CtestEntries entries;
-  for (const JsonValue& test :
-       items_of(member_of(parse_listing(result.output.substr(begin)), "tests"))) {
+  const JsonValue listing = parse_listing(result.output.substr(begin));
+  for (const JsonValue& test : elements_of(member_of(&listing, "tests"))) {
     reading::JsonObject properties;
-    for (const JsonValue& one : items_of(member_of(test, "properties")))
-      properties.push_back({string_of(member_of(one, "name")), member_of(one, "value")});
-    entries.emplace(string_of(member_of(test, "name")),
-                    CtestEntry{strings_of(member_of(test, "command")), properties});
+    for (const JsonValue& one : elements_of(member_of(&test, "properties")))
+      if (const JsonValue* const value = member_of(&one, "value"))
+        properties.push_back({text_member(&one, "name"), *value});
+    entries.emplace(text_member(&test, "name"),
+                    CtestEntry{texts_in(member_of(&test, "command")), properties});
   }
   return entries;
 }
@@ -107,9 +93,9 @@ bool needs_ctest(const CtestEntry& entry) {
        {"DEPENDS", "ENVIRONMENT_MODIFICATION", "FAIL_REGULAR_EXPRESSION", "FIXTURES_REQUIRED",
         "PASS_REGULAR_EXPRESSION", "REQUIRED_FILES", "RESOURCE_GROUPS", "TIMEOUT_AFTER_MATCH",
         "WILL_FAIL"})
-    if (!entry[property].is_null()) return true;
+    if (entry[property] != nullptr) return true;
   return std::ranges::any_of(
-      strings_of(entry["SKIP_REGULAR_EXPRESSION"]), [](const std::string& pattern) {
+      texts_in(entry["SKIP_REGULAR_EXPRESSION"]), [](const std::string& pattern) {
         return contains_any(pattern, {"^", "$", "\n"}) || !LinePattern(pattern).problem().empty();
       });
 }
@@ -123,11 +109,11 @@ void run_by_ctest(const std::string& name, const CtestEntries& entries, Invocati
   Arguments names{name}, &words = test.words;
   for (std::size_t nth = 0; nth < names.size(); ++nth) {
     const CtestEntry& entry = entries.find(names[nth])->second;
-    const bool cleans_up = !entry["FIXTURES_CLEANUP"].is_null();  // it depends on all users
-    for (const std::string& earlier : strings_of(entry["DEPENDS"]))
+    const bool cleans_up = entry["FIXTURES_CLEANUP"] != nullptr;  // it depends on all users
+    for (const std::string& earlier : texts_in(entry["DEPENDS"]))
       if (const auto found = entries.find(earlier);
           found != entries.end() && std::ranges::count(names, earlier) == 0 &&
-          (!cleans_up || !found->second["FIXTURES_SETUP"].is_null()))
+          (!cleans_up || found->second["FIXTURES_SETUP"] != nullptr))
         names.push_back(earlier);
   }
   for (std::string& one : names) one = literal_pattern(one);
@@ -143,16 +129,16 @@ void run_by_ctest(const std::string& name, const CtestEntries& entries, Invocati
 
 void run_without_ctest(const CtestEntry& entry, Invocation& test) {
   constexpr long kLongestTimeoutS = 1'000'000;
-  const std::string timeout = entry["TIMEOUT"].is_null() ? take_option(test.words, "-timeout")
-                                                         : string_of(entry["TIMEOUT"]);
+  const std::string timeout = entry["TIMEOUT"] == nullptr ? take_option(test.words, "-timeout")
+                                                          : string_of(entry["TIMEOUT"]);
   test.words = entry.command;
   test.folder = fs::weakly_canonical(fs::path(test.folder) / string_of(entry["WORKING_DIRECTORY"]));
-  for (const std::string& both : strings_of(entry["ENVIRONMENT"]))
+  for (const std::string& both : texts_in(entry["ENVIRONMENT"]))
     if (const std::size_t sign = both.find('='); sign != both.npos)
       test.variables[both.substr(0, sign)] = both.substr(sign + 1);
   DeclaredTest& declared = *test.declared;
   declared.skip_exit_code = std::atoi(string_of(entry["SKIP_RETURN_CODE"]).c_str());
-  declared.skip_patterns = strings_of(entry["SKIP_REGULAR_EXPRESSION"]);
+  declared.skip_patterns = texts_in(entry["SKIP_REGULAR_EXPRESSION"]);
   if (const auto seconds = std::atof(timeout.c_str()); seconds > 0 && seconds < kLongestTimeoutS)
     declared.timeout_ms = static_cast<std::uint32_t>(seconds * 1000);
 }
@@ -161,7 +147,7 @@ Built tests_of_ctest(const Invocation& tool) {
   const CtestEntries entries = entries_of_ctest(tool);
   Built built;
   for (const auto& [name, entry] : entries) {
-    if (!entry["DISABLED"].is_null()) continue;
+    if (entry["DISABLED"] != nullptr) continue;
     if (entry.command.empty())
       throw BadInput("CTest can't find the program of the test " + reading::in_quotes(name) +
                      "; build it first");
@@ -187,26 +173,25 @@ std::vector<Arguments> commands_that_speak_tap(Arguments words) {
   for (const std::string& word : words)
     if (word.starts_with("-C")) build = word.substr(2);
   std::vector<Arguments> commands;
-  for (const JsonValue& test :
-       items_of(parse_listing(contents_of(build / "meson-info/intro-tests.json"))))
-    if (string_of(member_of(test, "protocol")) == "tap")
-      commands.push_back(strings_of(member_of(test, "cmd")));
+  const JsonValue listing = parse_listing(contents_of(build / "meson-info/intro-tests.json"));
+  for (const JsonValue& test : elements_of(&listing))
+    if (text_member(&test, "protocol") == "tap")
+      commands.push_back(texts_in(member_of(&test, "cmd")));
   return commands;
 }
 
 Invocation test_in_meson_log(const JsonValue& entry, const Invocation& tool) {
   constexpr int kSkipExitCode = 77;
-  Invocation test = new_declared_test(tool, string_of(member_of(entry, "name")));
-  const Arguments wrapped = strings_of(member_of(entry, "command"));
-  test.folder = between(string_of(member_of(entry, "stdout")), "\n# ");
+  Invocation test = new_declared_test(tool, text_member(&entry, "name"));
+  const Arguments wrapped = texts_in(member_of(&entry, "command"));
+  test.folder = between(text_member(&entry, "stdout"), "\n# ");
   if (std::ssize(wrapped) <= kWordsOfMesonWrapper || test.folder.empty())
     throw BadInput("Meson can't start the test " + reading::in_quotes(test.declared->name));
   test.words.assign(wrapped.begin() + kWordsOfMesonWrapper, wrapped.end());
-  if (const reading::JsonObject* const variables = member_of(entry, "env").object())
-    for (const auto& [name, value] : *variables)
-      if (name == "MALLOC_PERTURB_" || !is_unsteady_variable(name))
-        test.variables[name] = string_of(value);
-  test.declared->should_fail = string_of(member_of(entry, "result")) == "UNEXPECTEDPASS";
+  for (const auto& [name, value] : members_of(member_of(&entry, "env")))
+    if (name == "MALLOC_PERTURB_" || !is_unsteady_variable(name))
+      test.variables[name] = string_of(&value);
+  test.declared->should_fail = text_member(&entry, "result") == "UNEXPECTEDPASS";
   test.declared->skip_exit_code = kSkipExitCode;
   return test;
 }

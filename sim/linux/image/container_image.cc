@@ -25,23 +25,6 @@ int stop_signal_named(const std::string& name) {
 
 }  // namespace
 
-std::vector<std::string> texts_in(const reading::JsonValue* list) {
-  std::vector<std::string> all;
-  if (list == nullptr || list->list() == nullptr) return all;
-  for (const reading::JsonValue& one : *list->list())
-    if (one.text() != nullptr) all.push_back(*one.text());
-  return all;
-}
-
-const reading::JsonValue* member_of(const reading::JsonValue* object, std::string_view key) {
-  return object == nullptr || object->object() == nullptr ? nullptr : find(*object->object(), key);
-}
-
-std::string text_member(const reading::JsonValue* object, std::string_view key) {
-  const reading::JsonValue* const value = member_of(object, key);
-  return value == nullptr || value->text() == nullptr ? "" : *value->text();
-}
-
 std::vector<std::string> health_check_of(const reading::JsonValue* test) {
   const std::vector<std::string> words = texts_in(test);
   if (words.size() < 2) return {};

@@ -47,13 +47,6 @@ struct ContainerImage {
   int stop_signal = SIGTERM;
 };
 
-// The texts in a JSON list, which may be missing or null.
-std::vector<std::string> texts_in(const reading::JsonValue* list);
-// Null unless `object` is an object with that key.
-const reading::JsonValue* member_of(const reading::JsonValue* object, std::string_view key);
-// Empty unless that member is a text.
-std::string text_member(const reading::JsonValue* object, std::string_view key);
-
 // The command of a health check such as ["CMD-SHELL", "pg_isready"]. Empty: there is none.
 std::vector<std::string> health_check_of(const reading::JsonValue* test);
 

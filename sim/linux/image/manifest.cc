@@ -35,11 +35,6 @@ std::string needed_text(const Package& package, const std::string& file) {
   return *text;
 }
 
-const JsonList& items_in(const JsonValue* list) {
-  static const JsonList kNone;
-  return list == nullptr || list->list() == nullptr ? kNone : *list->list();
-}
-
 std::string blob_of(const JsonValue* descriptor) {
   std::string digest = text_member(descriptor, "digest");
   std::ranges::replace(digest, ':', '/');
@@ -73,7 +68,7 @@ using ImageFiles = std::pair<std::vector<std::string>, std::string>;
 
 ImageFiles files_of_docker(const JsonValue& list, const std::string& tag) {
   std::vector<Candidate> all;
-  for (const JsonValue& one : items_in(&list))
+  for (const JsonValue& one : elements_of(&list))
     all.push_back({&one, texts_in(member_of(&one, "RepoTags"))});
   const JsonValue& image = *chosen_image(all, tag);
   return {texts_in(member_of(&image, "Layers")), text_member(&image, "Config")};
@@ -84,13 +79,13 @@ ImageFiles files_of_oci(const Package& package, const JsonValue& listing, const 
                         int depth = 0) {
   if (const JsonValue* const configuration = member_of(&listing, "config")) {
     ImageFiles files{{}, blob_of(configuration)};
-    for (const JsonValue& layer : items_in(member_of(&listing, "layers")))
+    for (const JsonValue& layer : elements_of(member_of(&listing, "layers")))
       files.first.push_back(blob_of(&layer));
     return files;
   }
   if (depth == kDeepestReference) throw BadInput("its indexes lead to no image");
   std::vector<Candidate> all;
-  for (const JsonValue& one : items_in(member_of(&listing, "manifests"))) {
+  for (const JsonValue& one : elements_of(member_of(&listing, "manifests"))) {
     const JsonValue* const platform = member_of(&one, "platform");
     const std::string variant = text_member(platform, "variant");
     if (platform != nullptr &&

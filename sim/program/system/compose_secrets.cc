@@ -5,7 +5,6 @@
 #include <cstdlib>
 #include <functional>
 
-#include "sim/linux/image/container_image.h"
 #include "sim/program/system/compose_services.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/strings.h"

@@ -4,7 +4,6 @@
 #include <charconv>
 
 #include "sim/harness/spec/scenario.h"
-#include "sim/linux/image/container_image.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/strings.h"
 
@@ -54,16 +53,6 @@ bool can_be_one_role(const JsonObject& services, const std::vector<std::string>&
 }
 
 }  // namespace
-
-const JsonObject& members_of(const JsonValue* object) {
-  static const JsonObject kNone;
-  return object == nullptr || object->object() == nullptr ? kNone : *object->object();
-}
-
-const JsonList& elements_of(const JsonValue* list) {
-  static const JsonList kNone;
-  return list == nullptr || list->list() == nullptr ? kNone : *list->list();
-}
 
 std::string with_single_dollars(std::string text) {
   for (std::size_t at = 0; (at = text.find("$$", at)) != text.npos; ++at) text.erase(at, 1);

@@ -10,10 +10,6 @@
 
 namespace quorate::sim::program {
 
-// Both return an empty range if the value is missing or of another type.
-const reading::JsonObject& members_of(const reading::JsonValue* object);
-const reading::JsonList& elements_of(const reading::JsonValue* list);
-
 // Compose writes each dollar sign twice.
 std::string with_single_dollars(std::string text);
 

@@ -31,13 +31,4 @@ std::size_t first_positional(const Arguments& words, StringList valued) {
   return std::min(at, words.size());
 }
 
-std::string with_backslashes(std::string_view text, std::string_view special) {
-  std::string escaped;
-  for (const char c : text) {
-    if (special.find(c) != special.npos) escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
-}
-
 }  // namespace quorate::sim::program

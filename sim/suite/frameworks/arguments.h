@@ -20,7 +20,4 @@ void remove_positionals(Arguments& words, StringList valued);
 // The first word that is no option, or else words.size(). `valued`: as above.
 std::size_t first_positional(const Arguments& words, StringList valued);
 
-// With a backslash before each of those characters.
-std::string with_backslashes(std::string_view text, std::string_view special);
-
 }  // namespace quorate::sim::program

@@ -39,6 +39,32 @@ const JsonValue* find(const JsonObject& object, std::string_view key) {
   return nullptr;
 }
 
+const JsonObject& members_of(const JsonValue* object) {
+  static const JsonObject kNone;
+  return object == nullptr || object->object() == nullptr ? kNone : *object->object();
+}
+
+const JsonList& elements_of(const JsonValue* list) {
+  static const JsonList kNone;
+  return list == nullptr || list->list() == nullptr ? kNone : *list->list();
+}
+
+const JsonValue* member_of(const JsonValue* object, std::string_view key) {
+  return find(members_of(object), key);
+}
+
+std::string text_member(const JsonValue* object, std::string_view key) {
+  const JsonValue* const value = member_of(object, key);
+  return value == nullptr || value->text() == nullptr ? "" : *value->text();
+}
+
+std::vector<std::string> texts_in(const JsonValue* list) {
+  std::vector<std::string> all;
+  for (const JsonValue& one : elements_of(list))
+    if (one.text() != nullptr) all.push_back(*one.text());
+  return all;
+}
+
 std::string what_it_is(const JsonValue& value) {
   if (const bool* flag = value.flag()) return *flag ? "true" : "false";
   if (const JsonNumber* number = value.number())

@@ -73,6 +73,14 @@ struct JsonMember {
 // The value of that key, or nullptr.
 const JsonValue* find(const JsonObject& object, std::string_view key);
 
+// Lenient access, for the JSON that other tools write. Each function returns null or an empty
+// result if its argument is null or of another type, or lacks the key.
+const JsonObject& members_of(const JsonValue* object);
+const JsonList& elements_of(const JsonValue* list);
+const JsonValue* member_of(const JsonValue* object, std::string_view key);
+std::string text_member(const JsonValue* object, std::string_view key);
+std::vector<std::string> texts_in(const JsonValue* list);
+
 // For messages: `the number 1.5`, `the text "abc"`, `true`, `null`, `a list`, `an object`.
 std::string what_it_is(const JsonValue& value);
 

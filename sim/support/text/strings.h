@@ -37,4 +37,7 @@ std::deque<std::string> split_lines(std::string_view text);
 
 std::string join(const std::vector<std::string>& parts, std::string_view separator);
 
+// Returns `text` with a backslash before each character that is in `special`.
+std::string with_backslashes(std::string_view text, std::string_view special);
+
 }  // namespace quorate::sim

@@ -27,6 +27,10 @@ TEST_CASE("strings: a part is cut out even if its delimiter is missing") {
   CHECK(without_folder("log.cc") == "log.cc");
 }
 
+TEST_CASE("strings: only the special characters get a backslash") {
+  CHECK(with_backslashes(R"(a.b*\)", R"(.\)") == R"(a\.b*\\)");
+}
+
 TEST_CASE("strings: a final line feed begins no further line") {
   CHECK(split_lines("").empty());
   CHECK(split_lines("a\n\nb") == std::deque<std::string>{"a", "", "b"});
