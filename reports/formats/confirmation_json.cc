@@ -23,6 +23,7 @@ void map_confirmation(const sim::JsonMapping& parent, std::optional<Confirmation
   }
   if (json.has("by_kernel", !real.by_kernel.empty())) json["by_kernel"].texts(real.by_kernel);
   if (json.has("injected", !real.injected.empty())) json["injected"].texts(real.injected);
+  if (json.has("fallbacks", !real.fallbacks.empty())) json["fallbacks"].texts(real.fallbacks);
   json["left_out"].texts(real.left_out);
   json["seen"].text_or_null(real.seen);
   json["steps"].texts(real.steps);

@@ -14,6 +14,8 @@ std::vector<std::string> remarks_on(const Confirmation& real) {
   std::vector<std::string> remarks;
   for (const std::string& clause : real.by_kernel) remarks.push_back("The kernel " + clause + '.');
   for (const std::string& clause : real.injected) remarks.push_back("quorate " + clause + '.');
+  for (const std::string& fallback : real.fallbacks)
+    remarks.push_back("A fault fell back to a nearby call: " + fallback + '.');
   if (real.tries_without_faults > 0)
     remarks.push_back("Without the faults it failed in " +
                       std::to_string(real.confirmed_without_faults) + " of " +

@@ -25,6 +25,8 @@ struct Confirmation {
   std::vector<std::string> steps = {};
   // How it came by its faults, as clauses that follow "the kernel" and "quorate".
   std::vector<std::string> by_kernel = {}, injected = {};
+  // For each fault that it injected at a nearby call: the anchor that it missed, and that call.
+  std::vector<std::string> fallbacks = {};
   // None of these is in JSON.
   std::string cycle = {};               // as cycle_text() draws it
   std::vector<std::string> trace = {};  // its faults, requests, and calls on files
