@@ -65,6 +65,7 @@ struct NetworkSpec {
   std::int64_t early_error_percent = 0;
   std::int64_t stale_percent = 0;
   std::int64_t lost_percent = 0;
+  std::int64_t segment_bytes = 0;
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
 
@@ -172,8 +173,17 @@ enum class Moment {
   fault,
   recovery,
   error,
+  sending,
+  receiving,
+  receiving_bulk,
   site,  // no word: a fault's own key `site` waits for it
 };
+
+// Whether a part of a message has arrived at that moment, and the rest has not.
+constexpr bool is_within_message(Moment moment) {
+  return moment == Moment::sending || moment == Moment::receiving ||
+         moment == Moment::receiving_bulk;
+}
 
 // Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
 // to do in that turn is lost with it when the fault is a crash.
