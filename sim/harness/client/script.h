@@ -16,7 +16,6 @@ struct ClientsSettings : workload::Demand {
   workload::Workload* workload = nullptr;
   Manners manners;
   Carrier* carrier = nullptr;  // null: they speak RESP2 over the world's pipes
-  std::uint32_t writes = 0;    // of all clients together; with nothing but reads, the reads
   Duration think;              // between an answer and the request that takes its place
   std::uint32_t burst = 1;     // writes of one client ...
   Duration period;             // ... in this time

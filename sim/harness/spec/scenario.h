@@ -143,6 +143,7 @@ struct WorkloadSpec {
   std::int64_t gives_up_percent = 0;
   Range burst{1, 1};
   std::int64_t period_us = 0;
+  std::int64_t active_keys = 0;
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
@@ -264,6 +265,7 @@ struct RandomFault {
   std::int64_t chained_percent = 0;
   bool then_loses_power = false;
   std::int64_t site_percent = 0;
+  std::int64_t leader_percent = 0;
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 
@@ -276,6 +278,8 @@ struct RandomFaultsSpec {
   std::vector<Moment> chained_to = {};
   std::int64_t victim_percent = 0;
   bool spreads_load = false;
+  std::int64_t final_restart_percent = 0;
+  Range final_failovers{0, 0};
   friend bool operator==(const RandomFaultsSpec&, const RandomFaultsSpec&) = default;
 };
 

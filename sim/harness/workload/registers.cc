@@ -20,6 +20,7 @@ char* write_name(char* at, char letter, std::uint64_t number) {
 
 void Registers::prepare(const Choice& /*choice*/, const Demand& demand) {
   demand_ = demand;
+  writes_drawn_ = 0;
   edge_cases_ = EdgeCases(*demand.spec, demand.values);
   const bool swaps = demand.spec->cas_percent > 0 && demand.spec->operations.empty();
   clients_.resize(demand.clients);
@@ -36,9 +37,7 @@ void Registers::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request&
                : wish == Wish::del  ? OperationKind::del
                                     : OperationKind::set;
   const std::uint64_t key =
-      key_number(request.pinned.is_none()
-                     ? choice.below(demand_.keys, Purpose::client_key, request.client, nth)
-                     : 0);
+      key_number(request.pinned.is_none() ? draw_key(choice, nth, request) : 0);
   char name[1 + kMostDigits];
   request.key = std::string_view(name, write_name(name, 'k', key));
   request.from.clear();
@@ -64,6 +63,22 @@ OperationKind Registers::draw_kind(const Choice& choice, std::uint32_t client,
   if (demand_.has_del && drawn / 100 % 100 < wanted.deletes_percent) return OperationKind::del;
   if (demand_.has_cas && drawn / 10'000 < wanted.cas_percent) return OperationKind::cas;
   return OperationKind::set;
+}
+
+// A node that has missed a write looks sound again after the key's next write. So the active keys
+// move from the first to the last as the run goes on, and leave values of every age behind.
+std::uint64_t Registers::draw_key(const Choice& choice, std::uint64_t nth, const Request& request) {
+  const auto below = [&](std::uint64_t bound) {
+    return choice.below(bound, Purpose::client_key, request.client, nth);
+  };
+  const auto active = static_cast<std::uint64_t>(demand_.spec->active_keys);
+  if (active == 0 || active >= demand_.keys) return below(demand_.keys);
+  const std::uint64_t most_retired = demand_.keys - active;
+  const std::uint64_t retired =
+      std::min(most_retired, writes_drawn_ * (most_retired + 1) / std::max(demand_.writes, 1U));
+  if (request.is_write()) ++writes_drawn_;
+  const bool looks_back = !request.is_write() && nth % 2 == 0;
+  return looks_back ? below(retired + active) : retired + below(active);
 }
 
 void Registers::name_value(std::uint64_t nth, Request& request) {

@@ -43,6 +43,7 @@ class Registers : public Workload {
   RegisterHistory history;
 
  protected:
+  const Demand& demand() const { return demand_; }
   // The number in the name of the run's nth key.
   std::uint64_t key_number(std::uint64_t nth) const {
     constexpr std::uint64_t kRotated = WorkloadSpec::kRotatedKeys;
@@ -56,9 +57,11 @@ class Registers : public Workload {
   };
 
   OperationKind draw_kind(const Choice& choice, std::uint32_t client, std::uint64_t nth) const;
+  std::uint64_t draw_key(const Choice& choice, std::uint64_t nth, const Request& request);
   void name_value(std::uint64_t nth, Request& request);
 
   Demand demand_;
+  std::uint64_t writes_drawn_ = 0;  // counted only with `active_keys`
   EdgeCases edge_cases_;
   std::vector<Client> clients_;
 };

@@ -22,9 +22,11 @@ struct Demand {
   std::uint32_t clients = 1;
   std::uint32_t keys = 1;
   std::uint32_t first_key = 0;
+  std::uint32_t writes = 0;  // of all clients together; with nothing but reads, the reads
   std::size_t value_bytes = 16;
   bool has_del = true;
   bool has_cas = true;
+  bool compares_replicas = false;       // the final reads must give the same on every node
   bool keeps_values_short = false;      // a value has `value_bytes`, even if its name needs more
   const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };

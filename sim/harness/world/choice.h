@@ -117,6 +117,7 @@ enum class Purpose : std::uint64_t {
   plan_burst,
   fault_chain,
   fault_victim,
+  final_faults,
   fault_role = 370,
   fault_site,
   late_news,
