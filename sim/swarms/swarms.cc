@@ -16,8 +16,9 @@ using namespace reading;
 
 struct SwarmRow {
   std::string_view name;
-  std::int64_t shares = 0;       // in the default sweep of costly runs
-  bool is_for_cheap = false;     // it is in the other default sweep
+  std::int64_t shares_of_one_node = 0;
+  std::int64_t shares_of_cluster = 0;
+  bool is_for_cheap = false;     // it is in the default sweep of cheap runs
   bool is_on_demand = false;     // it joins the default sweep only if the first runs call for it
   std::string_view salt = name;  // a renamed swarm keeps its runs
 };
@@ -25,33 +26,33 @@ struct SwarmRow {
 // Simple ones come first: what they find is quickly read.
 constexpr SwarmRow kSwarmRows[] = {
     {"calm"},
-    {"small", 0, true},
-    {"early_crashes", 3},
-    {"struck_sites", 10},
-    {"slow_links", 2},
-    {"suffering_clients", 2},
-    {"contention", 14},
-    {"held_sites", 4},
-    {"busy_operators", 3},
-    {"lost_processes", 3, false, true},
-    {"deposed_leaders", 3},
-    {"crashes", 3},
-    {"lagging_nodes", 5},
-    {"dense", 4},
-    {"quorums", 2},
-    {"partitions", 1},
-    {"late_threads", 1},
-    {"crashes_in_repairs", 1},
-    {"power_cuts", 1},
-    {"stale_reads", 1},
-    {"damaged_disks", 3},
-    {"upgrades", 1},
-    {"changing_members", 2},
-    {"bad_disks", 1},
-    {"leader_gone", 1},
-    {"damaged_bytes", 1},
-    {"long_runs", 3},
-    {"union_swarm", 2, true},
+    {"small", 0, 0, true},
+    {"early_crashes", 3, 3},
+    {"struck_sites", 10, 10},
+    {"slow_links", 2, 2},
+    {"suffering_clients", 2, 2},
+    {"contention", 14, 14},
+    {"held_sites", 4, 4},
+    {"busy_operators", 3, 3},
+    {"lost_processes", 3, 3, false, true},
+    {"deposed_leaders", 3, 3},
+    {"crashes", 3, 3},
+    {"lagging_nodes", 5, 5},
+    {"dense", 4, 4},
+    {"quorums", 2, 2},
+    {"partitions", 1, 1},
+    {"late_threads", 1, 1},
+    {"crashes_in_repairs", 1, 1},
+    {"power_cuts", 1, 1},
+    {"stale_reads", 1, 1},
+    {"damaged_disks", 3, 3},
+    {"upgrades", 1, 1},
+    {"changing_members", 2, 2},
+    {"bad_disks", 1, 1},
+    {"leader_gone", 1, 1},
+    {"damaged_bytes", 1, 1},
+    {"long_runs", 3, 3},
+    {"union_swarm", 2, 2, true},
     {"slow_disks"},
     {"short_reigns"},
     {"long_partitions"},
@@ -59,7 +60,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"loose_messages"},
     {"quick_restarts"},
     {"mixed"},
-    {"each_restart", 1, false, true, "tour"},
+    {"each_restart", 1, 1, false, true, "tour"},
 };
 
 JsonObject file_called(std::string_view name) {
@@ -86,10 +87,11 @@ void add_shapes(JsonObject& swarm, const JsonList& shapes) {
       place = own.insert(place, shape) + 1;
 }
 
-void make_costly(const SwarmRow& row, const JsonList& shapes, JsonObject& swarm) {
+void make_costly(const SwarmRow& row, std::int64_t shares, const JsonList& shapes,
+                 JsonObject& swarm) {
   std::int64_t salt = 0;
   for (const char c : row.salt) salt = (salt * 257 + c) % 999'999'937;
-  swarm.insert(swarm.begin() + 1, {{"salt", salt}, {"shares", row.shares}});
+  swarm.insert(swarm.begin() + 1, {{"salt", salt}, {"shares", shares}});
   auto& faults =
       std::get<JsonObject>(std::ranges::find(swarm, "random_faults", &JsonMember::key)->value.held);
   if (find(faults, "spreads_load") == nullptr)
@@ -179,21 +181,23 @@ class Trimmer {
 std::vector<Swarm> trimmed_swarms(
     const ScenarioFormat& format, Sweep sweep, const std::function<bool(std::string_view)>& uses,
     const std::function<void(const std::string& name, JsonObject&)>& adapt) {
-  const bool is_costly = sweep == Sweep::of_costly_runs;
+  const bool is_costly = sweep != Sweep::of_cheap_runs;
   const Trimmer trimmer(format, uses);
   JsonObject shapes = file_called("shapes");
   std::vector<Swarm> swarms;
   for (const SwarmRow& row : kSwarmRows) {
     const std::string name(row.name);
+    const std::int64_t shares =
+        sweep == Sweep::of_one_node ? row.shares_of_one_node : row.shares_of_cluster;
     JsonObject swarm = file_called(name);
     if (is_costly && name != "calm")
-      make_costly(row, name == "each_restart" ? JsonList() : variations_of(shapes), swarm);
+      make_costly(row, shares, name == "each_restart" ? JsonList() : variations_of(shapes), swarm);
     const bool has_point = trimmer.trim(swarm, format.shape());
     if (!has_point && !is_costly) continue;
     if (adapt) adapt(name, swarm);
     swarms.push_back(
         {name, json_text(swarm),
-         has_point && (is_costly ? row.shares > 0 && !row.is_on_demand : row.is_for_cheap)});
+         has_point && (is_costly ? shares > 0 && !row.is_on_demand : row.is_for_cheap)});
   }
   return swarms;
 }

@@ -27,7 +27,8 @@ struct Swarm {
 
 // A sweep of replicas has thousands of runs, so the union swarm reaches every theme. A sweep of
 // programs has only hundreds, so each theme gets its own runs, with the variations of shapes.json.
-enum class Sweep : std::uint8_t { of_cheap_runs, of_costly_runs };
+// The themes have different shares on one node and in a cluster.
+enum class Sweep : std::uint8_t { of_cheap_runs, of_one_node, of_cluster };
 
 // `uses`: whether these nodes have a key such as "workload.keys", a fault, an action, or another
 // word of `needs`. If `uses` is empty, every key of the format counts as supported. `adapt` may

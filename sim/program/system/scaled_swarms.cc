@@ -161,7 +161,8 @@ class Scaler {
 std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& format) {
   const Scaler scaler(system, format);
   return trimmed_swarms(
-      format, Sweep::of_costly_runs, [&](std::string_view word) { return scaler.uses(word); },
+      format, system.sizes.max > 1 ? Sweep::of_cluster : Sweep::of_one_node,
+      [&](std::string_view word) { return scaler.uses(word); },
       [&](const std::string& name, JsonObject& swarm) {
         scaler.scale(swarm, scaler.requests_for_one(name));
         if (name != "calm") scaler.vary_keys(swarm);
