@@ -19,6 +19,7 @@ std::string_view to_text(CorruptPart part);
 std::string_view to_text(InjectedAck ack);
 std::string_view to_text(Damage how);
 std::string_view to_text(Sites sites);
+std::string_view to_text(Episode episode);
 std::string_view to_text(CallError error);
 std::string_view to_text(ExpectedOutcome outcome);
 std::string_view to_text(Moment moment);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "sim/harness/spec/site.h"
 
 namespace quorate::sim {
+
+struct Tour;  // sim/harness/fault/tour.h
 
 // What the nodes under test have agreed to. Random faults that they have not are never drawn, so
 // one swarm serves all nodes.
@@ -26,9 +29,10 @@ struct Offers {
   std::int64_t slowness_percent = 100;  // of their failover, against what the swarms expect
   bool may_keep_cache =
       true;  // with `has_files`: a restart after a failed sync need not be a reboot
-  // These two come from NodeKind::fit(), and only a whole scenario has them.
+  // These three come from NodeKind::fit(), and only a whole scenario has them.
   std::int64_t most_value_bytes = INT64_MAX;
-  std::vector<Site> sites = {};  // by name
+  std::vector<Site> sites = {};                         // by name
+  std::shared_ptr<const std::vector<Tour>> tours = {};  // that have shown the sites
 
   bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
   bool has_fault(FaultKind kind) const {

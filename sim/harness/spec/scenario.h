@@ -177,7 +177,7 @@ enum class Moment {
   sending,
   receiving,
   receiving_bulk,
-  site,  // no word: a fault's own key `site` waits for it
+  site,  // it has made the call that a fault with the key `site` has waited for
 };
 
 // Whether a part of a message has arrived at that moment, and the rest has not.
@@ -269,6 +269,9 @@ struct RandomFault {
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 
+// A fixed sequence of faults that makes a cluster do one task of replication.
+enum class Episode { none, catch_up, failover, new_member };
+
 struct RandomFaultsSpec {
   Range window_ms{0, 0};
   std::vector<RandomFault> faults;  // at most one entry a kind
@@ -280,6 +283,9 @@ struct RandomFaultsSpec {
   bool spreads_load = false;
   std::int64_t final_restart_percent = 0;
   Range final_failovers{0, 0};
+  bool provokes_events = false;
+  bool follows_tours = false;
+  Episode episode = Episode::none;
   friend bool operator==(const RandomFaultsSpec&, const RandomFaultsSpec&) = default;
 };
 

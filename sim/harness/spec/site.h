@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "sim/harness/spec/fault_kinds.h"
 #include "sim/harness/spec/node_set.h"
@@ -12,18 +13,35 @@ namespace quorate::sim {
 // Of the fault `fail_call`.
 enum class CallError : std::uint8_t { eio, enospc };
 
+// The calls at one site that a node has made in one tour, without a restart or a change of its role
+// in between. Only the first few calls count.
+struct SiteVisit {
+  enum class Standing : std::uint32_t { starting, following, leading };
+  static constexpr std::uint32_t kMostCalls = 16;
+
+  std::int64_t first_us = 0, last_us = 0;  // the times of the calls
+  std::uint32_t tour = 0;                  // an index into Offers::tours
+  NodeId node = {};
+  std::uint32_t restarts = 0;  // of the node, before the visit
+  Standing standing = Standing::starting;
+  std::uint32_t calls = 0;
+  std::uint32_t chances = 0;  // the calls that could have failed: few opens create a file
+  friend bool operator==(const SiteVisit&, const SiteVisit&) = default;
+};
+
 // As some runs have shown it.
 struct Site {
   std::string name;                // "fsync index < make_table < answer"
   NodeSet nodes = 0;               // that have made the call
   std::uint32_t most_calls = 0;    // of one node, between two of its starts
-  std::uint32_t most_chances = 0;  // those of them that could have failed: few opens create a file
+  std::uint32_t most_chances = 0;  // those of them that could have failed
   bool has_effect = false;         // it changes or syncs a file, or sends to another machine
   bool is_sync = false, is_write = false;  // of a file
   bool overwrites = false;  // it has replaced synced bytes on several pages, which can tear
   bool can_get_eio = false, can_get_enospc = false;
-  bool is_of_serving = false;  // otherwise only a node that is starting makes it
-  bool has_company = false;    // its node had several processes
+  bool is_of_serving = false;          // otherwise only a node that is starting makes it
+  bool has_company = false;            // its node had several processes
+  std::vector<SiteVisit> visits = {};  // by tour, and then by time
 
   bool suits(FaultKind kind) const {
     if (kind == FaultKind::fail_call) return can_get_eio || can_get_enospc;
@@ -36,7 +54,8 @@ struct Site {
 // For sim/support/workers/packing.h.
 void members(auto& each, Site& of) {
   each(of.name, of.nodes, of.most_calls, of.most_chances, of.has_effect, of.is_sync, of.is_write,
-       of.overwrites, of.can_get_eio, of.can_get_enospc, of.is_of_serving, of.has_company);
+       of.overwrites, of.can_get_eio, of.can_get_enospc, of.is_of_serving, of.has_company,
+       of.visits);
 }
 
 }  // namespace quorate::sim
