@@ -280,6 +280,13 @@ void map_story(const JsonMapping& parent, std::string_view key,
     parent.derived(key, JsonValue());
 }
 
+void map_aimed(const JsonMapping& scenario, const char* key, AimedFaults::Count& faults) {
+  if (!scenario.has(key, faults.drawn > 0)) return;
+  const JsonMapping json = scenario[key];
+  json["drawn"].count(faults.drawn);
+  json["injected"].count(faults.injected, 0, faults.drawn);
+}
+
 void map_given_up(const JsonMapping& json, GivenUp& given_up) {
   json["runs"].count(given_up.runs);
   json["seed"].count(given_up.seed);
@@ -317,6 +324,9 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario, const SweepResu
   }
   if (!json.reads() && is_of_tests(sweep))
     json.derived("outcome", to_text(outcome_of(scenario, sweep)));
+  if (json.has("cost", scenario.cost > 0)) json["cost"].count(scenario.cost);
+  map_aimed(json, "aimed_at_sites", scenario.aimed_faults.at_sites);
+  map_aimed(json, "aimed_at_events", scenario.aimed_faults.at_events);
   if (!json.has("events", scenario.events > 0)) return;
   json["events"].count(scenario.events);
   const JsonMapping longest = json["longest"];

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/model/aimed_faults.h"
 #include "reports/model/drill.h"
 #include "reports/model/failure_rate.h"
 #include "reports/model/result.h"
@@ -64,6 +65,9 @@ struct SweptScenario {
   std::string skip_reason = {};   // of the first of those
 
   std::vector<FaultNotice> notices = {};  // those that apply to all its runs
+  // The events of all its runs, plus the work of their programs. It is the same on every machine.
+  std::uint64_t cost = 0;
+  AimedFaults aimed_faults = {};
 };
 
 // The runs of one scenario that failed in the same way.

@@ -194,9 +194,27 @@ class SweepText {
                              " such runs fail (95 % confidence)");
   }
 
+  std::string aimed_faults() const {
+    const auto has_none = [](const SweptScenario& one) { return one.aimed_faults.is_empty(); };
+    if (std::ranges::all_of(sweep_.scenarios, has_none)) return {};
+    const auto cell = [](const AimedFaults::Count& faults) {
+      return Cell{faults.drawn == 0 ? "-"
+                                    : grouped(faults.injected) + " of " + grouped(faults.drawn)};
+    };
+    Table table({Align::left, Align::right, Align::right, Align::right}, options_.colour);
+    table.row({{sweep_.scenario_noun}, {"cost per run"}, {"at sites"}, {"at events"}});
+    for (const SweptScenario& scenario : sweep_.scenarios)
+      if (scenario.runs > 0)
+        table.row({{scenario.file},
+                   {grouped(scenario.cost / scenario.runs)},
+                   cell(scenario.aimed_faults.at_sites),
+                   cell(scenario.aimed_faults.at_events)});
+    return "\nCosts, and aimed faults that were injected:\n" + table.text(2);
+  }
+
   std::string details() const {
     const std::string unused =
-        listed("Faults that came after the last answer, or never", idle_faults_) +
+        aimed_faults() + listed("Faults that came after the last answer, or never", idle_faults_) +
         listed("Calls and files that the simulator has only in part or not at all",
                observed(Kind::known_limit)) +
         listed("Far more costly than the rest", costly_texts(sweep_));

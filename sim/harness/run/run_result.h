@@ -11,6 +11,7 @@
 
 #include <span>
 #include <variant>
+#include "reports/model/aimed_faults.h"
 #include "reports/model/result.h"
 #include "sim/harness/check/coverage.h"
 #include "sim/harness/check/evidence.h"
@@ -108,6 +109,7 @@ struct RunResult {
   std::uint32_t nodes = 0;
   std::uint64_t faults = 0;            // that struck
   std::vector<FaultFate> fault_fates;  // one for each of the scenario's `faults`, then drawn ones
+  reports::AimedFaults aimed_faults;   // empty unless the run has reached its end
   std::uint64_t committed = 0;         // records or commands
   AnswerCounts answers;
   Coverage coverage;
@@ -124,6 +126,7 @@ struct RunResult {
   std::int64_t warm_up_us = 0;  // of processor time, before its first run; not a part of `cpu_us`
   bool is_of_copy = false;      // a forked copy of it has
 
+  std::uint64_t cost() const { return happenings + coverage.work; }
   bool has_failed() const { return std::holds_alternative<Failed>(outcome); }
   // Returns the first violation, or null. A temporary returns it by value.
   const Violated* violated() const& { return has_failed() ? &failed().first : nullptr; }

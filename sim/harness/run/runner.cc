@@ -538,6 +538,31 @@ std::vector<FaultFate> Runner::fault_fates() {
   return fates;
 }
 
+// A fault that only sets a trap at its site counts as injected once a call has sprung it. Stalls of
+// several nodes at the same site count as one.
+reports::AimedFaults Runner::aimed_faults() {
+  reports::AimedFaults aimed;
+  const auto add = [](reports::AimedFaults::Count& to, bool is_injected) {
+    ++to.drawn;
+    to.injected += is_injected ? 1 : 0;
+  };
+  std::map<std::string_view, bool> has_held_at;
+  for (std::uint32_t i = 0; i < plan_.faults.size(); ++i) {
+    const PlannedFault& fault = plan_.faults[i];
+    if (fault.entry || (fault.site.empty() && !fault.after)) continue;
+    if (fault.site.empty())
+      add(aimed.at_events, faults_.has_struck(i));
+    else if (fault.kind == FaultKind::stall)
+      has_held_at[fault.site] |= world_.effects().is_confirmed(i);
+    else if (fault.kind == FaultKind::fail_call)
+      add(aimed.at_sites, world_.effects().is_confirmed(i));
+    else
+      add(aimed.at_sites, faults_.has_struck(i));
+  }
+  for (const auto& [site, has_held] : has_held_at) add(aimed.at_sites, has_held);
+  return aimed;
+}
+
 RunResult Runner::result() {
   RunResult result;
   BrokenChecks broken = broken_;
@@ -558,6 +583,7 @@ RunResult Runner::result() {
   result.nodes = world_.node_count();
   result.faults = faults_.struck();
   result.fault_fates = fault_fates();
+  if (has_reached_end_) result.aimed_faults = aimed_faults();
   result.workload_ended_at = workload_ended_at_;
   result.committed = checker_->committed();
   result.answers = checker_->evidence().answers;

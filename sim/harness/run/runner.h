@@ -99,6 +99,7 @@ class Runner {
   Coverage coverage() const;
   bool came_too_late(std::uint32_t fault) const;
   std::vector<FaultFate> fault_fates();
+  reports::AimedFaults aimed_faults();
 
   const NodeKind& kind_;
   std::unique_ptr<Cluster>

@@ -60,6 +60,8 @@ void add_scenario(reports::SweptScenario& sum, const reports::SweptScenario& par
   sum.digest += part.digest;
   sum.seconds += part.seconds;
   sum.events += part.events;
+  sum.cost += part.cost;
+  sum.aimed_faults.add(part.aimed_faults);
   if (sum.skipped == 0) sum.skip_reason = part.skip_reason;
   sum.skipped += part.skipped;
   add_given_up(sum.given_up, part.given_up);

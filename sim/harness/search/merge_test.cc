@@ -34,6 +34,8 @@ class Arithmetic final : public NodeKind {
     RunResult result;
     result.digest = seed * 31;
     result.happenings = (seed + 5) % 17;
+    result.coverage.work = 2;
+    result.aimed_faults = {.at_sites = {2, 1}, .at_events = {3, 2}};
     if (seed == 4) result.open_check = RunResult::OpenCheck{"always_a"};
     if (seed == 6 || seed == 21) result.outcome = RunResult::TooLong();
     result.fault_fates.resize(2);
@@ -155,6 +157,15 @@ TEST_CASE("events are added, and the longest run is the lowest seed of the longe
   const reports::SweptScenario scenario = merge(shards({}, 3)).scenarios[0];
   CHECK(scenario.events == 4 * 136 + 126);  // 0 to 16 four times, and 5 to 16
   CHECK((scenario.longest.events == 16 && scenario.longest.seed == 11));
+}
+
+TEST_CASE("costs and aimed faults are added") {
+  const reports::SweptScenario scenario = merge(shards({}, 3)).scenarios[0];
+  CHECK(scenario.cost == scenario.events + 2 * scenario.runs);
+  CHECK(scenario.aimed_faults.at_sites.drawn == 2 * scenario.runs);
+  CHECK(scenario.aimed_faults.at_sites.injected == scenario.runs);
+  CHECK(scenario.aimed_faults.at_events.drawn == 3 * scenario.runs);
+  CHECK(scenario.aimed_faults.at_events.injected == 2 * scenario.runs);
 }
 
 TEST_CASE("times are added") {

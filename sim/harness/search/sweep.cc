@@ -57,7 +57,7 @@ void Sweeper::take_first_runs() {
       continue;
     has_news = tally_.add(planned, run) || has_news;
     if (planned.scenario != start_->tour)
-      schedule_.played(planned, run.took_us, run.happenings + run.coverage.work);
+      schedule_.played(planned, run.took_us, run.cost());
   }
   is_spoiled_ = !start_->why_spoiled.empty();
   if (is_spoiled_) tally_.add(start_->runs.back().planned, without_verdict(start_->why_spoiled));
@@ -166,7 +166,7 @@ reports::SweepResult Sweeper::run() {
       kind_.warm_workers().forget_expected();
       schedule_.wind_down(planned.scenario);
     }
-    schedule_.played(planned, outcome.took_us, outcome.happenings + outcome.coverage.work);
+    schedule_.played(planned, outcome.took_us, outcome.cost());
     if (plan_.is_of_tests && outcome.violated())
       favour_failed_tests(*outcome.violated(), scenarios_, schedule_);
     const bool is_over = schedule_.is_out_of_time(elapsed_us());

@@ -71,6 +71,8 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   swept.digest += digest.value();
   result_.digest += digest.value();
   swept.events += result.happenings;
+  swept.cost += result.cost();
+  swept.aimed_faults.add(result.aimed_faults);
   add_longest(swept.longest, {result.happenings, run.seed});
   if (++swept.runs == 1) samples_.push_back({run.scenario, run.seed, result.digest});
   ++result_.runs;

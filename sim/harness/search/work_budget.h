@@ -21,7 +21,7 @@ class WorkBudget {
   void add(const RunResult& run) {
     ++runs_;
     if (!run.cannot_run().empty()) ++uncounted_runs_;
-    done_ += kWorkOfStart + run.happenings + run.coverage.work;
+    done_ += kWorkOfStart + run.cost();
   }
   std::uint64_t done() const { return done_; }
   bool is_spent() const {

@@ -188,9 +188,11 @@ bool SiteWatcher::takes_part(const Call& call) {
 }
 
 void SiteWatcher::held(NodeId node) {
-  for (const Watch& watch : watches_)
-    if (watch.fault.kind == FaultKind::stall && watch.fault.node == node)
-      strikes_.emplace(FaultKind::stall, watch.site);
+  for (const Watch& watch : watches_) {
+    if (watch.fault.kind != FaultKind::stall || watch.fault.node != node) continue;
+    strikes_.emplace(FaultKind::stall, watch.site);
+    world_.effects().confirm(watch.fault.index);
+  }
 }
 
 bool SiteWatcher::is_awaiting(std::size_t faults) const {
