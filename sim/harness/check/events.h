@@ -64,6 +64,8 @@ struct Settling {
   mutable Next next = Next::end;
   mutable const FinalRead* final_read = nullptr;      // it stays until its request has ended
   mutable workload::Wish wish = workload::Wish::any;  // the kind of that write
+  mutable NodeId node = {};      // the only node to ask for that write; none: any
+  mutable Time not_before = {};  // when that write is due
 
   // The end of `within`, counted from when the clients were done for the first time.
   Time first_deadline(const Evidence& evidence) const {

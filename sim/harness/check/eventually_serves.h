@@ -102,9 +102,10 @@ class EventuallyServes : public Check {
     return nullptr;
   }
 
-  // With its outage brought up to date. Null for a read at one given node, which need not serve it.
+  // With its outage brought up to date. Null for a probe, and for a read at one given node: that
+  // node need not serve them.
   Service* service_of(const Request& request) {
-    if (!request.is_write() && !request.pinned.is_none()) return nullptr;
+    if (request.is_probe || (!request.is_write() && !request.pinned.is_none())) return nullptr;
     const auto other = std::ranges::find(others_, request.op, &Service::op);
     Service& service = other != others_.end() ? *other : request.is_write() ? writes_ : reads_;
     count_time(service);

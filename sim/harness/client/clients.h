@@ -48,7 +48,9 @@ class Clients {
   void write_once_more(workload::Wish wish);  // and draw_writes()
   void read_once_more();                      // and draw_reads()
   // Before one of those two: only that node is to be asked.
-  void aim_at(NodeId node) { clients_.front().script.aim_at(node); }
+  void aim_at(NodeId node, Time not_before = {}) {
+    clients_.front().script.aim_at(node, not_before);
+  }
   // `read` must stay until it has begun. With `starts_anew` all clients hang up first.
   void read_finally(const Request& read, Time at, bool starts_anew);
 

@@ -43,7 +43,7 @@ void Script::take(const Choice& choice, Request& request) {
     request.place = place;
     return;
   }
-  request.expects_absent = request.is_final = false;
+  request.expects_absent = request.is_final = request.is_probe = false;
   request.listed = listed();
   if (const Operation* next = request.listed) {
     request.op = next->op;
@@ -57,6 +57,7 @@ void Script::take(const Choice& choice, Request& request) {
   const Wish wish = std::exchange(must_read_, false) || only_reads_
                         ? Wish::read
                         : std::exchange(next_wish_, Wish::any);
+  request.is_probe = wish == Wish::probe;
   settings_->workload->ask(choice, drawn_++, wish, request);
   if (request.is_write() || counts_reads_) --left_;
   if (settings_->period > Duration() && left_ > 0 && left_ < share_)
@@ -64,7 +65,7 @@ void Script::take(const Choice& choice, Request& request) {
 }
 
 void Script::take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read) {
-  request.expects_absent = request.is_final = false;
+  request.expects_absent = request.is_final = request.is_probe = false;
   request.listed = nullptr;
   request.pinned = node;
   settings_->workload->ask(choice, drawn_++, is_read ? Wish::read : Wish::write, request);

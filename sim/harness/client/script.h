@@ -1,6 +1,7 @@
 // How much one client asks, and when: its share of a scenario's operations, or of a workload.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <span>
 
@@ -46,7 +47,10 @@ class Script {
   void add_write(workload::Wish wish = workload::Wish::any);
   void add_read() { must_read_ = true; }
   // The next request is for that node alone.
-  void aim_at(NodeId node) { next_node_ = node; }
+  void aim_at(NodeId node, Time not_before) {
+    next_node_ = node;
+    due_at_ = std::max(due_at_, not_before);
+  }
   // It must stay until it is taken.
   void add_final(const Request& read, Time at) {
     final_ = &read;

@@ -27,6 +27,7 @@ struct Request {
   std::vector<std::string> words = {};
   bool is_asked_once = false;  // a refusal is a result, like that of a transaction that aborts
   bool is_final = false;       // one of the reads that end a run
+  bool is_probe = false;       // a write that tests whether the node `pinned` takes any
   ClientId session = {};       // none: the client has none
   std::uint64_t sequence = 0;  // of a write, in its session
 

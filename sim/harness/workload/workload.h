@@ -31,8 +31,9 @@ struct Demand {
   const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };
 
-// `write` is a plain write. Only registers have `cas` and `del`.
-enum class Wish : std::uint8_t { any, read, write, cas, del };
+// `write` is a plain write. Only registers have `cas` and `del`. `probe` is a plain write that
+// leaves the values of the run as they are, since later checks still look at them.
+enum class Wish : std::uint8_t { any, read, write, cas, del, probe };
 
 // What follows the success of a final read.
 enum class Sequel : std::uint8_t {

@@ -12,6 +12,7 @@ struct ScenarioExtras {
   std::string drill;       // empty: none
   std::string drill_role;  // empty: the whole system
   TextsByName chosen;      // of the system's `choose`; the seed draws the others
+  bool checks_each_node = false;
 
   friend bool operator==(const ScenarioExtras&, const ScenarioExtras&) = default;
 };
