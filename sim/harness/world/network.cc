@@ -136,7 +136,9 @@ void Network::cut(Timeline& time, NodeId a, NodeId b) {
     Pipe& pipe = pipes_[index];
     const bool between = (pipe.ends[0] == a.value() && pipe.ends[1] == b.value()) ||
                          (pipe.ends[0] == b.value() && pipe.ends[1] == a.value());
-    if (!pipe.in_use || !between || !pipe.open[1] || pipe.broken) continue;
+    if (!pipe.in_use || !between || pipe.broken) continue;
+    // The dialled end has not accepted yet, or is gone. Then only its last bytes can be lost.
+    if (!pipe.open[1] && (!pipe.open[0] || pipe.to[0].arrived == pipe.to[0].written)) continue;
     pipe.broken = true;
     time.note({FaultKind::cut, a.value(), b.value()});
     is_late(link(a.value(), b.value()), time.now);

@@ -587,6 +587,16 @@ TEST_CASE("fault: what a black hole has held up is lost, unlike after a partitio
   }
 }
 
+TEST_CASE("fault: a black hole also loses the bytes of a sender that has gone down meanwhile") {
+  for (const bool kills : {false, true}) {
+    Fault crash = Fault(FaultKind::crash, kLeader).at(25);
+    crash.kills = kills;
+    Drama drama({Fault(FaultKind::black_hole, kLeader).at(10).for_ms(20), crash});
+    const std::size_t held_up = drama.until(29).size(kFirst);
+    CHECK(drama.until(40).size(kFirst) == held_up);
+  }
+}
+
 TEST_CASE("fault: churn deposes leader after leader, and ends on time") {
   LiveSettings settings = calm_settings(2);
   settings.node.profile = Profile::replicated_log;
