@@ -18,6 +18,7 @@ constexpr std::int64_t kLargestAmount = 1'000'000'000;
 constexpr std::int64_t kFastestDriftPpm = 200'000;
 
 constexpr Scope kElectedClients = kElectedLeader | kCommonClients;
+constexpr std::int64_t kLargestSegment = 65'535;
 
 Shape percent() { return whole(0, 100); }
 Shape count() { return range(0, kMostRequests); }
@@ -31,7 +32,12 @@ Fields<NetworkSpec> network_keys() {
       field("join_percent", &NetworkSpec::join_percent, percent(),
             "how often a write waits for the next one and arrives with it"),
       field("short_write_percent", &NetworkSpec::short_write_percent, percent(),
-            "how often a socket takes only a part of a write"),
+            "how often a socket takes only a part of a write; for programs, only beyond 4,096 "
+            "unacknowledged bytes"),
+      field("segment_bytes", &NetworkSpec::segment_bytes, whole(0, kLargestSegment),
+            {"the size of a TCP segment: a larger write arrives in pieces, and a fault lets some "
+             "of the segments in flight through; 0: no limit",
+             kProcesses}),
       field("batch_us", &NetworkSpec::batch_us, whole(0, kLongestUs),
             {"messages arrive, and syncs end, at multiples of this time where their ranges allow "
              "it, so that a node that gathers (`gathers_percent`) learns of many things in one "

@@ -43,7 +43,7 @@ std::string_view to_text(Moment moment) {
                  {"append",   "sync",       "ship",      "ack",      "reply",   "commit",  "vote",
                   "election", "truncation", "snapshot",  "transfer", "install", "start",   "repair",
                   "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery",
-                  "error"});
+                  "error",    "sending",    "receiving", "receiving_bulk"});
 }
 
 }  // namespace quorate::sim

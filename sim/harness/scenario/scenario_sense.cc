@@ -232,7 +232,8 @@ Words visible_events(Features features) {
   if (has_all(features, kNamedFiles)) seen.insert(seen.end(), {"truncation", "syncing"});
   if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot", "candidacy"});
   seen.insert(seen.end(), {"fault", "recovery"});
-  if (has_all(features, kProcesses)) seen.emplace_back("error");
+  if (has_all(features, kProcesses))
+    seen.insert(seen.end(), {"error", "sending", "receiving", "receiving_bulk"});
   return seen;
 }
 

@@ -188,7 +188,8 @@ void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& at
        DiskSpec().sync);
   for (const auto member :
        {&NetworkSpec::split_percent, &NetworkSpec::join_percent, &NetworkSpec::short_write_percent,
-        &NetworkSpec::batch_us, &NetworkSpec::early_error_percent, &NetworkSpec::stale_percent})
+        &NetworkSpec::batch_us, &NetworkSpec::early_error_percent, &NetworkSpec::stale_percent,
+        &NetworkSpec::segment_bytes})
     changed.with([member](Scenario& copy) { copy.network.*member = 0; });
   changed.with([](Scenario& copy) { copy.clock = {}; });
   changed.with([](Scenario& copy) { copy.cluster.spares = {}; });

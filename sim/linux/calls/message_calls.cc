@@ -91,7 +91,8 @@ long send_stream(Call& call, const OpenFile& file, Socket& socket, const Buffers
   if (is_open && count > 0) {
     if (socket.machine != socket.remote_machine && !may_wait(file, flags) &&
         (flags & MSG_BATCH) == 0) {
-      count = call.kernel.links().takes(socket.machine, socket.remote_machine, count);
+      count = call.kernel.links().takes(socket.machine, socket.remote_machine, count,
+                                        call.kernel.network.unacknowledged(socket));
       if (count < from.size()) call.kernel.network.tell(socket);  // the edge that its writer awaits
     }
     call.kernel.network.send(socket, from.gather(done, count),

@@ -29,8 +29,20 @@ class LinkModel {
   virtual Time blocked_until(Party /*from*/, Party /*to*/) const { return {}; }
   // How many bytes of a write arrive ahead of the rest. 0: all arrive together.
   virtual std::size_t split(Party /*from*/, Party /*to*/, std::size_t /*size*/) { return 0; }
-  // How many bytes a socket that has room for all takes from a write that must not wait.
-  virtual std::size_t takes(Party /*from*/, Party /*to*/, std::size_t size) { return size; }
+  // The most bytes of a TCP segment, which arrives whole or not at all. 0: there is no limit.
+  virtual std::size_t segment_bytes() const { return 0; }
+  // Asked as `size` of a connection's bytes in flight are about to arrive. If a fault is aimed at
+  // them, returns how many arrive before the fault, and otherwise 0.
+  virtual std::size_t tear(Party /*from*/, Party /*to*/, std::size_t /*size*/,
+                           std::size_t /*in_flight*/) {
+    return 0;
+  }
+  // How many bytes a socket that has room for all takes from a write that must not wait. `queued`
+  // earlier bytes are still in the socket.
+  virtual std::size_t takes(Party /*from*/, Party /*to*/, std::size_t size,
+                            std::size_t /*queued*/) {
+    return size;
+  }
   // Called for all bytes that enter the link. It may damage them, and returns whether it has.
   virtual bool transmit(Party /*from*/, Party /*to*/, std::string& /*bytes*/) { return false; }
 };

@@ -1,6 +1,7 @@
 # sim/linux/kernel: the state of simulated Linux machines: processes, files, sockets.
 kernel_hot_sources = files(
-  'code_sites.cc', 'kernel.cc', 'network.cc', 'network_delivery.cc', 'paths.cc')
+  'code_sites.cc', 'kernel.cc', 'network.cc', 'network_delivery.cc', 'network_faults.cc',
+  'paths.cc')
 kernel_sources = files(
   'build_id.cc', 'contents.cc', 'copy_on_write.cc', 'extents.cc', 'file_system.cc',
   'fresh_disk.cc', 'functions.cc', 'go_table.cc', 'installed_files.cc', 'limits.cc', 'loader.cc',

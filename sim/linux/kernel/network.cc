@@ -140,7 +140,7 @@ void Network::note(const Socket& socket, const char* what, bool is_reset) const 
 // Before the reader takes that many bytes.
 void Network::note_part(Socket& reader, const Socket& writer, std::size_t count) const {
   reader.has_read_part =
-      count == reader.in.size() && !writer.sent.empty() && writer.sent.front().is_rest;
+      count == reader.in.size() && !writer.sent.empty() && writer.sent.front().offset > 0;
   if (reader.has_read_part)
     hooks_.trace->note(reader.machine,
                        "has read only a part of a message from " +
@@ -469,14 +469,18 @@ void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> fi
         "answers " + host_name_of(socket.remote_machine, roles) +
             " after reading only the first piece of a request that has arrived in two",
         Topic::trouble);
-  const std::size_t ahead =
-      socket.machine == socket.remote_machine
-          ? 0
-          : hooks_.links->split(socket.machine, socket.remote_machine, bytes.size());
-  if (ahead > 0) transmit(socket, Kind::data, bytes.substr(0, ahead));
-  bytes.erase(0, ahead);
+  if (socket.machine == socket.remote_machine)
+    return transmit(socket, Kind::data, std::move(bytes), is_urgent);
+  const std::size_t size = bytes.size();
+  const std::size_t ahead = hooks_.links->split(socket.machine, socket.remote_machine, size);
+  if (ahead > 0) {
+    transmit(socket, Kind::data, bytes.substr(0, ahead));
+    socket.sent.back().write_size = size;
+    bytes.erase(0, ahead);
+  }
   transmit(socket, Kind::data, std::move(bytes), is_urgent);
-  if (ahead > 0) socket.sent.back().is_rest = true;
+  socket.sent.back().offset = ahead;
+  socket.sent.back().write_size = size;
 }
 
 bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string bytes,
@@ -564,42 +568,6 @@ void Network::consume(Socket& socket, std::size_t count) {
   if (writer.is_lingering) agenda_->stir(writer.machine);
   if (std::exchange(writer.gives_up_at, Time::never()) != Time::never())
     watch_window(writer, socket);
-}
-
-// ---- faults
-
-bool Network::cut(Party a, Party b) {
-  bool has_cut = false;
-  for (auto& [number, socket] : sockets_)
-    if (socket.is_stream && socket.peer != 0 &&
-        std::minmax(socket.machine, socket.remote_machine) == std::minmax(a, b)) {
-      break_off(socket, ECONNRESET);
-      has_cut = true;
-    }
-  return has_cut;
-}
-
-Time Network::resumes_at() const {
-  Time last;
-  for (const auto& [number, socket] : sockets_) last = std::max(last, socket.resumes_at);
-  return last;
-}
-
-void Network::free_ports(Party machine) {
-  std::erase_if(kept_ports_,
-                [machine](const auto& entry) { return entry.second.machine == machine; });
-}
-
-void Network::lose_power(Party machine) {
-  free_ports(machine);
-  unpowered_ |= 1U << machine;
-  for (auto& [number, socket] : sockets_) {
-    if (socket.machine != machine) continue;
-    socket.has_lost_power = true;
-    if (socket.held_since != Time::never() ||
-        hooks_.links->blocked_until(machine, socket.remote_machine) > agenda_->now)
-      drop_sent(socket);
-  }
 }
 
 }  // namespace quorate::sim::program

@@ -36,6 +36,7 @@ using SocketNumber = std::uint64_t;  // 0: none
 struct Socket {
   enum class State : std::uint8_t { fresh, listening, connecting, open, broken };
 
+  // It stands for all segments of a write that arrive together.
   struct Segment {
     enum class Kind : std::uint8_t { dial, answer, confirm, data, end, reset };
 
@@ -43,8 +44,9 @@ struct Socket {
     Time arrives_at;
     std::string bytes = {};
     std::uint64_t ticket = 0;
-    bool is_rest = false;    // of a message that the network has split
-    bool is_urgent = false;  // its last byte is
+    std::size_t offset = 0, write_size = 0;  // its place in the write
+    bool is_on_link = true;                  // false: it has not left its machine yet
+    bool is_urgent = false;                  // its last byte is
   };
 
   // The last byte that was sent with MSG_OOB, until the reader has gone past it.
@@ -105,6 +107,7 @@ struct Socket {
   bool is_queued = false;      // in the backlog of a listener
   bool has_read_part = false;  // its last read ended within a message that the network has split
 
+  bool is_gone() const { return is_closed || state == State::broken || has_lost_power; }
   void use_ipv6() {
     is_ipv6 = true;
     local.versions = IpVersions::both;
@@ -183,7 +186,7 @@ class Network {
  private:
   using Kind = Socket::Segment::Kind;
 
-  enum class Drawn : std::uint8_t { port, first_port, port_step, shared_port, room };
+  enum class Drawn : std::uint8_t { port, first_port, port_step, shared_port, room, prefix };
 
   struct Flying {
     SocketNumber sender = 0;
@@ -221,6 +224,7 @@ class Network {
 
   void transmit(Socket& from, Kind kind, std::string bytes = {}, bool is_urgent = false);
   void deliver_due(Socket& from);
+  void deliver_oldest(Socket& from);
   bool hold(Socket& from);
   void await_acknowledgement(Socket& from);
   void watch_window(Socket& from, const Socket& to);
@@ -231,11 +235,23 @@ class Network {
   void await_answer(Socket& socket);
   void receive_datagram(const Flying& flying);
   void break_off(Socket& socket, int error);
-  void drop_sent(Socket& socket) const;
+  // Drops the segments in flight, except for the oldest `kept`.
+  void drop_sent(Socket& socket, std::size_t kept = 0) const;
   void probe(Socket& socket);
   void forget_if_done(SocketNumber number);
   // Hands bytes to a link, which may damage them. Returns a ticket for the trace, or 0.
   std::uint64_t enter_link(Party from, Party to, std::string& bytes) const;
+
+  // If a fault is aimed at the oldest segment, which is due, only a part of it stays due.
+  void tear_oldest(Socket& from);
+  // Returns the size of some of the segments that carry those bytes, but never of all.
+  std::size_t draw_prefix(const Socket& from, std::size_t bytes) const;
+  // The link has failed: delivers the bytes that were already past the point of failure.
+  void deliver_prefix(Socket& from);
+  // The machine has lost power: drops the bytes that had not left it yet.
+  void drop_suffix(Socket& from);
+  // `stopped` is the first segment that does not get through.
+  void note_if_torn(const Socket& from, const Socket::Segment& stopped) const;
 
   Agenda* agenda_ = nullptr;
   KernelHooks hooks_;

@@ -3,6 +3,7 @@
 #include <netinet/tcp.h>
 
 #include <algorithm>
+#include <span>
 
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/network.h"
@@ -44,6 +45,9 @@ void Network::transmit(Socket& from, Kind kind, std::string bytes, bool is_urgen
   const bool is_local = from.machine == from.remote_machine;
   if (!is_local) {
     segment.arrives_at = agenda_->now + hooks_.links->delay(from.machine, from.remote_machine);
+    if (kind == Kind::data && hooks_.links->segment_bytes() > 0)
+      segment.is_on_link =
+          hooks_.links->blocked_until(from.machine, from.remote_machine) <= agenda_->now;
     if (kind == Kind::data)
       segment.ticket = enter_link(from.machine, from.remote_machine, segment.bytes);
   } else if (kind == Kind::data && !from.is_unix && hooks_.links->loopback_delay() > Duration()) {
@@ -74,16 +78,21 @@ void Network::happen(const Due& due) {
 
 void Network::deliver_due(Socket& from) {
   while (!from.sent.empty() && from.sent.front().arrives_at <= agenda_->now && !hold(from)) {
-    const Socket::Segment segment = std::move(from.sent.front());
-    from.sent.erase(from.sent.begin());
-    from.sent_bytes -= segment.bytes.size();
-    from.held_since = Time::never();
-    if (segment.kind == Kind::data) await_acknowledgement(from);
-    if (from.is_lingering) agenda_->stir(from.machine);
-    receive(from, segment);
+    tear_oldest(from);
+    deliver_oldest(from);
   }
   if (!from.sent.empty())
     agenda_->add(from.sent.front().arrives_at, Due::Kind::segment, from.number);
+}
+
+void Network::deliver_oldest(Socket& from) {
+  const Socket::Segment segment = std::move(from.sent.front());
+  from.sent.erase(from.sent.begin());
+  from.sent_bytes -= segment.bytes.size();
+  from.held_since = Time::never();
+  if (segment.kind == Kind::data) await_acknowledgement(from);
+  if (from.is_lingering) agenda_->stir(from.machine);
+  receive(from, segment);
 }
 
 // Puts off or gives up the oldest segment, and returns true, if it can't be delivered now.
@@ -99,6 +108,8 @@ bool Network::hold(Socket& from) {
   const bool awaits_peer =
       now < from.acknowledged_at && now > from.unacknowledged_since + kFirstRetry;
   if (blocked <= now && !awaits_peer && !is_unpowered(to) && !is_full) return false;
+  if (blocked > now && !awaits_peer) deliver_prefix(from);
+  note_if_torn(from, from.sent.front());
   from.held_since = std::min(from.held_since, awaits_peer ? from.unacknowledged_since : now);
   const Time gives_up_at = from.held_since + from.patience();
   if (from.has_lost_power || now >= gives_up_at) {
@@ -138,7 +149,7 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
   if (segment.kind == Kind::dial) return receive_dial(from);
   Socket& to = sockets_.at(from.peer);
   if (segment.kind == Kind::confirm && !to.has_lost_power) admit(to);
-  const bool is_gone = to.is_closed || to.state == State::broken || to.has_lost_power;
+  const bool is_gone = to.is_gone();
   if (segment.ticket != 0) hooks_.trace->carried(segment.ticket, !is_gone, to.is_queued);
   if (segment.kind == Kind::reset) kept_ports_.erase(to.number);
   if (is_gone) {
@@ -215,10 +226,13 @@ void Network::admit(Socket& made) {
   tell(*listener);
 }
 
-void Network::drop_sent(Socket& socket) const {
-  for (const Socket::Segment& segment : std::exchange(socket.sent, {}))
+void Network::drop_sent(Socket& socket, std::size_t kept) const {
+  if (kept < socket.sent.size()) note_if_torn(socket, socket.sent[kept]);
+  for (const Socket::Segment& segment : std::span(socket.sent).subspan(kept)) {
+    socket.sent_bytes -= segment.bytes.size();
     if (segment.ticket != 0) hooks_.trace->carried(segment.ticket, false, false);
-  socket.sent_bytes = 0;
+  }
+  socket.sent.resize(kept);
   socket.held_since = Time::never();
   socket.resumes_at = Time();
 }

@@ -12,6 +12,8 @@ constexpr int kDropsDatagramOneIn = 3;  // as the fault `drop` is specified
 // A datagram is late by up to a failover, divided by 1, 2, ... or 512.
 constexpr int kLatenessLevels = 10;
 constexpr std::uint64_t kDrawsPerDatagram = 8;  // at most, so that no two datagrams share a draw
+// Linux grants each socket this much room, even if it lacks memory: the minimum of tcp_wmem.
+constexpr std::size_t kGuaranteedRoom = 4096;
 
 Time time_of(const std::map<Party, Time>& times, Party party) {
   const auto found = times.find(party);
@@ -107,21 +109,51 @@ Time RunLinks::blocked_until(Party from, Party to) const {
       std::max({until, time_of(cut_off_until_, from), time_of(cut_off_until_, to)}));
 }
 
+std::size_t RunLinks::segment_bytes() const {
+  return static_cast<std::size_t>(world_.settings().network.segment_bytes);
+}
+
+std::size_t RunLinks::segment_bounds_in(std::size_t size) const {
+  return segment_bytes() == 0 || size == 0 ? 0 : (size - 1) / segment_bytes();
+}
+
+// The segments of a large write arrive in two batches, which is enough for a short read.
 std::size_t RunLinks::split(Party from, Party to, std::size_t size) {
   const std::uint64_t whom = whom_of_link(from, to), nth = draw_for(from, to);
   const Choice& choice = world_.choice();
-  if (!choice.percent(world_.settings().network.split_percent, Purpose::message_fate, whom, nth))
-    return 0;
-  return choice.below(size, Purpose::split_at, whom, nth);
+  if (choice.percent(world_.settings().network.split_percent, Purpose::message_fate, whom, nth))
+    return choice.below(size, Purpose::split_at, whom, nth);
+  const std::size_t bounds = segment_bounds_in(size);
+  return bounds == 0 ? 0
+                     : (1 + choice.below(bounds, Purpose::split_at, whom, nth)) * segment_bytes();
 }
 
-std::size_t RunLinks::takes(Party from, Party to, std::size_t size) {
+// A write that fits one segment is torn only if the scenario lets such writes arrive in pieces.
+std::size_t RunLinks::tear(Party from, Party to, std::size_t size, std::size_t in_flight) {
+  Triggers& triggers = world_.triggers();
+  if (!triggers.has_moments() || is_client(from) || is_client(to)) return 0;
+  const std::size_t bounds = segment_bounds_in(size);
+  if (bounds == 0 && world_.settings().network.split_percent == 0) return 0;
+  const std::size_t fired = triggers.fired().size();
+  triggers.moment(NodeId(from), Moment::sending);
+  triggers.moment(NodeId(to), Moment::receiving);
+  if (in_flight > segment_bytes()) triggers.moment(NodeId(to), Moment::receiving_bulk);
+  if (triggers.fired().size() == fired) return 0;
+  const auto up_to = [&](std::size_t most) {
+    return 1 + world_.choice().below(most, Purpose::split_at, whom_of_link(from, to),
+                                     draw_for(from, to));
+  };
+  return bounds > 0 ? up_to(bounds) * segment_bytes() : up_to(size - 1);
+}
+
+std::size_t RunLinks::takes(Party from, Party to, std::size_t size, std::size_t queued) {
   const std::uint64_t whom = whom_of_link(from, to), nth = draw_for(from, to);
   const Choice& choice = world_.choice();
-  if (size < 2 || !choice.percent(world_.settings().network.short_write_percent,
-                                  Purpose::program_sends, whom, nth))
+  const std::size_t least = queued < kGuaranteedRoom ? kGuaranteedRoom - queued : 1;
+  if (size <= least || !choice.percent(world_.settings().network.short_write_percent,
+                                       Purpose::program_sends, whom, nth))
     return size;
-  const std::size_t taken = 1 + choice.below(size - 1, Purpose::split_at, whom, nth);
+  const std::size_t taken = least + choice.below(size - least, Purpose::split_at, whom, nth);
   if (trace_.is_traced)
     trace_.note(
         from,

@@ -25,7 +25,9 @@ class RunLinks final : public LinkModel {
   std::vector<Duration> datagram_delays(Party from, Party to) override;
   Time blocked_until(Party from, Party to) const override;
   std::size_t split(Party from, Party to, std::size_t size) override;
-  std::size_t takes(Party from, Party to, std::size_t size) override;
+  std::size_t segment_bytes() const override;
+  std::size_t tear(Party from, Party to, std::size_t size, std::size_t in_flight) override;
+  std::size_t takes(Party from, Party to, std::size_t size, std::size_t queued) override;
   bool transmit(Party from, Party to, std::string& bytes) override;
 
  private:
@@ -35,6 +37,8 @@ class RunLinks final : public LinkModel {
   };
 
   std::uint64_t draw_for(Party from, Party to);
+  // Returns how often a write of that size passes from one segment to the next.
+  std::size_t segment_bounds_in(std::size_t size) const;
   void count_message(Party client);
   void begin_disturbance(Party client, FaultKind how, Time until);
 

@@ -61,6 +61,7 @@ const Words& ProgramFormat::keys_read() {
       "cluster.nodes", "cluster.spares", "cluster.names", "cluster.write_timeout_ms",
       "network.delay", "network.split_percent", "network.short_write_percent",
       "network.lost_percent", "network.late_percent", "network.twice_percent",
+      "network.segment_bytes",
       "disk.sync", "disk.page_sectors", "disk.strict",
       "clock.drift_ppm", "clock.skew_us", "clock.call_us",
       "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",

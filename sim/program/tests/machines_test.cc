@@ -85,7 +85,8 @@ TEST_CASE_FIXTURE(Machines, "machines: the stack is executable if a program or i
   }
 }
 
-TEST_CASE_FIXTURE(Machines, "machines: a send may be short only if it must not wait") {
+TEST_CASE_FIXTURE(
+    Machines, "machines: a send may be short only if it must not wait, and the socket is busy") {
   build(R"(
     #include <arpa/inet.h>
     #include <sys/epoll.h>
@@ -96,12 +97,13 @@ TEST_CASE_FIXTURE(Machines, "machines: a send may be short only if it must not w
       if (*argv[1] == '2') bind(fd, &second, sizeof second), listen(fd, 1), pause();
       usleep(1000), connect(fd, &second, sizeof second);
       epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &edge), epoll_wait(epoll, &edge, 1, 0);
-      printf("%ld ", send(fd, buffer, 100, 0));
+      printf("%ld ", send(fd, buffer, 100, MSG_DONTWAIT));
+      printf("%ld ", send(fd, (char[5000]){0}, 5000, 0));
       printf("%d ", send(fd, buffer, 100, MSG_DONTWAIT) < 100);
       printf("%d\n", epoll_wait(epoll, &edge, 1, 0));
     })");
-  CHECK(lines(R"(, "network": {"short_write_percent": 100})", "--nodes 2") == "100 1 1\n");
-  CHECK(lines(R"(, "network": {"short_write_percent": 0})", "--nodes 2") == "100 0 0\n");
+  CHECK(lines(R"(, "network": {"short_write_percent": 100})", "--nodes 2") == "100 5000 1 1\n");
+  CHECK(lines(R"(, "network": {"short_write_percent": 0})", "--nodes 2") == "100 5000 0 0\n");
 }
 
 TEST_CASE_FIXTURE(Machines, "machines: a pause may interrupt epoll_wait(), but never poll()") {

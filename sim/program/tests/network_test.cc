@@ -6,6 +6,8 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 
+#include <set>
+
 #include "sim/linux/calls/call.h"
 
 namespace quorate::sim::program {
@@ -23,6 +25,7 @@ struct TwoMachines : LinkModel {
   }
 
   Time blocked_until(Party from, Party /*to*/) const override { return silent_until.at(from); }
+  std::size_t segment_bytes() const override { return segment; }
 
   Socket& listen() {
     Socket& socket = network.open(2, false, true);
@@ -75,10 +78,57 @@ struct TwoMachines : LinkModel {
   Choice choice;
   Network network;
   std::array<Time, 3> silent_until{};
+  std::size_t segment = 0;
   Socket* listener = nullptr;
 };
 
+// Machine 1 makes two writes, which fill four segments. Returns each text that machine 2 may get.
+std::set<std::string> outcomes_of(void (*fault)(TwoMachines&)) {
+  std::set<std::string> outcomes;
+  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+    TwoMachines two;
+    two.choice = Choice(seed);
+    two.segment = 3;
+    const auto [near, far] = two.connection();
+    two.network.send(near, "abcd");
+    two.network.send(near, "efghij");
+    fault(two);
+    two.pass(1000);
+    outcomes.insert(TwoMachines::received(far));
+  }
+  return outcomes;
+}
+
 }  // namespace
+
+TEST_CASE("network: a fault lets some of the segments in flight through") {
+  using Texts = std::set<std::string>;
+  const auto cut = [](TwoMachines& two) { two.network.cut(1, 2); };
+  const auto partition = [](TwoMachines& two) { two.silence(1, 50); };
+  const auto black_hole = [](TwoMachines& two) {
+    two.silence(1, 50);
+    two.pass(50);
+    two.network.cut(1, 2);
+  };
+  const auto power_loss = [](TwoMachines& two) { two.network.lose_power(1); };
+  CHECK(outcomes_of(cut) == Texts{"", "abc", "abcdef", "abcdefghi"});
+  CHECK(outcomes_of(black_hole) == outcomes_of(cut));
+  CHECK(outcomes_of(power_loss) == Texts{"abc", "abcdef", "abcdefghi", "abcdefghij"});
+  CHECK(outcomes_of(partition) == Texts{"abcdefghij"});
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: nothing arrives of what is sent into a black hole") {
+  segment = 1;
+  const auto [near, far] = connection();
+  silence(1, 50);
+  network.send(near, std::string(1000, 'x'));
+  SUBCASE("just before its end") {}
+  SUBCASE("long before its end") { pass(50); }
+  SUBCASE("before a power loss") { network.lose_power(1); }
+  network.cut(1, 2);
+  pass(1000);
+  CHECK(received(far).empty());
+}
 
 TEST_CASE_FIXTURE(TwoMachines, "network: a partition holds bytes up, and keeps their order") {
   const auto [near, far] = connection();

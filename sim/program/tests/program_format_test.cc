@@ -39,9 +39,7 @@ void make_telltale(Programs& programs, const std::string& keys) {
     for (char name[] = "a"; *name < 'e'; ++*name) fsync(open(name, O_CREAT | O_EXCL, 0644));
     memset(left, 'x', sizeof left), write(file, left, sizeof left);)",
       R"(struct timespec now; clock_gettime(CLOCK_REALTIME, &now), write(1, &now, sizeof now);
-                          write(1, in, 99), usleep(2000), fsync(other);
-                          const long sent = send(client, answer, 4, MSG_DONTWAIT | MSG_NOSIGNAL);
-                          answer += sent > 0 ? sent : 0)",
+                          write(1, in, 99), usleep(2000), fsync(other))",
       keys);
 }
 
@@ -50,7 +48,7 @@ TEST_CASE("program format: each key that programs read changes the runs") {
                                                         {"network.delay", "900"},
                                                         {"workload.first_key", "7"},
                                                         {"network.split_percent", "90"},
-                                                        {"network.short_write_percent", "100"},
+                                                        {"network.segment_bytes", "2"},
                                                         {"disk.sync", "900"},
                                                         {"disk.page_sectors", "8"},
                                                         {"disk.strict", "true"},
@@ -80,6 +78,8 @@ TEST_CASE("program format: each key that programs read changes the runs") {
       continue;
     // It needs a period: see aimed_faults_test.cc.
     if (key == "workload.burst") continue;
+    // It needs a busy socket: see machines_test.cc.
+    if (key == "network.short_write_percent") continue;
     // These need UDP: see roles_test.cc.
     if (key == "network.lost_percent" || key == "network.late_percent" ||
         key == "network.twice_percent")
