@@ -424,6 +424,7 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
                            alarm_of(index, kRepeat));
       break;
     case FaultKind::action:  // in a step of its own, so that a trace shows the cause first
+      if (!fault.peer.is_none()) tell_event(world, bit(fault.peer), Moment::subject);
       world.set_alarm(world.now(), alarm_of(index, kRepeat));
       if (fault.lasts > Duration()) world.set_alarm(until, alarm_of(index, kEnd));
       break;
@@ -520,7 +521,7 @@ bool Faults::prepare_action(World& world, std::uint32_t index, bool is_for_leade
     // Not keyed by the fault's place in the plan, so that `shrink` can drop other faults.
     const auto whom = static_cast<std::uint64_t>((fault.at + fault.wait).us());
     const std::optional<NodeId> subject = membership_.draw_subject(
-        world, fault.action, fault.node, world.choice().draw(Purpose::action_subject, whom, 0));
+        world, fault.action, fault.node, fault.subject_is, world.choice().draw(Purpose::action_subject, whom, 0));
     if (!subject) return false;
     fault.peer = *subject;
   }

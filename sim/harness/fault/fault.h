@@ -56,6 +56,7 @@ struct PlannedFault {
   bool is_back = false;         // clock_step
   Damage how = Damage::bit;     // damage_disk
   std::uint32_t client = 0;     // from 1, in place of `node`
+  SubjectIs subject_is = SubjectIs::any;
   Sites sites = Sites::many;
   const std::vector<Hold>* holds = nullptr;  // in the scenario; null: they are drawn
   std::string_view site;                     // likewise; empty: none

@@ -1,14 +1,22 @@
 #include "sim/harness/fault/membership.h"
 
+#include <algorithm>
 #include <bit>
 
 namespace quorate::sim {
 
 namespace {
 
-std::optional<NodeId> one_of(NodeSet nodes, std::uint64_t bits) {
-  if (nodes == 0) return {};
-  return nth_of(nodes, bits);
+// Returns the other nodes that can't answer `receiver` now.
+NodeSet away_from(const World& world, NodeId receiver) {
+  NodeSet away = 0;
+  for (const NodeId node : EachOf{world.nodes() & ~bit(receiver)}) {
+    const Time back_at = std::max({world.paused_until(node),
+                                   world.link(receiver.value(), node.value()).blocked_until,
+                                   world.link(node.value(), receiver.value()).blocked_until});
+    if (!world.is_up(node) || world.now() < back_at) away |= bit(node);
+  }
+  return away;
 }
 
 }  // namespace
@@ -24,21 +32,38 @@ bool Membership::has_majority(const Voters& voters, NodeSet lost, NodeSet remove
   return std::popcount(live) > std::popcount(dead);
 }
 
+NodeSet Membership::outsiders(const World& world, const Voters& voters) const {
+  const NodeSet newcomers = voters.among & (~(world.founders() | removed_) | taken_back_);
+  return newcomers & ~(voters.current() | lost_);
+}
+
+NodeSet Membership::suitable_subjects(const World& world, const Voters& voters,
+                                      std::string_view action, NodeId receiver) const {
+  if (action == "add") return outsiders(world, voters) | (voters.among & rejoins_ & retired_);
+  if (action == "promote") return outsiders(world, voters) & added_;
+  if (action == "transfer") return voters.current() & ~bit(receiver);
+  if (action != "remove") return voters.among;
+  NodeSet removable = 0;
+  for (const NodeId voter : EachOf{voters.current()})
+    if (has_majority(voters, 0, bit(voter))) removable |= bit(voter);
+  return removable;
+}
+
 std::optional<NodeId> Membership::draw_subject(const World& world, std::string_view action,
-                                               NodeId receiver, std::uint64_t bits) const {
+                                               NodeId receiver, SubjectIs wanted,
+                                               std::uint64_t bits) const {
   if (action == "snapshot") return NodeId();
   const Voters voters(world, world.peers_of(receiver));
-  const NodeSet all = voters.among;
-  const NodeSet newcomers = all & (~(world.founders() | removed_) | taken_back_);
-  const NodeSet outside = newcomers & ~(voters.current() | lost_);
-  if (action == "add") return one_of(outside | (all & rejoins_ & retired_), bits);
-  if (action == "promote") return one_of(outside & added_, bits);
-  if (action == "transfer") return one_of(voters.current() & ~bit(receiver), bits);
-  if (action != "remove") return one_of(all, bits);
-  NodeSet removable = 0;
-  for (NodeSet rest = voters.current(); rest != 0; rest &= rest - 1)
-    if (has_majority(voters, 0, bit(first_of(rest)))) removable |= bit(first_of(rest));
-  return one_of(removable, bits);
+  NodeSet nodes = suitable_subjects(world, voters, action, receiver);
+  switch (wanted) {
+    case SubjectIs::any: break;
+    case SubjectIs::self: nodes &= bit(receiver); break;
+    case SubjectIs::other: nodes &= ~bit(receiver); break;
+    case SubjectIs::away: nodes &= away_from(world, receiver); break;
+    case SubjectIs::learner: nodes = outsiders(world, voters) & added_; break;
+  }
+  if (nodes == 0) return {};
+  return nth_of(nodes, bits);
 }
 
 bool Membership::takes_back(std::string_view action, NodeId subject) {

@@ -22,7 +22,7 @@ class Membership {
   // The subject of that action, as quorate/hooks.h describes it, and within the budget. None: the
   // action has no subject. Nothing: no node is suitable now.
   std::optional<NodeId> draw_subject(const World& world, std::string_view action, NodeId receiver,
-                                     std::uint64_t bits) const;
+                                     SubjectIs wanted, std::uint64_t bits) const;
   // Before asked(). True: the action adds a node that has left, which must now be started.
   bool takes_back(std::string_view action, NodeId subject);
   void asked(const World& world, std::string_view action, NodeId subject);
@@ -42,6 +42,10 @@ class Membership {
   bool is_within_budget() const { return is_within_budget_; }
 
  private:
+  // The nodes that are neither voters nor gone, and began or came back empty.
+  NodeSet outsiders(const World& world, const Voters& voters) const;
+  NodeSet suitable_subjects(const World& world, const Voters& voters, std::string_view action,
+                            NodeId receiver) const;
   NodeSet possible_voters(const Voters& voters) const;
   // If the nodes `lost` were lost as well, and the nodes `removed` removed.
   bool has_majority(const Voters& voters, NodeSet lost, NodeSet removed) const;

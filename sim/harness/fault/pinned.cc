@@ -47,6 +47,7 @@ FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
   if (row_of(fault.kind).takes("peer") || row_of(fault.kind).takes("subject"))
     entry.peer = name_of(fault.peer, topology);
   entry.name = fault.action;
+  entry.subject_is = fault.subject_is;
   entry.back = fault.is_back;
   entry.how = fault.how;
   entry.sites = fault.sites;

@@ -32,6 +32,12 @@ std::string_view to_text(InjectedAck ack) {
 std::string_view to_text(Damage how) {
   return word_of(how, {"bit", "zeros", "tail", "last_record"});
 }
+std::string_view to_text(SubjectIs subject) {
+  return word_of(subject, {"any", "self", "other", "away", "learner"});
+}
+std::string_view to_text(Procedure procedure) {
+  return word_of(procedure, {"absent_subject", "interruption", "catch_up", "long_learner", "replacement"});
+}
 std::string_view to_text(Sites sites) { return word_of(sites, {"many", "few", "one"}); }
 std::string_view to_text(Episode episode) { return word_of(episode, {"none", "catch_up", "failover", "new_member"}); }
 std::string_view to_text(CallError error) { return word_of(error, {"EIO", "ENOSPC"}); }
@@ -43,7 +49,7 @@ std::string_view to_text(Moment moment) {
                  {"append",   "sync",       "ship",      "ack",      "reply",   "commit",  "vote",
                   "election", "truncation", "snapshot",  "transfer", "install", "start",   "repair",
                   "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery",
-                  "error",    "sending",    "receiving", "receiving_bulk"});
+                  "error", "subject",    "sending",    "receiving", "receiving_bulk"});
 }
 
 }  // namespace quorate::sim

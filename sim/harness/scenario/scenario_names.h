@@ -18,6 +18,8 @@ std::string_view to_text(Direction direction);
 std::string_view to_text(CorruptPart part);
 std::string_view to_text(InjectedAck ack);
 std::string_view to_text(Damage how);
+std::string_view to_text(SubjectIs subject);
+std::string_view to_text(Procedure procedure);
 std::string_view to_text(Sites sites);
 std::string_view to_text(Episode episode);
 std::string_view to_text(CallError error);

@@ -168,6 +168,8 @@ void check_offered(const FaultEntry& fault, const Place& at, const Offers& offer
     at.key("name").report("these nodes have no action " + in_quotes(fault.name) +
                           did_you_mean(fault.name, known) +
                           " (actions: " + (known.empty() ? "none" : joined(known)) + ")");
+  if (fault.subject_is != SubjectIs::any && (!fault.peer.empty() || fault.name == "snapshot"))
+    at.key("subject_is").report("has an effect only if a subject is drawn; leave it out");
   if (fault.for_ms > 0 && fault.name != "remove")
     at.key("shutdown_after_ms").report("has an effect only on \"remove\"; leave it out");
 }
@@ -231,7 +233,7 @@ Words visible_events(Features features) {
   Words seen{"append", "sync", "ship", "reply", "election", "start", "action"};
   if (has_all(features, kNamedFiles)) seen.insert(seen.end(), {"truncation", "syncing"});
   if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot", "candidacy"});
-  seen.insert(seen.end(), {"fault", "recovery"});
+  seen.insert(seen.end(), {"fault", "recovery", "subject"});
   if (has_all(features, kProcesses))
     seen.insert(seen.end(), {"error", "sending", "receiving", "receiving_bulk"});
   return seen;

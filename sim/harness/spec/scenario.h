@@ -151,6 +151,10 @@ enum class Direction { both, to_peer, from_peer };              // of a partitio
 enum class CorruptPart { record, head, ack, forward, repair };  // where the byte changes
 enum class InjectedAck { duplicate, stale, foreign, beyond };
 enum class Damage { bit, zeros, tail, last_record };  // of a file
+// Narrows the nodes from which the subject of an action is drawn.
+enum class SubjectIs { any, self, other, away, learner };
+// A sequence of actions and faults: see sim/harness/fault/procedures.h.
+enum class Procedure { absent_subject, interruption, catch_up, long_learner, replacement };
 // What a node has just done. Up to `commit` it concerns a record.
 enum class Moment {
   append,
@@ -174,6 +178,7 @@ enum class Moment {
   fault,
   recovery,
   error,
+  subject,
   sending,
   receiving,
   receiving_bulk,
@@ -231,6 +236,7 @@ struct FaultEntry {
   std::int64_t group = 1;
   std::int64_t among_last = 0;
   std::string name = {};  // of an action, whose `subject` is `peer`
+  SubjectIs subject_is = SubjectIs::any;
   bool back = false;
   Damage how = Damage::bit;
   std::int64_t client = 0;
@@ -260,6 +266,7 @@ struct RandomFault {
   std::vector<Damage> how = {};
   std::vector<Moment> after = {};
   std::vector<std::string> names = {};
+  std::vector<Procedure> procedures = {};
   std::int64_t minority_gone_percent = 0;
   std::vector<Sites> sites = {};
   std::int64_t chained_percent = 0;

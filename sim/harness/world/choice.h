@@ -99,6 +99,7 @@ enum class Purpose : std::uint64_t {
   seesaw,
   message_lost,
   client_gives_up,
+  procedure = 290,
   program_dice = 300,
   program_threads,
   program_client = 303,
