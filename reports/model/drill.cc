@@ -12,7 +12,7 @@ std::string target_name(const Drill& drill) {
 
 std::string event_of(const Drill& drill) {
   return target_name(drill) +
-         (drill.kind == Drill::Kind::cut_off ? " is cut off for good" : " loses its data");
+         (drill.kind == Drill::Kind::cut_off ? " is cut off permanently" : " loses its data");
 }
 
 std::string outcome_of(const Drill& drill) {
@@ -30,7 +30,7 @@ std::string missed_drill_text(const Drill& drill) {
     return "the drill in which " + event_of(drill) + " could not be made";
   return (drill.promise.empty() ? "no check would" : drill.promise + " would not") + " notice if " +
          target_name(drill) +
-         (drill.kind == Drill::Kind::cut_off ? " were cut off for good" : " lost its data");
+         (drill.kind == Drill::Kind::cut_off ? " were cut off permanently" : " lost its data");
 }
 
 }  // namespace quorate::reports

@@ -56,7 +56,7 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
   set_member(
       keys, "about",
       "A drill, which the checks should notice: " + whom +
-          (drill.kind == DrillKind::cut_off ? " are cut off for good." : " lose their data."));
+          (drill.kind == DrillKind::cut_off ? " are cut off permanently." : " lose their data."));
   set_member(keys, "drill", kind);
   if (!drill.role.empty()) set_member(keys, "drill_role", drill.role);
   if (has_hopeless_wait(system, drill) && !is_patient)

@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(Drills, "drills: a system that takes long to start gets all of
   write("system.json", R"({"run": "sh -c 'sleep 4; exec {here}/store serve none'", )" +
                            std::string(kClient) + '}');
   CHECK(run("$Q sweep calm --system system.json --seeds 2 --jobs 1") == 0);
-  CHECK(says("cut off for good: noticed by eventually_serves"));
+  CHECK(says("cut off permanently: noticed by eventually_serves"));
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: a node that fails after its loss of data gets no extra load") {
@@ -91,7 +91,7 @@ TEST_CASE_FIXTURE(Drills, "drills: a built-in client notices both, in one run ea
 TEST_CASE_FIXTURE(Drills, "drills: a sweep is undecided if nothing notices that all is gone") {
   CHECK(sweep(R"("finally": "sh -c '{here}/ask {node} \"read k\" \"ok \" || true'")",
               "--junit out.xml") == 4);
-  CHECK(says("UNDECIDED: no check would notice if the system were cut off for good"));
+  CHECK(says("UNDECIDED: no check would notice if the system were cut off permanently"));
   CHECK(text_of("out.xml").find("<error message=\"NOT NOTICED") != std::string::npos);
   CHECK(sweep(R"("finally": "true", "drills": [])") == 2);
 }
@@ -113,10 +113,10 @@ TEST_CASE_FIXTURE(Drills, "drills: a role that no check needs is named, unless i
   const std::string idle = kChecksOfRoles + R"("idle": {"run": "sleep 9999"}})";
   CHECK(sweep(idle, "--junit out.xml") == 0);
   CHECK(says("db loses its data: noticed by `finally`"));
-  CHECK(says("db is cut off for good: noticed by `finally`"));
+  CHECK(says("db is cut off permanently: noticed by `finally`"));
   CHECK(says("front loses its data: noticed by `test`"));
   CHECK(says("idle loses its data: left out"));
-  CHECK(says("[missed_drill]: no check would notice if idle were cut off for good\n"));
+  CHECK(says("[missed_drill]: no check would notice if idle were cut off permanently\n"));
   CHECK(text_of("out.xml").find("<skipped message=\"NOT NOTICED") != std::string::npos);
   CHECK(sweep(idle, "--need-drills") == 5);
   CHECK(sweep(kChecksOfRoles + R"("idle": {"run": "sleep 9999", "drills": [], "ready": "true"}})",
@@ -137,7 +137,7 @@ TEST_CASE_FIXTURE(Drills,
   CHECK(sweep(R"("clients_ask": "db", "client": "resp://{address}:7000", "roles": {"db": {},
       "job": {"restarts": true, "drills": [],
         "run": "sh -c 'sleep 4; timeout .2 {here}/ask {address:db} \"read k\" \"ok.*\"'"}})") == 0);
-  CHECK(says("the system is cut off for good: noticed by eventually_serves"));
+  CHECK(says("the system is cut off permanently: noticed by eventually_serves"));
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: a store that writes through a mapping has data to lose") {

@@ -40,7 +40,7 @@ TEST_CASE_FIXTURE(Queue,
   fix_worker();
   promise("[]");
   CHECK(run("$Q sweep s.json system.json --seeds 8 --need-drills") == 0);
-  CHECK(says("worker is cut off for good: noticed by eventually_at_least_once"));
+  CHECK(says("worker is cut off permanently: noticed by eventually_at_least_once"));
 }
 
 TEST_CASE_FIXTURE(Queue, "jobs: a worker that stops after an error of its disk is restarted" *
