@@ -34,6 +34,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"contention", 14, 14},
     {"held_sites", 4, 4},
     {"busy_operators", 3, 3},
+    {"troubled_actions", 3, 6},
     {"lost_processes", 3, 3, false, true},
     {"deposed_leaders", 3, 3},
     {"crashes", 3, 3},
@@ -48,6 +49,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"damaged_disks", 3, 3},
     {"upgrades", 1, 1},
     {"changing_members", 2, 2},
+    {"replaced_members", 0, 5},
     {"bad_disks", 1, 1},
     {"leader_gone", 1, 1},
     {"damaged_bytes", 1, 1},
@@ -160,7 +162,7 @@ class Trimmer {
     bool is_left = has(fault.key);
     std::erase_if(std::get<JsonObject>(fault.value.held), [&](JsonMember& member) {
       auto* const words = std::get_if<JsonList>(&member.value.held);
-      if (words == nullptr || member.key == "sites") return false;
+      if (words == nullptr || member.key == "sites" || member.key == "procedures") return false;
       std::erase_if(*words, [&](const JsonValue& word) {
         return member.key == "after" ? std::ranges::count(events_, *word.text()) == 0
                                      : uses_ && !uses_(*word.text());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/harness/fault/procedures.h"
 #include "sim/harness/fault/random_faults.h"
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/spec/topology.h"
@@ -37,6 +38,7 @@ PlannedFault resolve(const FaultEntry& entry, const Topology& topology) {
   fault.among_last = entry.among_last;
   fault.group = entry.group;
   fault.action = entry.name;
+  fault.subject_is = entry.subject_is;
   fault.is_back = entry.back;
   fault.how = entry.how;
   fault.sites = entry.sites;
@@ -138,6 +140,9 @@ const Scenario& draw_plan(const Scenario& given, std::uint64_t seed, Plan& plan)
   seed += static_cast<std::uint64_t>(given.salt);
   const Scenario& scenario = draw_settings(given, seed, plan);
   for (const RandomFault& kind : scenario.random_faults.faults)
+    if (!kind.procedures.empty())
+ draw_procedures(scenario, kind, Choice(seed), plan);
+ else
     draw_random_faults(scenario, kind, Choice(seed), plan.world.nodes, plan.fault_window_ms,
                        plan.faults);
   if (scenario.random_faults.spreads_load) spread_load(scenario.workload, plan);

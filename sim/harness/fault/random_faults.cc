@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "sim/harness/fault/random_actions.h"
 #include "sim/harness/fault/site_faults.h"
 #include "sim/harness/spec/topology.h"
 
@@ -30,7 +31,6 @@ constexpr std::array kUsualCauses{Moment::recovery, Moment::recovery, Moment::re
                                   Moment::action};
 constexpr std::array kUsualSteps{Moment::append, Moment::syncing, Moment::sync, Moment::ship,
                                  Moment::reply};
-constexpr std::string_view kLeadersActions[] = {"add", "promote", "remove", "transfer"};
 
 // Whether a fault that waits for an event of a disk is just as good in any role. The one that it
 // was drawn for may never write.
@@ -88,10 +88,7 @@ class Drawer {
     if (exposed == 0) return;
     const NodeSet preferred =
         exposed & nodes_where(scenario_.roles, [&](const Role& role) {
-          const auto is_offered = [&](const std::string& name) {
-            return role.offers.has_action(name);
-          };
-          return std::ranges::any_of(spec_.names, is_offered) ||
+          return (!spec_.names.empty() && !offered_names(spec_, role.offers).empty()) ||
                  (nth < role.may_lose &&
                   spec_.leader_gone_percent + spec_.minority_gone_percent > 0);
         });
@@ -218,7 +215,7 @@ class Drawer {
       case FaultKind::damage_disk:
       case FaultKind::wipe_disk:
       case FaultKind::fail_read: return with_restart(fault, nth, to);
-      case FaultKind::action: return action(fault, nth, to);
+      case FaultKind::action: return draw_action(fault, spec_, offers_, choice_, nth, to);
       case FaultKind::drop:
         if (below(2, Purpose::fault_detail, nth) == 0) fault.peer = NodeId();
         break;
@@ -340,33 +337,6 @@ class Drawer {
     return offers_.has_fault(kind) && std::ranges::any_of(all_.faults, [&](const RandomFault& one) {
              return one.fault == kind && one.chance_percent > 0;
            });
-  }
-
-  void action(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
-    std::vector<std::string_view> names;
-    for (const std::string& name : spec_.names.empty() ? offers_.actions : spec_.names)
-      if (offers_.has_action(name)) names.emplace_back(name);
-    if (names.empty()) return;
-    const auto detail = [&](std::uint64_t which, std::uint64_t bound) {
-      return below(bound, Purpose::fault_detail, which * 1000 + nth);
-    };
-    // From 1 to 512 ms, each order of magnitude equally often.
-    const auto soon = [&] {
-      return milliseconds(1 + offers_.slowed(detail(3, 512u >> detail(4, 8))));
-    };
-    fault.action = names[detail(0, names.size())];
-    fault.peer = NodeId();
-    const bool is_for_leader = std::ranges::count(kLeadersActions, fault.action) > 0;
-    if (elects_ && detail(1, is_for_leader ? 8 : 2) != 0) fault.node = kWhoLeads;
-    if (fault.action == "remove" && detail(2, 2) == 0) fault.lasts = soon();
-    to.push_back(fault);
-    if (fault.action != "add" || std::ranges::count(names, "promote") == 0) return;
-    fault.action = "promote";
-    if (fault.after)
-      fault.wait = fault.wait + soon();
-    else
-      fault.at = fault.at + soon();
-    to.push_back(fault);
   }
 
   void draw_corruption(PlannedFault& fault, NodeId leader, NodeId follower,

@@ -139,6 +139,8 @@ const Fields<FaultEntry>& all_keys() {
       field("name", &FaultEntry::name, action_name(), "the action, one that the nodes offer"),
       field("subject", &FaultEntry::peer, node_name(),
             "the node that the action is about; without it, a suitable one is drawn"),
+      field("subject_is", &FaultEntry::subject_is, words(words_of<SubjectIs>()),
+            "narrows the nodes from which the subject is drawn; see the fault model"),
       field("shutdown_after_ms", &FaultEntry::for_ms, whole(0, kLongestMs),
             "for the action `remove`: this much later the subject is shut down permanently, if it "
             "is no longer a voter; 0: never"),
@@ -188,8 +190,19 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
     if (!key.empty()) table.add(key_named(key, Need::required));
   for (const std::string_view key : kind.optional)
     if (!key.empty()) table.add(key_named(key, Need::optional));
+  if (kind.takes("subject")) table.add(key_named("subject_is", Need::optional));
   table.exactly_one_of = {"at_ms", "at_us", "after"};
   return table;
+}
+
+void add_action_keys(Fields<RandomFault>& table) {
+  table.add(field("names", &RandomFault::names, list(action_name(), 1, 32),
+                  "for `action`: the actions to draw from, as far as the nodes offer them; "
+                  "`upkeep` stands for all but `add`, `promote`, `remove` and `transfer`; "
+                  "without it, all that they offer"));
+  table.add(field("procedures", &RandomFault::procedures, some_of<Procedure>(),
+                  "for `action`: in place of single actions, a seed draws `count` of these "
+                  "sequences of actions and faults; the fault model describes each"));
 }
 
 Fields<RandomFault> random_keys_of(const FaultRow& kind) {
@@ -231,10 +244,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.takes("sites"))
     table.add(field("sites", &RandomFault::sites, some_of<Sites>(),
                     "a seed draws one of these for all its faults; without it, `many`"));
-  if (kind.needs("name"))
-    table.add(field("names", &RandomFault::names, list(action_name(), 1, 32),
-                    "for `action`: the actions to draw from, as far as the nodes offer them; "
-                    "without it, all that they offer"));
+  if (kind.needs("name")) add_action_keys(table);
   if (kind.kind == FaultKind::crash)
     table.add(field("leader_gone_percent", &RandomFault::leader_gone_percent, whole(0, 100),
                     {"for `crash`: percentage of seeds in which one crash takes the leader down "

@@ -213,11 +213,18 @@ void check_visible_events(const Scenario& scenario, Features features, const Pla
   }
 }
 
+void check_procedures(const RandomFaultsSpec& spec, const Place& at) {
+  for (const RandomFault& fault : spec.faults)
+    if (!fault.procedures.empty() && (!fault.after.empty() || fault.chained_percent > 0))
+      at.key("action").key(fault.after.empty() ? "chained_percent" : "after").report("has no effect together with `procedures`; leave it out");
+}
+
 void check_variations(const Scenario& scenario, const Place& at) {
   const std::vector<Variation>& all = scenario.variations;
   for (std::size_t later = 0; later < all.size(); ++later) {
     Scenario alone;
     all[later].apply(alone);
+    check_procedures(alone.random_faults, at.item(later).key("random_faults"));
     alone.workload.pipeline = WorkloadSpec().pipeline;
     if (!scenario.workload.operations.empty() && alone.workload != WorkloadSpec())
       at.item(later).key("workload").report("has no effect together with \"operations\"");
@@ -250,6 +257,7 @@ void check_sense(const ScenarioFormat& format, const Scenario& scenario, const P
   check_scopes({write_object(scenario, format.keys())}, format.shape(), whole, format, features);
   check_one_per_node(scenario.cluster.names.size(), scenario.cluster,
                      whole.key("cluster").key("names"));
+  check_procedures(scenario.random_faults, whole.key("random_faults"));
   check_variations(scenario, whole.key("variations"));
   if (!has_all(features, kRecords)) check_visible_events(scenario, features, whole);
 

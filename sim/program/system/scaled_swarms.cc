@@ -4,6 +4,7 @@
 
 #include "sim/harness/scenario/scenario_keys.h"
 #include "sim/harness/scenario/scenario_names.h"
+#include "sim/harness/spec/action_names.h"
 #include "sim/support/json/json_text.h"
 
 namespace quorate::sim::program {
@@ -63,7 +64,7 @@ class Scaler {
     if (word == "reads") return system_.is_linearizable;
     if (word == "members") return offers_.has_action("add") || offers_.has_action("remove");
     const std::optional<FaultKind> kind = from_text<FaultKind>(word);
-    if (!kind) return offers_.has_action(word);
+    if (!kind) return !actions_meant_by(word, offers_).empty();
     const bool takes_three =
         has_all(row_of(*kind).features, kDamage) || kind == FaultKind::wipe_disk;
     return offers_.has_fault(*kind) && (kind != FaultKind::corrupt || system_.corrupts) &&
