@@ -158,6 +158,33 @@ TEST_CASE("aimed faults: drawn chains strike, and the load lasts as long as the 
   CHECK(Runner(kind).run(swarm, 7).digest == salted);
 }
 
+TEST_CASE("aimed faults: the final ones come last, and are of kinds that the scenario draws") {
+  const GuestKind kind(Testing::of<Chatter>(), "test");
+  const auto final_targets = [&](const std::string& fault) {
+    const Scenario swarm =
+        scenario_with(kind, R"("random_faults": {
+        "final_restart_percent": 100, "final_failovers": 2, ")" +
+                                fault + R"(": {"chance_percent": 100, "for_ms": 50}})");
+    const Scenario drawn =
+        read_scenario(kind.format(), write_scenario(kind.format(), pinned(swarm, 1)), "");
+    CHECK(Runner(kind).run(drawn, drawn.seed).digest == Runner(kind).run(swarm, 1).digest);
+    std::string targets;
+    for (const FaultEntry& entry : drawn.faults)
+      if (entry.at_ms > 50) targets += entry.node + ' ';
+    return targets;
+  };
+  CHECK(final_targets("crash") == "node-1 node-2 node-3 leader leader ");
+  CHECK(final_targets("partition") == "leader leader ");
+  CHECK(final_targets("pause") == "");
+}
+
+TEST_CASE("aimed faults: an event of one node can take the leader down") {
+  const GuestKind kind(Testing::of<Chatter>(), "test");
+  const Scenario swarm = scenario_with(kind, R"("random_faults": {"crash":
+      {"chance_percent": 100, "count": 8, "after": ["start"], "leader_percent": 100}})");
+  CHECK(std::ranges::count(pinned(swarm, 1).faults, "leader", &FaultEntry::node) == 8);
+}
+
 TEST_CASE("aimed faults: each seed has one victim, and a kind can have chains of its own") {
   const GuestKind kind(Testing::of<Chatter>(), "test");
   const Scenario swarm = scenario_with(kind, R"("random_faults": {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/harness/fault/final_faults.h"
 #include "sim/harness/fault/procedures.h"
 #include "sim/harness/fault/random_faults.h"
 #include "sim/harness/fault/variations.h"
@@ -117,14 +118,19 @@ const Scenario& draw_settings(const Scenario& given, std::uint64_t seed, Plan& p
   return scenario;
 }
 
+Time expected_end_of_faults(const Plan& plan) {
+  Time end;
+  for (const PlannedFault& fault : plan.faults)
+    end = std::max(end, fault.at + fault.restart_after.value_or(fault.lasts));
+  return end;
+}
+
 // The last burst begins when the faults are expected to be over. Thinking takes at most half of a
 // period, so that a client catches up after an outage.
 void spread_load(const WorkloadSpec& workload, Plan& plan) {
   constexpr std::int64_t kLongestPeriodUs = 60'000'000;
   constexpr std::uint32_t kFewestBursts = 4;
-  Time end;
-  for (const PlannedFault& fault : plan.faults)
-    end = std::max(end, fault.at + fault.restart_after.value_or(fault.lasts));
+  const Time end = expected_end_of_faults(plan);
   const std::uint32_t writes = std::max(plan.writes / plan.clients, 2U);
   plan.burst = std::clamp(writes / kFewestBursts, 1U, plan.burst);
   const std::uint32_t last_burst = (std::max(plan.writes, 1U) - 1) / plan.clients / plan.burst;
@@ -146,6 +152,7 @@ const Scenario& draw_plan(const Scenario& given, std::uint64_t seed, Plan& plan)
     draw_random_faults(scenario, kind, Choice(seed), plan.world.nodes, plan.fault_window_ms,
                        plan.faults);
   if (scenario.random_faults.spreads_load) spread_load(scenario.workload, plan);
+  draw_final_faults(scenario, Choice(seed), expected_end_of_faults(plan), plan);
   return scenario;
 }
 

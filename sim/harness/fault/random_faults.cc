@@ -179,6 +179,8 @@ class Drawer {
     }
     if (spec_.fault != FaultKind::inject_ack) aim(fault, nth);
     if (is_for_victim(nth)) turn_on_victim(fault);
+    if (choice_.percent(spec_.leader_percent, Purpose::fault_on_leader, whom_, 1000 + nth))
+      fault.node = leader;
     switch (spec_.fault) {
       case FaultKind::black_hole:
       case FaultKind::partition: return partition(fault, nth, to);

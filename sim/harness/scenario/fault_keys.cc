@@ -274,6 +274,11 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
     table.add(
         field("chained_percent", &RandomFault::chained_percent, whole(0, 100),
               {"a higher `chained_percent` for this kind than `random_faults` has", kUsersCode}));
+  if (kind.kind == FaultKind::crash || kind.takes("direction"))
+    table.add(field("leader_percent", &RandomFault::leader_percent, whole(0, 100),
+                    {"percentage of the faults that aim at the leader, even if they wait for an "
+                     "event of another node",
+                     kUsersCode}));
   return table;
 }
 
@@ -339,6 +344,14 @@ Fields<RandomFaultsSpec> random_fault_keys() {
        field("victim_percent", &RandomFaultsSpec::victim_percent, whole(0, 100),
              {"percentage of the faults that aim at one victim, the same node for the whole run, "
               "and wait for its events; so that node can fall far behind",
+              kUsersCode}),
+       field("final_restart_percent", &RandomFaultsSpec::final_restart_percent, whole(0, 100),
+             {"percentage of seeds in which every node is killed and restarted after the other "
+              "faults; it needs an entry `crash`",
+              kUsersCode}),
+       field("final_failovers", &RandomFaultsSpec::final_failovers, range(0, 10),
+             {"how often the leader is taken away at the very end; it needs an entry `black_hole`, "
+              "`partition` or `crash`",
               kUsersCode}),
        field("spreads_load", &RandomFaultsSpec::spreads_load, of_kind(ShapeKind::flag),
              {"whether each seed sets `workload.period_us`, and shortens `think_us`, so that the "

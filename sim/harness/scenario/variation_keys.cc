@@ -52,8 +52,9 @@ Fields<Scenario> with_variations(Fields<Scenario> table) {
   Shape entry = shape_of(own_keys());
   std::vector<KeyShape> all(entry.keys.begin(), entry.keys.end());
   for (const char* key : {"cluster", "network", "disk", "clock", "workload", "random_faults",
-                          "recover_within_ms", "sometimes_percent"})
-    all.emplace_back(table[key].key).by_default = {};
+                          "recover_within_ms", "sometimes_percent", "reads_at_end"})
+    for (const AnyField& known : table.fields)
+      if (known.key.key == key) all.emplace_back(known.key).by_default = {};
   entry.set_keys(std::move(all));
   const Shape shape = list(entry, 0, kMostVariations);
   const auto keys = std::make_shared<const Fields<Scenario>>(table);

@@ -163,7 +163,7 @@ void less_work(const NodeKind&, const Scenario& from, const Attempt& attempt) {
         &WorkloadSpec::setnx_percent, &WorkloadSpec::hang_up_percent, &WorkloadSpec::visit_every_ms,
         &WorkloadSpec::repeats_percent, &WorkloadSpec::varied_lengths_percent,
         &WorkloadSpec::records_percent, &WorkloadSpec::limits_percent,
-        &WorkloadSpec::gives_up_percent})
+        &WorkloadSpec::gives_up_percent, &WorkloadSpec::active_keys})
     changed.with([member](Scenario& copy) { copy.workload.*member = 0; });
   for (const std::int64_t bytes : lower(work.key_bytes.max, 0))
     changed.with([bytes](Scenario& copy) { copy.workload.key_bytes = {bytes, bytes}; });

@@ -27,6 +27,7 @@ void KeptWrites::prepare(const Choice& choice, const Demand& demand) {
 }
 
 void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) {
+  if (wish == Wish::any && draw_delete(choice, nth, request)) return;
   Registers::ask(choice, nth, is_linearizable_ ? wish : Wish::write, request);
   const bool is_shared =
       is_linearizable_ && (request.op != OperationKind::set || !request.pinned.is_none() ||
@@ -34,6 +35,18 @@ void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request
   if (is_shared) return;
   request.key = 'k' + std::to_string(key_number(shared_keys_ + writes_.size()));
   writes_[request.key] = {request.value};
+}
+
+bool KeptWrites::draw_delete(const Choice& choice, std::uint64_t nth, Request& request) {
+  if (is_linearizable_ || !demand().compares_replicas || !demand().has_del || writes_.empty() ||
+      !choice.percent(demand().spec->deletes_percent, Purpose::client_kind, request.client, nth))
+    return false;
+  const std::uint64_t drawn = choice.below(writes_.size(), Purpose::own_key, request.client, nth);
+  const std::string key = 'k' + std::to_string(key_number(drawn));
+  if (std::exchange(writes_.at(key).confirmed_at, Time::never()) == Time::never()) return false;
+  Registers::ask(choice, nth, Wish::del, request);
+  request.key = key;
+  return true;
 }
 
 // A node may lag, so for the checker of registers no request for an own key has happened.
@@ -44,7 +57,7 @@ void KeptWrites::ended(const Request& request, const Answer& answer, Time at) {
   if (std::exchange(is_reading_finally_, request.is_final) && !request.is_final)
     for (auto& [key, earlier] : writes_)
       earlier = {earlier.value, earlier.confirmed_at, earlier.number};
-  if (own == writes_.end()) return;
+  if (own == writes_.end() || request.op == OperationKind::del) return;
   Write& write = own->second;
   if (request.is_write()) write.number = request.number;
   if (answer.outcome != Outcome::ok) return;

@@ -1,5 +1,6 @@
 // Registers under the promise `keeps_writes`: a write has a key of its own, and if it is confirmed,
-// a final read must find it.
+// a final read must find it. Where replicas are compared, some of these keys are deleted again.
+// Such a key may then have its value or none, as long as the replicas agree.
 #pragma once
 
 #include <map>
@@ -27,12 +28,15 @@ class KeptWrites final : public Registers {
  private:
   struct Write {
     std::string value;
-    Time confirmed_at = Time::never();
+    Time confirmed_at = Time::never();  // never again, once its delete is asked for
     std::uint32_t number = 0;
     std::uint32_t last_read = 0;  // its number; 0: none was answered
     Time read_at = {};
     bool is_found = false;
   };
+
+  // Returns false if the request is to be something else.
+  bool draw_delete(const Choice& choice, std::uint64_t nth, Request& request);
 
   bool is_linearizable_;
   bool is_reading_finally_ = false;

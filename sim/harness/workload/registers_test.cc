@@ -33,5 +33,24 @@ TEST_CASE("registers: with first_key a write's own key is still its own") {
   for (const std::string& key : keys) CHECK((keys.count(key) > 1) == (key == "k7" || key == "k8"));
 }
 
+TEST_CASE("registers: with active_keys the writes move on, and reads also look back") {
+  WorkloadSpec spec;
+  spec.active_keys = 1;
+  const Choice choice(1);
+  Registers registers;
+  registers.prepare(choice, {.spec = &spec, .keys = 4, .writes = 8});
+  const auto key_for = [&](Wish wish, std::uint64_t nth) {
+    Request request;
+    registers.ask(choice, nth, wish, request);
+    return request.key;
+  };
+  std::string written;
+  for (std::uint64_t nth = 0; nth < 9; ++nth) written += key_for(Wish::write, nth);
+  CHECK(written == "k0k0k1k1k2k2k3k3k3");
+  std::set<std::string> read;
+  for (std::uint64_t nth = 0; nth < 100; ++nth) read.insert(key_for(Wish::read, nth));
+  CHECK(read.size() == 4);
+}
+
 }  // namespace
 }  // namespace quorate::sim::workload

@@ -65,6 +65,7 @@ void ClientMachines::equip(ClientsSettings& clients) {
   clients.clients = std::min(clients.clients, static_cast<std::uint32_t>(system().max_clients));
   clients.has_del = system().has_deletes;
   clients.has_cas = system().has_cas;
+  clients.compares_replicas = system().promises.contains("replicas_agree");
   clients.manners = {.retry = Retry::if_harmless,
                      .patience = failover + failover,
                      .pause = part(16),

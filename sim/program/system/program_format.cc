@@ -67,7 +67,7 @@ const Words& ProgramFormat::keys_read() {
       "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",
       "workload.think_us", "workload.reads_percent", "workload.cas_percent",
       "workload.asks_leader_percent", "workload.stays_percent",
-      "workload.tests_old_leader_percent", "workload.first_key",
+      "workload.tests_old_leader_percent", "workload.first_key", "workload.active_keys",
       "workload.deletes_percent", "workload.burst", "workload.period_us"};
   // clang-format on
   return kKeys;
@@ -95,8 +95,10 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
   if (!system_.is_linearizable &&
       (key == "workload.keys" || key == "workload.first_key" || key == "workload.reads_percent" ||
        key == "workload.tests_old_leader_percent" || key == "workload.cas_percent" ||
-       key == "workload.deletes_percent"))
+       key == "workload.active_keys"))
     return "the system does not promise `linearizable`";
+  if (key == "workload.deletes_percent" && !system_.checks_deletes())
+    return "the system has no registers with `linearizable` or `replicas_agree`";
   if (key == "workload.cas_percent" && !system_.has_cas) return "the system has no `cas`";
   if (key == "workload.deletes_percent" && !system_.has_deletes)
     return "the system has no `deletes`";

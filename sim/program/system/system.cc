@@ -158,8 +158,8 @@ class SystemReader {
                                 ": no command, file or variable has {" + name + '}');
     const std::string idle = " has no effect: the system does not promise `linearizable`";
     if (system_.has_cas && !system_.is_linearizable) system_.warnings.insert("`cas`" + idle);
-    if (system_.has_deletes && !system_.is_linearizable)
-      system_.warnings.insert("`deletes`" + idle);
+    if (system_.has_deletes && !system_.checks_deletes())
+      system_.warnings.insert("`deletes`" + idle + " or `replicas_agree`");
     for (const Role& role : system_.roles)
       if (const Given exactly = file_["roles"][role.name]["agree_exactly"];
           exactly && !system_.nodes[first_of(role.nodes).value() - 1].agree)

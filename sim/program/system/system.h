@@ -162,6 +162,9 @@ struct System {
   bool client_takes_node() const { return has_client_program() && client_program().takes_node; }
   // Whether quorate decides which node a request goes to.
   bool aims_clients() const { return !has_client_program() || client_takes_node(); }
+  bool checks_deletes() const {
+    return is_linearizable || (has_registers() && promises.contains("replicas_agree"));
+  }
   bool has_registers() const { return workload == "registers"; }
   bool has_jobs() const { return workload == "jobs"; }
   bool has_agree() const {

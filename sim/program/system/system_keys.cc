@@ -185,9 +185,10 @@ Fields<System> keys_of_clients() {
             {"`true`: the clients also send compare-and-set requests. Only for linearizable "
              "registers.",
              kWithClient}),
-      field(
-          "deletes", &System::has_deletes, a_flag(),
-          {"`true`: the clients also delete keys. Only for linearizable registers.", kWithClient}),
+      field("deletes", &System::has_deletes, a_flag(),
+            {"`true`: the clients also delete keys. Only for registers with `linearizable` or "
+             "`replicas_agree`.",
+             kWithClient}),
       described("promises", some_texts(promises),
                 "[The guarantees to check](#promises): one name, or a list. The default depends on "
                 "the workload."),

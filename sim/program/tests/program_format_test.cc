@@ -80,6 +80,8 @@ TEST_CASE("program format: each key that programs read changes the runs") {
     if (key == "workload.burst") continue;
     // It needs a busy socket: see machines_test.cc.
     if (key == "network.short_write_percent") continue;
+    // It needs several keys: see registers_test.cc.
+    if (key == "workload.active_keys") continue;
     // These need UDP: see roles_test.cc.
     if (key == "network.lost_percent" || key == "network.late_percent" ||
         key == "network.twice_percent")
