@@ -3,9 +3,10 @@ swarms_lib = static_library('swarms', 'swarms.cc', kwargs: cold, dependencies: c
 
 texts = []
 foreach name : [
-    'bad_disks', 'busy_operators', 'calm', 'changing_members', 'contention', 'crashes',
+    'bad_disks', 'busy_operators', 'calm', 'catch_ups', 'changing_members', 'contention', 'crashes',
     'crashes_in_repairs', 'damaged_bytes', 'damaged_disks', 'dense', 'deposed_leaders',
-    'each_restart', 'early_crashes', 'held_sites', 'lagging_nodes', 'late_threads', 'leader_gone',
+    'each_restart', 'early_crashes', 'held_sites', 'idle_clusters',
+    'lagging_nodes', 'late_threads', 'leader_gone',
     'long_partitions', 'long_runs', 'loose_messages', 'lost_processes', 'mixed', 'partitions',
     'power_cuts', 'quick_restarts', 'quorums', 'replaced_members', 'shapes', 'short_reigns', 'slow_disks',
     'slow_links', 'small', 'stale_reads', 'stale_tails', 'struck_sites', 'suffering_clients',

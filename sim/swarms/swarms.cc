@@ -39,6 +39,8 @@ constexpr SwarmRow kSwarmRows[] = {
     {"deposed_leaders", 3, 3},
     {"crashes", 3, 3},
     {"lagging_nodes", 5, 5},
+    {"catch_ups", 0, 6},
+    {"idle_clusters", 0, 2},
     {"dense", 4, 4},
     {"quorums", 2, 2},
     {"partitions", 1, 1},

@@ -1,6 +1,7 @@
 # sim/program/tests: tests that put real programs under the executable.
 end_to_end_tests += {'sim/program/tests': [
-  'applications', 'assertions', 'bench', 'bug_reports', 'calls', 'causes', 'choices', 'clients',
+  'applications', 'assertions', 'bench', 'bug_reports', 'calls', 'catch_ups',
+  'causes', 'choices', 'clients',
   'compose', 'conformance', 'containers', 'crashes', 'disks', 'drills', 'elsewhere', 'examples',
   'ext4', 'fault_effects', 'file_system', 'generated_systems', 'holds', 'http', 'image_archives',
   'init', 'installed_files', 'instruction_length', 'job_queues', 'known', 'limits', 'lives',

@@ -1,0 +1,46 @@
+// Mistakes of a follower that later writes hide, or that show only after a restart or a long
+// outage. mirror.c describes each.
+#include "sim/program/tests/programs_fixture.h"
+
+namespace quorate::sim::program::catch_ups_test {
+
+constexpr const char* kLinearizable = R"("linearizable")";
+constexpr const char* kAgreement = R"(["keeps_writes", "replicas_agree"])";
+
+struct Mirrors : Programs {
+  Mirrors() { compile("mirror", "tests/mirror.c"); }
+
+  // Returns the exit code.
+  int sweep(const std::string& variant, const std::string& promises, const std::string& arguments) {
+    write("system.json", R"({"run": "./mirror {id} {address:1} )" + variant + R"(",
+        "client": "resp://{address}:6379", "failover_ms": 400, "warm_up_ms": 300, "deletes": true,
+        "max_value_bytes": 16, "without": ["disk_full", "fail_sync"], "promises": )" +
+                             promises + '}');
+    return run("$Q sweep --system system.json --jobs 1 --no-shrink " + arguments);
+  }
+};
+
+TEST_CASE_FIXTURE(Mirrors, "catch-ups: a sound cluster passes") {
+  for (const char* promises : {kLinearizable, kAgreement})
+    CHECK_MESSAGE(sweep("sound", promises, "catch_ups idle_clusters --seeds 6") == 0, out, err);
+}
+
+TEST_CASE_FIXTURE(Mirrors, "catch-ups: a hole in a follower's memory or disk is read back") {
+  for (const std::string variant : {"skips_record", "spoils_disk", "jumps_ahead"}) {
+    INFO(variant);
+    CHECK(sweep(variant, kLinearizable, "catch_ups --seeds 100") == 1);
+    CHECK(says("always_linearizable"));
+  }
+}
+
+TEST_CASE_FIXTURE(Mirrors, "catch-ups: a missed delete shows although reads may be stale") {
+  CHECK(sweep("skips_deletes", kAgreement, "catch_ups --seeds 20") == 1);
+  CHECK(says("eventually_replicas_agree"));
+}
+
+TEST_CASE_FIXTURE(Mirrors, "catch-ups: an outage outlasts a follower's retries") {
+  CHECK(sweep("gives_up", kAgreement, "idle_clusters --seeds 30") == 1);
+  CHECK(says("eventually_every_node_serves"));
+}
+
+}  // namespace quorate::sim::program::catch_ups_test
