@@ -53,7 +53,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"changing_members", 2, 2},
     {"replaced_members", 0, 5},
     {"bad_disks", 1, 1},
-    {"leader_gone", 1, 1},
+    {"leader_gone", 1, 3},
     {"damaged_bytes", 1, 1},
     {"long_runs", 3, 3},
     {"union_swarm", 2, 2, true},

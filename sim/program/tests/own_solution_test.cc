@@ -50,4 +50,10 @@ TEST_CASE_FIXTURE(Student, "own solution: only the loss of the leader needs foll
   CHECK(sweep("waits.json") == 1);
 }
 
+TEST_CASE_FIXTURE(Student, "own solution: a swarm finds an OK that comes just after the shipping") {
+  build("s/record.lsn, TIMEOUT_MS)/record.lsn, 0) || 1/; s/left <= 0 || poll/left < 0 || poll/");
+  CHECK(sweep("leader_gone") == 1);
+  CHECK(says("always_keeps_writes"));
+}
+
 }  // namespace own_solution_test
