@@ -61,6 +61,7 @@ void BlackBoxChecker::begin(const World& world, const Topology& topology, std::u
   verdict_ = {};
   list_ = std::make_unique<List>(evidence_, verdict_);
   read_finally({});
+  write_finally({});
   counter_.reset();
   lines_.assign(clients, {});
   requests_.clear();
@@ -76,6 +77,11 @@ void BlackBoxChecker::read_finally(const FinalReadsSettings& settings) {
   final_reads_.attach(FinalReads::kEveryNode, evidence_, verdict_);
 }
 
+void BlackBoxChecker::write_finally(FinalWritesSettings settings) {
+  final_writes_ = FinalWrites(std::move(settings));
+  final_writes_.attach(FinalReads::kEveryNode, evidence_, verdict_);
+}
+
 void BlackBoxChecker::check_each_kind(const std::vector<WriteKind>& others) {
   list_->EventuallyServes::tell_apart(others);
   counter_->tell_apart(others);
@@ -84,7 +90,8 @@ void BlackBoxChecker::check_each_kind(const std::vector<WriteKind>& others) {
 void BlackBoxChecker::on_settling(const event::Settling& settling) {
   may_compare_states_ = settling.may_write;
   if (!final_reads_.are_under_way(settling)) tell(settling);
-  final_reads_.on(settling);
+  if (!final_writes_.are_under_way(settling)) final_reads_.on(settling);
+  if (!final_reads_.have_given_up()) final_writes_.on(settling);
 }
 
 void BlackBoxChecker::on_end(NodeSet gone) { tell(event::RunEnded{gone}); }
@@ -149,13 +156,15 @@ void BlackBoxChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes
 void BlackBoxChecker::ended(const Request& request, const Answer& answer) {
   evidence_.workload->ended(request, answer, evidence_.now());
   evidence_.count(request, answer.outcome);
-  if (answer.outcome == Outcome::ok || !request.is_final) {  // or else it is only a try
+  if (answer.outcome == Outcome::ok ||
+      !(request.is_final || request.is_probe)) {  // or else it is only a try
     Coverage::Requests& requests = requests_[std::string(verb_of(request))];
     ++requests.asked;
     requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
   }
   tell(event::RequestEnded{request, answer});
   final_reads_.on(event::RequestEnded{request, answer});
+  final_writes_.on(event::RequestEnded{request, answer});
   if (counter_) counter_->on({request, answer});
   if (answer.outcome == Outcome::ok && request.number >= judges_at_) judge_so_far(request.number);
 }
@@ -172,6 +181,7 @@ void BlackBoxChecker::add_coverage(Coverage& to) const {
   to.requests = requests_;
   if (counter_) counter_->add_to(to.evidence, /*is_decided=*/verdict_.not_judged.empty());
   final_reads_.add_to(to.evidence);
+  final_writes_.add_to(to.observations);
   const auto has_state = [this](NodeId node) {
     return evidence_.world->is_up(node) && !evidence_.state(node).empty();
   };

@@ -11,6 +11,7 @@
 #include "sim/harness/check/checker.h"
 #include "sim/harness/check/coverage.h"
 #include "sim/harness/check/final_reads.h"
+#include "sim/harness/check/final_writes.h"
 #include "sim/harness/check/promise_counter.h"
 #include "sim/harness/check/write_kinds.h"
 #include "sim/harness/workload/catalogue.h"
@@ -36,6 +37,8 @@ class BlackBoxChecker final : public Checker {
   // violation.
   void judge_early() { judges_at_ = 0; }
   void read_finally(const FinalReadsSettings& settings);
+  void write_finally(FinalWritesSettings settings);
+  bool have_final_writes_begun() const { return final_writes_.have_begun(); }
   // Then the coverage has evidence for these promises, and for those of the workload.
   void count_evidence(workload::Promises named) { counter_.emplace(evidence_, std::move(named)); }
   // Each of these kinds must succeed again after the faults, and has evidence of its own, as do
@@ -72,6 +75,7 @@ class BlackBoxChecker final : public Checker {
   Evidence evidence_;
   std::unique_ptr<List> list_;
   FinalReads final_reads_;
+  FinalWrites final_writes_;
   std::optional<PromiseCounter> counter_;
   std::vector<Line> lines_;  // by client
   std::map<std::string, Coverage::Requests> requests_;

@@ -1,6 +1,7 @@
 #include "sim/harness/check/final_reads.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "reports/text/abbreviation.h"
 #include "sim/harness/check/eventually_serves.h"
@@ -15,36 +16,34 @@ using workload::Sequel;
 // One node may lag, and a stream may need several polls to start. So a write is lost only if each
 // node misses it in several visits.
 constexpr std::uint32_t kMissesPerVisit = 3, kVisitsPerNode = 3;
-// How long they look on: job queues take a stalled job back after a minute or two. The events bound
-// the cost in a busy system to that of a few runs.
-constexpr Duration kLeastLookingOn = milliseconds(120'000);
-constexpr std::int64_t kLimitsOfLookingOn = 3;
-constexpr std::uint64_t kMostEventsOfLookingOn = 20'000;
-
-Duration longest_wait(Duration limit) {
-  return std::max(kLeastLookingOn, microseconds(kLimitsOfLookingOn * limit.us()));
-}
 
 }  // namespace
 
 void FinalReads::on(const event::Settling& settling) {
   if (!settings_.are_wanted || settling.next != event::Settling::Next::end) return;
-  if (settling.faults_over_at != faults_over_at_) plan(settling);
+  if (settling.faults_over_at != faults_over_at_ || !probed_keys_.empty()) plan(settling);
   if (tasks_.empty()) return;
-  next_.read.pinned = nodes_[node_];
+  next_.read.pinned = tasks_.back().sampled.is_none() ? nodes_[node_] : tasks_.back().sampled;
   next_.read.is_final = true;
   settling.next = event::Settling::Next::final_read;
   settling.final_read = &next_;
 }
 
 void FinalReads::plan(const event::Settling& settling) {
-  faults_over_at_ = settling.faults_over_at;
+  if (disagreement_) return report(*disagreement_);  // a fault in overtime does not undo it
+  std::vector<Request> reads = evidence().workload->final_reads();
+  if (std::exchange(faults_over_at_, settling.faults_over_at) == settling.faults_over_at)
+    std::erase_if(reads, [this](const Request& read) { return !probed_keys_.contains(read.key); });
+  else
+    answers_of_each_ = comparisons_ = 0;
+  probed_keys_.clear();
   within_ = settling.within;
   began_at_ = now();
   had_faults_ = settling.had_faults;
   overdue_.reset();
+  overtime_.reset();
+  has_given_up_ = false;
   verdict().waited_for_writes = {};
-  answers_of_each_ = comparisons_ = 0;
   tasks_.clear();
   nodes_ = evidence().nodes;
   const NodeSet asked =
@@ -54,13 +53,7 @@ void FinalReads::plan(const event::Settling& settling) {
   must_be_answered_ = settings_.must_be_answered && (settling.may_write || excused_ == 0);
   if (nodes_.empty() || !(settling.may_write || settings_.need_no_majority || excused_ != 0))
     return;
-  const std::vector<Request> reads = evidence().workload->final_reads();
-  for (const Request& read : reads) tasks_.push_back({read});
-  for (const Request& read : reads)
-    if (settling.may_write &&
-        (settings_.replicas_agree || (settings_.every_node_serves && &read == &reads.front())))
-      tasks_.push_back({read, true});
-  std::ranges::reverse(tasks_);
+  add_tasks(reads, settling.may_write);
   node_ = 0;
   begin_task();
   const Duration quiet = microseconds(kQuietFailovers * settings_.failover.us());
@@ -69,6 +62,18 @@ void FinalReads::plan(const event::Settling& settling) {
   if (world().node_count() > 1) next_.at = std::max(next_.at, faults_over_at_ + quiet);
   next_.starts_anew = true;
   overdue_at_ = settled_at_ + within_;
+}
+
+void FinalReads::add_tasks(const std::vector<Request>& reads, bool must_all_serve) {
+  for (const Request& read : reads) tasks_.push_back({read});
+  for (const Request& read : reads)
+    if (must_all_serve &&
+        (settings_.replicas_agree || (settings_.every_node_serves && &read == &reads.front())))
+      tasks_.push_back({read, true});
+  if (must_all_serve && settings_.samples_each_node && !settings_.replicas_agree)
+    for (const NodeId node : nodes_)
+      for (const Request& read : reads) tasks_.push_back({.read = read, .sampled = node});
+  std::ranges::reverse(tasks_);
 }
 
 void FinalReads::begin_task() {
@@ -81,16 +86,22 @@ void FinalReads::begin_task() {
 }
 
 void FinalReads::next_task() {
+  if (std::exchange(is_late_, false)) agreed_at_ = now();
   tasks_.pop_back();
   begin_task();
+  if (tasks_.empty() && disagreement_) report_late_agreement();
 }
 
 void FinalReads::on(const event::RequestEnded& ended) {
   if (ended.answer.outcome == Outcome::ok && !ended.request.node.is_none())
     have_served_ |= bit(ended.request.node);
-  if (!ended.request.is_final) faults_over_at_ = Time::never();
+  if (ended.request.is_probe)
+    probed_keys_.insert(ended.request.key);
+  else if (!ended.request.is_final)
+    faults_over_at_ = Time::never();
   if (!ended.request.is_final || tasks_.empty() || !verdict().sound()) return;
   next_ = {ended.request, now()};
+  if (!tasks_.back().sampled.is_none()) return hear_of_sampled(ended.answer);
   if (ended.answer.outcome != Outcome::ok) {
     next_.at = std::max(now() + microseconds(settings_.failover.us() / 4), settled_at_);
     ++failures_;
@@ -137,13 +148,12 @@ void FinalReads::hear_of_miss() {
 bool FinalReads::is_worth_waiting() {
   if (!settings_.waits_for_writes) return false;
   if (now() < began_at_ + within_) return true;
-  if (!settings_.looks_on) return false;
+  if (!settings_.has_overtime) return false;
   if (!overdue_) {
     overdue_ = evidence().workload->finding(/*is_whole=*/true);
-    overdue_from_event_ = world().happenings();
+    overtime_.emplace(world(), began_at_, within_);
   }
-  return overdue_->is_loss && now() < began_at_ + longest_wait(within_) &&
-         world().happenings() < overdue_from_event_ + kMostEventsOfLookingOn;
+  return overdue_->is_loss && !overtime_->is_over(world());
 }
 
 // It grows with the wait, so that a long one stays cheap. One read falls on each limit.
@@ -151,10 +161,11 @@ Duration FinalReads::pause() const {
   constexpr std::int64_t kPartsOfWait = 8;
   const Duration waited = now() - began_at_;
   const Duration grown = microseconds(std::max(waited, settings_.failover).us() / kPartsOfWait);
-  return std::min(grown, began_at_ + (waited < within_ ? within_ : longest_wait(within_)) - now());
+  return std::min(grown, (overtime_ ? overtime_->ends_at() : began_at_ + within_) - now());
 }
 
 void FinalReads::give_up() {
+  has_given_up_ = true;
   if (misses_ > 0 && settings_.waits_for_writes) verdict().waited_for_writes = now() - began_at_;
   tasks_.clear();
 }
@@ -162,17 +173,15 @@ void FinalReads::give_up() {
 // After the limit. The checker has the last word if something is still wrong.
 void FinalReads::hear_of_find() {
   if (evidence().workload->finding(/*is_whole=*/true).is_violation()) return give_up();
-  verdict().violate(
-      {.check = kInTime.name,
-       .clause = kInTime.clause,
-       .sentence = format("\"{}\" still lacked {} after {} ms; it appeared after {} s",
-                          shown(text_of(next_.read)), shown(overdue_->missed_value),
-                          within_.us() / 1000, (now() - began_at_).us() / 1'000'000),
-       .at = now(),
-       .requests = overdue_->operations,
-       .anomaly = "a write appears too late",
-       .missed_value = overdue_->missed_value});
-  tasks_.clear();
+  report({.check = kInTime.name,
+          .clause = kInTime.clause,
+          .sentence = format("\"{}\" still lacked {} after {} ms; it appeared after {} s",
+                             shown(text_of(next_.read)), shown(overdue_->missed_value),
+                             within_.us() / 1000, (now() - began_at_).us() / 1'000'000),
+          .at = now(),
+          .requests = overdue_->operations,
+          .anomaly = "a write appears too late",
+          .missed_value = overdue_->missed_value});
 }
 
 void FinalReads::hear_of_each(const Answer& answer) {
@@ -181,7 +190,9 @@ void FinalReads::hear_of_each(const Answer& answer) {
       nodes_.erase(nodes_.begin() + static_cast<std::ptrdiff_t>(node_));
       return begin_task();
     }
-    if (now() > overdue_at_)
+    if (disagreement_ && overtime_->is_over(world()))
+      report(*disagreement_);
+    else if (!disagreement_ && now() > overdue_at_)
       report(kEveryNode, format("{} does not answer {} for", nodes_[node_],
                                 shown(text_of(tasks_.back().read))));
     return;
@@ -197,24 +208,56 @@ void FinalReads::hear_of_each(const Answer& answer) {
   if (++node_ == nodes_.size()) compare();
 }
 
+// The workload checks the answer like any other.
+void FinalReads::hear_of_sampled(const Answer& answer) {
+  if (answer.outcome == Outcome::ok) return next_task();
+  const NodeId node = tasks_.back().sampled;
+  std::erase_if(tasks_, [node](const Task& task) { return task.sampled == node; });
+  begin_task();
+}
+
 void FinalReads::compare() {
   node_ = 0;
   comparisons_ += answers_.size() > 1 ? 1 : 0;
   const auto odd = std::ranges::adjacent_find(answers_, std::not_equal_to());
   if (odd == answers_.end() || !settings_.replicas_agree) return next_task();
   if (now() > overdue_at_) {
-    const std::string_view both[] = {odd[0], odd[1]};
-    const auto words = [&](std::string_view one) {
-      return one.empty() ? "nothing" : shown(reports::abbreviated(one, both, 60));
-    };
-    const auto first = nodes_.begin() + (odd - answers_.begin());
-    return report(kAgree,
-                  format("{} answers {} with {}, and {} with {}, even", first[0],
-                         shown(text_of(next_.read)), words(odd[0]), first[1], words(odd[1])));
+    disagreement_ = disagreement(static_cast<std::size_t>(odd - answers_.begin()));
+    is_late_ = true;
+    if (!overtime_) overtime_.emplace(world(), began_at_, within_);
+    if (!settings_.has_overtime || overtime_->is_over(world())) return report(*disagreement_);
+    next_.at = now() + pause();
+  } else {
+    next_.at =
+        now() + std::max(microseconds(settings_.failover.us() / 4), now() + within_ - overdue_at_);
   }
   answers_.assign(nodes_.size(), {});
-  next_.at =
-      now() + std::max(microseconds(settings_.failover.us() / 4), now() + within_ - overdue_at_);
+}
+
+// Describes the answers of `nodes_[first]` and of the next node. Their order is not in the group.
+Violated FinalReads::disagreement(std::size_t first) const {
+  const std::string_view both[] = {answers_[first], answers_[first + 1]};
+  const auto words = [&](std::string_view one) {
+    return one.empty() ? "nothing" : shown(reports::abbreviated(one, both, 60));
+  };
+  return {
+      .check = kAgree.name,
+      .clause = kAgree.clause,
+      .sentence = format("{} answers {} with {}, and {} with {}, even {} ms after the last fault",
+                         nodes_[first], shown(text_of(next_.read)), words(both[0]),
+                         nodes_[first + 1], words(both[1]), (now() - faults_over_at_).us() / 1000),
+      .at = now(),
+      .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
+                                                    : "the nodes have different values"};
+}
+
+void FinalReads::report_late_agreement() {
+  Violated late = *disagreement_;
+  late.sentence =
+      format("the nodes agreed only after {} s, but `recover_within_ms` is {}: {}",
+             (agreed_at_ - faults_over_at_).us() / 1'000'000, within_.us() / 1000, late.sentence);
+  late.anomaly = Overtime::kLateAgreement;
+  report(std::move(late));
 }
 
 void FinalReads::add_to(reports::EvidenceByPromise& to) const {
@@ -242,12 +285,16 @@ std::string FinalReads::hint_on_silent_nodes() const {
 
 void FinalReads::report(const About& check, const std::string& sentence, const char* group,
                         const std::string& hint) {
-  verdict().violate(
-      {.check = check.name,
-       .clause = check.clause,
-       .sentence = format("{} {} ms after the last fault", sentence, within_.us() / 1000) + hint,
-       .at = now(),
-       .anomaly = group});
+  report({.check = check.name,
+          .clause = check.clause,
+          .sentence = format("{} {} ms after the last fault", sentence, within_.us() / 1000) + hint,
+          .at = now(),
+          .anomaly = group});
+}
+
+void FinalReads::report(Violated violated) {
+  verdict().violate(std::move(violated));
+  disagreement_.reset();
   tasks_.clear();
 }
 

@@ -3,17 +3,21 @@
 // First each of the workload's final reads is asked of any node, and the workload checks the
 // answers. Then, where that is promised, all nodes must give the same answers. The reads are asked
 // one at a time, and each try is a request of its own. A later fault or request restarts them.
+// After the final writes (final_writes.h) only the keys of those are read again, which shows a
+// replica that has caught up once and then stopped following.
 //
-// Where that is asked for, a missing write has `recover_within_ms` to appear. They then look on for
-// a while, as a write that is late needs another remedy than one that is lost.
+// Where that is asked for, a missing write has `recover_within_ms` to appear. So have replicas to
+// agree. After that the reads go into overtime (overtime.h).
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "reports/model/promise_evidence.h"
 #include "sim/harness/check/check.h"
+#include "sim/harness/check/overtime.h"
 
 namespace quorate::sim {
 
@@ -25,7 +29,8 @@ struct FinalReadsSettings {
   bool replicas_agree = false;
   Duration failover = {};
   bool waits_for_writes = false;  // otherwise each node gets only a few tries
-  bool looks_on = false;
+  bool has_overtime = false;
+  bool samples_each_node = false;  // each node gets each read, until it refuses one
 };
 
 class FinalReads : public Check {
@@ -49,6 +54,8 @@ class FinalReads : public Check {
   bool are_under_way(const event::Settling& settling) const {
     return !tasks_.empty() && settling.faults_over_at == faults_over_at_;
   }
+  // A write is missing, or no node answers. A further request would discard that finding.
+  bool have_given_up() const { return has_given_up_; }
   void on(const event::Settling& settling);
   void on(const event::RequestEnded& ended);
   void add_to(reports::EvidenceByPromise& to) const;
@@ -57,9 +64,11 @@ class FinalReads : public Check {
   struct Task {
     Request read;
     bool is_of_each_node = false;
+    NodeId sampled = {};  // the only node to ask, which need not answer
   };
 
   void plan(const event::Settling& settling);
+  void add_tasks(const std::vector<Request>& reads, bool must_all_serve);
   void begin_task();
   void next_task();
   void hear_of_any(const Answer& answer);
@@ -69,7 +78,11 @@ class FinalReads : public Check {
   Duration pause() const;
   void give_up();
   void hear_of_each(const Answer& answer);
+  void hear_of_sampled(const Answer& answer);
   void compare();
+  Violated disagreement(std::size_t first) const;
+  void report_late_agreement();
+  void report(Violated violated);
   void report(const About& check, const std::string& sentence, const char* group = "",
               const std::string& hint = "");
   std::string hint_on_silent_nodes() const;
@@ -80,7 +93,11 @@ class FinalReads : public Check {
   Time began_at_;
   bool had_faults_ = false;
   std::optional<workload::Finding> overdue_;  // what was missing at the limit
-  std::uint64_t overdue_from_event_ = 0;
+  std::optional<Violated> disagreement_;      // the latest one after the limit
+  Time agreed_at_;                            // when that one ended
+  std::optional<Overtime> overtime_;
+  bool has_given_up_ = false;
+  std::set<std::string> probed_keys_;  // since they were planned; a line of text has an empty key
   Time settled_at_;            // an earlier read that fails, or misses a write, is repeated then
   std::vector<NodeId> nodes_;  // the voters that are not gone
   NodeSet excused_ = 0;
@@ -90,6 +107,7 @@ class FinalReads : public Check {
   event::FinalRead next_;
   std::uint64_t answers_of_each_ = 0, comparisons_ = 0;  // since they were planned
   // Of the present task:
+  bool is_late_ = false;  // `disagreement_` is about it
   std::size_t node_ = 0;
   Time overdue_at_;
   std::uint32_t failures_ = 0;

@@ -1,6 +1,7 @@
 # sim/harness/check: the checker, and the checks of every kind of node.
 check_hot_sources = files('evidence.cc')
 # Its time is small beside that of users' nodes.
-check_sources = files('black_box_checker.cc', 'final_reads.cc', 'promise_counter.cc')
+check_sources = files(
+  'black_box_checker.cc', 'final_reads.cc', 'final_writes.cc', 'promise_counter.cc')
 
-harness_tests += {'sim/harness/check': ['black_box_checker']}
+harness_tests += {'sim/harness/check': ['black_box_checker', 'final_writes']}

@@ -474,6 +474,7 @@ bool Runner::is_over() {
   }
   clients_done_ = false;
   if (next != Next::write) last_read_at_ = world_.now();
+  if (!settling.node.is_none()) clients_.aim_at(settling.node, settling.not_before);
   if (const event::FinalRead* const last = settling.final_read)
     clients_.read_finally(last->read, last->at, last->starts_anew);
   else

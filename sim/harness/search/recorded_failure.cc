@@ -8,6 +8,7 @@
 
 #include <fnmatch.h>
 #include <sstream>
+#include "sim/harness/check/final_reads.h"
 #include "sim/harness/run/broken_checks.h"
 #include "sim/harness/search/failure_place.h"
 #include "sim/support/endings/groups.h"
@@ -158,6 +159,14 @@ bool was_assertion_at(const std::string& place, const std::string& now) {
   return now.starts_with(place + ": Assertion ");
 }
 
+// Up to grouping 3 a disagreement of replicas was named by its sentence, which says which of two
+// nodes has nothing. Replicas that agreed late had the same place.
+bool was_disagreement_at(const std::string& place, const Violated& failure) {
+  if (failure.check == FinalReads::kAgree.name) return place.find("answers ") != place.npos;
+  return failure.anomaly.ends_with(Overtime::kLateAgreement) &&
+         place.starts_with(failure.finding.role) && place.find(" disagree") != place.npos;
+}
+
 // Debug information has no scope for a static function or a lambda of C++ that is inlined.
 bool is_same_function(const std::string& one, const std::string& other) {
   return one == other || one.ends_with("::" + other) || other.ends_with("::" + one);
@@ -218,6 +227,7 @@ std::optional<Violated> RecordedFailure::find_in(const Violated& violated,
 bool RecordedFailure::has_formerly_covered(const Violated& failure,
                                            const std::string& new_place) const {
   const endings::Finding& finding = failure.finding;
+  if (was_disagreement_at(former_place, failure)) return true;
   if (former_place.empty() || finding.message.empty() || check == reports::kAssertionCheck)
     return false;
   if (!functions.empty() && (finding.functions.empty() || finding.functions[0] != functions[0]))

@@ -37,6 +37,22 @@ TEST_CASE("recorded failure: it follows its message to another line of the same 
   CHECK(taken(record, {failed_at("sum.cc:7", "with other values")}) == "Sums: sum.cc:7");
 }
 
+TEST_CASE("recorded failure: it follows a disagreement that was named by its sentence") {
+  const std::string lacks = "a node lacks a value that another has",
+                    late = "the nodes agree too late";
+  const auto released = [](const char* check, const char* place) {
+    return RecordedFailure{.check = check, .place = place, .former_place = place};
+  };
+  const RecordedFailure of_reads =
+      released("eventually_replicas_agree",
+               "* answers * with nothing and * with * even * ms after the last fault");
+  CHECK(taken(of_reads, {{lacks, ""}}) == lacks);
+  CHECK(taken(of_reads, {{late, ""}}) == late);
+  CHECK(taken(released("always_agrees_at_end", "the nodes still disagree * ms after the faults"),
+              {{late, ""}}) == late);
+  CHECK(taken({of_reads.check, late}, {{lacks, ""}}).empty());
+}
+
 TEST_CASE("recorded failure: it follows a function of Rust whose name had escapes") {
   const RecordedFailure record{
       .check = reports::kTestCheck,

@@ -29,9 +29,9 @@ void KeptWrites::prepare(const Choice& choice, const Demand& demand) {
 void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) {
   if (wish == Wish::any && draw_delete(choice, nth, request)) return;
   Registers::ask(choice, nth, is_linearizable_ ? wish : Wish::write, request);
-  const bool is_shared =
-      is_linearizable_ && (request.op != OperationKind::set || !request.pinned.is_none() ||
-                           choice.percent(50, Purpose::own_key, request.client, nth));
+  const bool is_shared = is_linearizable_ && wish != Wish::probe &&
+                         (request.op != OperationKind::set || !request.pinned.is_none() ||
+                          choice.percent(50, Purpose::own_key, request.client, nth));
   if (is_shared) return;
   request.key = 'k' + std::to_string(key_number(shared_keys_ + writes_.size()));
   writes_[request.key] = {request.value};

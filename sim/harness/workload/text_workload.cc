@@ -24,7 +24,8 @@ void TextWorkload::ask(const Choice& choice, std::uint64_t /*nth*/, Wish wish, R
   const auto draw = [&](std::uint64_t bound) {
     return choice.below(bound, Purpose::client_kind, request.client, draws_[request.client]++);
   };
-  request = request_of(*this, next(draw, request.client, wish == Wish::write), request);
+  const bool must_write = wish == Wish::write || wish == Wish::probe;
+  request = request_of(*this, next(draw, request.client, must_write), request);
 }
 
 std::string TextWorkload::misfit(const Request& request, const Answer& answer) const {

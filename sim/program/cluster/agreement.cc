@@ -50,6 +50,7 @@ std::string excerpt(std::string_view text, std::size_t at) {
 }  // namespace
 
 void Agreement::begin() {
+  if (std::exchange(overtime_, {})) run_.violate(kAgreesAtEnd, overdue_);
   began_at_ = round_at_ = run_.world.now();
   statements_.clear();
 }
@@ -93,6 +94,7 @@ bool Agreement::compare(bool is_overdue) {
   const Time now = run_.world.now();
   if (statements_.empty() && now >= round_at_) {
     begin_round();
+    if (statements_.empty() && overtime_) run_.violate(kAgreesAtEnd, overdue_);
     if (statements_.empty() && is_overdue) return true;
   }
   for (auto& [node, statement] : statements_)
@@ -108,7 +110,18 @@ bool Agreement::compare(bool is_overdue) {
                                           [this](const Role& role) { return is_cut_short(role); });
   const bool is_agreed = failure.sentence.empty() && !is_cut;
   rounds_cut_short_ += is_cut ? 1 : 0;
-  if (is_agreed) {
+  const bool have_all_printed =
+      std::ranges::all_of(statements_, [](const auto& entry) { return entry.second.error == ""; });
+  if (is_overdue && !is_agreed && have_all_printed && run_.has_overtime && !overtime_) {
+    overtime_.emplace(run_.world, began_at_, milliseconds(run_.scenario.recover_within_ms));
+    overdue_ = failure;
+  }
+  const bool is_last_round = overtime_ ? overtime_->is_over(run_.world) : is_overdue;
+  if (overtime_ && is_agreed) {
+    report_late_agreement();
+  } else if (overtime_) {
+    if (is_last_round) run_.violate(kAgreesAtEnd, overdue_);
+  } else if (is_agreed) {
     count_agreement();
   } else if (is_overdue && failure.sentence.empty()) {
     of_any_role_.why_none = "a node ends each time before it is over, or is not there for it";
@@ -120,8 +133,25 @@ bool Agreement::compare(bool is_overdue) {
     run_.violate(kAgreesAtEnd, failure);
   }
   round_at_ = now + microseconds((now - began_at_).us() / 2);
+  if (overtime_) round_at_ = std::min(round_at_, overtime_->ends_at());
   statements_.clear();
-  return is_agreed || is_overdue;
+  return is_agreed || is_last_round;
+}
+
+void Agreement::report_late_agreement() const {
+  const std::string when = "the nodes agreed only after " +
+                           std::to_string((round_at_ - began_at_).us() / 1'000'000) + " s; ";
+  const auto group_of_role = [](const std::string& role) {
+    return (role.empty() ? "" : role + ": ") + Overtime::kLateAgreement;
+  };
+  ObservedOutput::Failure late = overdue_;
+  late.sentence.insert(0, when);
+  late.group = group_of_role(late.finding.role);
+  for (FurtherFailure& further : late.also) {
+    further.sentence.insert(0, when);
+    further.anomaly = group_of_role(further.finding.role);
+  }
+  run_.violate(kAgreesAtEnd, late);
 }
 
 // A command has not succeeded on a node that has ended meanwhile, or that has yet to start again.

@@ -1,12 +1,14 @@
 // The check `agree`: after the faults all working nodes of a role print the same.
 //
-// The command runs in rounds, so that only outputs of the same moment are compared.
+// The command runs in rounds, so that only outputs of the same moment are compared. If they
+// still differ at the limit, the rounds go into overtime.
 #pragma once
 
 #include <map>
 #include <optional>
 #include <string>
 
+#include "sim/harness/check/overtime.h"
 #include "sim/program/cluster/program_run.h"
 
 namespace quorate::sim::program {
@@ -50,12 +52,15 @@ class Agreement {
   std::string disagreement(const Role& role) const;
   bool is_cut_short(const Role& role) const;
   void count_agreement();
+  void report_late_agreement() const;
 
   const ProgramRun run_;
   Time began_at_, round_at_;
   int round_ = 0;  // the number of its commands, by which late exits are known
   int rounds_cut_short_ = 0;
   std::map<Party, Statement> statements_;
+  std::optional<Overtime> overtime_;
+  ObservedOutput::Failure overdue_;  // the disagreement at the limit
   bool has_hung_ = false;
   reports::PromiseEvidence of_any_role_{"comparison"};
   reports::EvidenceByPromise by_role_;

@@ -4,6 +4,7 @@
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/program/cluster/idle_server.h"
 #include "sim/program/output/command_kinds.h"
+#include "sim/program/system/scenario_extras.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -42,17 +43,8 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   checker().judge_early();
   if (system.has_client()) checker().count_evidence(system.promises);
   if (system.has_client()) checker().check_each_kind(other_writes_of(system));
-  const bool needs_reads = system.promises.contains("keeps_writes") ||
-                           system.promises.contains("every_node_serves") || !system.has_registers();
-  checker().read_finally(
-      {.are_wanted = system.has_client() && (needs_reads || run.scenario->reads_at_end),
-       .must_be_answered = needs_reads,
-       .need_no_majority = system.promises.contains("keeps_writes") && system.has_registers(),
-       .every_node_serves = system.promises.contains("every_node_serves"),
-       .replicas_agree = system.promises.contains("replicas_agree"),
-       .failover = milliseconds(system.failover_ms),
-       .waits_for_writes = true,
-       .looks_on = is_waiting_free() && !drill_of(*run.scenario)});
+  const bool has_overtime = is_waiting_free() && !drill_of(*run.scenario);
+  plan_final_requests(system, *run.scenario, has_overtime);
   output_ = ObservedOutput(system.roles);
   observations_.clear();
   assertions_ = machines_->warm_up().assertions;
@@ -60,7 +52,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   for (const NodeId leader : machines_->warm_up().leaders) status_->leads(leader);
   const ProgramRun shared{system,    *run.scenario, *run.plan,          *run.world,
                           checker(), *machines_,    machines_->facts(), machines_->journal(),
-                          *status_,  output_,       observations_};
+                          *status_,  output_,       observations_,      has_overtime};
   clients_.emplace(shared);
   lives_.emplace(shared);
   operator_.emplace(shared, *lives_);
@@ -79,6 +71,31 @@ Checker& ProgramCluster::begin(const RunContext& run) {
     machines_->journal().note(1, "the settings are " + words_of_choice(system.chosen));
   judge_assertions();  // of the set-up and the warm-up
   return checker();
+}
+
+void ProgramCluster::plan_final_requests(const System& system, const Scenario& scenario,
+                                         bool has_overtime) {
+  const bool checks_each_node = extras_of(scenario).checks_each_node && system.has_client() &&
+                                system.aims_clients() && count_of(system.asked_role().nodes) > 1 &&
+                                !drill_of(scenario);
+  const bool needs_reads = system.promises.contains("keeps_writes") ||
+                           system.promises.contains("every_node_serves") || !system.has_registers();
+  checker().read_finally(
+      {.are_wanted = system.has_client() && (needs_reads || scenario.reads_at_end),
+       .must_be_answered = needs_reads,
+       .need_no_majority = system.promises.contains("keeps_writes") && system.has_registers(),
+       .every_node_serves = system.promises.contains("every_node_serves"),
+       .replicas_agree = system.promises.contains("replicas_agree"),
+       .failover = milliseconds(system.failover_ms),
+       .waits_for_writes = true,
+       .has_overtime = has_overtime,
+       .samples_each_node = checks_each_node && scenario.reads_at_end && system.is_linearizable});
+  if (!checks_each_node) return;
+  const NodeSet asked = system.asked_role().nodes;
+  checker().write_finally(
+      {.healthy_nodes = [this, asked] { return status_->healthy_nodes() & asked; },
+       .every_node_serves = system.promises.contains("every_node_serves"),
+       .failover = milliseconds(system.failover_ms)});
 }
 
 void ProgramCluster::equip(ClientsSettings& clients) {
@@ -267,6 +284,9 @@ void ProgramCluster::restart_wedged_nodes() {
     if (awaits_jobs)
       lives_->restart_if_harmed(node, run().world->now(),
                                 "is stopped by an operator, as jobs are awaited and ");
+    if (checker().have_final_writes_begun())
+      lives_->restart_if_harmed(node, before,
+                                "is stopped by an operator, as each node must serve and ");
     if (clients_->failing_since() <= before) lives_->restart_if_harmed(node, before, kWhy);
   }
 }

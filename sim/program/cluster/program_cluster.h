@@ -90,6 +90,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   bool may_be_disturbed(Party client) const;
   void judge_assertions();
   void take_exit(Party machine, const Exit& exit);
+  void plan_final_requests(const System& system, const Scenario& scenario, bool has_overtime);
   void restart_wedged_nodes();
   void restart_before_last_checks();
   void follow_leader(const Role& role);

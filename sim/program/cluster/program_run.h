@@ -19,6 +19,7 @@ struct ProgramRun {
   NodeStatus& status;
   ObservedOutput& output;
   Observations& observations;
+  bool has_overtime = false;  // checks may keep looking after their limits
 
   // For the summary of a sweep, which counts the runs that have made it.
   void remark(std::string sentence) const {

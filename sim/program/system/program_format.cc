@@ -34,15 +34,19 @@ Field<Scenario> chosen_key() {
 }
 
 std::vector<Field<Scenario>> scenario_keys_of_programs() {
-  const auto of_drill = [](auto& scenario) -> auto& { return extras_of(scenario); };
+  const auto extras = [](auto& scenario) -> auto& { return extras_of(scenario); };
   return {field("reads_at_end", &Scenario::reads_at_end, of_kind(ShapeKind::flag),
                 "whether a client ends the run by reading the written keys and a missing one"),
+          inside<Scenario>(
+              field("checks_each_node", &ScenarioExtras::checks_each_node, of_kind(ShapeKind::flag),
+                    "whether a client ends the run by writing at each node that has taken writes"),
+              extras),
           inside<Scenario>(field("drill", &ScenarioExtras::drill, text(0, kUnlimited),
                                  "breaks the system on purpose: `cut_off` or `data_loss`"),
-                           of_drill),
+                           extras),
           inside<Scenario>(field("drill_role", &ScenarioExtras::drill_role, text(0, kUnlimited),
                                  "the role that `drill` strikes; by default all machines"),
-                           of_drill),
+                           extras),
           chosen_key()};
 }
 

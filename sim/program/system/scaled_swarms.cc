@@ -176,6 +176,8 @@ std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& form
         if (name == "calm") return;
         scaler.vary_keys(swarm);
         send_in_segments(swarm);
+        if (system.has_client() && system.sizes.max > 1)
+          swarm.push_back({"checks_each_node", true});
       });
 }
 

@@ -7,6 +7,9 @@
 //   stays_frozen   the leader takes no more writes after a handover has failed
 //   patient        no mistake, but a follower waits 60 s for a silent leader
 //   one_send       no mistake, but a follower expects a new socket to take its whole greeting
+//   forwards       no mistake, and followers pass writes on to the leader
+//   dials_once     likewise, but a follower never replaces the connection that it uses for that
+//   stops_at_end   a follower that comes back gets the records that it lacks, but no later ones
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -20,6 +23,7 @@
 enum { kPort = 6379, kMostWords = 3, kMostRecords = 100000, kLongestRecord = 1 << 17 };
 
 static const char* variant;
+static const char* leader;
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t log_has_grown = PTHREAD_COND_INITIALIZER;
 static char* records[kMostRecords];  // each is "KEY VALUE"
@@ -61,7 +65,7 @@ static off_t read_records(int fd) {
   }
 }
 
-static void* follow(void* leader) {
+static void* follow(void* unused) {
   for (;; usleep(100000)) {
     const int fd = dial(leader, is(variant, "patient") ? 60 : 2);
     if (fd < 0) continue;
@@ -77,12 +81,13 @@ static void* follow(void* leader) {
 
 // Sends the log from record `next` on, until the connection breaks. An empty line is a heartbeat.
 static void ship(int fd, int next) {
+  const int end = next > 0 && is(variant, "stops_at_end") ? count : kMostRecords;
   for (int is_open = 1; is_open;) {
     pthread_mutex_lock(&mutex);
-    if (next >= count)
+    if (next >= count || next >= end)
       pthread_cond_timedwait(&log_has_grown, &mutex, &(struct timespec){time(NULL) + 1});
     char* line;
-    const int size = asprintf(&line, "%s\n", next < count ? records[next++] : "");
+    const int size = asprintf(&line, "%s\n", next < count && next < end ? records[next++] : "");
     pthread_mutex_unlock(&mutex);
     is_open = write(fd, line, size) == size;
     free(line);
@@ -115,7 +120,28 @@ static void get(int fd, const char* key) {
     dprintf(fd, "$-1\r\n");
 }
 
+static void forward(int fd, const char* key, const char* value) {
+  static pthread_mutex_t in_use = PTHREAD_MUTEX_INITIALIZER;
+  static int upstream = -1, has_failed;
+  char reply[sizeof "+OK\r\n"] = "";
+  pthread_mutex_lock(&in_use);
+  if (upstream < 0 && !(has_failed && is(variant, "dials_once"))) upstream = dial(leader, 1);
+  dprintf(upstream, "*3\r\n$3\r\nSET\r\n$%zu\r\n%s\r\n$%zu\r\n%s\r\n", strlen(key), key,
+          strlen(value), value);
+  recv(upstream, reply, sizeof reply - 1, MSG_WAITALL);
+  const int is_confirmed = is(reply, "+OK\r\n");
+  if (!is_confirmed) {
+    close(upstream);
+    upstream = -1;
+    has_failed = 1;
+  }
+  pthread_mutex_unlock(&in_use);
+  dprintf(fd, is_confirmed ? "+OK\r\n" : "-ERR no leader\r\n");
+}
+
 static void set(int fd, const char* key, const char* value) {
+  if (log_fd < 0 && (is(variant, "forwards") || is(variant, "dials_once")))
+    return forward(fd, key, value);
   pthread_mutex_lock(&mutex);
   const int takes_writes = log_fd >= 0 && !is_frozen;
   if (takes_writes) {
@@ -153,6 +179,7 @@ static void* talk(void* connection) {
 
 int main(int argc, char** argv) {
   if (argc != 4) return 2;
+  leader = argv[2];
   variant = argv[3];
   signal(SIGPIPE, SIG_IGN);
   pthread_t thread;
@@ -160,7 +187,7 @@ int main(int argc, char** argv) {
     log_fd = open("log", O_RDWR | O_CREAT | O_APPEND, 0644);
     if (ftruncate(log_fd, read_records(log_fd)) != 0 || fsync(log_fd) != 0) return 1;
   } else {
-    pthread_create(&thread, NULL, follow, argv[2]);
+    pthread_create(&thread, NULL, follow, NULL);
   }
   const struct sockaddr_in address = {AF_INET, htons(kPort)};
   const int listener = socket(AF_INET, SOCK_STREAM, 0);

@@ -88,6 +88,11 @@ TEST_CASE("workloads: one node that has diverged passes, unless replicas_agree i
   CHECK(programs.run("$Q sweep s.json system.json --seeds 5") == 1);
   CHECK(programs.says("eventually_replicas_agree"));
   CHECK(programs.says("and node-3 with nothing"));
+  const std::string group = "a node lacks a value that another has";
+  CHECK(programs.says(group));
+  make_copies(programs, R"(node != 1 || strcmp(key, "k4"))", "1", R"(, "replicas_agree")");
+  CHECK(programs.run("$Q sweep s.json system.json --seeds 5") == 1);
+  CHECK((programs.says("with nothing, and node-2") && programs.says(group)));
   make_copies(programs, "1", "1", R"(, "replicas_agree")");
   CHECK(programs.run("$Q sweep s.json system.json --seeds 5") == 0);
 }
