@@ -114,7 +114,8 @@ class ProcedureDrawer {
     pass(1);
     // What one node has spoiled may stay hidden while another one leads.
     const bool is_for_all = offers_.has_fault(FaultKind::power_cut) && one_in(2);
-    add(is_for_all ? fault(FaultKind::power_cut, receiver, 1) : fault(FaultKind::crash, receiver, 0));
+    add(is_for_all ? fault(FaultKind::power_cut, receiver, 1)
+                   : fault(FaultKind::crash, receiver, 0));
     pass(kUntilMissed + 1);
   }
 
@@ -123,12 +124,9 @@ class ProcedureDrawer {
     add(outage(laggard, kUntilMissed + 2));
     pass(kUntilMissed + 1);
     if (!one_in(3)) do_all_upkeep();  // then the log may no longer reach back far enough
-    const std::int64_t actions = upkeep_.empty() ? 0 : in({2, 5});
-    for (std::int64_t nth = 0; nth < actions; ++nth) {
-      PlannedFault step = after_steps(Moment::recovery, action_during_catch_up(laggard));
-      if (step.after) step.after->node = laggard;
-      add(step);
-    }
+    const Duration lag = microseconds(failovers(1).us() / kDelaysPerFailover);
+    for (std::int64_t left = upkeep_.empty() ? 0 : in({3, 6}); left > 0; --left)
+      add(upkeep_during_catch_up(laggard, lag));
     // If the laggard is to lead next, it must be named while it is still known to be behind.
     if (has("transfer") && (upkeep_.empty() || one_in(3))) {
       PlannedFault transfer = action("transfer", SubjectIs::away);
@@ -138,7 +136,7 @@ class ProcedureDrawer {
     pass(1);
     PlannedFault delay = fault(FaultKind::delay, peers_.leader, 2);
     delay.peer = laggard;
-    delay.by = microseconds(failovers(1).us() / kDelaysPerFailover);
+    delay.by = lag;
     add(delay);
     pass(3);
   }
@@ -223,9 +221,15 @@ class ProcedureDrawer {
     for (const std::string_view name : upkeep_) add(action(name));
   }
 
-  PlannedFault action_during_catch_up(NodeId laggard) {
+  // A node's first writes may only belong to its start, so most actions wait for some round trips.
+  PlannedFault upkeep_during_catch_up(NodeId laggard, Duration lag) {
+    constexpr std::int64_t kMostRoundTrips = 10;
     const NodeId receiver = one_in(3) ? laggard : peers_.leader;
-    return action_at(receiver, any_of(upkeep_));
+    PlannedFault step = action_at(receiver, any_of(upkeep_));
+    const Duration wait = microseconds(in({0, kMostRoundTrips * lag.us()}));
+    step = one_in(3) ? after_steps(Moment::recovery, step) : after(Moment::recovery, step, wait);
+    if (step.after) step.after->node = laggard;
+    return step;
   }
 
   // Returns a fault for the node that gets the next action.
@@ -291,7 +295,11 @@ class ProcedureDrawer {
     if (one_in(3)) return after(event, step, short_wait());
     const Moment did = offers_.has_files && one_in(3) ? Moment::syncing : Moment::append;
     const std::int64_t most = did == Moment::syncing || one_in(2) ? 2 : 8;
-    step.after = {.node = group_of(peers_.nodes), .did = did, .lsn = {}, .since = event, .nth = in({1, most})};
+    step.after = {.node = group_of(peers_.nodes),
+                  .did = did,
+                  .lsn = {},
+                  .since = event,
+                  .nth = in({1, most})};
     return step;
   }
 
@@ -306,10 +314,14 @@ class ProcedureDrawer {
   Duration short_wait() { return microseconds(in({100, 32'000 >> in({0, 6})})); }
 
   std::int64_t in(Range range) { return choice_.in(range, Purpose::procedure, 1, draws_++); }
-  std::uint64_t below(std::uint64_t bound) { return choice_.below(bound, Purpose::procedure, 1, draws_++); }
+  std::uint64_t below(std::uint64_t bound) {
+    return choice_.below(bound, Purpose::procedure, 1, draws_++);
+  }
   bool one_in(std::uint64_t cases) { return below(cases) == 0; }
   template <class List>
-  typename List::value_type any_of(const List& list) { return list[below(list.size())]; }
+  typename List::value_type any_of(const List& list) {
+    return list[below(list.size())];
+  }
   NodeId any_node(NodeSet nodes) { return nth_of(nodes, below(count_of(nodes))); }
   // The first node may be a fixed leader.
   NodeId likely_follower() { return any_node(peers_.founders & ~bit(first_of(peers_.founders))); }
@@ -337,13 +349,17 @@ class ProcedureDrawer {
 
 std::vector<PeerGroup> groups_of_peers(const Scenario& scenario, const WorldSettings& world) {
   if (scenario.roles.empty())
-    return {{.offers = &scenario.offers, .founders = first_nodes(world.nodes - world.spares), .has_spares = world.spares > 0}};
+    return {{.offers = &scenario.offers,
+             .founders = first_nodes(world.nodes - world.spares),
+             .has_spares = world.spares > 0}};
   std::vector<PeerGroup> groups;
   groups.reserve(scenario.roles.size());
   for (const Role& role : scenario.roles)
-    groups.push_back({.offers = &role.offers, .nodes = role.nodes, .founders = role.founders,
-                     .leader = role.has_leader ? leader_among(role.nodes) : first_of(role.nodes),
-                     .has_spares = role.founders != role.nodes});
+    groups.push_back({.offers = &role.offers,
+                      .nodes = role.nodes,
+                      .founders = role.founders,
+                      .leader = role.has_leader ? leader_among(role.nodes) : first_of(role.nodes),
+                      .has_spares = role.founders != role.nodes});
   return groups;
 }
 
@@ -355,7 +371,8 @@ void draw_procedures(const Scenario& scenario, const RandomFault& spec, const Ch
   std::vector<ProcedureDrawer> drawers;
   for (const PeerGroup& peers : groups_of_peers(scenario, plan.world)) {
     const ProcedureDrawer drawer(peers, spec, choice, plan.faults);
-    if (peers.offers->has_fault(FaultKind::action) && drawer.has_procedures()) drawers.push_back(drawer);
+    if (peers.offers->has_fault(FaultKind::action) && drawer.has_procedures())
+      drawers.push_back(drawer);
   }
   if (drawers.empty()) return;
   // In the first half of the window the cluster gets some data, and shows which node leads.
