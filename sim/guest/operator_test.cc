@@ -20,6 +20,7 @@ using namespace quorate::sim;
 struct Club {
   std::set<Host::Node> voters, learners, removed;
   std::set<std::string> names;
+  std::string log;  // each action with its subject, and each start of a node
   bool halts_when_removed = false;
 };
 
@@ -33,6 +34,7 @@ struct Member final : Single {
       club.voters = club.learners = club.removed = {};
       for (Node node = 1; node <= host.founders(); ++node) club.voters.insert(node);
     }
+    club.log += "start " + std::to_string(self) + ';';
     on_timer(host);
   }
   void on_timer(Host& host) override {
@@ -42,6 +44,7 @@ struct Member final : Single {
   void on_action(Host& host, const Action& action) override {
     club.names.emplace(action.name);
     const Node node = action.node;
+    club.log += std::string(action.name) + ' ' + std::to_string(node) + ';';
     const bool is_voter = club.voters.contains(node);
     bool fits = node != 0;
     if (action.name == "add")
@@ -75,6 +78,16 @@ constexpr const char* kSwarm = R"(
   "workload": {"writes": 10, "think_us": 20000},
   "random_faults": {"window_ms": 200, "action": {"chance_percent": 100, "count": 12}})";
 
+// `keys` are those of the random actions.
+std::string swarm_with(const std::string& keys) {
+  return R"("cluster": {"nodes": 4, "spares": 1}, "workload": {"writes": 10},
+      "random_faults": {"window_ms": 200, "action": {"chance_percent": 100, )" +
+         keys + "}}";
+}
+
+constexpr const char* kAllProcedures = R"("count": 3,
+    "procedures": ["absent_subject", "interruption", "catch_up", "long_learner", "replacement"])";
+
 // The nodes that are up at the end of a run of four nodes, the last of which is a spare.
 std::string up_after(Club& club, const std::string& faults) {
   const Testing testing = testing_of(club);
@@ -98,6 +111,58 @@ TEST_CASE("operator: drawn actions have suitable subjects, and only voters must 
   CHECK(club.names.size() == testing_of(club).actions.size());
 }
 
+TEST_CASE("operator: the actions of procedures have suitable subjects, too") {
+  Club club;
+  CHECK(first_violation(testing_of(club), swarm_with(kAllProcedures), 60) == "");
+  CHECK(club.names.size() == testing_of(club).actions.size());
+  CHECK_THROWS_WITH(first_violation(testing_of(club),
+                                    swarm_with(R"("procedures": ["catch_up"], "after": ["sync"])")),
+                    doctest::Contains("no effect together with `procedures`"));
+}
+
+TEST_CASE("operator: upkeep is every action that changes neither the members nor the leader") {
+  Club club;
+  CHECK(first_violation(testing_of(club), swarm_with(R"("count": 20, "names": ["upkeep"])")) == "");
+  CHECK(club.names == std::set<std::string>{"own {one}", "snapshot"});
+}
+
+TEST_CASE("operator: subject_is narrows the subject, and a fault can wait for the subject") {
+  // Node 2 is cut off, and node 4 is a learner. The subject of the last action restarts.
+  const auto log_of = [](const std::string& wanted, int at_ms) {
+    Club club;
+    up_after(club, R"(
+        {"fault": "action", "at_ms": 10, "node": "node-1", "name": "add"},
+        {"fault": "partition", "at_ms": 10, "node": "node-2", "for_ms": 50},
+        {"fault": "crash", "after": {"did": "subject", "from_ms": 20, "wait_us": 1000},
+         "node": "actor", "restart_after_ms": 1},
+        {"fault": "action", "node": "node-3", "name": "own {one}", "subject_is": ")" +
+                       wanted + R"(", "at_ms": )" + std::to_string(at_ms) + '}');
+    return club.log.substr(club.log.find("add"));
+  };
+  CHECK(log_of("away", 30) == "add 4;own {one} 2;start 2;");
+  CHECK(log_of("away", 90) == "add 4;");
+  CHECK(log_of("self", 30) == "add 4;own {one} 3;start 3;");
+  CHECK(log_of("learner", 30) == "add 4;own {one} 4;start 4;");
+}
+
+TEST_CASE("operator: a long learner restarts before its promotion, or is never promoted") {
+  Club club;
+  const Testing testing = testing_of(club);
+  const GuestKind kind(testing, "test");
+  const Scenario swarm = scenario_with(kind, swarm_with(R"("procedures": ["long_learner"])"));
+  int restarted = 0, promoted = 0;
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    club.log.clear();
+    REQUIRE(!Runner(kind).run(swarm, seed).violated());
+    REQUIRE(club.learners.contains(4));
+    restarted +=
+        club.log.find("start 4", club.log.find("add 4")) < club.log.find("promote") ? 1 : 0;
+    promoted += club.voters.contains(4) ? 1 : 0;
+  }
+  CHECK(restarted >= 8);
+  CHECK((promoted >= 8 && promoted <= 22));
+}
+
 TEST_CASE("operator: nodes without actions get none, and are all founders") {
   Club club;
   Testing testing = testing_of(club);
@@ -116,8 +181,8 @@ TEST_CASE("operator: a pinned run with actions is the same run") {
   Club club;
   const Testing testing = testing_of(club);
   const GuestKind kind(testing, "test");
-  const Scenario swarm = scenario_with(kind, kSwarm);
-  for (std::uint64_t seed = 0; seed < 10; ++seed) {
+  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+    const Scenario swarm = scenario_with(kind, seed < 10 ? kSwarm : swarm_with(kAllProcedures));
     const Scenario written =
         read_scenario(kind.format(), write_scenario(kind.format(), pinned(kind, swarm, seed)), "");
     CHECK(Runner(kind).run(written, seed, {.records_events = true}).digest ==

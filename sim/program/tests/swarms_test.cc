@@ -1,6 +1,7 @@
 // What the default sweep of programs reaches. Each program here passes without its one mistake.
 #include <nlohmann/json.hpp>
 
+#include "sim/program/tests/follow_fixture.h"
 #include "sim/program/tests/programs_fixture.h"
 
 namespace quorate::sim::program::swarms_test {
@@ -452,6 +453,33 @@ TEST_CASE("swarms: a program behind a link that nodes do not see is refused with
       ln -s /usr "$hidden/link"; ln -s "$hidden/link/bin" near
       $Q replay calm --system s.json)sh") == 4);
   CHECK(programs.says("a link on the way to it lies in a folder that nodes do not see"));
+}
+
+// Returns how many of 10 runs of the swarm `troubled_actions` fail.
+int failed_runs(Programs& programs) {
+  const int code = programs.run(
+      "$Q sweep troubled_actions --system system.json --seeds 10 --keep-going --jobs 1 --json");
+  REQUIRE_MESSAGE(code <= 1, programs.out, programs.err);
+  return nlohmann::json::parse(programs.out).at("violations").get<int>();
+}
+
+TEST_CASE("swarms: a leader stays frozen after a handover to an absent node") {
+  Followers programs;
+  programs.write_system("stays_frozen");
+  CHECK(failed_runs(programs) >= 3);
+  programs.write_system("sound");
+  CHECK(failed_runs(programs) == 0);
+}
+
+TEST_CASE("swarms: an interrupted task spoils its next execution, which a restart shows") {
+  Followers programs;
+  programs.write("system.json", R"({"nodes": 1, "client": "resp://{address}:6379",
+      "files": {
+        "start": ["[ -e spoiled ] && exit 3", "[ -e half ] && mv half stale", "exec $1 1 - sound"],
+        "compact": ["[ -e stale ] && touch spoiled", "touch half", "sync", "sleep 0.05", "rm half"]},
+      "run": "sh start ./follow", "actions": {"compact": "sh compact"},
+      "promises": "keeps_writes", "without": ["kept_cache", "disk_full", "fail_sync"]})");
+  CHECK(failed_runs(programs) >= 3);
 }
 
 }  // namespace quorate::sim::program::swarms_test
