@@ -38,6 +38,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"lost_processes", 3, 3, false, true},
     {"deposed_leaders", 3, 3},
     {"crashes", 3, 3},
+    {"broken_streams", 0, 4},
     {"lagging_nodes", 5, 5},
     {"catch_ups", 0, 6},
     {"idle_clusters", 0, 2},

@@ -40,6 +40,10 @@ bool suits_any_writer(const PlannedFault& fault) {
          (fault.restart_after || is_of_disk(fault.kind));
 }
 
+bool falls_within_message(const PlannedFault& fault) {
+  return fault.after && is_within_message(fault.after->did);
+}
+
 // Draws faults of one kind. `whom` makes each kind's draws its own.
 class Drawer {
  public:
@@ -179,6 +183,7 @@ class Drawer {
     }
     if (spec_.fault != FaultKind::inject_ack) aim(fault, nth);
     if (is_for_victim(nth)) turn_on_victim(fault);
+    if (falls_within_message(fault)) aim_at_message(fault, nth);
     if (choice_.percent(spec_.leader_percent, Purpose::fault_on_leader, whom_, 1000 + nth))
       fault.node = leader;
     switch (spec_.fault) {
@@ -329,6 +334,19 @@ class Drawer {
     if (fault.after) fault.after->node = fault.node;
   }
 
+  // The rest of the message is about to arrive, so the fault can't wait, and must cover its link.
+  // Half of the crashes at a receiver's event take the leader, which is the likely sender.
+  void aim_at_message(PlannedFault& fault, std::uint64_t nth) const {
+    const bool takes_leader = fault.kind == FaultKind::crash &&
+                              fault.after->did != Moment::sending &&
+                              below(2, Purpose::fault_on_leader, nth) == 0;
+    fault.node = takes_leader                  ? kWhoLeads
+                 : fault.after->node.is_none() ? kWhoActed
+                                               : fault.after->node;
+    fault.peer = NodeId();
+    fault.wait = Duration();
+  }
+
   bool can_happen(Moment event) const {
     if (event == Moment::action) return draws(FaultKind::action);
     if (event == Moment::syncing) return offers_.has_files;
@@ -386,7 +404,7 @@ class Drawer {
   }
 
   void partition(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
-    if (is_for_victim(nth)) return to.push_back(fault);
+    if (is_for_victim(nth) || falls_within_message(fault)) return to.push_back(fault);
     if (fault.after && fault.after->did == Moment::candidacy) return keep_leader_unaware(fault, to);
     if (elects_ && nodes_ > 3 && below(4, Purpose::fault_split, nth) == 0)
       return split(fault, nth, to);
