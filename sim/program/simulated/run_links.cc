@@ -149,7 +149,9 @@ std::size_t RunLinks::tear(Party from, Party to, std::size_t size, std::size_t i
 std::size_t RunLinks::takes(Party from, Party to, std::size_t size, std::size_t queued) {
   const std::uint64_t whom = whom_of_link(from, to), nth = draw_for(from, to);
   const Choice& choice = world_.choice();
-  const std::size_t least = queued < kGuaranteedRoom ? kGuaranteedRoom - queued : 1;
+  // Without segments any write may be short: stored failures repeat only with those draws.
+  const std::size_t room = segment_bytes() > 0 ? kGuaranteedRoom : 0;
+  const std::size_t least = queued < room ? room - queued : 1;
   if (size <= least || !choice.percent(world_.settings().network.short_write_percent,
                                        Purpose::program_sends, whom, nth))
     return size;

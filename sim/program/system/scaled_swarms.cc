@@ -173,9 +173,9 @@ std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& form
       [&](std::string_view word) { return scaler.uses(word); },
       [&](const std::string& name, JsonObject& swarm) {
         scaler.scale(swarm, scaler.requests_for_one(name));
+        send_in_segments(swarm);
         if (name == "calm") return;
         scaler.vary_keys(swarm);
-        send_in_segments(swarm);
         if (system.has_client() && system.sizes.max > 1)
           swarm.push_back({"checks_each_node", true});
       });
