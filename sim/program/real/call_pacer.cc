@@ -24,7 +24,7 @@ CallPacer::CallPacer(const RealPlan& plan, Duration patience, World& world, Rack
       rack_(rack),
       events_(events),
       listener_(std::move(listener)) {
-  for (const Anchor& anchor : plan.anchors) aims_.push_back({anchor});
+  for (const Anchor& anchor : plan.anchors) aims_.push_back({aims_.size(), anchor});
   for (const RecordedRun::HeldCall& hold : plan.holds) holds_.emplace_back(hold, 0);
 }
 
@@ -36,8 +36,8 @@ void CallPacer::take(const TrappedCall& call) {
   const SimDisk& disk = world_.disk(NodeId(call.node));
   std::int64_t us = 0;
   if (call.what.is_sync())
-    us = world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, call.node, draws_++) +
-         (rack_.now() < disk.slow_until ? disk.slow_us : 0);
+    us = world_.choice().in(world_.settings().disk.sync, Purpose::sync_delay, call.node, draws_++);
+  if (rack_.now() < disk.slow_until && call.waits_for_disk()) us += disk.slow_us;
   const std::int64_t after_us = us < kShortestStop.us() ? 0 : us / 2;
   waiting_.push_back({call, {rack_.now(), microseconds(us - after_us)}, microseconds(after_us)});
   release();
@@ -69,11 +69,12 @@ CallPacer::Aim* CallPacer::aim_at(Party node) {
 bool CallPacer::must_hold(const TrappedCall& call) {
   Aim* const aim = aim_at(call.node);
   if (aim == nullptr) return false;
-  if (call.what.object == CallClass::Object::node && aim->is_reached()) {
+  if (call.what.object == CallClass::Object::node && aim->approach.has_last_call() &&
+      !lacks_new_call(*aim)) {
     if (aim->anchor.sends == 0) return true;
     --aim->anchor.sends;
   }
-  if (!call.what.is_on_file() || aim->lacks(call.what)) return false;
+  if (!call.what.is_on_file() || aim->approach.lacks(call.what)) return false;
   if (!aim->first_held) aim->first_held = call.what;
   return true;
 }
@@ -82,9 +83,10 @@ void CallPacer::perform(const Waiting& waiting) {
   const TrappedCall& call = waiting.call;
   if (call.what.is_on_file()) last_call_at_ = real_now();
   if (call.what.is_write()) writers_ |= bit(NodeId(call.node));
-  if (Aim* const aim = aim_at(call.node)) ++count_in(aim->made, call.what);
   const auto [error, room] = trouble_for(call);
   if (call.what.is_on_file()) {
+    if (Aim* const aim = aim_at(call.node)) aim->approach.add(call.what);
+    ++count_in(calls_of_life_[NodeId(call.node)], call.what);
     last_callers_[NodeId(call.node)] = call.process;
     listener_(call.node, call.what, error);
   }
@@ -177,6 +179,7 @@ void CallPacer::stop_after(const TrappedCall& call, bool is_whole, Duration last
 }
 
 void CallPacer::forget(Party node) {
+  if (!is_client(node)) calls_of_life_[NodeId(node)].clear();
   waiting_.remove_if([node](const Waiting& one) { return one.call.node == node; });
 }
 
@@ -184,6 +187,51 @@ std::set<pid_t> CallPacer::held_threads() const {
   std::set<pid_t> threads;
   for (const Waiting& one : waiting_) threads.insert(one.call.thread);
   return threads;
+}
+
+// ---- anchors
+
+// A node repeats its routine calls as its timers and batches have it. But the first call of a class
+// since its start shows that it has entered another stage of its work.
+bool CallPacer::is_new(Party node, const CallClass& call) {
+  return count_in(calls_of_life_[NodeId(node)], call) == 0;
+}
+
+bool CallPacer::lacks_new_call(const Aim& aim) {
+  return std::ranges::any_of(aim.approach.missing(),
+                             [&](const CallClass& call) { return is_new(aim.node, call); });
+}
+
+// Returns whether a held call must be made, so that its node can get nearer to the anchor.
+bool CallPacer::is_in_the_way(const Aim& aim, const CallClass& held, Duration stood) {
+  if (!aim.approach.has_last_call()) return true;
+  return stood >= kLongestSettling && lacks_new_call(aim) && !is_new(aim.node, held);
+}
+
+// One thread may make the anchor's last call while another is still in an earlier one.
+bool CallPacer::is_on_its_way(const Aim& aim, Duration stood) {
+  return !aim.approach.has_last_call() || lacks_new_call(aim) ||
+         (stood < kLongestSettling && !aim.approach.missing().empty()) || rack_.is_busy(aim.node);
+}
+
+// A node that has stopped at the nearest call has not missed its anchor.
+void CallPacer::pass(Aim& aim, const ClientsNeed& clients) {
+  aim.is_passed = true;
+  const FileCalls &made = aim.approach.made(), &wanted = aim.anchor.calls;
+  const bool is_reached = aim.approach.has_last_call();
+  const std::size_t nearest =
+      is_reached ? made.size() : up_to_nearest_call(made, wanted, *plan_.recorded).size();
+  course_.arrivals.push_back({aim.number, aim.node, made, nearest});
+  if (course_.miss) return;
+  if (!is_reached && (made.empty() || nearest < made.size())) {
+    const CallClass call = aim.approach.missing().front();
+    course_.miss = {.node = aim.node,
+                    .awaited = call,
+                    .made = static_cast<std::uint32_t>(std::ranges::count(made, call)),
+                    .instead = aim.first_held};
+  } else if (clients.answers < aim.anchor.answers) {
+    course_.miss = {aim.node, {}, clients.answers, aim.anchor.answers};
+  }
 }
 
 // ---- the clock
@@ -197,14 +245,15 @@ Time CallPacer::limit(const ClientsNeed& clients, Duration stood) {
     if (plan_.aiming == Aiming::loose || made >= hold.nth) continue;
     limit = std::min(limit, hold.at);
     if (now < hold.at || stood < kLongestSettling) continue;
-    if (!miss_) miss_ = {hold.node, hold.what, made, hold.nth};
+    if (!course_.miss) course_.miss = {hold.node, hold.what, made, hold.nth};
     made = hold.nth;
   }
   if (limit > now || stood < kRest || real_now() < last_call_at_ + kRest) return limit;
   const auto held = std::ranges::find_if(waiting_, [&](const Waiting& one) {
     Aim* const aim = aim_at(one.call.node);
     return one.is_held && aim != nullptr &&
-           (clients.awaits_success || (now == aim->anchor.at && !aim->is_reached()));
+           (clients.awaits_success ||
+            (now == aim->anchor.at && is_in_the_way(*aim, one.call.what, stood)));
   });
   if (held != waiting_.end() && !rack_.is_busy(0)) {
     perform(*held);
@@ -229,15 +278,9 @@ Time CallPacer::limit_of(Aim& aim, const ClientsNeed& clients, Duration stood) {
     aim.node = node;
   }
   if (aim.is_passed) return Time::never();
-  if (now < anchor.at || clients.limit <= now ||
-      (stood < patience_ && (!aim.is_reached() || rack_.is_busy(aim.node))))
+  if (now < anchor.at || clients.limit <= now || (stood < patience_ && is_on_its_way(aim, stood)))
     return anchor.at;
-  aim.is_passed = true;
-  for (const auto& [call, wanted] : anchor.calls)
-    if (!miss_ && !aim.is_reached() && aim.lacks(call))
-      miss_ = {aim.node, call, count_in(aim.made, call), wanted, aim.first_held};
-  if (!miss_ && clients.answers < anchor.answers)
-    miss_ = {aim.node, {}, clients.answers, anchor.answers};
+  pass(aim, clients);
   return Time::never();
 }
 

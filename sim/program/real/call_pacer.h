@@ -1,7 +1,7 @@
 // Decides when the trapped calls of nodes go on: by anchors, holds, and the faults of disks.
 //
 // Before a fault, a node's calls beyond those of the anchor are held, and the clock waits for the
-// anchor's last call. If all machines then come to rest, the held calls go on one by one.
+// anchor's calls. If all machines then come to rest, the held calls go on one by one.
 #pragma once
 
 #include "sim/harness/world/world.h"
@@ -10,7 +10,7 @@
 
 namespace quorate::sim::program::real {
 
-// The first anchor that a run has not reached.
+// An anchor that a run has not reached.
 struct Miss {
   Party node = 0;
   std::optional<CallClass> awaited;  // nothing: answers were missing
@@ -18,6 +18,25 @@ struct Miss {
   std::optional<CallClass> instead = {};  // the first call beyond the simulated ones
 };
 void members(auto& each, Miss& of) { each(of.node, of.awaited, of.made, of.wanted, of.instead); }
+
+// The calls that a node has made from the beginning of an anchor until its fault.
+struct Arrival {
+  std::size_t anchor = 0;  // of the plan
+  Party node = 0;
+  FileCalls calls = {};
+  // How many of those lead up to the anchor, or else to the call that is nearest to it.
+  std::size_t nearest = 0;
+
+  bool has_overrun() const { return nearest > 0 && nearest < calls.size(); }
+};
+void members(auto& each, Arrival& of) { each(of.anchor, of.node, of.calls, of.nearest); }
+
+// How a run has followed its plan.
+struct Course {
+  std::vector<Arrival> arrivals;
+  std::optional<Miss> miss;  // the first one
+};
+void members(auto& each, Course& of) { each(of.arrivals, of.miss); }
 
 // Hears of each call on a file as it is made, or made to fail with that error.
 using CallListener = std::function<void(Party node, const CallClass& call, int error)>;
@@ -46,20 +65,16 @@ class CallPacer {
 
   std::set<pid_t> held_threads() const;
   bool has_written(NodeId node) const { return contains(writers_, node); }
-  const std::optional<Miss>& miss() const { return miss_; }
+  const Course& course() const { return course_; }
 
  private:
   struct Aim {
+    std::size_t number = 0;  // among the plan's anchors
     Anchor anchor;
+    Approach approach{anchor.calls};
     Party node = 0;  // 0: its calls are not counted yet
-    CallCounts made = {};
     std::optional<CallClass> first_held = {};
     bool is_passed = false;
-
-    bool lacks(const CallClass& call) {
-      return count_in(made, call) < count_in(anchor.calls, call);
-    }
-    bool is_reached() { return !anchor.last || !lacks(*anchor.last); }
   };
   struct Waiting {
     TrappedCall call;
@@ -81,6 +96,11 @@ class CallPacer {
   void fail_sync(const TrappedCall& call);
   void hold_after(const TrappedCall& call);
   void stop_after(const TrappedCall& call, bool is_whole, Duration lasts);
+  bool is_new(Party node, const CallClass& call);
+  bool lacks_new_call(const Aim& aim);
+  bool is_in_the_way(const Aim& aim, const CallClass& held, Duration stood);
+  bool is_on_its_way(const Aim& aim, Duration stood);
+  void pass(Aim& aim, const ClientsNeed& clients);
   Time limit_of(Aim& aim, const ClientsNeed& clients, Duration stood);
 
   const RealPlan& plan_;
@@ -102,7 +122,8 @@ class CallPacer {
   Time last_call_at_;  // in real time
   NodeSet writers_ = 0;
   std::uint64_t draws_ = 0;
-  std::optional<Miss> miss_;
+  PerNode<CallCounts> calls_of_life_{};
+  Course course_;
 };
 
 }  // namespace quorate::sim::program::real

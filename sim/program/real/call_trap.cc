@@ -1,6 +1,13 @@
 #include "sim/program/real/call_trap.h"
 
+// Before glibc 2.36, <sys/mount.h> does not compile after <linux/aio_abi.h>. In a unity build, a
+// later file needs it.
+// clang-format off
+#include <sys/mount.h>
+// clang-format on
+
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/ioctl.h>
@@ -127,6 +134,20 @@ bool TrappedCall::write_part(std::size_t most) const {
   seccomp_notif_resp answer{id, count, 0, 0};
   ::ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer);
   return true;
+}
+
+bool TrappedCall::waits_for_disk() const {
+  if (what.is_write()) {
+    const int flags = ::fcntl(descriptor_of(process, descriptor()).get(), F_GETFL);
+    return flags >= 0 && (flags & O_DSYNC) != 0;
+  }
+  if (what.number != SYS_io_submit) return what.is_sync();
+  const Fd memory(::open((proc_of(thread) / "mem").c_str(), O_RDONLY | O_CLOEXEC));
+  off_t address = 0;
+  iocb first{};
+  return ::pread(memory.get(), &address, sizeof address, static_cast<off_t>(arguments[2])) > 0 &&
+         ::pread(memory.get(), &first, sizeof first, address) > 0 &&
+         (first.aio_rw_flags & RWF_NOWAIT) == 0;
 }
 
 Fd TrappedCall::file() const {

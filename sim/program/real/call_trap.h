@@ -22,6 +22,9 @@ struct TrappedCall {
   // In place of resume(), for write() and pwrite(): writes fewer bytes than the program has asked
   // for, and at most that many. False: it is another call, or too short, and is still waiting.
   bool write_part(std::size_t most) const;
+  // Returns whether a slow disk would delay it: it is a sync, a write with O_DSYNC, or an
+  // io_submit() that may block.
+  bool waits_for_disk() const;
   // For a call on a descriptor: that file, opened for reading.
   Fd file() const;
 

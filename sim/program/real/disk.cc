@@ -79,6 +79,19 @@ void write_pages(const Fd& file, const std::vector<std::uint64_t>& offsets, cons
       put_block(image, in_image, block_at(file, in_file));
 }
 
+// Lets a file that has lost its unsynced end keep as much of it as the `model` has.
+void append_pages(const Fd& cached, const HarmedFile& model, const Fd& file) {
+  const off_t synced = ::lseek(file.get(), 0, SEEK_END);
+  const off_t size =
+      std::min(static_cast<off_t>(model.grown_to), ::lseek(cached.get(), 0, SEEK_END));
+  if (synced < 0 || size <= synced) return;
+  for (const std::uint64_t page : model.appended_pages)
+    if (const auto at = static_cast<off_t>(page); at + off_t{kBlock} > synced)
+      put_block(file, at, block_at(cached, at));
+  must(::ftruncate(file.get(), size), "resize a file");
+  must(::fsync(file.get()), "sync a file");
+}
+
 }  // namespace
 
 Disk::Disk(fs::path folder, bool is_ext4, const std::string& top)
@@ -143,11 +156,17 @@ void Disk::lose_power(const HarmedFiles& torn) {
     before = statistics();
     copy = sparse_copy(image_);
   } while (statistics() != before);
+  std::vector<Fd> cached;
   for (const HarmedFile& file : torn)
-    write_pages(opened(top_ + file.path, O_RDONLY), file.kept_pages, copy);
+    write_pages(cached.emplace_back(opened(top_ + file.path, O_RDONLY)), file.kept_pages, copy);
   must(::umount2(folder_.c_str(), MNT_DETACH), "unmount a disk");
   image_ = std::move(copy);
   mount_image();
+  // files() follows no link, so nothing outside the disk is written.
+  for (const auto& [path, pattern] : files())
+    for (std::size_t nth = 0; nth < torn.size(); ++nth)
+      if (path == top_ + torn[nth].path)
+        append_pages(cached[nth], torn[nth], opened(path, O_WRONLY));
 }
 
 // The image can't refuse a write, so it takes the pages and then gets its old blocks back.

@@ -21,7 +21,8 @@ class Disk {
   // commits the journal.
   void write_back(const HarmedFiles& except) const;
   // Mounts a copy of what has reached the image. Files that are open stay on the old one. The
-  // power fails while the drive overwrites the `torn` files, so their kept pages are new.
+  // power fails while the drive writes the `torn` files, so they have their kept and appended
+  // pages.
   void lose_power(const HarmedFiles& torn = {});
   // What a failed write-back leaves of that open file: clean pages, which the image lacks.
   void drop_dirty_pages(const Fd& file) const;

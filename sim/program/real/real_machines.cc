@@ -1,5 +1,7 @@
 #include "sim/program/real/real_machines.h"
 
+#include <sys/syscall.h>
+
 #include <csignal>
 
 #include "sim/program/machines/first_start.h"
@@ -13,12 +15,21 @@ namespace {
 
 class RealFirstStart final : public FirstStart {
  public:
-  RealFirstStart(const System& system, Rack& rack) : FirstStart(system), rack_(rack) {}
+  RealFirstStart(const System& system, Rack& rack, NodeId favourite)
+      : FirstStart(system),
+        rack_(rack),
+        head_start_(milliseconds(std::min(system.failover_ms / 2, system.warm_up_ms / 4))) {
+    if (!favourite.is_none() && head_start_ > Duration())
+      rivals_ = role_of(system.roles, favourite).founders & ~bit(favourite);
+  }
 
  private:
   Time now() const override { return rack_.now(); }
   void start_node(Party node, const std::vector<SystemCommand>& commands) override {
     rack_.start_node(node, commands);
+    if (!contains(rivals_, NodeId(node))) return;
+    rack_.at(node).signal(SIGSTOP);
+    rivals_start_at_ = now() + head_start_;
   }
   void start_step(Party node, const SystemCommand& command) override {
     rack_.start(node, command, command_id(CommandKind::step));
@@ -28,15 +39,23 @@ class RealFirstStart final : public FirstStart {
     while (!has_exit() && now() < end) {
       rack_.wait(end);
       rack_.report(*this);
+      if (now() < rivals_start_at_) continue;
+      for (const NodeId node : EachOf{std::exchange(rivals_, 0)})
+        rack_.at(node.value()).signal(SIGCONT);
     }
   }
 
   Rack& rack_;
+  const Duration head_start_;
+  NodeSet rivals_ = 0;  // the nodes that are stopped during the favourite's head start
+  Time rivals_start_at_ = Time::never();
 };
 
 std::set<long> calls_to_trap(const RealPlan& plan) {
   std::set<long> calls = calls_with_objects();
   for (const RecordedRun::HeldCall& hold : plan.holds) calls.insert(hold.what.number);
+  if (std::ranges::count(plan.scenario.faults, FaultKind::slow_disk, &FaultEntry::fault) > 0)
+    calls.insert(SYS_io_submit);
   return calls;
 }
 
@@ -51,7 +70,7 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
       rack_(system, *this, calls_to_trap(plan), plan.has_power_loss()),
       clients_(system, plan),
       calls_(plan, patience_for(system), world, rack_, events, std::move(listener)) {
-  RealFirstStart first(system, rack_);
+  RealFirstStart first(system, rack_, plan.favourite);
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
       rack_.start(node, command, command_id(CommandKind::step));

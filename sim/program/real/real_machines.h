@@ -13,7 +13,7 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
                CallListener listener);
 
   const Rack::Logs& logs() const { return rack_.logs(); }
-  const std::optional<Miss>& miss() const { return calls_.miss(); }
+  const Course& course() const { return calls_.course(); }
 
   const System& system() const override { return system_; }
   const WarmUp& warm_up() const override { return warm_up_; }

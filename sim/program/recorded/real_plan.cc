@@ -93,6 +93,8 @@ class RealPlanner {
   void take_fault(FaultEntry fault, const RunEvent& event) {
     if (fault.holds && fault.holds->empty()) return;
     if (!has_real_form(fault.fault)) return plan_.left_out.push_back(event.text);
+    if (fault.after && is_within_message(fault.after->did))
+      plan_.left_out.emplace_back("the place within a message at which a fault has begun");
     if (fault.fault == fail_call) {
       keeps_cache_[NodeId(event.peer)] = fault.keeps_cache;
       return;
@@ -126,10 +128,11 @@ class RealPlanner {
         recorded_.next_change(Change::Kind::power_loss, event.peer, event.at);
     if (loss == nullptr || (!fault.torn && fault.survives_percent == 0)) return;
     for (const HarmedFile& file : loss->harmed)
-      if (file.kept_pages.empty() || (fault.torn && simulated_.disk.page_sectors < kSectorsOfPage))
+      if ((file.kept_pages.empty() && file.grown_to == 0) ||
+          (fault.torn && simulated_.disk.page_sectors < kSectorsOfPage))
         plan_.left_out.push_back("any part of the unsynced data of " + file.path +
-                                 " that has survived a power loss; the real disk tears only "
-                                 "overwrites, and only between two pages");
+                                 " that has survived a power loss; the real disk tears a "
+                                 "write only between two pages");
   }
 
   void add_power_losses(Time at) {
@@ -242,8 +245,7 @@ class RealPlanner {
       if (call.node != node.value() || is_early || call.at > anchor.at) continue;
       if (call.what.object == CallClass::Object::node && anchor.sends != UINT32_MAX) ++anchor.sends;
       if (!call.what.is_on_file()) continue;
-      ++count_in(anchor.calls, call.what);
-      anchor.last = call.what;
+      anchor.calls.push_back(call.what);
       last_at = call.at;
       if (anchor.at - call.at < kJustBefore) anchor.sends = 0;
     }
@@ -281,6 +283,59 @@ void prolong_race(const System& system, RealPlan& plan) {
   Range &writes = scenario.workload.writes, &think_us = scenario.workload.think_us;
   writes.min = writes.max = std::max(writes.max, std::min(kWrites, system.max_writes));
   think_us.min = think_us.max = std::min(think_us.max, kThinkUs);
+}
+
+// Returns whether each fault passes by itself, so that a system must bear any number of them.
+bool has_only_passing_faults(const Scenario& scenario) {
+  using enum FaultKind;
+  return std::ranges::all_of(scenario.faults, [](const FaultEntry& fault) {
+    return is_among(fault.fault, {delay, slow_disk, stall, hold, cut, partition, black_hole, churn,
+                                  pause, client_pause, client_partition});
+  });
+}
+
+// Returns the node that comes that many places later in its role. Other names stay as they are.
+std::string rotated(const System& system, const Topology& topology, const std::string& name,
+                    std::int64_t places) {
+  for (const Role& role : system.roles)
+    for (std::uint32_t nth = 0; nth < count_of(role.founders); ++nth)
+      if (topology.name_of(nth_of(role.founders, nth)) == name)
+        return topology.name_of(nth_of(role.founders, nth + static_cast<std::uint32_t>(places)));
+  return name;
+}
+
+// Shrinking leaves faults that are barely long enough, at the nodes that happened to lead or
+// follow. So this repeats them in rounds, stretched and at each node in turn, under a steady load.
+void repeat_faults(const System& system, RealPlan& plan) {
+  constexpr std::array kStretchPercent{150, 100, 200, 125};
+  constexpr std::int64_t kMostRounds = 8, kEnoughUs = 20'000'000, kWrites = 500;
+  Scenario& scenario = plan.scenario;
+  const Topology topology = topology_of(scenario);
+  const std::vector<FaultEntry> faults = std::exchange(scenario.faults, {});
+  std::int64_t round = 0, end_us = 0;
+  for (; round < kMostRounds && end_us < kEnoughUs; ++round) {
+    const std::int64_t begin_us = end_us;
+    const int percent = kStretchPercent[static_cast<std::size_t>(round) % kStretchPercent.size()];
+    for (FaultEntry fault : faults) {
+      strike_at(fault, Time(begin_us + fault.time_us() * percent / 100));
+      fault.for_ms = fault.for_ms * percent / 100;
+      fault.by_us = fault.by_us * percent / 100;
+      fault.node = rotated(system, topology, fault.node, round);
+      fault.peer = rotated(system, topology, fault.peer, round);
+      end_us = std::max(end_us, fault.time_us() + (fault.for_ms + system.failover_ms) * 1000);
+      scenario.faults.push_back(fault);
+    }
+  }
+  plan.rounds = round;
+  plan.anchors.clear();
+  plan.paces_clients = false;
+  WorkloadSpec& load = scenario.workload;
+  if (load.writes.max == 0) return;
+  load.writes.min = load.writes.max =
+      std::max(load.writes.max, std::min(kWrites, system.max_writes));
+  load.burst = {1, 1};
+  load.period_us = end_us * std::min(load.clients.max, system.max_clients) / load.writes.max;
+  load.think_us.min = load.think_us.max = std::min(load.think_us.max, load.period_us / 4);
 }
 
 // The last hold of each class, the latest first. Earlier holds mostly just lead up to the failure.
@@ -358,7 +413,10 @@ RealPlan plan_real_run(const System& system, const Scenario& scenario, const Rec
     plan.holds = {plan.holds[turn]};
   for (RecordedRun::HeldCall& hold : plan.holds)
     hold.lasts = std::max(hold.lasts, kShortestLooseHold);
-  if (is_race(plan.scenario)) prolong_race(system, plan);
+  if (is_race(plan.scenario))
+    prolong_race(system, plan);
+  else if (has_only_passing_faults(plan.scenario))
+    repeat_faults(system, plan);
   return plan;
 }
 

@@ -1,34 +1,17 @@
 // The plan of a real run: the faults of a simulated run, each anchored in the order of its events.
 #pragma once
 
-#include <optional>
-
 #include "sim/harness/run/run_event.h"
-#include "sim/program/recorded/recorded_run.h"
+#include "sim/program/recorded/anchor.h"
 
 namespace quorate::sim::program {
-
-// The point in a node's calls at which a fault strikes it.
-struct Anchor {
-  NodeId node, meant;      // the latter may be "the leader"
-  std::uint32_t life = 1;  // its starts so far
-  std::size_t fault = 0;   // of RealPlan::scenario, which strikes just after `at`
-  Time since, at;
-  bool is_since_try = false;  // otherwise since the node's previous fault, or time 0
-  std::uint32_t answers = 0;  // requests that have succeeded by then
-  CallCounts calls = {};      // on files in that time. Further ones are held
-  std::optional<CallClass> last = {};
-  // To other nodes after the last call. Further ones are held, too.
-  std::uint32_t sends = UINT32_MAX;
-  bool follows_answer = false;  // which was sent after the last call
-};
 
 // How a try aims its faults. Real programs batch their work differently, so no one way fits all.
 enum class Aiming : std::uint8_t {
   since_try,    // calls are counted from the last request before the fault
   since_start,  // or from the node's start
   // After that request a node makes only the calls that answers need. A hold strikes every call of
-  // its class. A run whose faults only slow things down gets more requests.
+  // its class. If no fault does lasting harm, the run gets more requests and longer faults.
   loose,
 };
 
@@ -43,6 +26,8 @@ struct RealPlan {
   std::vector<RecordedRun::HeldCall> holds = {};
   std::map<std::size_t, RecordedRun::FailedCall> failed_calls = {};  // by their fault in `scenario`
   std::vector<std::string> left_out = {};  // the faults that have no real form, in words
+  std::int64_t rounds = 0;  // in which the faults are repeated; 0: they are as simulated
+  NodeId favourite = {};    // in the warm-up it has a head start, so that it wins the election
 
   bool has_power_loss() const;
   // While a disk is full, it refuses the calls that a simulated one has refused.

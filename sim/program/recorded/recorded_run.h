@@ -25,6 +25,8 @@ struct FileDamage {
 struct HarmedFile {
   std::string path;
   std::vector<std::uint64_t> kept_pages = {};  // the offsets of overwrites that it has not lost
+  std::uint64_t grown_to = 0;  // its size, if that is more than it had synced; otherwise 0
+  std::vector<std::uint64_t> appended_pages = {};  // the offsets of that part, but for its holes
 };
 using HarmedFiles = std::vector<HarmedFile>;
 
@@ -204,7 +206,9 @@ void members(auto& each, CallClass& of) { each(of.number, of.object, of.pattern)
 void members(auto& each, FileDamage& of) {
   each(of.path, of.offset, of.bytes, of.amount, of.words);
 }
-void members(auto& each, HarmedFile& of) { each(of.path, of.kept_pages); }
+void members(auto& each, HarmedFile& of) {
+  each(of.path, of.kept_pages, of.grown_to, of.appended_pages);
+}
 void members(auto& each, RecordedRun::Try& of) {
   each(of.client, of.request, of.words, of.began, of.ended, of.end, of.turns, of.asked.op,
        of.asked.key, of.asked.value, of.asked.from, of.asked.expects_absent, of.asked.words,

@@ -13,11 +13,13 @@ namespace quorate::sim::program {
 namespace {
 
 // The first tries aim in each way once. While none confirms the failure, all of the table in
-// real_plan.cc are made.
+// real_plan.cc are made, and their fallbacks.
 constexpr unsigned kUsualTries = 3, kMostTries = 12;
-constexpr Duration kTimeForTries = milliseconds(100'000);  // no further one begins after that
-constexpr Duration kTimeToRepeat = milliseconds(50'000);   // likewise, after a confirmation
-constexpr Duration kLongestTry = milliseconds(180'000);    // beyond twice the simulated time
+// After this time only the usual tries begin.
+constexpr Duration kTimeForTries = milliseconds(100'000);
+// After this time no try begins, unless the failure is yet to be confirmed.
+constexpr Duration kTimeToRepeat = milliseconds(50'000);
+constexpr Duration kLongestTry = milliseconds(180'000);  // beyond twice the simulated time
 
 std::multiset<std::string> edges_of(const reports::Cycle& cycle) {
   std::multiset<std::string> edges;
@@ -56,14 +58,55 @@ bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
              .starts_with(failure_place(*seen, simulated.scenario) + ',');
 }
 
-void show_try(const PlainRun& simulated, const RealPlan& plan, const RealRun& run,
+// The plans of the tries, one after the other.
+class TryPlans {
+ public:
+  explicit TryPlans(const PlainRun& simulated) : simulated_(simulated) {}
+
+  const RealPlan& current() const { return current_; }
+  // The current plan as it was before any fallback.
+  const RealPlan& original() const { return original_; }
+  // The number of plans so far, without their fallbacks.
+  unsigned count() const { return count_; }
+  bool has_fallen_back() const { return first_unmoved_ > 0; }
+
+  void advance() {
+    current_ = original_ = plan_real_run(simulated_.system, simulated_.scenario,
+                                         simulated_.recorded, simulated_.result.events, count_++);
+    first_unmoved_ = 0;
+  }
+
+  // Moves the first anchor that a node has run past to the nearest call that it has made. Later
+  // anchors stay, as they may have been missed for that reason. Returns false if there is none.
+  bool fall_back(const real::Course& course) {
+    const auto arrival = std::ranges::find_if(course.arrivals, &real::Arrival::has_overrun);
+    if (arrival == course.arrivals.end() || arrival->anchor < first_unmoved_) return false;
+    FileCalls& calls = current_.anchors[arrival->anchor].calls;
+    calls = arrival->calls;
+    calls.resize(arrival->nearest);
+    first_unmoved_ = arrival->anchor + 1;
+    return true;
+  }
+
+ private:
+  const PlainRun& simulated_;
+  RealPlan original_, current_;
+  unsigned count_ = 0;
+  std::size_t first_unmoved_ = 0;  // of the anchors
+};
+
+void show_try(const PlainRun& simulated, const TryPlans& plans, const RealRun& run,
               reports::Confirmation& to) {
+  const RealPlan& plan = plans.current();
   const Violated seen = run.result.has_failed() ? *run.result.violated() : Violated();
   to.seen = seen.sentence;
   to.cycle = reports::cycle_text(seen.cycle);
   to.steps = steps_of(simulated, plan);
   to.by_kernel = done_by_kernel(plan);
   to.injected = done_by_quorate(plan);
+  to.fallbacks.clear();
+  if (run.result.has_failed() || !run.course.miss)
+    to.fallbacks = fallbacks_of(simulated.system, plans.original(), run.course);
   to.logs.clear();
   for (const auto& [machine, logs] : run.logs)
     if (LogLines lines = telling_lines(logs, alarms_of(simulated)); !lines.empty())
@@ -94,26 +137,34 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
   const Duration limit = kLongestTry + microseconds(2 * simulated.result.ended_at.us());
   const Time begin = real::real_now();
   reports::Confirmation all{.has_failure = simulated.result.has_failed()};
+  TryPlans plans(simulated);
+  const RealPlan& plan = plans.current();
+  const auto is_within = [&](Duration time) {
+    return options.tries > 0 || real::real_now() - begin < time;
+  };
   const auto goes_on = [&] {
     if (options.tries > 0) return all.tries < options.tries;
-    const bool searches = all.has_failure && all.confirmed == 0;
-    return all.tries < (searches ? kMostTries : kUsualTries) &&
-           real::real_now() - begin < (searches ? kTimeForTries : kTimeToRepeat);
+    if (!all.has_failure || all.confirmed > 0)
+      return all.tries < kUsualTries && is_within(kTimeToRepeat);
+    if (is_within(kTimeForTries)) return plans.count() < kMostTries;
+    return plans.count() < kUsualTries && all.undecided == 0;
   };
-  RealPlan plan;
+  RealRun run;
   bool has_started = false, was_reached = false;
   while (goes_on() && !options.is_interrupted()) {
     options.doing("try " + std::to_string(all.tries + 1) + " with real processes");
-    if (all.confirmed == 0)
-      plan = plan_real_run(simulated.system, simulated.scenario, simulated.recorded,
-                           simulated.result.events, all.tries);
-    const RealRun run = make_real_run(kind, plan, limit, options.interrupted);
+    if (all.confirmed == 0 && !(is_within(kTimeForTries) && plans.fall_back(run.course)))
+      plans.advance();
+    run = make_real_run(kind, plan, limit, options.interrupted);
     has_started = has_started || run.has_started;
     if (!has_started && (all.tries > 0 || options.tries == 1))
       throw CannotRun(run.result.cannot_run());
     const bool confirms = has_same_damage(run, simulated);
-    if (all.tries++ == all.undecided || confirms || (run.result.violated() && all.seen.empty()))
-      show_try(simulated, plan, run, all);
+    const std::optional<real::Miss>& miss = run.course.miss;
+    const bool tells_more =
+        run.result.violated() || (plans.has_fallen_back() && !miss && !run.result.is_given_up());
+    if (all.tries++ == all.undecided || confirms || (tells_more && all.seen.empty()))
+      show_try(simulated, plans, run, all);
     all.confirmed += confirms ? 1 : 0;
     all.failed_otherwise += run.result.violated() && !confirms ? 1 : 0;
     if (run.result.is_given_up()) {
@@ -121,9 +172,9 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
       all.reason = run.result.cannot_run();
       continue;
     }
-    if (run.miss && all.missed.empty()) all.missed = words_of(simulated.system, *run.miss);
+    if (miss && all.missed.empty()) all.missed = words_of(simulated.system, *miss);
     was_reached =
-        was_reached || confirms || (plan.aiming == Aiming::loose ? !plan.paces_clients : !run.miss);
+        was_reached || confirms || (plan.aiming == Aiming::loose ? !plan.paces_clients : !miss);
   }
   if (was_reached) all.missed.clear();
   all.left_out = plan.left_out;

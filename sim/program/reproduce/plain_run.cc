@@ -82,6 +82,11 @@ bool has_late_fault(const Scenario& scenario, const RunResult& run) {
 Scenario with_faults_in_time(const ProgramKind& kind, const Scenario& scenario) {
   constexpr std::int64_t kMostFurtherWrites = 4;
   constexpr std::uint64_t kSeeds = 8;
+  const auto is_timed = [](const FaultEntry& fault) {
+    return !fault.after && !fault.at_next_append && !fault.next_leader && fault.site.empty() &&
+           !row_of(fault.fault).needs_cause;
+  };
+  if (std::ranges::all_of(scenario.faults, is_timed)) return scenario;
   const RunResult original = run_plainly(kind, scenario);
   if (!original.violated() || !has_late_fault(scenario, original)) return scenario;
   for (std::uint64_t seed = scenario.seed; seed < scenario.seed + kSeeds; ++seed)

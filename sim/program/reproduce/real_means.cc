@@ -17,11 +17,15 @@ void add_write_back(const RealPlan& plan, std::vector<std::string>& to) {
   for (const RecordedRun::Change& loss : plan.recorded->changes) {
     if (!plan.writes_back || loss.kind != RecordedRun::Change::Kind::power_loss) continue;
     add_once(to, "has chosen which files the kernel writes back before a power loss");
-    for (const HarmedFile& file : loss.harmed)
+    for (const HarmedFile& file : loss.harmed) {
+      if (file.grown_to > 0)
+        add_once(to, "has itself put an unsynced part of the end of " + file.path +
+                         " on the disk, as the simulated file system had");
       if (!file.kept_pages.empty())
         add_once(to, "has itself put " + reports::counted(file.kept_pages.size(), "unsynced page") +
                          " of " + file.path +
                          " on the disk, as the simulated drive had; a drive may do so");
+    }
   }
 }
 
@@ -64,6 +68,9 @@ std::vector<std::string> done_by_quorate(const RealPlan& plan) {
       add_once(all, "has dropped or delayed packets, or reset connections");
   }
   if (!plan.holds.empty()) add_once(all, "has held threads after their calls, as a debugger does");
+  if (plan.rounds > 0)
+    add_once(all, "has injected the faults in " + reports::counted(plan.rounds, "round") +
+                      ", for up to twice as long, and at each node in turn");
   add_write_back(plan, all);
   return all;
 }

@@ -10,7 +10,7 @@
 
 namespace quorate::sim::program {
 
-void members(auto& each, RealRun& of) { each(of.result, of.miss, of.logs); }
+void members(auto& each, RealRun& of) { each(of.result, of.course, of.logs); }
 
 namespace {
 
@@ -50,24 +50,27 @@ std::string run_here(const ProgramKind& kind, const RealPlan& plan, bool needs_s
         &wanted = plan.recorded->first_leaders;
   if (needs_same_leader && !leaders.empty() && !wanted.empty() && leaders.back() != wanted.back())
     return {};
-  return packed(RealRun{runner.finish(), machines->miss(), machines->logs()});
+  return packed(RealRun{runner.finish(), machines->course(), machines->logs()});
 }
 
 }  // namespace
 
-RealRun make_real_run(const ProgramKind& kind, const RealPlan& plan, Duration limit,
+RealRun make_real_run(const ProgramKind& kind, RealPlan plan, Duration limit,
                       const std::atomic<bool>* interrupted) try {
-  // For this long, a warm-up is repeated if it elects a different leader from the simulated one.
+  // A warm-up that elects another leader than the simulated one is repeated: once in any case,
+  // and then for this long.
   constexpr Duration kTimeForWarmUps = milliseconds(12'000);
   const Time begin = real::real_now(), end = begin + limit;
   for (;;) {
     const bool needs_same_leader =
-        real::real_now() < begin + kTimeForWarmUps && !plan.scenario.faults.empty();
+        (plan.favourite.is_none() || real::real_now() < begin + kTimeForWarmUps) &&
+        !plan.scenario.faults.empty();
     const std::optional<std::string> answer =
         real::run_in_sandbox([&] { return run_here(kind, plan, needs_same_leader); },
                              end - real::real_now(), interrupted, kind.system().has_containers());
     if (!answer) return {without_verdict("it has not ended in time")};
     if (!answer->empty()) return unpacked<RealRun>(*answer);
+    plan.favourite = plan.recorded->first_leaders.back();
   }
 } catch (const CannotRun& why) {
   return {.result = without_verdict(why.what()), .has_started = false};

@@ -9,13 +9,13 @@ namespace quorate::sim::program {
 
 struct RealRun {
   RunResult result;
-  std::optional<real::Miss> miss = {};
+  real::Course course = {};
   real::Rack::Logs logs = {};
   bool has_started = true;  // false: this machine lacks something, or the warm-up has failed
 };
 
 // A run has no verdict if it can't start, is interrupted, or takes longer than `limit`.
-RealRun make_real_run(const ProgramKind& kind, const RealPlan& plan, Duration limit,
+RealRun make_real_run(const ProgramKind& kind, RealPlan plan, Duration limit,
                       const std::atomic<bool>* interrupted);
 
 }  // namespace quorate::sim::program

@@ -66,14 +66,19 @@ bool is_within_try(const RecordedRun& recorded, Time at) {
   });
 }
 
+// Requires that there is one.
+std::string last_call_words(const FileCalls& calls) {
+  return "its " + ordinal(static_cast<std::uint32_t>(std::ranges::count(calls, calls.back()))) +
+         ' ' + words_of(calls.back());
+}
+
 // Its place among the requests is that of its step.
-std::string moment_of(Anchor anchor) {
+std::string moment_of(const Anchor& anchor) {
   if (anchor.follows_answer) return ", before its next write or sync";
-  if (!anchor.last)
+  if (anchor.calls.empty())
     return anchor.is_since_try ? ", holding back its writes and syncs from the last request on"
                                : "";
-  return ", right after its " + ordinal(count_in(anchor.calls, *anchor.last)) + ' ' +
-         words_of(*anchor.last) + " since " +
+  return ", right after " + last_call_words(anchor.calls) + " since " +
          (anchor.is_since_try     ? "the last request began"
           : anchor.since > Time() ? "its previous fault"
                                   : "time 0") +
@@ -99,8 +104,11 @@ std::string client_step(const PlannedFault& fault, const RecordedRun& recorded) 
 std::string write_back_words(const HarmedFiles& harmed) {
   std::set<std::string> patterns;
   std::string torn;
-  for (const auto& [path, pages] : harmed) {
+  for (const auto& [path, pages, grown_to, appended] : harmed) {
     patterns.insert(path_pattern(path));
+    if (grown_to > 0)
+      torn += "; " + path + " has grown to " + reports::counted(grown_to, "byte") +
+              " on the disk, with data in " + reports::counted(appended.size(), "new page");
     if (!pages.empty())
       torn += "; of " + path + " the drive has overwritten only " +
               reports::counted(pages.size(), "page") + " of 4 KiB, the first at byte " +
@@ -138,13 +146,13 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
     if (fault.kind == FaultKind::stall || fault.kind == FaultKind::damage_disk) continue;
     const auto anchor = std::ranges::find(plan.anchors, nth, &Anchor::fault);
     const std::string when =
-        anchor != plan.anchors.end() && (anchor->last || anchor->answers > 0)
+        anchor != plan.anchors.end() && (!anchor->calls.empty() || anchor->answers > 0)
             ? moment_of(*anchor)
             : ", from " + reports::virtual_time(std::max<std::int64_t>(fault.at.us() - 1, 0)) +
                   " on";
     if (const auto failed = plan.failed_calls.find(nth); failed != plan.failed_calls.end()) {
       const bool names_call =
-          anchor != plan.anchors.end() && anchor->last && !anchor->follows_answer;
+          anchor != plan.anchors.end() && !anchor->calls.empty() && !anchor->follows_answer;
       const bool is_in_request = !names_call && is_within_try(*plan.recorded, failed->second.at);
       steps.emplace(fault.at, "on " + topology.name_of(fault.node) +
                                   (is_in_request ? ", before it works on the last request" : when) +
@@ -254,6 +262,23 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
     steps.emplace_back("let the clients go on with such requests, at their own pace");
   if (system.finally) steps.push_back("run: " + line_of(*system.finally));
   return steps;
+}
+
+std::vector<std::string> fallbacks_of(const System& system, const RealPlan& plan,
+                                      const real::Course& course) {
+  std::vector<std::string> all;
+  for (const auto& [nth, node, made, nearest] : course.arrivals) {
+    const Anchor& anchor = plan.anchors[nth];
+    const FileCalls& wanted = anchor.calls;
+    if (wanted.empty() ||
+        std::ranges::count(made, wanted.back()) == std::ranges::count(wanted, wanted.back()))
+      continue;
+    all.push_back("the " + std::string(row_of(plan.scenario.faults[anchor.fault].fault).word) +
+                  " of " + system.name_of(node) + " came " +
+                  (made.empty() ? "before its first call" : "after " + last_call_words(made)) +
+                  ", and not after " + last_call_words(wanted));
+  }
+  return all;
 }
 
 std::string words_of(const CallClass& call) {

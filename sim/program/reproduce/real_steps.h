@@ -8,6 +8,9 @@ namespace quorate::sim::program {
 
 // `plan` is one for that run.
 std::vector<std::string> steps_of(const PlainRun& run, const RealPlan& plan);
+// Returns a clause for each fault that a run has injected at another call than `plan` has.
+std::vector<std::string> fallbacks_of(const System& system, const RealPlan& plan,
+                                      const real::Course& course);
 
 std::string words_of(const CallClass& call);
 std::string words_of(const System& system, const real::Miss& miss);

@@ -7,12 +7,43 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+using SyncedSizes = std::map<InodeId, std::uint64_t>;
+
+SyncedSizes synced_sizes_of(const FileSystem& disk) {
+  SyncedSizes sizes;
+  for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
+    if (!disk.at(id).unsynced.empty()) sizes[id] = disk.at(id).durable_data.size();
+  return sizes;
+}
+
+// Notes which part of its unsynced end each of the `harmed` files has kept in a power loss.
+void note_growth(const SyncedSizes& before, const FileSystem& after, HarmedFiles& harmed) {
+  for (const auto& [id, synced] : before) {
+    const Contents& kept = after.at(id).data;
+    if (kept.size() <= synced || after.at(id).links == 0) continue;
+    const auto file = std::ranges::find(harmed, after.path_of(id), &HarmedFile::path);
+    if (file == harmed.end()) continue;
+    file->grown_to = kept.size();
+    for (const auto& [offset, page] : kept.pages())
+      if (offset >= page_down(synced)) file->appended_pages.push_back(offset);
+  }
+}
+
+}  // namespace
+
 struct SimulatedMachines::Injector {
   void operator()(const effects::PowerOff& off) const {
     const auto sectors = static_cast<std::uint64_t>(run.world.settings().disk.page_sectors);
     run.record({RecordedRun::Change::Kind::power_loss, run.world.now(), off.node.value()});
-    run.kernel_now().lose_power(run.machine_now(off.node.value()),
+    Machine& machine = run.machine_now(off.node.value());
+    const SyncedSizes before =
+        run.recorder != nullptr ? synced_sizes_of(machine.disk) : SyncedSizes();
+    run.kernel_now().lose_power(machine,
                                 {off.survives_percent, off.is_torn, 512 * sectors, off.noise});
+    if (run.recorder != nullptr)
+      note_growth(before, machine.disk, run.recorder->recorded.changes.back().harmed);
     trace.follow_value(off.node, "loses power", ValueTrail::Actor::power_loss);
   }
 

@@ -18,7 +18,8 @@ constexpr const char* kIsReal = R"(const int is_real = access("/proc/self/ns", F
 
 struct RealRuns : Programs {
   int replay(const std::string& options = "", const std::string& before = "") {
-    return run(before + "$Q replay s.json --system system.json --real --tries 1 " + options);
+    return run(before + "$Q replay s.json --system system.json --real --tries " +
+               std::to_string(tries) + ' ' + options);
   }
   // A store with a file of values. `after_write` may sync `file`.
   void make_store(const std::string& after_write) {
@@ -40,6 +41,8 @@ struct RealRuns : Programs {
               "finally": "sh ./check.sh {address:1} {here}"})");
     write("s.json", R"({"about": "A test."})");
   }
+
+  int tries = 1;
 };
 
 TEST_CASE("real: the pattern of a path has no counter or random word") {
@@ -78,11 +81,11 @@ TEST_CASE_FIXTURE(RealRuns, "real: a failure of the simulated run alone is not c
       kKillAfterSync +
       std::string(R"(, {"fault": "clock_step", "node": "node-1", "at_ms": 0, "by_us": 5})"));
   make_server(
-      kIsReal + std::string(R"(if (is_real) creat("c", 0600); else {)") + kTwoStepStart + '}', "");
+      kIsReal + std::string(R"(if (is_real) mkdir("c", 0700); else {)") + kTwoStepStart + '}', "");
   CHECK(replay() == 1);
   CHECK(
       says("anchor not reached with real processes in 1 try: node-1 did not make its 1st creat() "
-           "of a; its first other call was creat() of c"));
+           "of a; its first other call was mkdir() of c"));
   CHECK(says("Left out, as it has no real form: the wall clock of node-1"));
 
   make_server(
@@ -91,6 +94,108 @@ TEST_CASE_FIXTURE(RealRuns, "real: a failure of the simulated run alone is not c
   CHECK(replay() == 1);
   CHECK(says("not confirmed with real processes"));
   CHECK(says("1 try failed in another way: node on node-1 was ended by signal 6"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a kill falls back to a nearby call, and the result says so") {
+  if (!can_make_namespaces()) return;
+  write_scenario(kKillAfterSync);
+  make_server(
+      kIsReal + std::string("\n#define fsync (is_real ? fdatasync : fsync)") + kTwoStepStart, "");
+  CHECK(replay() == 1);
+  CHECK(says("anchor not reached"));
+  tries = 2;
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED with real processes in 1 of 2 tries"));
+  CHECK(says("kill node-1, right after its 1st fdatasync() of a"));
+  CHECK(
+      says("A fault fell back to a nearby call: the crash of node-1 came after its 1st "
+           "fdatasync() of a, and not after its 1st fsync() of a."));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a fallback that shows no failure confirms nothing") {
+  if (!can_make_namespaces()) return;
+  write_scenario(kKillAfterSync);
+  make_server(
+      kIsReal + std::string(R"(if (is_real) creat("a", 0600); else {)") + kTwoStepStart + '}', "");
+  CHECK(replay("--json") == 1);
+  CHECK(says(R"("verdict": "not confirmed")"));
+  CHECK(says(R"("fallbacks")"));
+  CHECK(says("came after its 1st creat() of a"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a kill waits for all calls of its anchor, in any order") {
+  if (!can_make_namespaces()) return;
+  write_scenario(kKillAfterSync);
+  make_server(kIsReal + std::string(R"(
+      if (access("a", F_OK) == 0 && access("b", F_OK) != 0) return puts("half a store"), 3;
+      if (!is_real) creat("a", 0600);
+      fsync(creat("log", 0600));
+      if (is_real) usleep(100000), creat("a", 0600);
+      creat("b", 0600);)"),
+              "");
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a later try repeats a pause, for longer and at each node") {
+  if (!can_make_namespaces()) return;
+  compile_main(kIsReal + std::string(R"(
+    if (*argv[1] != (is_real ? '2' : '1')) for (;;) pause();
+    for (time_t last = time(0), now;; last = now)
+      if (usleep(10000), (now = time(0)) > last + 1) return puts("too late"), 3;)"));
+  write("system.json",
+        R"({"nodes": 2, "run": "./node {id}", "finally": "sleep 0.2", "failover_ms": 50})");
+  write("s.json", R"({"about": "A test.",
+      "faults": [{"fault": "pause", "node": "node-1", "at_ms": 100, "for_ms": 2100}]})");
+  tries = 3;
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+  CHECK(says("node-1 is paused for 3150 ms"));
+  CHECK(says("at each node in turn"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a slow disk delays a write with O_DSYNC") {
+  if (!can_make_namespaces()) return;
+  make_server(R"(const int file = open("f", O_WRONLY | O_CREAT | O_DSYNC, 0600);
+      usleep(50000), alarm(1), write(file, "x", 1), alarm(0);)",
+              "");
+  write_scenario(
+      R"({"fault": "slow_disk", "node": "node-1", "at_ms": 0, "for_ms": 9000, "by_us": 4000000})");
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a power loss keeps as much of an append as the simulated one") {
+  if (!can_mount_images()) return;
+  make_server(R"(static char block[1 << 18]; const int file = open("log", O_RDWR | O_CREAT, 0600);
+      const int size = read(file, block, sizeof block);
+      if (size > 0 && size < sizeof block && block[size - 1] == 1) return puts("torn"), 3;
+      fsync(file), write(file, memset(block, 1, sizeof block), sizeof block);)",
+              "");
+  write("s.json", R"({"about": "A test.", "faults": [{"fault": "crash", "node": "node-1",
+      "at_ms": 100, "restart_after_ms": 1, "survives_percent": 1}]})");
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
+  CHECK(says("quorate has itself put an unsynced part of the end of /data/log on the disk"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: the simulated leader gets a head start in a second warm-up") {
+  if (!can_make_namespaces()) return;
+  // A node leads if its timer fires before it hears from the other one.
+  compile_main(kIsReal + std::string(R"(
+    const int is_first = *argv[1] == '1', link = socket(AF_INET, SOCK_DGRAM, 0);
+    struct sockaddr_in other = {AF_INET, htons(7), inet_addr(argv[2 + is_first])};
+    bind(link, &(struct sockaddr_in){AF_INET, htons(7)}, 16);
+    for (int ticks = is_first == is_real ? 8 : 4; ticks > 0; --ticks) usleep(50000);
+    if (recv(link, 0, 0, MSG_DONTWAIT) < 0)
+      for (dprintf(1, "elected\n");; usleep(10000)) sendto(link, "x", 1, 0, &other, 16);
+    pause();)"));
+  write("system.json", R"({"nodes": 2, "run": "./node {id} {address:1} {address:2}",
+      "finally": "true", "leader": "elected", "warm_up_ms": 3000, "failover_ms": 1500})");
+  write("s.json", R"({"about": "A test.",
+      "faults": [{"fault": "pause", "node": "leader", "at_ms": 10, "for_ms": 10}]})");
+  CHECK(replay("--trace") == 0);
+  CHECK(says("FAULT: node-1 is paused"));
 }
 
 TEST_CASE_FIXTURE(RealRuns, "real: a power loss takes a write from ext4, unless it is synced") {
