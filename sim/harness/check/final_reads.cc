@@ -253,9 +253,8 @@ Violated FinalReads::disagreement(std::size_t first) const {
 
 void FinalReads::report_late_agreement() {
   Violated late = *disagreement_;
-  late.sentence =
-      format("the nodes agreed only after {} s, but `recover_within_ms` is {}: {}",
-             (agreed_at_ - faults_over_at_).us() / 1'000'000, within_.us() / 1000, late.sentence);
+  late.sentence = format("the nodes agreed only after {} s; {}",
+                         (agreed_at_ - faults_over_at_).us() / 1'000'000, late.sentence);
   late.anomaly = Overtime::kLateAgreement;
   report(std::move(late));
 }
