@@ -37,6 +37,7 @@ void FinalWrites::on(const event::RequestEnded& ended) {
   if (is_confirmed && is_direct) note_write(request.node, request.began_at);
   if (!request.is_probe) return;
   asked_ |= bit(request.pinned);
+  probes_[request.pinned] = request.number;
   if (is_confirmed) awaited_ &= ~bit(request.pinned);  // a redirect serves the client just as well
   if (is_confirmed && is_direct) confirmed_ |= bit(request.pinned);
   next_ = next_in_round();
@@ -89,6 +90,7 @@ void FinalWrites::report(NodeId node) {
        .sentence = format("{} used to take writes, but takes none for {} ms after the last fault{}",
                           node, within_.us() / 1000, others),
        .at = now(),
+       .requests = {probes_[node]},
        .anomaly = "a node takes no more writes"});
 }
 

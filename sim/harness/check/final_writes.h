@@ -64,7 +64,8 @@ class FinalWrites : public Check {
   Time round_at_;
   NodeSet asked_ = 0;
   NodeSet confirmed_ = 0;
-  NodeId next_;  // none: the writes are over
+  PerNode<std::uint32_t> probes_{};  // the number of each request
+  NodeId next_;                      // none: the writes are over
 };
 
 }  // namespace quorate::sim
