@@ -152,19 +152,11 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
   return prepared;
 }
 
-// The tours take the combinations of the settings in turn.
 TourPlan ProgramKind::plan_tours() const {
   const Swarm& swarm = *std::ranges::find(scenarios_, "each_restart", &Swarm::name);
-  const std::vector<TextsByName> all = combinations_of(system_.choices);
-  TourPlan plan{.scenario = read_scenario(format(), swarm.text, swarm.name),
-                .least_runs = all.size()};
-  fit(plan.scenario);
-  for (std::uint64_t seed = 0; plan.seeds.size() < std::max(all.size(), TourPlan::kUsualRuns);
-       ++seed)
-    if (chosen_in(system_.choices, plan.scenario, seed + plan.scenario.salt) ==
-        all[plan.seeds.size() % all.size()])
-      plan.seeds.push_back(seed);
-  return plan;
+  Scenario scenario = read_scenario(format(), swarm.text, swarm.name);
+  fit(scenario);
+  return sim::plan_tours(scenario, combinations_of(system_.choices).size());
 }
 
 std::vector<std::string> ProgramKind::learn(const Tours& tours) const {
@@ -223,7 +215,11 @@ const ValueSizes& ProgramKind::find_value_sizes() const {
 
 void ProgramKind::fit(Scenario& scenario) const {
   if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
-  if (aims_at_sites(scenario)) scenario.offers.sites = find_sites();
+  if (aims_at_sites(scenario)) {
+    scenario.offers.sites = find_sites();
+    if (!tours_) tours_ = std::make_shared<std::vector<Tour>>(tours_of(plan_tours()));
+    scenario.offers.tours = tours_;
+  }
   if (scenario.file == scenarios_.front().name)
     if (const std::optional<std::int64_t> bytes = find_value_sizes().crashing)
       scenario.workload.value_bytes = {*bytes, *bytes};

@@ -87,6 +87,7 @@ class ProgramKind final : public NodeKind {
   std::vector<PlannedDrill> drills_;
   mutable std::optional<ValueSizes> value_sizes_;  // once they have been tried out
   mutable std::optional<std::vector<Site>> sites_;
+  mutable std::shared_ptr<const std::vector<Tour>> tours_;
   // By nodes, spares and settings. Only in a worker.
   mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName>, std::unique_ptr<Size>>
       sizes_;

@@ -101,6 +101,7 @@ void make_costly(const SwarmRow& row, std::int64_t shares, const JsonList& shape
       std::get<JsonObject>(std::ranges::find(swarm, "random_faults", &JsonMember::key)->value.held);
   if (find(faults, "spreads_load") == nullptr)
     faults.insert(faults.begin(), {"spreads_load", true});
+  faults.insert(faults.begin(), {"provokes_events", true});
   add_shapes(swarm, shapes);
 }
 

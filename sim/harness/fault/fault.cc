@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/harness/fault/minority.h"
+#include "sim/harness/fault/site_faults.h"
 #include "sim/harness/fault/targets.h"
 
 namespace quorate::sim {
@@ -219,6 +220,7 @@ const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& ob
     lasts_until(world.now());
     return nullptr;
   }
+  if (fault.is_armed && is_for_any_caller(fault)) fault.node = world.triggers().actor_of(what);
   if (fault.awaits_event) {
     fault.awaits_event = false;
     if (fault.node == kWhoActed) {
@@ -683,7 +685,7 @@ const PlannedFault* Faults::failed_sync(World& world, NodeId node) const {
 
 bool Faults::keeps_cache(NodeId node) const {
   return std::ranges::any_of(faults_, [node](const Tracked& fault) {
-    return fault.keeps_cache && fault.has_struck && fault.node == node;
+    return fault.keeps_cache && fault.has_struck && contains(candidates_for(fault.node), node);
   });
 }
 

@@ -56,6 +56,7 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   if (blank == "is stranded" && fault.node.is_none())
     return "no node" + of_role + " has synced it: all lose power";
   std::string node = fault.node == kWhoActed ? "that node" : topology.name_of(fault.node);
+  if (fault.node == kWhoActed && !fault.after) node = "some node";
   if (fault.companions != 0) node += " and " + names_of(fault.companions, topology);
   const std::string peer = peer_text(fault, topology);
   if (blank == "node") return node;

@@ -101,6 +101,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
   for (const PlannedFault& fault : plan.faults) result.faults.push_back(entry_of(fault, topology));
   result.random_faults = {};
   result.offers.sites.clear();
+  result.offers.tours.reset();
   result.shares = 0;
   return result;
 }

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "sim/harness/fault/episodes.h"
 #include "sim/harness/fault/final_faults.h"
 #include "sim/harness/fault/procedures.h"
+#include "sim/harness/fault/provoked_events.h"
 #include "sim/harness/fault/random_faults.h"
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/spec/topology.h"
@@ -125,12 +127,23 @@ Time expected_end_of_faults(const Plan& plan) {
   return end;
 }
 
-// The last burst begins when the faults are expected to be over. Thinking takes at most half of a
-// period, so that a client catches up after an outage.
-void spread_load(const WorkloadSpec& workload, Plan& plan) {
+// A fault that waits for a few steps of a node needs requests that cause them, so a quarter of the
+// requests come after its time.
+Time end_of_load(const RandomFaultsSpec& spec, const Plan& plan) {
+  Time end = expected_end_of_faults(plan);
+  if (spec.episode != Episode::none)
+    end = std::max(end, Time() + milliseconds(plan.fault_window_ms));
+  for (const PlannedFault& fault : plan.faults)
+    if (spec.provokes_events && (fault.after || !fault.site.empty()))
+      end = std::max(end, Time(fault.at.us() * 4 / 3) + fault.restart_after.value_or(Duration()));
+  return end;
+}
+
+// The last burst begins at `end`. Thinking takes at most half of a period, so that a client catches
+// up after an outage.
+void spread_load(const WorkloadSpec& workload, Time end, Plan& plan) {
   constexpr std::int64_t kLongestPeriodUs = 60'000'000;
   constexpr std::uint32_t kFewestBursts = 4;
-  const Time end = expected_end_of_faults(plan);
   const std::uint32_t writes = std::max(plan.writes / plan.clients, 2U);
   plan.burst = std::clamp(writes / kFewestBursts, 1U, plan.burst);
   const std::uint32_t last_burst = (std::max(plan.writes, 1U) - 1) / plan.clients / plan.burst;
@@ -145,13 +158,19 @@ void spread_load(const WorkloadSpec& workload, Plan& plan) {
 const Scenario& draw_plan(const Scenario& given, std::uint64_t seed, Plan& plan) {
   seed += static_cast<std::uint64_t>(given.salt);
   const Scenario& scenario = draw_settings(given, seed, plan);
-  for (const RandomFault& kind : scenario.random_faults.faults)
+  const RandomFaultsSpec& spec = scenario.random_faults;
+  if (spec.episode != Episode::none) add_episode(scenario, plan);
+  SiteFaults sites(scenario, plan);
+  for (const RandomFault& kind : spec.faults)
     if (!kind.procedures.empty())
- draw_procedures(scenario, kind, Choice(seed), plan);
- else
-    draw_random_faults(scenario, kind, Choice(seed), plan.world.nodes, plan.fault_window_ms,
-                       plan.faults);
-  if (scenario.random_faults.spreads_load) spread_load(scenario.workload, plan);
+      draw_procedures(scenario, kind, Choice(seed), plan);
+    else
+      draw_random_faults(scenario, kind, Choice(seed), plan.world.nodes, plan.fault_window_ms,
+                         sites, plan.faults);
+  if (spec.provokes_events) provoke_events(plan);
+  const bool has_load_of_tour = sites.follow_tour();
+  if (spec.spreads_load && !has_load_of_tour)
+    spread_load(scenario.workload, end_of_load(spec, plan), plan);
   draw_final_faults(scenario, Choice(seed), expected_end_of_faults(plan), plan);
   return scenario;
 }

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "sim/harness/fault/random_actions.h"
-#include "sim/harness/fault/site_faults.h"
 #include "sim/harness/spec/topology.h"
 
 namespace quorate::sim {
@@ -63,21 +62,20 @@ class Drawer {
         all_(scenario.random_faults),
         offers_(role != nullptr ? role->offers : scenario.offers) {}
 
-  void draw(std::vector<PlannedFault>& to) const {
+  void draw(SiteFaults& sites, std::vector<PlannedFault>& to) const {
     if (!choice_.percent(spec_.chance_percent, Purpose::fault_on, whom_, 0)) return;
     const std::int64_t count = choice_.in(spec_.count, Purpose::fault_count, whom_, 0);
     const bool has_role = !scenario_.roles.empty() && row_of(spec_.fault).names_node();
     for (std::uint64_t nth = 0; nth < static_cast<std::uint64_t>(count); ++nth)
-      if (spec_.site_percent == 0 || !aims_at_site(nth, to))
+      if (spec_.site_percent == 0 || !aims_at_site(nth, sites))
         has_role ? one_in_role(nth, to) : one(nth, to);
   }
 
  private:
   // False: it is drawn as usual.
-  [[gnu::noinline]] bool aims_at_site(std::uint64_t nth, std::vector<PlannedFault>& to) const {
+  [[gnu::noinline]] bool aims_at_site(std::uint64_t nth, SiteFaults& sites) const {
     return choice_.percent(spec_.site_percent, Purpose::fault_site, whom_, nth) &&
-           (draw_site_fault(scenario_, spec_, choice_, nodes_, draw_time(nth), nth, to) ||
-            row_of(spec_.fault).needs_suitable_site);
+           (sites.draw(spec_, draw_time(nth), nth) || row_of(spec_.fault).needs_suitable_site);
   }
 
   // ---- roles
@@ -577,10 +575,10 @@ class Drawer {
 }  // namespace
 
 void draw_random_faults(const Scenario& scenario, const RandomFault& kind, const Choice& choice,
-                        std::uint32_t nodes, std::int64_t window_ms,
+                        std::uint32_t nodes, std::int64_t window_ms, SiteFaults& sites,
                         std::vector<PlannedFault>& to) {
   if (scenario.offers.has_fault(kind.fault) && (nodes > 1 || !needs_others(kind.fault)))
-    Drawer(scenario, choice, kind, nodes, window_ms).draw(to);
+    Drawer(scenario, choice, kind, nodes, window_ms).draw(sites, to);
 }
 
 }  // namespace quorate::sim

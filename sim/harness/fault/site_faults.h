@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "sim/harness/fault/fault.h"
+#include "sim/harness/fault/plan.h"
 
 namespace quorate::sim {
 
@@ -17,10 +17,31 @@ std::vector<const Site*> sites_for(FaultKind kind, const Scenario& scenario);
 // Whether some seed aims a fault at a site.
 bool aims_at_sites(const Scenario& scenario);
 
-// Appends the nth fault of that kind, and those that lead to it or follow it. `at` is the time that
-// it has drawn. False: no site suits it.
-bool draw_site_fault(const Scenario& scenario, const RandomFault& spec, const Choice& choice,
-                     std::uint32_t nodes, Time at, std::uint64_t nth,
-                     std::vector<PlannedFault>& to);
+// Returns whether the fault is for whichever node reaches its site first.
+inline bool is_for_any_caller(const PlannedFault& fault) {
+  return !fault.site.empty() && (fault.node == kWhoActed || means_group(fault.node));
+}
+
+// Adds the faults at sites to one plan, together with what leads to their sites.
+class SiteFaults {
+ public:
+  // The plan has its settings already.
+  SiteFaults(const Scenario& scenario, Plan& plan) : scenario_(scenario), plan_(plan) {}
+
+  // Appends the nth fault of that kind, and those that follow it. `at` is the time that it has
+  // drawn. False: no site suits it.
+  bool draw(const RandomFault& spec, Time at, std::uint64_t nth);
+  // Call it after the last draw(). If a site needs a tour, gives the plan that tour's faults and
+  // requests, and returns true.
+  bool follow_tour();
+
+ private:
+  class Drawer;
+
+  const Scenario& scenario_;
+  Plan& plan_;
+  const Tour* tour_ = nullptr;  // a plan follows at most one
+  Time until_;                  // when the tour had reached all the drawn sites
+};
 
 }  // namespace quorate::sim

@@ -10,7 +10,10 @@ namespace {
 constexpr std::uint64_t kEnoughWork = 100'000;            // as in Coverage
 constexpr std::uint64_t kEnoughWorkWithoutNews = 40'000;  // if the last tour has met no new site
 
-void add_site(Site& sum, const Site& part) {
+constexpr std::uint64_t kUsualTours = 4;  // without an episode
+
+void add_site(Site& sum, const Site& part, std::uint32_t tour) {
+  for (const SiteVisit& visit : part.visits) sum.visits.emplace_back(visit).tour = tour;
   sum.name = part.name;
   sum.nodes |= part.nodes;
   sum.most_calls = std::max(sum.most_calls, part.most_calls);
@@ -22,6 +25,33 @@ void add_site(Site& sum, const Site& part) {
 }
 
 }  // namespace
+
+TourPlan plan_tours(const Scenario& scenario, std::uint64_t combinations) {
+  TourPlan plan{.scenario = scenario, .combinations = combinations};
+  std::uint64_t seed = 0;
+  const auto add = [&](Episode episode, std::uint64_t nth) {
+    Tour tour = tour_of(scenario, seed, combinations);
+    while (tour.episode != episode || tour.combination != nth % combinations)
+      tour = tour_of(scenario, ++seed, combinations);
+    if (episode == Episode::none || !tour.steps.empty()) plan.seeds.push_back(seed++);
+  };
+  for (std::uint64_t nth = 0; nth < combinations; ++nth) add(Episode::none, nth);
+  for (const Variation& variation : scenario.variations) {
+    Scenario alone;
+    variation.apply(alone);
+    if (alone.random_faults.episode != Episode::none) add(alone.random_faults.episode, 0);
+  }
+  plan.least_runs = plan.seeds.size();
+  for (std::uint64_t nth = combinations; nth < kUsualTours; ++nth) add(Episode::none, nth);
+  return plan;
+}
+
+std::vector<Tour> tours_of(const TourPlan& plan) {
+  std::vector<Tour> tours;
+  for (const std::uint64_t seed : plan.seeds)
+    tours.push_back(tour_of(plan.scenario, seed, plan.combinations));
+  return tours;
+}
 
 RunOrder Tours::order(std::size_t nth, bool is_reported) const {
   RunOptions options{.checks_repeats = is_reported};
@@ -35,7 +65,8 @@ void Tours::add(const RunResult& run) {
   work_ += run.is_given_up() ? kEnoughWork : run.coverage.work;
   have_verdicts_ = have_verdicts_ && !run.is_given_up();
   const std::size_t sites_before = by_name_.size();
-  for (const Site& site : run.coverage.sites) add_site(by_name_[site.name], site);
+  for (const Site& site : run.coverage.sites)
+    add_site(by_name_[site.name], site, static_cast<std::uint32_t>(runs_ - 1));
   const std::uint64_t enough =
       by_name_.size() > sites_before ? kEnoughWork : kEnoughWorkWithoutNews;
   is_complete_ = runs_ == plan_.seeds.size() || (runs_ >= plan_.least_runs && work_ >= enough);

@@ -8,17 +8,23 @@
 #include <string>
 #include <vector>
 
+#include "sim/harness/fault/tour.h"
 #include "sim/harness/run/runs.h"
 
 namespace quorate::sim {
 
 struct TourPlan {
-  static constexpr std::size_t kUsualRuns = 4;
-
   Scenario scenario;
   std::vector<std::uint64_t> seeds = {};
-  std::size_t least_runs = 1;  // the later seeds are run only if tours are cheap
+  std::size_t least_runs = 1;      // the later seeds are run only if tours are cheap
+  std::uint64_t combinations = 1;  // of the system's settings
 };
+
+// Picks seeds of the scenario: one for each combination of settings, one for each episode that its
+// variations have for these nodes, and then a few more.
+TourPlan plan_tours(const Scenario& scenario, std::uint64_t combinations);
+// Returns the plan of each seed, for Offers::tours.
+std::vector<Tour> tours_of(const TourPlan& plan);
 
 class Tours {
  public:

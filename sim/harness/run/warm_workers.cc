@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/harness/fault/tour.h"
 #include "sim/harness/run/brancher.h"
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/scenario/scenario_json.h"
@@ -26,14 +27,16 @@ namespace quorate::sim {
 struct WarmOrder {
   std::string file;
   std::string scenario;               // as JSON
-  std::int64_t most_value_bytes = 0;  // these two are from NodeKind::fit(), and have no key
+  std::int64_t most_value_bytes = 0;  // these three are from NodeKind::fit(), and have no key
   std::vector<Site> sites;
+  std::vector<Tour> tours;
   std::uint64_t seed = 0;
   RunOptions options;
 };
 
 void members(Packing& each, WarmOrder& of) {
-  each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.sites, of.seed, of.options);
+  each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.sites, of.tours, of.seed,
+              of.options);
 }
 
 namespace {
@@ -46,6 +49,7 @@ std::string faithful_text(const ScenarioFormat& format, const Scenario& scenario
   Scenario read = read_scenario(format, text, scenario.file);
   read.offers.most_value_bytes = scenario.offers.most_value_bytes;
   read.offers.sites = scenario.offers.sites;
+  read.offers.tours = scenario.offers.tours;
   QUORATE_CHECK(read == scenario, "a worker gets all of a scenario");
   return text;
 }
@@ -77,6 +81,9 @@ void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<boo
     if (is_new) entry->second = read_scenario(kind.format(), order.scenario, order.file);
     entry->second.offers.most_value_bytes = order.most_value_bytes;
     entry->second.offers.sites = std::move(order.sites);
+    // A paused run points into the tours, which are the same in every order.
+    if (!entry->second.offers.tours && !order.tours.empty())
+      entry->second.offers.tours = std::make_shared<std::vector<Tour>>(std::move(order.tours));
     order.options.on_event = [](const RunEvent& event) { send_part(packed(event)); };
     order.options.is_abandoned = &is_abandoned;
     return packed(brancher.run({entry->second, order.seed, order.options}));
@@ -190,7 +197,9 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
     known = texts_.emplace(known, order.scenario, faithful_text(kind_.format(), order.scenario));
   return std::make_shared<Task>(
       Task{{order.scenario.file, known->second, order.scenario.offers.most_value_bytes,
-            order.scenario.offers.sites, order.seed, order.options}});
+            order.scenario.offers.sites,
+            order.scenario.offers.tours ? *order.scenario.offers.tours : std::vector<Tour>(),
+            order.seed, order.options}});
 } catch (const ScenarioError& error) {  // a search has left the limits of a key
   return std::make_shared<Task>(Task{.order = {}, .result = without_verdict(error.what())});
 }

@@ -95,8 +95,8 @@ Field<FaultEntry> holds_key() {
 const Fields<FaultEntry>& all_keys() {
   static const Fields<FaultEntry> table{
       field("node", &FaultEntry::node, node_name(),
-            "the node that it strikes, or the sending side of a link; with `after`, `actor` is the "
-            "node whose event set the fault off"),
+            "the node that it strikes, or the sending side of a link; `actor` is the "
+            "node whose event (`after`) or call (`site`) set the fault off"),
       field("peer", &FaultEntry::peer, node_name(),
             "the other side of the link; without it, all other nodes"),
       field("for_ms", &FaultEntry::for_ms, whole(1, kLongestMs), "how long it lasts"),
@@ -353,6 +353,18 @@ Fields<RandomFaultsSpec> random_fault_keys() {
              {"how often the leader is taken away at the very end; it needs an entry `black_hole`, "
               "`partition` or `crash`",
               kUsersCode}),
+       field("provokes_events", &RandomFaultsSpec::provokes_events, of_kind(ShapeKind::flag),
+             {"whether a fault that waits for the result of another fault, such as a `recovery`, "
+              "begins to wait in time for one",
+              kProcesses}),
+       field("follows_tours", &RandomFaultsSpec::follows_tours, of_kind(ShapeKind::flag),
+             {"whether a run that aims at a rare site takes over the faults, the requests and the "
+              "spare nodes that have led a tour there",
+              kProcesses}),
+       field("episode", &RandomFaultsSpec::episode, words(words_of<Episode>()),
+             {"a fixed sequence of faults within `window_ms`, in which a node catches up, the "
+              "leader is deposed, or a member joins",
+              kProcesses}),
        field("spreads_load", &RandomFaultsSpec::spreads_load, of_kind(ShapeKind::flag),
              {"whether each seed sets `workload.period_us`, and shortens `think_us`, so that the "
               "requests last as long as its faults",

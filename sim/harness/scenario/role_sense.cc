@@ -28,10 +28,13 @@ std::optional<Objection> objection_to(const FaultEntry& fault, const Topology& t
   const NodeId node = topology.node_named(fault.node), peer = topology.node_named(fault.peer);
   const NodeId struck =
       node == kWhoActed && fault.after ? topology.node_named(fault.after->node) : node;
+  const bool is_for_caller = !fault.site.empty() && fault.fault != FaultKind::stall;
+  if (is_for_caller && node == kWhoActed && !fault.after)
+    return {{"node", "name the role whose calls count, such as " + topology.roles.front().name}};
   for (const auto& [key, end] : {std::pair{"node", node}, {peer_key, peer}}) {
     if (means_partner(end) && (end == node || is_action))
       return {{key, "only the `peer` of a link can be a partner"}};
-    if ((means_group(end) || end == kPartnersRole) &&
+    if ((means_group(end) || end == kPartnersRole) && !(is_for_caller && end == node) &&
         (!takes_roles(fault.fault) || fault.group > 1))
       return {{key, "this takes one machine, such as " +
                         topology.name_of(first_of(candidates_for(end)))}};

@@ -49,7 +49,7 @@ std::string_view to_text(Moment moment) {
                  {"append",   "sync",       "ship",      "ack",      "reply",   "commit",  "vote",
                   "election", "truncation", "snapshot",  "transfer", "install", "start",   "repair",
                   "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery",
-                  "error", "subject",    "sending",    "receiving", "receiving_bulk"});
+                  "error", "subject",    "sending",    "receiving", "receiving_bulk", "site"});
 }
 
 }  // namespace quorate::sim

@@ -137,7 +137,7 @@ void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& node
   if (!row_of(fault.fault).names_node()) return;
   if (fault.node != "actor")
     nodes.check(fault.node, at.key("node"));
-  else if (!fault.after)
+  else if (!fault.after && (fault.site.empty() || fault.fault == FaultKind::stall))
     at.key("node").report("\"actor\" is the node that did what `after` names; add `after`");
   if (fault.fault == FaultKind::crash) check_crash(fault, at, topology, has_files);
   if (fault.nth > 1 && fault.site.empty() && fault.fault != FaultKind::fail_call)
@@ -242,7 +242,7 @@ Words visible_events(Features features) {
   if (has_all(features, kCalledCode)) seen.insert(seen.end(), {"probe", "snapshot", "candidacy"});
   seen.insert(seen.end(), {"fault", "recovery", "subject"});
   if (has_all(features, kProcesses))
-    seen.insert(seen.end(), {"error", "sending", "receiving", "receiving_bulk"});
+    seen.insert(seen.end(), {"error", "site", "sending", "receiving", "receiving_bulk"});
   return seen;
 }
 

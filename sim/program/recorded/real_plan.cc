@@ -96,7 +96,10 @@ class RealPlanner {
     if (fault.after && is_within_message(fault.after->did))
       plan_.left_out.emplace_back("the place within a message at which a fault has begun");
     if (fault.fault == fail_call) {
-      keeps_cache_[NodeId(event.peer)] = fault.keeps_cache;
+      const NodeId meant =
+          event.peer != 0 ? NodeId(event.peer) : topology_of(simulated_).node_named(fault.node);
+      for (const NodeId node : EachOf{candidates_for(meant) & first_nodes(kMaxNodes)})
+        keeps_cache_[node] = fault.keeps_cache;
       return;
     }
     if (const Change* const torn =

@@ -15,6 +15,7 @@ namespace {
 // that can start it.
 constexpr std::size_t kCallersOfSite = 6;
 constexpr std::size_t kMostSites = 4096;  // that one run lists
+constexpr std::size_t kMostVisits = 24;   // of one site; a node may restart in a loop
 
 class SimulatedCaller final : public Caller {
  public:
@@ -124,13 +125,14 @@ void SiteWatcher::watch(const PlannedFault& fault) {
 
 void SiteWatcher::started(NodeId node) {
   serving_ &= ~bit(node);
+  if (world_.now() > Time()) ++restarts_[node];
   watches_.remove_if([node](const Watch& one) { return one.is_of_rest && one.fault.node == node; });
   for (auto& [name, seen] : seen_)
     seen.calls[node] = seen.chances[0][node] = seen.chances[1][node] = 0;
 }
 
 bool SiteWatcher::is_met(const Watch& watch, const Call& call, long number) {
-  if (watch.fault.node.value() != call.machine.party) return false;
+  if (!contains(candidates_for(watch.fault.node), NodeId(call.machine.party))) return false;
   if (watch.number != number) return watch.number < 0;
   const std::string head = head_of_site(call, number, class_of(call, number));
   return begins_with_words(head, watch.site) ||
@@ -151,7 +153,7 @@ void SiteWatcher::called(const Call& call, long number, long result) {
     strikes_.emplace(fault.kind, watch.site);
     last_caller_ = call.process.pid;
     const ArmedMoment moment = moment_of_site(fault);
-    world_.moment(moment.node, moment.did, moment.lsn, moment.lsn);
+    world_.moment(NodeId(call.machine.party), moment.did, moment.lsn, moment.lsn);
     return true;
   });
 }
@@ -163,6 +165,13 @@ bool SiteWatcher::fails(const Call& call, CallError error) {
     (error == CallError::eio ? site.can_get_eio : site.can_get_enospc) = true;
     std::uint32_t& count = chances.at(static_cast<std::size_t>(error))[NodeId(call.machine.party)];
     site.most_chances = std::max(site.most_chances, ++count);
+    // A write has a chance of either error.
+    SiteVisit* const visit = visit_of(site, NodeId(call.machine.party));
+    if (visit != nullptr && visit->chances < SiteVisit::kMostCalls &&
+        (error == CallError::eio || !site.can_get_eio)) {
+      visit->chances = std::min(visit->chances + 1, count);
+      visit->last_us = world_.now().us();
+    }
   }
   const auto met = std::ranges::find_if(watches_, [&](Watch& watch) {
     return watch.fault.kind == FaultKind::fail_call && watch.fault.error == error &&
@@ -213,6 +222,22 @@ SiteWatcher::Seen& SiteWatcher::seen_in(const Call& call, long number, const Cal
   return seen;
 }
 
+SiteVisit* SiteWatcher::visit_of(Site& site, NodeId node) const {
+  using enum SiteVisit::Standing;
+  const NodeSet peers = world_.peers_of(node) & world_.nodes();
+  const bool leads = peers == bit(node) || world_.who_leads(peers) == node;
+  const SiteVisit next{.first_us = world_.now().us(),
+                       .node = node,
+                       .restarts = restarts_[node],
+                       .standing = !contains(serving_, node) ? starting
+                                   : leads                   ? leading
+                                                             : following};
+  for (SiteVisit& visit : site.visits)
+    if (visit.node == node && visit.restarts == next.restarts && visit.standing == next.standing)
+      return &visit;
+  return site.visits.size() < kMostVisits ? &site.visits.emplace_back(next) : nullptr;
+}
+
 // A run has up to millions of calls. So among similar calls that are not on a file, only the
 // first, second, fourth and so on have their stack walked.
 void SiteWatcher::count(const Call& call, long number) {
@@ -227,6 +252,11 @@ void SiteWatcher::count(const Call& call, long number) {
   const NodeId node(call.machine.party);
   Site& site = similar.seen->site;
   site.nodes |= bit(node);
+  if (SiteVisit* const visit = visit_of(site, node);
+      visit != nullptr && visit->calls < SiteVisit::kMostCalls) {
+    ++visit->calls;
+    visit->last_us = world_.now().us();
+  }
   site.most_calls = std::max(site.most_calls, ++similar.seen->calls[node]);
   site.is_of_serving = site.is_of_serving || contains(serving_, node);
   site.overwrites = site.overwrites || (what.is_write() && has_overwritten_pages(call));

@@ -69,6 +69,8 @@ class SiteWatcher {
 
   static bool is_met(const Watch& watch, const Call& call, long number);
   Seen& seen_in(const Call& call, long number, const CallClass& what);
+  // Returns the visit that the node's present call belongs to, or null if the site has too many.
+  SiteVisit* visit_of(Site& site, NodeId node) const;
   void count(const Call& call, long number);
 
   World& world_;
@@ -77,6 +79,7 @@ class SiteWatcher {
   int last_caller_ = 0;
   bool lists_all_ = false, has_failed_rest_ = false;
   NodeSet serving_ = 0;
+  PerNode<std::uint32_t> restarts_{};
   std::map<std::string, Seen> seen_;
   std::map<std::tuple<long, CallClass::Object, Address, Address>, Similar> similar_;
 };

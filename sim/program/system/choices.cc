@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/harness/world/choice.h"
+#include "sim/harness/fault/tour.h"
 #include "sim/program/system/scenario_extras.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/wording.h"
@@ -108,7 +108,7 @@ TextsByName with_first_values(const Choices& choices, const TextsByName& chosen)
 TextsByName chosen_in(const Choices& choices, const Scenario& scenario, std::uint64_t seed) {
   if (choices.empty()) return {};
   const std::vector<TextsByName> all = combinations_of(choices);
-  TextsByName chosen = all[Choice(seed).below(all.size(), Purpose::program_choice, 0, 0)];
+  TextsByName chosen = all[draw_combination(Choice(seed), all.size())];
   for (const auto& [name, value] : extras_of(scenario).chosen)
     if (chosen.contains(name)) chosen[name] = value;
   return chosen;

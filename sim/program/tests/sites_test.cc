@@ -1,7 +1,7 @@
 // Faults that aim at the sites of programs, and what a sweep says of those.
 #include <nlohmann/json.hpp>
 
-#include "sim/program/tests/programs_fixture.h"
+#include "sim/program/tests/follow_fixture.h"
 
 namespace quorate::sim::program::sites_test {
 
@@ -129,6 +129,34 @@ TEST_CASE_FIXTURE(Programs,
       R"(, "promises": [], "max_clients": 1, "max_value_bytes": 16, "without": "fail_call")");
   run("$Q sweep system.json struck_sites --seeds 100 --keep-going --jobs 1 --json");
   CHECK(nlohmann::json::parse(out).at("violations") >= 8);
+}
+
+TEST_CASE_FIXTURE(Followers,
+                  "sites: a fault hits the node that has its site, and again as a sync begins") {
+  write_system("sound");
+  const auto replay = [this](const std::string& faults) {
+    write("s.json",
+          R"({"about": "A test.", "workload": {"writes": 8}, "faults": [)" + faults + "]}");
+    return run("$Q replay s.json --system system.json --trace");
+  };
+  const std::string at_site = R"({"node": "actor", "at_ms": 0, "site": "fsync", )";
+  replay(at_site + R"("fault": "crash", "kills": true, "restart_after_ms": 1},
+      {"fault": "crash", "node": "actor", "restart_after_ms": 2,
+       "after": {"since": "site", "did": "syncing"}})");
+  CHECK(says("node-1 is killed, back in 1 ms, right after fsync"));
+  CHECK(says("node-1 loses power, back in 2 ms"));
+  replay(at_site + R"("fault": "fail_call"})");
+  CHECK(says("a call of some node will fail"));
+  CHECK(says("gets EIO for fsync()"));
+  CHECK(replay(at_site + R"("fault": "stall", "for_ms": 1, "by_us": 1})") == 2);
+}
+
+TEST_CASE_FIXTURE(Followers, "sites: most faults are injected in a cluster whose nodes differ") {
+  write_system("sound");
+  run("$Q sweep system.json struck_sites --seeds 30 --keep-going --jobs 1 --json");
+  const auto faults = nlohmann::json::parse(out).at("scenarios").at(0).at("aimed_at_sites");
+  CHECK(faults.at("drawn") >= 30);
+  CHECK(faults.at("injected").get<int>() * 4 >= faults.at("drawn").get<int>() * 3);
 }
 
 }  // namespace quorate::sim::program::sites_test

@@ -1,0 +1,13 @@
+// The faults of each Episode. Random faults seldom make a cluster send a snapshot, truncate a log
+// or take in a member, so the tours would miss the sites of those tasks.
+#pragma once
+
+#include "sim/harness/fault/plan.h"
+
+namespace quorate::sim {
+
+// Appends the faults of the scenario's episode, for each role with several nodes. They are over
+// well within the plan's window, and the cluster has the rest of it to finish the task.
+void add_episode(const Scenario& scenario, Plan& plan);
+
+}  // namespace quorate::sim

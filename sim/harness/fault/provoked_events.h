@@ -1,0 +1,15 @@
+// Lets the random faults of a plan wait for events that will really come.
+//
+// A recovery, a start, an election, an action or a fault is the result of another fault. If the
+// times of both are drawn apart, most faults begin to wait when their last chance has passed.
+#pragma once
+
+#include "sim/harness/fault/plan.h"
+
+namespace quorate::sim {
+
+// Moves each such fault to just before the last cause of its event. If the plan has no cause at
+// all, the fault waits for a message instead.
+void provoke_events(Plan& plan);
+
+}  // namespace quorate::sim
