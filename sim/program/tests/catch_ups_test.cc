@@ -33,7 +33,8 @@ TEST_CASE_FIXTURE(Mirrors, "catch-ups: a hole in a follower's memory or disk is 
   }
 }
 
-TEST_CASE_FIXTURE(Mirrors, "catch-ups: a missed delete shows although reads may be stale") {
+TEST_CASE_FIXTURE(Mirrors, "catch-ups: a missed delete shows although reads may be stale" *
+                               doctest::test_suite("smoke")) {
   CHECK(sweep("skips_deletes", kAgreement, "catch_ups --seeds 20") == 1);
   CHECK(says("eventually_replicas_agree"));
 }

@@ -10,7 +10,8 @@ end_to_end_tests += {'sim/program/tests': [
   'starts', 'streams', 'swarms', 'system_file', 'tours', 'verdicts', 'warm_up', 'working_nodes',
   'workloads']}
 slow_tests += {'sim/program/tests': [
-  'applications', 'bench', 'bug_reports', 'clients', 'conformance', 'crashes', 'disks', 'drills',
-  'elsewhere', 'examples', 'generated_systems', 'holds', 'image_archives', 'job_queues', 'known',
-  'limits', 'lives', 'lost_processes', 'machines', 'own_checks', 'own_store', 'packs', 'programs',
-  'real', 'recovery', 'results', 'runtimes', 'sabotage', 'searches', 'sites', 'swarms', 'verdicts']}
+  'applications', 'bench', 'bug_reports', 'catch_ups', 'clients', 'conformance', 'crashes', 'disks',
+  'drills', 'elsewhere', 'examples', 'generated_systems', 'holds', 'image_archives', 'job_queues',
+  'known', 'limits', 'lives', 'lost_processes', 'machines', 'own_checks', 'own_store', 'packs',
+  'programs', 'real', 'recovery', 'results', 'runtimes', 'sabotage', 'searches', 'sites', 'swarms',
+  'verdicts']}
