@@ -36,7 +36,8 @@ std::string_view to_text(SubjectIs subject) {
   return word_of(subject, {"any", "self", "other", "away", "learner"});
 }
 std::string_view to_text(Procedure procedure) {
-  return word_of(procedure, {"absent_subject", "interruption", "catch_up", "long_learner", "replacement"});
+  return word_of(procedure,
+                 {"absent_subject", "interruption", "catch_up", "long_learner", "replacement"});
 }
 std::string_view to_text(Sites sites) { return word_of(sites, {"many", "few", "one"}); }
 std::string_view to_text(Episode episode) { return word_of(episode, {"none", "catch_up", "failover", "new_member"}); }

@@ -216,7 +216,9 @@ void check_visible_events(const Scenario& scenario, Features features, const Pla
 void check_procedures(const RandomFaultsSpec& spec, const Place& at) {
   for (const RandomFault& fault : spec.faults)
     if (!fault.procedures.empty() && (!fault.after.empty() || fault.chained_percent > 0))
-      at.key("action").key(fault.after.empty() ? "chained_percent" : "after").report("has no effect together with `procedures`; leave it out");
+      at.key("action")
+          .key(fault.after.empty() ? "chained_percent" : "after")
+          .report("has no effect together with `procedures`; leave it out");
 }
 
 void check_variations(const Scenario& scenario, const Place& at) {

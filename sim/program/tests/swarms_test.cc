@@ -476,7 +476,8 @@ TEST_CASE("swarms: an interrupted task spoils its next execution, which a restar
   programs.write("system.json", R"({"nodes": 1, "client": "resp://{address}:6379",
       "files": {
         "start": ["[ -e spoiled ] && exit 3", "[ -e half ] && mv half stale", "exec $1 1 - sound"],
-        "compact": ["[ -e stale ] && touch spoiled", "touch half", "sync", "sleep 0.05", "rm half"]},
+        "compact": ["[ -e stale ] && touch spoiled", "touch half",
+                    "sync", "sleep 0.05", "rm half"]},
       "run": "sh start ./follow", "actions": {"compact": "sh compact"},
       "promises": "keeps_writes", "without": ["kept_cache", "disk_full", "fail_sync"]})");
   CHECK(failed_runs(programs) >= 3);
