@@ -100,7 +100,7 @@ Option& add_pack_options(Command& command, PackArguments& to, const std::string&
 Option& add_tries_option(Command& command, RealArguments& to) {
   return command
       .add("--tries", &to.tries,
-           "number of real runs of programs (default: 3, or up to 12 until one confirms the "
+           "number of real runs of programs (default: 3, or more until one confirms the "
            "failure)")
       .within(1, 1000);
 }
