@@ -118,6 +118,22 @@ void pause_with_late_news(World& world, const PlannedFault& fault, Overlaps& ove
   }
 }
 
+// Sets the present delays of a congestion, and the alarm for its next step. The steps are small, so
+// that no timeout of the node notices a gap between two messages.
+void congest(World& world, const PlannedFault& fault, Overlaps& overlaps) {
+  constexpr std::int64_t kSteps = 32;
+  const Duration step = microseconds(std::max<std::int64_t>(fault.lasts.us() / kSteps, 1));
+  const std::int64_t nth = (world.now() - fault.at).us() / step.us();
+  const Duration delay = microseconds(fault.by.us() * nth / kSteps);
+  const Time until = fault.at + fault.lasts + fault.by;
+  for (const NodeId peer : EachOf{world.peers_of(fault.node) & world.nodes() & ~bit(fault.node)}) {
+    overlaps.slow_link(world, peer.value(), fault.node.value(), delay, until);
+    if (nth == kSteps) overlaps.slow_link(world, fault.node.value(), peer.value(), delay, until);
+  }
+  if (nth < kSteps)
+    world.set_alarm(world.now() + step, Faults::alarm_of(fault.index, Faults::kRepeat));
+}
+
 void tell_event(World& world, NodeSet nodes, Moment event) {
   if (!world.triggers().has_moments()) return;
   for (const NodeId node : EachOf{nodes & world.nodes()})
@@ -268,6 +284,10 @@ const PlannedFault* Faults::alarm(World& world, std::uint32_t what, Observer& ob
         return &fault;
       }
       if (fault.kind == FaultKind::seesaw) return tip(world, fault, observer);
+      if (fault.kind == FaultKind::congestion) {
+        congest(world, fault, overlaps_);
+        return nullptr;
+      }
       if (fault.kind == FaultKind::action) {
         for (NodeSet rest = bit(fault.node) | fault.companions; rest != 0; rest &= rest - 1)
           world.act(first_of(rest), {fault.action, fault.peer.value()}, observer);
@@ -401,6 +421,10 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
     case FaultKind::late_news:
       pause_with_late_news(world, fault, overlaps_);
       lasts_until(until + latest_news(fault) + latest_news(fault));
+      break;
+    case FaultKind::congestion:
+      congest(world, fault, overlaps_);
+      lasts_until(until + fault.by + fault.by);
       break;
     case FaultKind::slow_disk:
       overlaps_.slow_disk(world, fault.node, fault.by, until);

@@ -45,6 +45,7 @@ NoEffect await_effect(World& world, const PlannedFault& fault) {
     case partition: return on_links(partition, fault.direction, until, no_traffic);
     case corrupt: return world.node_count() == 1 ? no_link : if_up(no_message);
     case churn:
+    case congestion:
     case seesaw: return world.node_count() == 1 ? no_link : none;
 
     case crash:

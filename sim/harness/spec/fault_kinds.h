@@ -52,6 +52,7 @@ enum class FaultKind {
   fail_call,
   kill_process,
   late_news,
+  congestion,
 };
 
 struct FaultRow {
@@ -386,6 +387,13 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .not_real = "the store's relay can't follow a pause",
      .features = kUsersCode,
      .ends_calls = true},
+    {.kind = FaultKind::congestion,
+     .word = "congestion",
+     .about = "a node hears its peers later and later, and in the end they hear it late, too",
+     .required = {"for_ms", "by_us"},
+     .trace = "for {for}, {node} hears its peers ever later, up to {by}; then they hear it as late",
+     .not_real = "the store's relay has only fixed delays",
+     .features = kUsersCode},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());
@@ -398,7 +406,8 @@ constexpr const FaultRow& row_of(FaultKind kind) {
 constexpr bool needs_others(FaultKind kind) {
   return (row_of(kind).takes("peer") && kind != FaultKind::power_cut) || kind == FaultKind::churn ||
          kind == FaultKind::seesaw || kind == FaultKind::freeze || kind == FaultKind::damage_disk ||
-         kind == FaultKind::wipe_disk || kind == FaultKind::late_news;
+         kind == FaultKind::wipe_disk || kind == FaultKind::late_news ||
+         kind == FaultKind::congestion;
 }
 
 // Whether it has no effect on a node that stores nothing.

@@ -86,7 +86,7 @@ class RealPlanner {
 
   bool has_real_form(FaultKind kind) const {
     const bool is_of_links = (row_of(kind).takes("peer") && kind != power_cut) ||
-                             is_among(kind, {churn, client_partition, late_news});
+                             is_among(kind, {churn, client_partition, late_news, congestion});
     return !(is_of_links && system_.shares_localhost) && row_of(kind).strikes_real_programs;
   }
 

@@ -660,6 +660,7 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
     all.insert({power_cut, strand, seesaw, fail_sync});
   if (all.contains(fail_sync) && all.contains(disk_full)) all.insert(fail_call);
   if (all.contains(pause) || all.contains(delay)) all.insert(late_news);
+  if (all.contains(partition) || all.contains(delay)) all.insert(congestion);
   if (all.contains(pause)) all.insert({stall, slow_node, client_pause});
   if (all.contains(stall)) all.insert(preemption);
   if (all.contains(partition)) all.insert({black_hole, churn, strand, seesaw, client_partition});

@@ -257,6 +257,28 @@ TEST_CASE("machines: after `late_news` a node gets its messages with their own s
   CHECK(bunched_under(R"("late_news", "by_us": 1000)") <= 1);
 }
 
+TEST_CASE(
+    "machines: under `congestion` a node hears ever later, but only its peer meets a silence") {
+  Programs programs;
+  programs.compile_main(R"(const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+      const int id = atoi(argv[1]);
+      const struct sockaddr_in own = {AF_INET, htons(7000), {inet_addr(argv[1 + id])}},
+                               peer = {AF_INET, htons(7000), {inet_addr(argv[4 - id])}};
+      bind(fd, &own, sizeof own);
+      for (int tick = 0, sent_at, heard_at = 0;; ++tick, usleep(10000)) {
+        sendto(fd, &tick, sizeof tick, 0, &peer, sizeof peer);
+        for (; recv(fd, &sent_at, sizeof sent_at, 0) > 0; heard_at = tick)
+          if (tick - sent_at > 45) dprintf(1, "%d hears late\n", id);
+        if (tick - heard_at == 10) dprintf(1, "%d hears nothing\n", id);
+      })");
+  programs.write("s.json", R"({"about": "A test.", "recover_within_ms": 1000, "faults": [
+      {"fault": "congestion", "node": "node-1", "at_ms": 100, "for_ms": 1000, "by_ms": 500}]})");
+  programs.run(
+      "$Q replay s.json --nodes 2 --client resp://{address}:1 --trace -- ./node {id} {address:1}"
+      " {address:2} | grep -oE '[12] hears (late|nothing)' | sort -u");
+  CHECK(programs.out == "1 hears late\n2 hears late\n2 hears nothing\n");
+}
+
 TEST_CASE_FIXTURE(Machines, "machines: a client may begin by opening a socket of IPv6") {
   make_server("", "");
   write("client.c", R"(
