@@ -66,17 +66,35 @@ void FinalReads::plan(const event::Settling& settling) {
 
 void FinalReads::add_tasks(const std::vector<Request>& reads, bool must_all_serve) {
   for (const Request& read : reads) tasks_.push_back({read});
+  samples_.clear();
+  if (must_all_serve && settings_.samples_each_node)
+    for (const NodeId node : nodes_)
+      for (const Request& read : reads) tasks_.push_back({.read = read, .sampled = node});
   for (const Request& read : reads)
     if (must_all_serve &&
         (settings_.replicas_agree || (settings_.every_node_serves && &read == &reads.front())))
       tasks_.push_back({read, true});
-  if (must_all_serve && settings_.samples_each_node && !settings_.replicas_agree)
-    for (const NodeId node : nodes_)
-      for (const Request& read : reads) tasks_.push_back({.read = read, .sampled = node});
   std::ranges::reverse(tasks_);
 }
 
+// A client program starts anew for each change of its node. Samples are taken node by node, so they
+// cost far less than a round of all nodes for each key.
+bool FinalReads::is_settled_by_samples(const Task& task) const {
+  const auto found = samples_.find(task.read.key);
+  if (!task.is_of_each_node || found == samples_.end()) return false;
+  const auto has_same = [&of_key = found->second](NodeId node) {
+    return of_key.contains(node) && of_key.at(node) == of_key.begin()->second;
+  };
+  return std::ranges::all_of(nodes_, has_same);
+}
+
 void FinalReads::begin_task() {
+  if (std::exchange(is_late_, false)) agreed_at_ = now();
+  for (; !tasks_.empty() && is_settled_by_samples(tasks_.back()); tasks_.pop_back()) {
+    answers_of_each_ += nodes_.size();
+    comparisons_ += nodes_.size() > 1 ? 1 : 0;
+  }
+  if (tasks_.empty() && disagreement_) report_late_agreement();
   if (tasks_.empty()) return;
   next_.read = tasks_.back().read;
   if (tasks_.back().is_of_each_node) node_ = 0;
@@ -86,10 +104,8 @@ void FinalReads::begin_task() {
 }
 
 void FinalReads::next_task() {
-  if (std::exchange(is_late_, false)) agreed_at_ = now();
   tasks_.pop_back();
   begin_task();
-  if (tasks_.empty() && disagreement_) report_late_agreement();
 }
 
 void FinalReads::on(const event::RequestEnded& ended) {
@@ -210,8 +226,11 @@ void FinalReads::hear_of_each(const Answer& answer) {
 
 // The workload checks the answer like any other.
 void FinalReads::hear_of_sampled(const Answer& answer) {
-  if (answer.outcome == Outcome::ok) return next_task();
   const NodeId node = tasks_.back().sampled;
+  if (answer.outcome == Outcome::ok) {
+    samples_[next_.read.key][node] = answer.line();
+    return next_task();
+  }
   std::erase_if(tasks_, [node](const Task& task) { return task.sampled == node; });
   begin_task();
 }

@@ -10,6 +10,7 @@
 // agree. After that the reads go into overtime (overtime.h).
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -69,6 +70,7 @@ class FinalReads : public Check {
 
   void plan(const event::Settling& settling);
   void add_tasks(const std::vector<Request>& reads, bool must_all_serve);
+  bool is_settled_by_samples(const Task& task) const;
   void begin_task();
   void next_task();
   void hear_of_any(const Answer& answer);
@@ -103,7 +105,8 @@ class FinalReads : public Check {
   NodeSet excused_ = 0;
   NodeSet have_served_ = 0;  // any request of the run
   bool must_be_answered_ = false;
-  std::vector<Task> tasks_;  // the present one is the last
+  std::vector<Task> tasks_;                                       // the present one is the last
+  std::map<std::string, std::map<NodeId, std::string>> samples_;  // answers, by key and node
   event::FinalRead next_;
   std::uint64_t answers_of_each_ = 0, comparisons_ = 0;  // since they were planned
   // Of the present task:

@@ -80,6 +80,8 @@ void ProgramCluster::plan_final_requests(const System& system, const Scenario& s
                                 !drill_of(scenario);
   const bool needs_reads = system.promises.contains("keeps_writes") ||
                            system.promises.contains("every_node_serves") || !system.has_registers();
+  const bool needs_samples = (scenario.reads_at_end && system.is_linearizable) ||
+                             (system.has_registers() && system.promises.contains("replicas_agree"));
   checker().read_finally(
       {.are_wanted = system.has_client() && (needs_reads || scenario.reads_at_end),
        .must_be_answered = needs_reads,
@@ -89,7 +91,7 @@ void ProgramCluster::plan_final_requests(const System& system, const Scenario& s
        .failover = milliseconds(system.failover_ms),
        .waits_for_writes = true,
        .has_overtime = has_overtime,
-       .samples_each_node = checks_each_node && scenario.reads_at_end && system.is_linearizable});
+       .samples_each_node = checks_each_node && needs_samples});
   if (!checks_each_node) return;
   const NodeSet asked = system.asked_role().nodes;
   checker().write_finally(
