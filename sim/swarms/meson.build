@@ -7,7 +7,7 @@ foreach name : [
     'contention', 'crashes', 'crashes_in_repairs', 'damaged_bytes', 'damaged_disks', 'dense',
     'deposed_leaders', 'each_restart', 'early_crashes', 'held_sites', 'idle_clusters',
     'lagging_nodes', 'late_threads', 'leader_gone', 'long_partitions', 'long_runs',
-    'loose_messages', 'lost_processes', 'mixed', 'partitions', 'power_cuts', 'quick_restarts',
+    'loose_messages', 'lost_processes', 'mixed', 'old_messages', 'partitions', 'power_cuts', 'quick_restarts',
     'quorums', 'replaced_members', 'shapes', 'short_reigns', 'slow_disks', 'slow_links', 'small',
     'stale_reads', 'stale_tails', 'struck_sites', 'suffering_clients', 'troubled_actions',
     'union_swarm', 'upgrades']

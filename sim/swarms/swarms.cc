@@ -41,6 +41,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"broken_streams", 0, 4},
     {"lagging_nodes", 5, 5},
     {"catch_ups", 0, 6},
+    {"old_messages", 0, 5},
     {"idle_clusters", 0, 2},
     {"dense", 4, 4},
     {"quorums", 2, 2},
