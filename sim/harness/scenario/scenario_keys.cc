@@ -32,11 +32,11 @@ Fields<NetworkSpec> network_keys() {
       field("join_percent", &NetworkSpec::join_percent, percent(),
             "how often a write waits for the next one and arrives with it"),
       field("short_write_percent", &NetworkSpec::short_write_percent, percent(),
-            "how often a socket takes only a part of a write; with `segment_bytes`, only beyond "
+            "how often a socket takes only a part of a write; for programs, only beyond "
             "4,096 unacknowledged bytes"),
       field("segment_bytes", &NetworkSpec::segment_bytes, whole(0, kLargestSegment),
             {"the size of a TCP segment: a larger write arrives in pieces, and a fault lets some "
-             "of the segments in flight through; 0: no limit",
+             "of the segments in flight through; 0: no segments, and any write may be short",
              kProcesses}),
       field("batch_us", &NetworkSpec::batch_us, whole(0, kLongestUs),
             {"messages arrive, and syncs end, at multiples of this time where their ranges allow "

@@ -50,6 +50,8 @@ struct FailureFile {
   std::string effective_match() const { return is_known ? match : ""; }
   // Before 0.3.0 that disk was the default for programs.
   bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }
+  // Before 0.6.0 their network had no segments.
+  bool had_no_segments() const { return version < "0.6" && !build_ids.empty(); }
   // Release 0.4.0 gave the failures of tests names, but wrote no `grouping` for them.
   bool is_grouped_by_sentence() const {
     return grouping < kNamedGrouping && (version.empty() || version < "0.4");

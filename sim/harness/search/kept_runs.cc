@@ -278,7 +278,7 @@ SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const Fai
     sought.original.reset();  // renamed or removed since then
   }
   for (std::optional<Scenario>* const run : {&sought.shrunk, &sought.original})
-    if (*run && file.had_strict_disk()) (*run)->disk.is_strict = true;
+    if (*run) *run = with_hardware_of(file, **run);
   return sought;
 }
 

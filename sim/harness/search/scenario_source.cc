@@ -69,17 +69,14 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
   }
   const std::optional<FailureFile> kept = read_if_failure_file(word);
   if (!kept) return read_users_scenario(kind.format(), reading::bytes_of_json_file(word), word);
-  const auto on_its_disk = [&](Scenario scenario) {
-    scenario.disk.is_strict = scenario.disk.is_strict || kept->had_strict_disk();
-    return scenario;
-  };
-  if (!kept->shrunk.empty()) return on_its_disk(read_scenario(kind.format(), kept->shrunk, word));
+  if (!kept->shrunk.empty())
+    return with_hardware_of(*kept, read_scenario(kind.format(), kept->shrunk, word));
   if (depth == kDeepest) throw ScenarioError(word + ": kept failures name each other in a circle");
   try {
     Scenario original = with_seed(scenario_called(kind, kept->scenario, depth + 1), kept->seed);
     kind.fit(original);  // while it has its own name, which may be that of a test
     original.file = word;
-    return on_its_disk(original);
+    return with_hardware_of(*kept, original);
   } catch (const ScenarioError& error) {
     if (depth > 0) throw;
     throw ScenarioError(word + ": this failure is not shrunk, so it needs its scenario: " +
@@ -105,6 +102,12 @@ std::vector<std::string> scenario_files_in(const NodeKind& kind, const std::stri
 }
 
 }  // namespace
+
+Scenario with_hardware_of(const FailureFile& kept, Scenario scenario) {
+  if (kept.had_strict_disk()) scenario.disk.is_strict = true;
+  if (kept.had_no_segments()) scenario.network.segment_bytes = 0;
+  return scenario;
+}
 
 std::vector<std::string> with_folders_expanded(const NodeKind& kind,
                                                const std::vector<std::string>& words) {

@@ -190,8 +190,6 @@ void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& at
        {&NetworkSpec::split_percent, &NetworkSpec::join_percent, &NetworkSpec::short_write_percent,
         &NetworkSpec::batch_us, &NetworkSpec::early_error_percent, &NetworkSpec::stale_percent})
     changed.with([member](Scenario& copy) { copy.network.*member = 0; });
-  if (from.network.short_write_percent == 0)  // or else small writes would become short
-    changed.with([](Scenario& copy) { copy.network.segment_bytes = 0; });
   changed.with([](Scenario& copy) { copy.clock = {}; });
   changed.with([](Scenario& copy) { copy.cluster.spares = {}; });
   for (const ScenarioChange& change : kind.simplifications()) changed.with(change);

@@ -65,7 +65,7 @@ struct NetworkSpec {
   std::int64_t early_error_percent = 0;
   std::int64_t stale_percent = 0;
   std::int64_t lost_percent = 0;
-  std::int64_t segment_bytes = 0;
+  std::int64_t segment_bytes = 1448;  // of TCP over Ethernet
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
 

@@ -22,7 +22,6 @@ constexpr std::int64_t kLeastRecoveryMs = 30'000, kMostRecoveryMs = 600'000;
 // as short as real ones.
 constexpr std::int64_t kFailoverOfFullDelaysMs = 600;
 constexpr std::int64_t kSectorsPerPage = 8;  // Linux writes pages of 4 KiB, not sectors
-constexpr std::int64_t kEthernetSegmentBytes = 1448;
 constexpr std::int64_t kMostDriftPpm = 500;
 constexpr std::int64_t kLongestWriteTimeoutMs = 60'000;
 
@@ -31,12 +30,6 @@ void change(JsonValue& value, const std::function<std::int64_t(std::int64_t)>& b
   if (value.number() != nullptr) value = by(value.number()->as_int64().value_or(0));
   if (auto* const ends = std::get_if<JsonObject>(&value.held))
     for (JsonMember& end : *ends) change(end.value, by);
-}
-
-void send_in_segments(JsonObject& swarm) {
-  auto network = std::ranges::find(swarm, "network", &JsonMember::key);
-  if (network == swarm.end()) network = swarm.insert(network, {"network", JsonObject()});
-  std::get<JsonObject>(network->value.held).push_back({"segment_bytes", kEthernetSegmentBytes});
 }
 
 class Scaler {
@@ -173,7 +166,6 @@ std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& form
       [&](std::string_view word) { return scaler.uses(word); },
       [&](const std::string& name, JsonObject& swarm) {
         scaler.scale(swarm, scaler.requests_for_one(name));
-        send_in_segments(swarm);
         if (name == "calm") return;
         scaler.vary_keys(swarm);
         if (system.has_client() && system.sizes.max > 1)

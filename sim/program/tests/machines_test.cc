@@ -102,8 +102,7 @@ TEST_CASE_FIXTURE(
       printf("%d ", send(fd, buffer, 100, MSG_DONTWAIT) < 100);
       printf("%d\n", epoll_wait(epoll, &edge, 1, 0));
     })");
-  CHECK(lines(R"(, "network": {"short_write_percent": 100, "segment_bytes": 1448})", "--nodes 2") ==
-        "100 5000 1 1\n");
+  CHECK(lines(R"(, "network": {"short_write_percent": 100})", "--nodes 2") == "100 5000 1 1\n");
   CHECK(lines(R"(, "network": {"short_write_percent": 0})", "--nodes 2") == "100 5000 0 0\n");
 }
 

@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(Streams, "streams: without split_percent, no fault falls withi
 
 TEST_CASE_FIXTURE(Streams, "streams: a new socket takes a whole greeting") {
   write("s.json", R"({"about": "A test.",
-      "network": {"short_write_percent": 100, "segment_bytes": 1448},
+      "network": {"short_write_percent": 100},
       "faults": [{"fault": "cut", "node": "node-1", "at_ms": 0}]})");
   CHECK_MESSAGE(replay("one_send") == 0, out, err);
 }
