@@ -546,8 +546,9 @@ bool Faults::prepare_action(World& world, std::uint32_t index, bool is_for_leade
   if (fault.peer.is_none()) {
     // Not keyed by the fault's place in the plan, so that `shrink` can drop other faults.
     const auto whom = static_cast<std::uint64_t>((fault.at + fault.wait).us());
-    const std::optional<NodeId> subject = membership_.draw_subject(
-        world, fault.action, fault.node, fault.subject_is, world.choice().draw(Purpose::action_subject, whom, 0));
+    const std::optional<NodeId> subject =
+        membership_.draw_subject(world, fault.action, fault.node, fault.subject_is,
+                                 world.choice().draw(Purpose::action_subject, whom, 0));
     if (!subject) return false;
     fault.peer = *subject;
   }

@@ -266,7 +266,10 @@ void numbered_leaders(const NodeKind&, const Scenario& from, const Attempt& atte
         if (is_open(fault.node))
           changed.with([&](Scenario& copy) { copy.faults[i].node = node; });
         if (fault.peer.empty() && fault.name != "snapshot" && node != "actor")
-          changed.with([&](Scenario& copy) { copy.faults[i].peer = node; copy.faults[i].subject_is = SubjectIs::any; });
+          changed.with([&](Scenario& copy) {
+            copy.faults[i].peer = node;
+            copy.faults[i].subject_is = SubjectIs::any;
+          });
       }
       continue;
     }
