@@ -61,14 +61,15 @@ RunOrder Tours::order(std::size_t nth, bool is_reported) const {
 }
 
 void Tours::add(const RunResult& run) {
-  ++runs_;
-  work_ += run.is_given_up() ? kEnoughWork : run.coverage.work;
+  const auto nth = static_cast<std::uint32_t>(runs_++);
   have_verdicts_ = have_verdicts_ && !run.is_given_up();
   const std::size_t sites_before = by_name_.size();
-  for (const Site& site : run.coverage.sites)
-    add_site(by_name_[site.name], site, static_cast<std::uint32_t>(runs_ - 1));
+  for (const Site& site : run.coverage.sites) add_site(by_name_[site.name], site, nth);
+  // The episodes come on top of the budget, since random faults reach sites that they do not.
+  const bool is_episode = nth >= plan_.combinations && nth < plan_.least_runs;
+  work_ += run.is_given_up() ? kEnoughWork : is_episode ? 0 : run.coverage.work;
   const std::uint64_t enough =
-      by_name_.size() > sites_before ? kEnoughWork : kEnoughWorkWithoutNews;
+      is_episode || by_name_.size() > sites_before ? kEnoughWork : kEnoughWorkWithoutNews;
   is_complete_ = runs_ == plan_.seeds.size() || (runs_ >= plan_.least_runs && work_ >= enough);
 }
 
