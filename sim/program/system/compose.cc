@@ -83,6 +83,10 @@ bool is_among_images(const std::string& image, std::span<const std::string_view>
   return std::ranges::count(names, name.substr(0, name.find_last_not_of("0123456789-_") + 1)) > 0;
 }
 
+bool names_a_store(const std::string& name) {
+  return is_among_images(name, kImagesOfPostgres) || is_among_images(name, kImagesOfStores);
+}
+
 // Removes the keys that have the same value in all objects, and returns them.
 JsonObject take_common(std::vector<JsonObject>& objects) {
   JsonObject common;
@@ -282,7 +286,8 @@ class ComposeTranslator {
     const bool is_stock =
         !is_built && !services_.is_one_time(name) && take("entrypoint") == nullptr;
     const bool is_postgres = is_stock && is_among_images(image, kImagesOfPostgres);
-    if (is_postgres || (is_stock && is_among_images(image, kImagesOfStores))) stores_.insert(name);
+    // A store has many images, but its service is mostly named after it.
+    if (is_stock && (names_a_store(image) || names_a_store(name))) stores_.insert(name);
     add("image", image);
     add_command(is_postgres);
     JsonObject variables;

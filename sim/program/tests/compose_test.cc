@@ -87,6 +87,12 @@ TEST_CASE_FIXTURE(Compose, "compose: so is a key that is carried over only in pa
   CHECK(run("grep -E 'without|off|postmaster' system.json") == 1);
 }
 
+TEST_CASE_FIXTURE(Compose, "compose: a dependency is also known by the name of its service") {
+  REQUIRE(init(R"({"services": {"redis": {"image": "redislabs/redismod"},
+                                "redis-worker": {"image": "worker"}}})") == 0);
+  CHECK(run("test $(grep -c power_loss system.json) = 1") == 0);
+}
+
 TEST_CASE_FIXTURE(Compose, "compose: a file in another form is refused") {
   CHECK(init(R"({"roles": {}})") == 2);
   CHECK(init(R"({"services": {"a": {"image": "a", "environment": ["A=1"]}}})") == 2);
