@@ -570,6 +570,22 @@ void Storyteller::stress_last_crash() {
   }
 }
 
+// The first fault that has done harm at once, such as a power loss that has taken data. A check at
+// the end of the run may notice that many faults later.
+void Storyteller::stress_first_harm() {
+  Line* fault = nullptr;
+  for (auto& [number, line] : lines_) {
+    if (line.event.type == RunEvent::Type::fault) {
+      fault = &line;
+    } else if (fault != nullptr && line.event.at == fault->event.at &&
+               line.event.salience == Salience::high) {
+      fault->weight += kFollowed;
+      line.weight += kFollowed;
+      return;
+    }
+  }
+}
+
 // The faults of a run that is hardly shrunk would leave no row for their effects.
 void Storyteller::drop_light_faults() {
   constexpr std::size_t kFaultsTold = 4;
@@ -688,6 +704,7 @@ std::vector<reports::ShortStory::Row> Storyteller::tell_briefly(
   if (!is_liveness(violated_) && violated_.requests.empty() && !has_met_followed_) {
     stress_last_messages();
     play_down_bystanders();
+    if (violated_.check != AlwaysAlive::kAbout.name) stress_first_harm();
   }
   merge_leads_into_states();
   drop_light_faults();

@@ -89,6 +89,7 @@ class Storyteller {
   bool is_implied(const RunEvent& event) const;
   void stress_suspects();
   void stress_last_crash();
+  void stress_first_harm();
   void follow_restart(const RunEvent& event);
   void insist_on(const RunEvent& event);
   std::set<Party> named_nodes() const;

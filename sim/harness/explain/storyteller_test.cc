@@ -145,6 +145,19 @@ TEST_CASE("short story: it has the last exit and restart, however long ago") {
   CHECK(told_briefly("always_alive", "it has crashed", events).starts_with("exits; starts; "));
 }
 
+TEST_CASE("short story: of many faults it has the one that has taken data") {
+  std::vector<RunEvent> events;
+  for (std::uint32_t i = 1; i < 60; ++i) {
+    events.push_back({fault, Time(i), 0, 0, "outage " + std::to_string(i)});
+    events.back().fault = i;
+    if (i != 7) continue;
+    events.push_back({note, Time(i), 1, 0, "loses changes"});
+    events.back().salience = RunEvent::Salience::high;
+  }
+  CHECK(told_briefly("always_finally_passes", "visits are lost", events)
+            .starts_with("outage 7; loses changes; "));
+}
+
 TEST_CASE("short story: it has the reply at which a check fails") {
   CHECK(told_briefly("always_on_quorum", "too early",
                      {{note, Time(1), 1, 0, "gives up"},

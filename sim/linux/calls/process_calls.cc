@@ -177,7 +177,9 @@ long sys_execve(Call& call, Path path, Address words, Address environment) {
     call.kernel.observer().child_failed(call.machine.party,
                                         {process.command, crash.signal, crashed, crash, true});
   ++process.cost->starts;
-  if (call.is_traced()) call.note("runs " + process.program, Topic::other);
+  if (call.is_traced())
+    call.note("runs " + process.program,
+              is_client(call.machine.party) ? Topic::routine : Topic::other);
   for (auto& [id, thread] : call.machine.threads) {
     if (thread.pid != process.pid) continue;
     call.kernel.abandon(call.machine, before, thread);

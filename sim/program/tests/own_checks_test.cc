@@ -72,6 +72,15 @@ std::size_t distinct(const std::vector<std::string>& all) {
   return std::set(all.begin(), all.end()).size();
 }
 
+TEST_CASE_FIXTURE(Own, "own checks: a story counts no writes, and lists no tools of a script") {
+  has_details = false;
+  write_system(R"("nodes": 1, "run": "sleep 9999", "ready": "true", "test": "sleep 0.1",
+                  "finally": "sh -c 'echo wrong | cat; exit 1'")");
+  CHECK(run("$Q sweep system.json --seeds 1 --jobs 1") == 1);
+  CHECK(says("(shrunk to no fault)"));
+  CHECK(out.find("runs /") == out.npos);
+}
+
 TEST_CASE_FIXTURE(Own, "own checks: a sweep finds money that a bank loses in a crash") {
   compile_main(kBank);
   const std::string bank = R"("nodes": 1, "failover_ms": 100, "run": "./node serve)";
