@@ -104,6 +104,11 @@ std::string alone_or_together(const Failure& failure, const SweepResult& sweep) 
              : "it has not failed together with the others, but others have";
 }
 
+bool has_source_line(const Clue& wait) {
+  return std::ranges::any_of(
+      wait.stack, [](const std::string& frame) { return sim::contains_any(frame, {" at "}); });
+}
+
 // Where it has crashed or hangs.
 TextLines circumstances_of(const Violation& violation) {
   TextLines lines;
@@ -112,11 +117,18 @@ TextLines circumstances_of(const Violation& violation) {
   lines.resize(std::min(lines.size(), kMostFrames));
   if (std::string advice = symbols_advice(violation.stack); !advice.empty())
     lines.push_back(std::move(advice));
+  // Beside stacks with lines of source, those without are mostly of shells and build tools.
+  const bool has_sources = std::ranges::any_of(violation.waits, has_source_line);
+  // The first stack should reach the test's function. The others share the room that is left.
+  constexpr std::size_t kFramesOfFirst = 5, kFramesOfOthers = 2;
+  std::size_t frames = violation.stack.empty() ? kFramesOfFirst : kFramesOfOthers;
   // Go's goroutines come last, and say more than its threads.
   for (auto wait = violation.waits.rbegin(); wait != violation.waits.rend(); ++wait) {
+    if (has_sources && !wait->stack.empty() && !has_source_line(*wait)) continue;
     lines.push_back(wait->words);
-    for (std::size_t nth = 0; nth < std::min<std::size_t>(wait->stack.size(), 2); ++nth)
+    for (std::size_t nth = 0; nth < std::min(wait->stack.size(), frames); ++nth)
       lines.push_back("  " + wait->stack[nth]);
+    if (!wait->stack.empty()) frames = kFramesOfOthers;
   }
   return lines;
 }

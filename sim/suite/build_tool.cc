@@ -15,6 +15,7 @@
 #include "sim/support/system/temp_folder.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/strings.h"
+#include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 #include "sim/support/workers/packing.h"
 
@@ -97,6 +98,19 @@ std::string prefix_of(const Invocation& program, const Invocation& tool) {
   return (target == crate ? crate : crate + '/' + target) + "::";
 }
 
+// Quotes rustdoc's report of failures from its beginning, as a long backtrace may follow the panic.
+// Empty if there is no such report.
+std::string failed_doctest_in(const std::string& output) {
+  constexpr std::size_t kMostLines = 20, kLongestQuotedLine = 240;
+  const std::size_t begin = output.find("\nfailures:\n");
+  if (begin == std::string::npos) return {};
+  std::string text;
+  for (std::size_t count = 0; const std::string& line : split_lines(output.substr(begin)))
+    if (!line.empty() && ++count <= kMostLines)
+      text += "\n  | " + reading::shown(line, kLongestQuotedLine);
+  return text;
+}
+
 }  // namespace
 
 bool is_build_tool(const Arguments& words) { return tool_words(words).options > 0; }
@@ -109,12 +123,16 @@ Built build_tests(const Invocation& tool) {
   if (result.start_error != 0)
     throw BadInput("can't start " + words.front() + ": " + std::strerror(result.start_error));
   if (!result.has_succeeded) {
+    if (const std::string doctest = failed_doctest_in(result.output);
+        !doctest.empty() && count_notes(notes.path(), ".native") > 0)
+      throw BadInput(
+          "a doctest fails outside of the simulator, where rustdoc runs it; "
+          "`cargo test --tests` leaves the doctests out" +
+          doctest);
     OutputTail tail;
     for (const std::string& line : split_lines(result.output)) tail.hear("", line);
-    throw BadInput(
-        "the command fails outside of the simulator, where it only builds the tests" +
-        std::string(count_notes(notes.path(), ".native") > 0 ? " and runs doctests" : "") +
-        tail.text());
+    throw BadInput("the command fails outside of the simulator, where it only builds the tests" +
+                   tail.text());
   }
   // Cargo starts one program after the other, so those with the same prefix keep their order.
   std::map<std::pair<std::string, std::string>, Invocation> sorted;

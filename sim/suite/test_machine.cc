@@ -199,7 +199,7 @@ std::vector<std::string> TestMachine::excerpt_at(std::size_t line) const {
   const std::size_t end = std::min(line + 1 + kAfter, all.size());
   std::vector<std::string> excerpt;
   for (std::size_t nth = end - std::min(end, kLines); nth < end; ++nth) {
-    std::string text = invocation_.without_values(all[nth]);
+    std::string text = invocation_.without_values(reports::without_colours(all[nth]));
     std::ranges::replace(text, '\t', ' ');
     excerpt.push_back(reading::shown(text, kLongestOutputLine));
   }

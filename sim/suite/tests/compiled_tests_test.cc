@@ -206,6 +206,15 @@ TEST_CASE_FIXTURE(Suites, "rust: its tests, and a list for another runner" * Nee
   CHECK(out == "sum_of_none: test\n");
 }
 
+TEST_CASE_FIXTURE(Suites, "rust: a doctest that fails natively shows its panic" * Needs{"cargo"}) {
+  write("Cargo.toml",
+        "[package]\nname = \"sums\"\nversion = \"1.0.0\"\n[lib]\npath = \"lib.rs\"\n");
+  write("lib.rs", "//! ```\n//! panic!(\"wrong sum\");\n//! ```\n");
+  CHECK(run("RUST_BACKTRACE=full $Q test -- cargo test --offline --doc") == 2);
+  CHECK(mentions("wrong sum"));
+  CHECK(mentions("`cargo test --tests`"));
+}
+
 TEST_CASE_FIXTURE(Suites, "rust: `cargo test` is one sweep of all its targets" * Needs{"cargo"}) {
   run("mkdir src tests");
   write("Cargo.toml", "[package]\nname = \"the-sums\"\nversion = \"1.0.0\"\n");

@@ -48,4 +48,21 @@ TEST_CASE_FIXTURE(Suites,
   CHECK(std::ranges::count(out, '\n') <= 20);
 }
 
+TEST_CASE_FIXTURE(Suites, "limits: the end of the output is shown without its colours") {
+  CHECK(sweep(R"(--seeds 1 -- sh -c 'printf "\033[96mblue\033[0m sky\nend\n"; exit 3')") == 1);
+  CHECK(says("    | blue sky\n"));
+}
+
+TEST_CASE_FIXTURE(Suites, "limits: a deadlock under a script shows the test, and not the shell") {
+  write("stuck.c", R"(#include <unistd.h>
+    void block(void) { pause(); }
+    void put(void) { block(); }
+    void test_put(void) { put(); }
+    int main(void) { test_put(); })");
+  compile("stuck", "stuck.c", "-g -O0");
+  CHECK(sweep("--seeds 1 -- sh -c './stuck; true'") == 1);
+  CHECK(says("test_put at stuck.c:4"));
+  CHECK_FALSE(mentions("wait4()"));
+}
+
 }  // namespace test_limits_test
