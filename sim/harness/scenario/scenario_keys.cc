@@ -211,7 +211,8 @@ Fields<WorkloadSpec> workload_keys() {
       field("clients", &WorkloadSpec::clients, range(1, kMostClients), "how many clients"),
       field("keys", &WorkloadSpec::keys, range(1, kMostKeys), "how many keys they write to"),
       field("active_keys", &WorkloadSpec::active_keys, whole(0, kMostKeys),
-            {"how many keys are written at a time, from the first to the last; 0: all", kUsersCode}),
+            {"how many keys are written at a time, from the first to the last; 0: all",
+             kUsersCode}),
       field(
           "first_key", &WorkloadSpec::first_key, range(0, WorkloadSpec::kRotatedKeys - 1),
           {"the number of the first key: with 18, the keys are k18, k19, k0, k1, ...", kProcesses}),

@@ -40,7 +40,9 @@ std::string_view to_text(Procedure procedure) {
                  {"absent_subject", "interruption", "catch_up", "long_learner", "replacement"});
 }
 std::string_view to_text(Sites sites) { return word_of(sites, {"many", "few", "one"}); }
-std::string_view to_text(Episode episode) { return word_of(episode, {"none", "catch_up", "failover", "new_member"}); }
+std::string_view to_text(Episode episode) {
+  return word_of(episode, {"none", "catch_up", "failover", "new_member"});
+}
 std::string_view to_text(CallError error) { return word_of(error, {"EIO", "ENOSPC"}); }
 std::string_view to_text(ExpectedOutcome outcome) {
   return word_of(outcome, {"ok", "not_found", "timeout", "error", "lost"});
