@@ -5,12 +5,12 @@ texts = []
 foreach name : [
     'bad_disks', 'broken_streams', 'busy_operators', 'calm', 'catch_ups', 'changing_members',
     'contention', 'crashes', 'crashes_in_repairs', 'damaged_bytes', 'damaged_disks', 'dense',
-    'deposed_leaders', 'each_restart', 'early_crashes', 'held_sites', 'idle_clusters',
-    'lagging_nodes', 'late_threads', 'leader_gone', 'long_partitions', 'long_runs',
-    'loose_messages', 'lost_processes', 'mixed', 'old_messages', 'partitions', 'power_cuts', 'quick_restarts',
-    'quorums', 'replaced_members', 'shapes', 'short_reigns', 'slow_disks', 'slow_links', 'small',
-    'stale_reads', 'stale_tails', 'struck_sites', 'suffering_clients', 'troubled_actions',
-    'union_swarm', 'upgrades']
+    'deposed_leaders', 'each_restart', 'early_crashes', 'full_pipelines', 'held_sites',
+    'idle_clusters', 'lagging_nodes', 'late_threads', 'leader_gone', 'long_partitions', 'long_runs',
+    'loose_messages', 'lost_processes', 'mixed', 'old_messages', 'partitions', 'power_cuts',
+    'quick_restarts', 'quorums', 'replaced_members', 'shapes', 'short_reigns', 'slow_disks',
+    'slow_links', 'small', 'stale_reads', 'stale_tails', 'struck_sites', 'suffering_clients',
+    'troubled_actions', 'union_swarm', 'upgrades']
   texts += '{"@0@", R"json(@1@)json"},'.format(name, fs.read(name + '.json'))
 endforeach
 configure_file(input: 'swarm_files.h.in', output: 'swarm_files.h',
