@@ -116,9 +116,10 @@ TEST_CASE("swarms: a deposed leader serves stale reads, but not while it waits f
       char line[99] = "";
       for (int option = SO_RCVTIMEO; option <= SO_SNDTIMEO; ++option)
         setsockopt(witness, SOL_SOCKET, option, &(struct timeval){0, verb == 'b' ? 1e5 : 9e5}, 16);
-      if (connect(witness, node(3), 16) == 0)
-        dprintf(witness, "*3 $0 %c%d\r $0 k%d\r $0 =%s\r\n", verb, id, key - 1, value),
-            recv(witness, line, 98, MSG_WAITALL);
+      if (connect(witness, node(3), 16) == 0) {
+        dprintf(witness, "*3 $0 %c%d\r $0 k%d\r $0 =%s\r\n", verb, id, key - 1, value);
+        if (recv(witness, line, 98, MSG_WAITALL) < 98) *line = 0;
+      }
       close(witness);
       if (*line == 'y') strcpy(value, line + 1);
       return *line;
