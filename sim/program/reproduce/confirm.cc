@@ -1,5 +1,6 @@
 #include "sim/program/reproduce/confirm.h"
 
+#include "sim/harness/check/overtime.h"
 #include "sim/harness/run/trace.h"
 #include "sim/harness/search/failure_place.h"
 #include "sim/harness/world/cannot_run.h"
@@ -41,6 +42,9 @@ bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
   const Violated* const seen = real.result.violated();
   const Violated* const wanted = simulated.result.violated();
   if (!seen || !wanted || seen->check != wanted->check) return false;
+  // A real run ends at the limit, so it can't tell whether the nodes would agree later.
+  if (wanted->anomaly.ends_with(Overtime::kLateAgreement))
+    return seen->finding.role == wanted->finding.role;
   const LogLines alarms = alarms_of(simulated);
   const bool has_same_alarm = std::ranges::any_of(
       real.logs, [&alarms](const auto& one) { return has_alarm(one.second, alarms); });

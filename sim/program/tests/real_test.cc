@@ -442,7 +442,7 @@ TEST_CASE_FIXTURE(RealRuns, "real: each fault of links, processes and files has 
 
 TEST_CASE_FIXTURE(RealRuns, "real: `agree` sees what an action has done, unless a wipe undoes it") {
   if (!can_make_namespaces()) return;
-  write("system.json", R"({"run": "sleep 99", "agree": "ls", "finally": "sleep 0.2",
+  write("system.json", R"({"run": "sleep 999", "agree": "ls", "finally": "sleep 0.2",
       "actions": {"mark": "touch marked"}, "failover_ms": 50, "promises": "survives_damage"})");
   const std::string marks = R"({"about": "A test.", "recover_within_ms": 500, "faults": [
       {"fault": "action", "name": "mark", "node": "node-2", "at_ms": 1})";
@@ -452,6 +452,18 @@ TEST_CASE_FIXTURE(RealRuns, "real: `agree` sees what an action has done, unless 
   write("s.json", marks + R"(, {"fault": "wipe_disk", "node": "node-2", "at_ms": 99},
       {"fault": "stop", "node": "node-2", "at_ms": 100, "restart_after_ms": 1}]})");
   CHECK(replay() == 0);
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: a disagreement at the limit confirms one that ends too late") {
+  if (!can_make_namespaces()) return;
+  write("system.json", R"({"run": "sh -c 'sleep 60; rm -f marked; sleep 999'", "agree": "ls",
+      "finally": "sleep 0.2", "actions": {"mark": "touch marked"}, "failover_ms": 50})");
+  write("s.json", R"({"about": "A test.", "recover_within_ms": 500, "faults": [
+      {"fault": "action", "name": "mark", "node": "node-2", "at_ms": 1}]})");
+  CHECK(run("$Q replay s.json --system system.json") == 1);
+  CHECK(says("agreed only after"));
+  CHECK(replay() == 1);
+  CHECK(says("CONFIRMED"));
 }
 
 }  // namespace real_test
