@@ -184,7 +184,8 @@ FailureDetails SimulatedCluster::failure_details() const {
   FailureDetails found;
   if (simulated_->trace().trail()) found.trail = simulated_->trace().trail()->clues();
   found.holds = simulated_->kernel().named_holds;
-  if (has_hung()) add_waits(*simulated_, output(), found);
+  if (const std::optional<Violated>& last = checker().verdict().violated(); last && has_hung())
+    add_waits(*simulated_, output(), last->stuck_node, found);
   return found;
 }
 

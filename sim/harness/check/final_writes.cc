@@ -91,14 +91,14 @@ void FinalWrites::report(NodeId node) {
                           node, within_.us() / 1000, others),
        .at = now(),
        .requests = {probes_[node]},
-       .anomaly = "a node takes no more writes"});
+       .anomaly = "a node takes no more writes",
+       .stuck_node = node});
 }
 
 void FinalWrites::add_to(reports::Observations& to) const {
   if (has_stuck_node_ && !settings_.every_node_serves)
     warn(to, reports::WarningName::stuck_node,
-         "in some runs a node that used to take writes took none after the faults; to see such a "
-         "run, promise `every_node_serves`");
+         "a node took no more writes; promise `every_node_serves` to see why");
 }
 
 }  // namespace quorate::sim

@@ -344,12 +344,14 @@ void Storyteller::follow_request(const RunEvent& event) {
   stress_last_words_of_client(event);
 }
 
-// A client that has met an error, and still says `ok`, is the usual cause of a false loss.
+// A client that has met an error, and still says `ok`, is the usual cause of a false loss. After a
+// request that has failed, its last note has the error.
 void Storyteller::stress_last_words_of_client(const RunEvent& answer) {
   for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
     if (event->party != answer.party) continue;
     if (event->type == RunEvent::Type::request) return;
-    if (event->type != RunEvent::Type::note || !event->is_logged) continue;
+    if (event->type != RunEvent::Type::note) continue;
+    if (!event->is_logged && answer.outcome == Outcome::ok) continue;
     line_of(*event).weight += kFollowed;
     return;
   }
@@ -610,6 +612,7 @@ void Storyteller::stress_suspects() {
     if (event.is_of_node() &&
         std::ranges::count_if(divided(event_words(event, scenario_)).numbered, is_mentioned) > 1)
       line.weight += kMentioned;
+    if (event.is_logged && event.party == violated_.stuck_node.value()) line.weight += kMentioned;
   }
 }
 

@@ -269,11 +269,14 @@ class NodeWaits {
 
 }  // namespace
 
-void add_waits(SimulatedMachines& machines, const ObservedOutput& output, FailureDetails& to) {
-  for (auto& [party, machine] : machines.kernel().machines)
-    if (!is_client(party) && !machine.processes.empty())
-      NodeWaits(machines.kernel(), machine, machines.run().in_world({}), machine.name + ": ", to)
-          .add(machines.trace(), output);
+void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeId stuck,
+               FailureDetails& to) {
+  for (const bool wants_stuck : {true, false})
+    for (auto& [party, machine] : machines.kernel().machines)
+      if ((party == stuck.value()) == wants_stuck && !is_client(party) &&
+          !machine.processes.empty())
+        NodeWaits(machines.kernel(), machine, machines.run().in_world({}), machine.name + ": ", to)
+            .add(machines.trace(), output);
 }
 
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to) {

@@ -8,8 +8,9 @@
 
 namespace quorate::sim::program {
 
-// Sets FailureDetails::waits, and the focus if a wait is suspicious.
-void add_waits(SimulatedMachines& machines, const ObservedOutput& output, FailureDetails& to);
+// Sets FailureDetails::waits, and the focus if a wait is suspicious. A `stuck` node comes first.
+void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeId stuck,
+               FailureDetails& to);
 // For a machine that is alone: all its threads.
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to);
 
