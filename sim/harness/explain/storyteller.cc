@@ -558,6 +558,17 @@ void Storyteller::drop_printed_stack() {
 void Storyteller::stress_last_crash() {
   using enum RunEvent::Type;
   if (last_down_.number == 0) return;
+  // A node that has ended by itself may be failing to recover from the last fault that harmed it.
+  Line *last_fault = nullptr, *harmful = nullptr;
+  for (auto& [number, line] : lines_) {
+    if (line.event.type == fault)
+      last_fault = &line;
+    else if (last_fault != nullptr && line.event.at == last_fault->event.at &&
+             line.event.party == last_down_.party && line.event.salience == Salience::high)
+      harmful = last_fault;
+  }
+  if (harmful != nullptr && violated_.check == AlwaysAlive::kAbout.name)
+    harmful->weight += kLastTurn;
   Line* before = nullptr;
   for (auto& [number, line] : lines_) {
     if (line.event.type == fault && line.event.step == last_down_.step) line.weight += kLastTurn;

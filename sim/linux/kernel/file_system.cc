@@ -137,6 +137,10 @@ std::string damage_of(const Contents& before, const Contents& after) {
     words += (words.empty() ? "keeps its " + reports::counted(after.size(), "byte") + ", but has "
                             : ", with ") +
              (byte == 0 ? "zeros" : "old data") + " at byte " + reports::grouped(*at);
+  } else if (after.size() > before.size()) {  // a truncation is undone
+    char byte = 0;
+    after.read(before.size(), {&byte, 1});
+    if (byte == 0) words += ", with zeros at byte " + reports::grouped(before.size());
   }
   return words;
 }
