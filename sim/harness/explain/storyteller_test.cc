@@ -156,6 +156,8 @@ TEST_CASE("short story: of many faults it has the one that has taken data") {
   }
   CHECK(told_briefly("always_finally_passes", "visits are lost", events)
             .starts_with("outage 7; loses changes; "));
+  events.push_back({down, Time(60), 1, 0, "exits"});
+  CHECK(told_briefly("always_alive", "it refuses its file", events).starts_with("outage 7; "));
 }
 
 TEST_CASE("short story: it has the reply at which a check fails") {
