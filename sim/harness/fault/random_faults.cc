@@ -179,11 +179,7 @@ class Drawer {
     } else {  // all connections have the leader at one end
       fault.peer = fault.node == leader ? some_follower : leader;
     }
-    if (spec_.fault != FaultKind::inject_ack) aim(fault, nth);
-    if (is_for_victim(nth)) turn_on_victim(fault);
-    if (falls_within_message(fault)) aim_at_message(fault, nth);
-    if (choice_.percent(spec_.leader_percent, Purpose::fault_on_leader, whom_, 1000 + nth))
-      fault.node = leader;
+    draw_event_and_target(fault, leader, nth);
     switch (spec_.fault) {
       case FaultKind::black_hole:
       case FaultKind::partition: return partition(fault, nth, to);
@@ -228,6 +224,15 @@ class Drawer {
       default: break;
     }
     to.push_back(fault);
+  }
+
+  // Each step may override the node that the earlier ones have chosen.
+  void draw_event_and_target(PlannedFault& fault, NodeId leader, std::uint64_t nth) const {
+    if (spec_.fault != FaultKind::inject_ack) aim(fault, nth);
+    if (is_for_victim(nth)) turn_on_victim(fault);
+    if (falls_within_message(fault)) aim_at_message(fault, nth);
+    if (choice_.percent(spec_.leader_percent, Purpose::fault_on_leader, whom_, 1000 + nth))
+      fault.node = leader;
   }
 
   Time draw_time(std::uint64_t nth) const {
