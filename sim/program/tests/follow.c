@@ -195,6 +195,7 @@ int main(int argc, char** argv) {
   if (bind(listener, &address, sizeof address) != 0 || listen(listener, 64) != 0) return 1;
   for (;;) {
     const long fd = accept(listener, NULL, NULL);
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): the argument only carries the descriptor
     if (fd >= 0 && pthread_create(&thread, NULL, talk, (void*)fd) == 0) pthread_detach(thread);
   }
 }

@@ -50,7 +50,7 @@ static int fetch_next(Fetched* next) {
     leader_fd = socket(AF_INET, SOCK_STREAM, 0);
     setsockopt(leader_fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
     setsockopt(leader_fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
-    connect(leader_fd, &to, sizeof to);
+    (void)connect(leader_fd, &to, sizeof to);
   }
   if (dprintf(leader_fd, "*2\r\n$5\r\nFETCH\r\n$4\r\n%04d\r\n", count) > 0 &&
       recv(leader_fd, next, sizeof *next, MSG_WAITALL) == sizeof *next)
@@ -146,6 +146,7 @@ int main(int argc, char** argv) {
   if (bind(listener, &address, sizeof address) != 0 || listen(listener, 64) != 0) return 1;
   for (;;) {
     const long fd = accept(listener, NULL, NULL);
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): the argument only carries the descriptor
     if (fd >= 0 && pthread_create(&thread, NULL, talk, (void*)fd) == 0) pthread_detach(thread);
   }
 }
