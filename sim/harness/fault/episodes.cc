@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/harness/fault/peer_groups.h"
 #include "sim/harness/spec/action_names.h"
 
 namespace quorate::sim {
@@ -11,11 +12,11 @@ namespace {
 // Its times are percentages of the window.
 class EpisodePlanner {
  public:
-  EpisodePlanner(const Offers& offers, NodeSet nodes, NodeSet founders, NodeId leader, Plan& plan)
-      : offers_(offers), nodes_(nodes), founders_(founders), leader_(leader), plan_(plan) {}
+  EpisodePlanner(const PeerGroup& peers, Plan& plan)
+      : peers_(peers), offers_(*peers.offers), plan_(plan) {}
 
   void add(Episode episode) {
-    if (count_of(nodes_) < 2) return;
+    if (count_of(peers_.founders | peers_.spares) < 2) return;
     switch (episode) {
       case Episode::none: break;
       case Episode::catch_up: return catch_up();
@@ -29,20 +30,20 @@ class EpisodePlanner {
 
   // The leader drops the part of its log that the absent node lacks.
   void catch_up() {
-    take_away(nth_of(founders_, count_of(founders_) - 1),
+    take_away(nth_of(peers_.founders, count_of(peers_.founders) - 1),
               {FaultKind::crash, FaultKind::black_hole});
     do_upkeep(45);
   }
 
-  // The leader goes on to log writes that it can't commit.
+  // The leader keeps logging writes that it can't commit.
   void failover() {
-    take_away(leader_, {FaultKind::black_hole, FaultKind::partition});
+    take_away(peers_.leader, {FaultKind::black_hole, FaultKind::partition});
     act("transfer", 85);
   }
 
   void new_member() {
-    if (nodes_ == founders_) return;
-    const NodeId spare = first_of(nodes_ & ~founders_);
+    if (peers_.spares == 0) return;
+    const NodeId spare = first_of(peers_.spares);
     do_upkeep(20);
     act("add", 30, spare);
     act("promote", 55, spare);
@@ -57,7 +58,7 @@ class EpisodePlanner {
     PlannedFault& fault = add_fault(*kind, node, kLeaves);
     fault.kills = *kind == FaultKind::crash;
     (fault.kills ? fault.restart_after.emplace() : fault.lasts) = part(kReturns - kLeaves);
-    if (!fault.kills && !plan_.world.roles.empty()) fault.peer = group_of(nodes_);
+    if (!fault.kills && !plan_.world.roles.empty()) fault.peer = group_of(peers_.nodes);
   }
 
   // The actions take turns, since a node may refuse one while it is busy with another.
@@ -71,7 +72,7 @@ class EpisodePlanner {
 
   void act(std::string_view action, std::int64_t at, NodeId subject = {}) {
     if (!offers_.has_fault(FaultKind::action) || !offers_.has_action(action)) return;
-    PlannedFault& fault = add_fault(FaultKind::action, leader_, at);
+    PlannedFault& fault = add_fault(FaultKind::action, peers_.leader, at);
     fault.action = action;
     fault.peer = subject;
   }
@@ -88,24 +89,16 @@ class EpisodePlanner {
     return milliseconds(std::max<std::int64_t>(plan_.fault_window_ms * percent / 100, 1));
   }
 
+  const PeerGroup& peers_;
   const Offers& offers_;
-  const NodeSet nodes_, founders_;
-  const NodeId leader_;
   Plan& plan_;
 };
 
 }  // namespace
 
 void add_episode(const Scenario& scenario, Plan& plan) {
-  const Episode episode = scenario.random_faults.episode;
-  if (scenario.roles.empty())
-    EpisodePlanner(scenario.offers, first_nodes(plan.world.nodes),
-                   first_nodes(plan.world.nodes - plan.world.spares), kWhoLeads, plan)
-        .add(episode);
-  for (const Role& role : scenario.roles)
-    EpisodePlanner(role.offers, role.nodes, role.founders,
-                   role.has_leader ? leader_among(role.nodes) : first_of(role.nodes), plan)
-        .add(episode);
+  for (const PeerGroup& peers : peer_groups(scenario, plan.world))
+    EpisodePlanner(peers, plan).add(scenario.random_faults.episode);
 }
 
 }  // namespace quorate::sim

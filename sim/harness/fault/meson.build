@@ -4,8 +4,8 @@ fault_hot_sources = files(
   'variations.cc')
 # What is not needed at each step of a run.
 fault_sources = files(
-  'episodes.cc', 'fault_words.cc', 'final_faults.cc', 'membership.cc', 'no_effect.cc', 'pinned.cc',
-  'procedures.cc', 'provoked_events.cc', 'random_actions.cc', 'shared_prefix.cc', 'site_faults.cc',
-  'tour.cc')
+  'episodes.cc', 'fault_words.cc', 'final_faults.cc', 'membership.cc', 'no_effect.cc',
+  'peer_groups.cc', 'pinned.cc', 'procedures.cc', 'provoked_events.cc', 'random_actions.cc',
+  'shared_prefix.cc', 'site_faults.cc', 'tour.cc')
 
 harness_tests += {'sim/harness/fault': ['provoked_events']}

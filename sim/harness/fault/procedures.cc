@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 
+#include "sim/harness/fault/peer_groups.h"
 #include "sim/harness/fault/random_actions.h"
 #include "sim/harness/spec/action_names.h"
 
@@ -20,15 +21,6 @@ constexpr std::array kLongAbsences{3, 6, 12};
 // A node that catches up gets its messages late by this part of a failover, so that it takes long
 // enough for an action to begin.
 constexpr std::int64_t kDelaysPerFailover = 20;
-
-// The nodes that the procedures of a run are about: one role, or the whole cluster.
-struct PeerGroup {
-  const Offers* offers = nullptr;
-  NodeSet nodes = kAllNodes;
-  NodeSet founders = 0;
-  NodeId leader = kWhoLeads;
-  bool has_spares = false;
-};
 
 // Each procedure begins at `now_`, and advances it to its own end.
 class ProcedureDrawer {
@@ -71,7 +63,7 @@ class ProcedureDrawer {
   static bool is_for_newcomer(std::string_view name) { return name == "add" || name == "promote"; }
 
   bool can_begin_with(std::string_view name) const {
-    if (is_for_newcomer(name)) return peers_.has_spares && has("add");
+    if (is_for_newcomer(name)) return peers_.spares != 0 && has("add");
     return is_upkeep(name) || has_followers();
   }
 
@@ -174,7 +166,7 @@ class ProcedureDrawer {
       add(outage(any_node(peers_.founders), kUntilMissed + 4));
       pass(kUntilMissed);
     }
-    const bool returns = offers_.rejoins && has("add") && (!peers_.has_spares || one_in(2));
+    const bool returns = offers_.rejoins && has("add") && (peers_.spares == 0 || one_in(2));
     const bool takes_spare = !returns && can_begin_with("add");
     const bool adds_first = takes_spare && one_in(3);
     if (adds_first) take_in(SubjectIs::any);
@@ -347,29 +339,13 @@ class ProcedureDrawer {
   std::uint64_t draws_ = 0;
 };
 
-std::vector<PeerGroup> groups_of_peers(const Scenario& scenario, const WorldSettings& world) {
-  if (scenario.roles.empty())
-    return {{.offers = &scenario.offers,
-             .founders = first_nodes(world.nodes - world.spares),
-             .has_spares = world.spares > 0}};
-  std::vector<PeerGroup> groups;
-  groups.reserve(scenario.roles.size());
-  for (const Role& role : scenario.roles)
-    groups.push_back({.offers = &role.offers,
-                      .nodes = role.nodes,
-                      .founders = role.founders,
-                      .leader = role.has_leader ? leader_among(role.nodes) : first_of(role.nodes),
-                      .has_spares = role.founders != role.nodes});
-  return groups;
-}
-
 }  // namespace
 
 void draw_procedures(const Scenario& scenario, const RandomFault& spec, const Choice& choice,
                      Plan& plan) {
   if (!choice.percent(spec.chance_percent, Purpose::procedure, 0, 0)) return;
   std::vector<ProcedureDrawer> drawers;
-  for (const PeerGroup& peers : groups_of_peers(scenario, plan.world)) {
+  for (const PeerGroup& peers : peer_groups(scenario, plan.world)) {
     const ProcedureDrawer drawer(peers, spec, choice, plan.faults);
     if (peers.offers->has_fault(FaultKind::action) && drawer.has_procedures())
       drawers.push_back(drawer);
