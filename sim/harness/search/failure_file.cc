@@ -1,6 +1,7 @@
 #include "sim/harness/search/failure_file.h"
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <string_view>
@@ -93,6 +94,10 @@ std::optional<std::string> failure_text_in_pack(const std::string& path) {
 }
 
 }  // namespace
+
+bool FailureFile::is_older_than(const char* release) const {
+  return ::strverscmp(version.c_str(), release) < 0;
+}
 
 bool is_pack(const std::string& path) try {
   return failure_text_in_pack(path).has_value();

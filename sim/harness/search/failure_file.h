@@ -48,13 +48,14 @@ struct FailureFile {
   std::string rates_match = {};             // the `match` with which `rates` were measured
 
   std::string effective_match() const { return is_known ? match : ""; }
+  bool is_older_than(const char* release) const;
   // Before 0.3.0 that disk was the default for programs.
   bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }
   // Before 0.6.0 their network had no segments.
-  bool had_no_segments() const { return version < "0.6" && !build_ids.empty(); }
+  bool had_no_segments() const { return is_older_than("0.6.0") && !build_ids.empty(); }
   // Release 0.4.0 gave the failures of tests names, but wrote no `grouping` for them.
   bool is_grouped_by_sentence() const {
-    return grouping < kNamedGrouping && (version.empty() || version < "0.4");
+    return grouping < kNamedGrouping && is_older_than("0.4.0");
   }
   // Before 0.3.0 the crashes of a program had one place, and so had histories without an order.
   bool has_coarse_place() const { return is_grouped_by_sentence() && version != "0.3.0"; }

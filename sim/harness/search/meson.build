@@ -8,5 +8,5 @@ search_sources = files(
   'sweep_start.cc', 'tally.cc', 'why.cc')
 
 harness_tests += {'sim/harness/search': [
-  'costly_runs', 'failure_place', 'known_failures', 'merge', 'recorded_failure', 'schedule',
-  'shard']}
+  'costly_runs', 'failure_file', 'failure_place', 'known_failures', 'merge', 'recorded_failure',
+  'schedule', 'shard']}
