@@ -51,9 +51,7 @@ std::int64_t load_of(const Scenario& scenario) {
 // Returns "1 write and 2 faults".
 std::string load_and_faults(const Scenario& scenario, std::uint64_t faults) {
   std::string struck = faults == 0 ? "no fault" : reports::counted(faults, "fault");
-  // Programs that have no client to crash get no writes either.
-  if (scenario.offers.has_files && !scenario.offers.has_fault(FaultKind::client_crash))
-    return struck;
+  if (!scenario.offers.has_clients) return struck;
   return reports::counted(static_cast<std::uint64_t>(load_of(scenario)),
                           scenario.workload.operations.empty() ? "write" : "request") +
          " and " +

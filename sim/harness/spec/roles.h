@@ -25,6 +25,7 @@ struct Offers {
   bool has_unnamed_crashes = true;
   bool has_power_losses = true;         // false: each drawn crash is a kill
   bool has_files = false;               // so a drawn damage_disk also draws `how`
+  bool has_clients = true;              // false: the workload's requests are never sent
   bool rejoins = false;                 // a node that has left may be added again
   std::int64_t slowness_percent = 100;  // of their failover, against what the swarms expect
   bool may_keep_cache =

@@ -116,6 +116,7 @@ Offers ProgramFormat::offers_of(const Role& role) const {
   Offers offers = role.offers;
   offers.has_unnamed_crashes = false;
   offers.has_files = true;
+  offers.has_clients = system_.has_client();
   offers.slowness_percent = 100 * system_.failover_ms / kFailoverOfSwarmsMs;
   for (const FaultKind kind : {client_pause, client_partition, client_crash}) {
     offers.without.erase(kind);

@@ -81,6 +81,15 @@ TEST_CASE_FIXTURE(Own, "own checks: a story counts no writes, and lists no tools
   CHECK(out.find("runs /") == out.npos);
 }
 
+TEST_CASE_FIXTURE(Own, "own checks: a story counts the writes of a client that never crashes") {
+  has_details = false;
+  write("client.sh", "while read request; do echo ok; done");
+  write_system(R"("nodes": 1, "run": "sleep 9999", "client": "sh {here}/client.sh",
+                  "without": "client_crash")");
+  CHECK(run("$Q sweep system.json --seeds 1 --jobs 1") == 1);
+  CHECK(says(" and no fault)"));
+}
+
 TEST_CASE_FIXTURE(Own, "own checks: a sweep finds money that a bank loses in a crash") {
   compile_main(kBank);
   const std::string bank = R"("nodes": 1, "failover_ms": 100, "run": "./node serve)";
