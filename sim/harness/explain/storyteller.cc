@@ -559,14 +559,9 @@ void Storyteller::stress_last_crash() {
   using enum RunEvent::Type;
   if (last_down_.number == 0) return;
   // A node that has ended by itself may be failing to recover from the last fault that harmed it.
-  Line *last_fault = nullptr, *harmful = nullptr;
-  for (auto& [number, line] : lines_) {
-    if (line.event.type == fault)
-      last_fault = &line;
-    else if (last_fault != nullptr && line.event.at == last_fault->event.at &&
-             line.event.party == last_down_.party && line.event.salience == Salience::high)
-      harmful = last_fault;
-  }
+  Line* harmful = nullptr;
+  for (const Harm& harm : immediate_harms())
+    if (harm.effect->event.party == last_down_.party) harmful = harm.fault;
   if (harmful != nullptr && violated_.check == AlwaysAlive::kAbout.name)
     harmful->weight += kLastTurn;
   Line* before = nullptr;
@@ -583,20 +578,25 @@ void Storyteller::stress_last_crash() {
   }
 }
 
-// The first fault that has done harm at once, such as a power loss that has taken data. A check at
-// the end of the run may notice that many faults later.
-void Storyteller::stress_first_harm() {
+std::vector<Storyteller::Harm> Storyteller::immediate_harms() {
+  std::vector<Harm> harms;
   Line* fault = nullptr;
   for (auto& [number, line] : lines_) {
-    if (line.event.type == RunEvent::Type::fault) {
+    if (line.event.type == RunEvent::Type::fault)
       fault = &line;
-    } else if (fault != nullptr && line.event.at == fault->event.at &&
-               line.event.salience == Salience::high) {
-      fault->weight += kFollowed;
-      line.weight += kFollowed;
-      return;
-    }
+    else if (fault != nullptr && line.event.at == fault->event.at &&
+             line.event.salience == Salience::high)
+      harms.push_back({fault, &line});
   }
+  return harms;
+}
+
+// A check at the end of the run may notice the first harm only many faults later.
+void Storyteller::stress_first_harm() {
+  const std::vector<Harm> harms = immediate_harms();
+  if (harms.empty()) return;
+  harms.front().fault->weight += kFollowed;
+  harms.front().effect->weight += kFollowed;
 }
 
 // The faults of a run that is hardly shrunk would leave no row for their effects.

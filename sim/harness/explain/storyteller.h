@@ -55,6 +55,11 @@ class Storyteller {
     bool is_implied = false;  // by another line, so a short story does without it
     Party asked = 0;          // the node, of a disputed answer
   };
+  // A fault with a grave effect at the same instant, such as a power loss that has taken data.
+  struct Harm {
+    Line* fault = nullptr;
+    Line* effect = nullptr;
+  };
   struct Standing {
     bool is_known = false;
     bool is_up = false;
@@ -89,6 +94,7 @@ class Storyteller {
   bool is_implied(const RunEvent& event) const;
   void stress_suspects();
   void stress_last_crash();
+  std::vector<Harm> immediate_harms();
   void stress_first_harm();
   void follow_restart(const RunEvent& event);
   void insist_on(const RunEvent& event);
