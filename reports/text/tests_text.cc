@@ -200,6 +200,17 @@ bool have_same_story(const Failure& one, const Failure& other) {
          one.first->repro == other.first->repro && is_tolerated(one) == is_tolerated(other);
 }
 
+// For a failure with the same story as the previous one. Its rate is given only if that differs.
+std::string further_failure_line(const Failure& failure, const Failure& previous,
+                                 const SweepResult& sweep) {
+  const std::string rate = rate_in(failure.broken.front(), sweep);
+  const bool has_sentence = failure.first && !failure.first->violations.empty();
+  return "    also in that run: " +
+         (rate == rate_in(previous.broken.front(), sweep) ? "" : rate + ": ") +
+         printable(has_sentence ? failure.first->violations.front().sentence : failure.place) +
+         '\n';
+}
+
 }  // namespace
 
 std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
@@ -233,11 +244,10 @@ std::string failed_tests_text(const SweepResult& sweep, bool names_all) {
   for (const SameFailures& same : entries_of_tests(sweep, names_all)) {
     const Failure& failure = *same.front();
     std::string& text = is_tolerated(failure) ? tolerated : failed;
-    const std::string own = failed_test_text(failure, sweep);
     if (last != nullptr && have_same_story(*last, failure))
-      text += "    also in that run:" + own.substr(1, own.find('\n'));
+      text += further_failure_line(failure, *last, sweep);
     else
-      text += '\n' + own;
+      text += '\n' + failed_test_text(failure, sweep);
     text += other_tests_line(same, sweep);
     last = &failure;
   }

@@ -159,6 +159,8 @@ TEST_CASE_FIXTURE(Suites, "mocha, jest and vitest: each failed test is named, wi
     for (const char* const part : {".js:4: ", "adds up)", "still open (in ", "is late)"})
       CHECK(says(part));
     CHECK_FALSE(mentions("exit code"));
+    CHECK(says("also in that run: "));
+    CHECK(out.find("1 of 1 seed fails") == out.rfind("1 of 1 seed fails"));
   }
 }
 
