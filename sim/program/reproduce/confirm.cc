@@ -181,7 +181,8 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
         was_reached || confirms || (plan.aiming == Aiming::loose ? !plan.paces_clients : !miss);
   }
   if (was_reached) all.missed.clear();
-  all.left_out = plan.left_out;
+  for (const std::string& what : plan.left_out)
+    if (std::ranges::count(all.left_out, what) == 0) all.left_out.push_back(what);
   if (all.confirmed > 0 && plan.scenario.faults.empty())
     all.fails_without_faults = true;
   else if (all.confirmed > 0)

@@ -77,9 +77,8 @@ TEST_CASE_FIXTURE(RealRuns,
 
 TEST_CASE_FIXTURE(RealRuns, "real: a failure of the simulated run alone is not confirmed") {
   if (!can_make_namespaces()) return;
-  write_scenario(
-      kKillAfterSync +
-      std::string(R"(, {"fault": "clock_step", "node": "node-1", "at_ms": 0, "by_us": 5})"));
+  const std::string step = R"(, {"fault": "clock_step", "node": "node-1", "at_ms": 0, "by_us": 5})";
+  write_scenario(kKillAfterSync + step + step);
   make_server(
       kIsReal + std::string(R"(if (is_real) mkdir("c", 0700); else {)") + kTwoStepStart + '}', "");
   CHECK(replay() == 1);
@@ -87,6 +86,7 @@ TEST_CASE_FIXTURE(RealRuns, "real: a failure of the simulated run alone is not c
       says("anchor not reached with real processes in 1 try: node-1 did not make its 1st creat() "
            "of a; its first other call was mkdir() of c"));
   CHECK(says("Left out, as it has no real form: the wall clock of node-1"));
+  CHECK(out.find("Left out") == out.rfind("Left out"));
 
   make_server(
       kIsReal + std::string(R"(if (is_real && access("a", F_OK) == 0) abort();)") + kTwoStepStart,
