@@ -1,4 +1,4 @@
-"""readings.py sensor|sink|audit: each reading of the sensor must reach the sink exactly once."""
+"""readings.py sensor [repaired] | sink | audit: each reading must reach the sink exactly once."""
 import collections
 import importlib
 import socket
@@ -20,6 +20,20 @@ def client_of(name: str) -> Any:
     return client
 
 
+def repair(client: Any) -> None:
+    """Works around the finding `repeated_reading`: a pending PUBREL survives each reconnect."""
+    reset = client._messages_reconnect_reset_out
+
+    def reset_and_keep_releases() -> None:
+        with client._out_message_mutex:
+            for message in client._out_messages.values():
+                if message.state == mqtt.mqtt_ms_resend_pubrel:
+                    message.state = mqtt.mqtt_ms_wait_for_pubcomp
+            reset()
+
+    client._messages_reconnect_reset_out = reset_and_keep_releases
+
+
 def show_to_audit(readings: list[str]) -> NoReturn:
     with socket.create_server(("", AUDIT_PORT)) as listener:
         while True:
@@ -35,6 +49,8 @@ def readings_of(host: str) -> list[str]:
 def sensor() -> None:
     sent: list[str] = []
     client = client_of("sensor")
+    if "repaired" in sys.argv:
+        repair(client)
     client.loop_start()
     threading.Thread(target=show_to_audit, args=(sent,)).start()
     for number in range(200):
