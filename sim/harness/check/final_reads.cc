@@ -77,8 +77,8 @@ void FinalReads::add_tasks(const std::vector<Request>& reads, bool must_all_serv
   std::ranges::reverse(tasks_);
 }
 
-// A client program starts anew for each change of its node. Samples are taken node by node, so they
-// cost far less than a round of all nodes for each key.
+// A client program is restarted for each change of its node. Samples are taken node by node, so
+// they cost far less than a round of all nodes for each key.
 bool FinalReads::is_settled_by_samples(const Task& task) const {
   const auto found = samples_.find(task.read.key);
   if (!task.is_of_each_node || found == samples_.end()) return false;

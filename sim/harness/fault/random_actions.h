@@ -9,7 +9,7 @@
 
 namespace quorate::sim {
 
-// Returns the words of `spec.names` that stand for an offered action, or all offered actions if
+// Returns the words of `spec.names` that select an offered action, or all offered actions if
 // there are no `names`.
 std::vector<std::string_view> offered_names(const RandomFault& spec, const Offers& offers);
 

@@ -158,7 +158,7 @@ class SiteFaults::Drawer {
     return spec_.fault == FaultKind::fail_call ? visit.chances : visit.calls;
   }
 
-  // Each episode is toured with one combination of settings, which must stand for the others.
+  // Each episode is toured with one combination of settings, which represents the others.
   bool has_settings_of(const Tour& tour) const {
     return tour.episode != Episode::none ||
            tour.combination == draw_combination(choice_, tour.combinations);
@@ -181,7 +181,7 @@ class SiteFaults::Drawer {
                                [this](const SiteVisit& one) { return is_steady(one); });
   }
 
-  // Whether three restarts of four reach the site. One that a node also reaches later stands for
+  // Whether three restarts of four reach the site. One that a node also reaches later belongs to
   // two tasks, of which the later one is rare.
   bool is_of_restarts(const Site& site) const {
     return !site.is_of_serving && restarts_ > 0 && 4 * restarts_with(site) >= 3 * restarts_;

@@ -198,7 +198,7 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
 void add_action_keys(Fields<RandomFault>& table) {
   table.add(field("names", &RandomFault::names, list(action_name(), 1, 32),
                   "for `action`: the actions to draw from, as far as the nodes offer them; "
-                  "`upkeep` stands for all but `add`, `promote`, `remove` and `transfer`; "
+                  "`upkeep` means all but `add`, `promote`, `remove` and `transfer`; "
                   "without it, all that they offer"));
   table.add(field("procedures", &RandomFault::procedures, some_of<Procedure>(),
                   "for `action`: in place of single actions, a seed draws `count` of these "

@@ -8,7 +8,7 @@
 
 namespace quorate::sim {
 
-// In the `names` of random actions, this word stands for every action that is_upkeep().
+// In the `names` of random actions, this word means every action that is_upkeep().
 inline constexpr std::string_view kAnyUpkeep = "upkeep";
 
 // Upkeep, such as a snapshot or a compaction, suits any node. The other actions change the members
@@ -17,7 +17,7 @@ constexpr bool is_upkeep(std::string_view action) {
   return action != "add" && action != "promote" && action != "remove" && action != "transfer";
 }
 
-// Returns the offered actions that a word of `names` stands for. They point into `offers`.
+// Returns the offered actions that a word of `names` selects. They point into `offers`.
 inline std::vector<std::string_view> actions_meant_by(std::string_view word, const Offers& offers) {
   std::vector<std::string_view> actions;
   for (const std::string& action : offers.actions)

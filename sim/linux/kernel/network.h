@@ -36,7 +36,7 @@ using SocketNumber = std::uint64_t;  // 0: none
 struct Socket {
   enum class State : std::uint8_t { fresh, listening, connecting, open, broken };
 
-  // It stands for all segments of a write that arrive together.
+  // It represents all segments of a write that arrive together.
   struct Segment {
     enum class Kind : std::uint8_t { dial, answer, confirm, data, end, reset };
 
