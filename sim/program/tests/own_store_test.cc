@@ -1,9 +1,12 @@
 // `quorate node` as an unchanged program, under the tests that other people's systems get.
+#include "core/base/instrumented.h"
 #include "sim/program/tests/programs_fixture.h"
 
 namespace own_store_test {
 
 void sweep(const std::string& system, const std::string& arguments) {
+  // The simulator and the nodes would need the same addresses for their shadow memory.
+  if (quorate::kInstrumented) return;
   Programs programs;
   programs.copy_example(system);
   CHECK_MESSAGE(

@@ -1,8 +1,10 @@
 // `quorate test` at the limits of the simulator and of what it can read.
+#include "core/base/instrumented.h"
 #include "sim/suite/tests/suites_fixture.h"
 
 namespace test_limits_test {
 
+// A sanitized simulator can't run it: both need the same addresses for their shadow memory.
 struct Sanitized : Suites {
   Sanitized() {
     write("freed.c", R"(#include <stdlib.h>
@@ -14,7 +16,8 @@ struct Sanitized : Suites {
   }
 };
 
-TEST_CASE_FIXTURE(Sanitized, "limits: a sanitizer keeps its options, but looks for no leaks") {
+TEST_CASE_FIXTURE(Sanitized, "limits: a sanitizer keeps its options, but looks for no leaks" *
+                                 doctest::skip(quorate::kInstrumented)) {
   const std::string options = "ASAN_OPTIONS=exitcode=7:detect_leaks=1 LSAN_OPTIONS=detect_leaks=1 ";
   CHECK(run(options + "$Q test --jobs 1 --seeds 1 -- ./freed") == 0);
   CHECK(says("warning[unchecked_leaks]"));
@@ -24,7 +27,8 @@ TEST_CASE_FIXTURE(Sanitized, "limits: a sanitizer keeps its options, but looks f
             "./freed") == 0);
 }
 
-TEST_CASE_FIXTURE(Sanitized, "limits: --gdb refuses a program that gdb can't see") {
+TEST_CASE_FIXTURE(Sanitized, "limits: --gdb refuses a program that gdb can't see" *
+                                 doctest::skip(quorate::kInstrumented)) {
   CHECK(run("$Q run --test freed --seed 0 --gdb -- ./freed use </dev/null") == 2);
   CHECK(says("which gdb can't see"));
 }
