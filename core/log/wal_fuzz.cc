@@ -199,10 +199,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if ((data[0] & 1) == 0 && program.only_overwritten && !says_so) check_same(wal, program.written);
   QUORATE_CHECK(wal.end() + found.torn_bytes == begin + ByteCount(file_size),
                 "only a torn tail is dropped");
-  QUORATE_CHECK(!found.corrupt() || found.damaged_at + found.damaged_bytes <= wal.end(),
-                "damage lies before a sound record");
+  // If the snapshot is lost, a torn tail may have been its note, and counts as damage, too.
+  const bool lacks_snapshot = !begin.is_none() && wal.is_damaged() && wal.snapshot().is_none();
+  const ByteCount kept_damage =
+      found.damaged_bytes - (lacks_snapshot ? found.torn_bytes : ByteCount());
+  QUORATE_CHECK(found.damaged_at + kept_damage <= wal.end(), "damage lies before a sound record");
   check_same(wal, recovered(wal, again_found));
-  QUORATE_CHECK(!again_found.torn() && again_found.corrupt() == found.corrupt(),
+  QUORATE_CHECK(!again_found.torn() && again_found.damaged_bytes == kept_damage,
                 "a second recovery finds the damage and nothing else");
 
   if (wal.generation() == Generation(~std::uint64_t{0})) return 0;
