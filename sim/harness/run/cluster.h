@@ -99,6 +99,8 @@ class Cluster {
   virtual std::vector<ByteSpan> unframed(ByteSpan bytes) const { return {bytes}; }
   // What a client does when a request begins, or at a try. Empty: it is not worth a line.
   virtual std::string asked_words(const Request& request, bool is_try) const = 0;
+  // False: a client chooses its node by itself, so Request::node does not tell which one it asks.
+  virtual bool aims_clients() const { return true; }
   // False: the nodes do not say which of them leads, and may have no leader at all. Faults then aim
   // at the node that has last confirmed a write, which reports do not call a leader.
   virtual bool names_leader(NodeId /*node*/) const { return true; }

@@ -283,8 +283,10 @@ void Recorder::began(const Request& request) {
 
 void Recorder::sent(const Request& request) {
   RunEvent event = event_of(Type::request, request, cluster_.asked_words(request, /*is_try=*/true));
-  event.peer = request.node.value();
-  event.detail = "asks " + name_of(event.peer, scenario_);
+  if (cluster_.aims_clients()) {
+    event.peer = request.node.value();
+    event.detail = "asks " + name_of(event.peer, scenario_);
+  }
   add_of_party(std::move(event));
 }
 

@@ -29,6 +29,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   Time connections_resume_at() const override { return machines_->facts().connections_resume_at(); }
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
+  bool aims_clients() const override { return machines_->system().aims_clients(); }
   bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
   std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
 
