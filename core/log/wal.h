@@ -34,7 +34,7 @@ namespace quorate {
 // What recovery found. Three answers: whole, torn, corrupt. (Torn and corrupt may come together.)
 struct WalRecovery {
   ByteCount torn_bytes;  // what a crash left unfinished, cut from the mirror: the file must follow
-  ByteCount damaged_bytes;  // before a sound record: lost. Never cut, never passed over in silence
+  ByteCount damaged_bytes;  // those before a sound record; if the snapshot is lost, torn ones too
   ByteCount damaged_at;     // the first of them
   // The first record that a newer release has written. Then nothing else that was found counts.
   std::optional<ByteCount> unknown_at = {};
