@@ -6,6 +6,9 @@
 //
 // Clients send SET and GET in RESP2 to port 6379, and both go through the log. The data is in the
 // working directory. `careful` first clears away what a crash within the library has left there.
+//
+// The list names the first members. A server with a higher ID needs its address in the variable
+// OWN_ADDRESS, and waits until it is added; see operate(). PRE_VOTE=1 switches pre-votes on.
 #include <dirent.h>
 #include <fcntl.h>
 #include <raft.h>
@@ -26,6 +29,8 @@ struct pair {
 struct client {
   uv_tcp_t socket;  // first, as libuv's callbacks get its address
   struct raft_apply request;
+  struct raft_change change;
+  struct raft_transfer transfer;
   char in[256];
   size_t size;
   int is_waiting, is_closed;
@@ -104,6 +109,39 @@ static void applied(struct raft_apply* request, int error, void* result) {
   release(client);
 }
 
+static void finish(struct client* client, int error) {
+  client->is_waiting = 0;
+  answer(client, error == 0 ? "+OK\r\n" : "-ERR not done\r\n");
+  release(client);
+}
+
+static void changed(struct raft_change* request, int error) { finish(request->data, error); }
+
+static void transferred(struct raft_transfer* request) {
+  finish(request->data, raft_state(&node) == RAFT_LEADER);
+}
+
+// ADD ID HOST, PROMOTE ID, REMOVE ID, TRANSFER ID
+static void operate(struct client* client, const char* verb, raft_id id, const char* host) {
+  char address[48];
+  snprintf(address, sizeof address, "%s:%d", host, RAFT_PORT);
+  client->change.data = client->transfer.data = client;
+  client->is_waiting = 1;
+  const int error = *verb == 'A'   ? raft_add(&node, &client->change, id, address, changed)
+                    : *verb == 'P' ? raft_assign(&node, &client->change, id, RAFT_VOTER, changed)
+                    : *verb == 'R' ? raft_remove(&node, &client->change, id, changed)
+                                   : raft_transfer(&node, &client->transfer, id, transferred);
+  if (error != 0) finish(client, error);
+}
+
+static void report_state(uv_check_t* handle) {
+  static int led;
+  const int leads = raft_state(&node) == RAFT_LEADER;
+  if (leads && !led) fprintf(stderr, "became leader\n");
+  led = leads;
+  check(raft_state(&node) != RAFT_UNAVAILABLE, "raft has shut down", raft_errmsg(&node));
+}
+
 static void offer_room(uv_handle_t* socket, size_t wish, uv_buf_t* room) {
   struct client* const client = (struct client*)socket;
   *room = uv_buf_init(client->in + client->size, sizeof client->in - 1 - client->size);
@@ -122,6 +160,12 @@ static void received(uv_stream_t* socket, ssize_t count, const uv_buf_t* room) {
       sscanf(client->in, "*%d $%*d %*s $%*d %31s $%*d %31s", &words, command.key, command.value);
   if (fields != words || client->in[client->size - 1] != '\n') return;  // more is to come
   client->size = 0;
+  char verb[16];
+  sscanf(client->in, "*%*d $%*d %15s", verb);
+  if (strcmp(verb, "SET") != 0 && strcmp(verb, "GET") != 0) {
+    operate(client, verb, atoi(command.key), command.value);
+    return;
+  }
   const struct raft_buffer entry = {raft_malloc(sizeof command), sizeof command};
   memcpy(entry.base, &command, sizeof command);
   client->request.data = client;
@@ -186,13 +230,15 @@ int main(int argc, char** argv) {
 
   struct raft_configuration members;
   raft_configuration_init(&members);
-  const char* own_host = NULL;
+  const char* own_host = getenv("OWN_ADDRESS");
   for (char *host = strtok(argv[2], ","), address[32]; host != NULL; host = strtok(NULL, ",")) {
     snprintf(address, sizeof address, "%s:%d", host, RAFT_PORT);
     raft_configuration_add(&members, members.n + 1, address, RAFT_VOTER);
     if (members.n == self) own_host = host;
   }
-  check(own_host != NULL, argv[1], "there is no such member");
+  check(own_host != NULL, argv[1], "there is no such member, and OWN_ADDRESS is not set");
+  char own[48];
+  snprintf(own, sizeof own, "%s:%d", own_host, RAFT_PORT);
 
   static struct raft_uv_transport transport;
   static struct raft_io io;
@@ -201,9 +247,8 @@ int main(int argc, char** argv) {
   raft_uv_tcp_init(&transport, loop);
   check(raft_uv_init(&io, loop, ".", &transport) == 0, "raft_uv_init", io.errmsg);
   raft_uv_set_segment_size(&io, 16384);
-  check(raft_init(&node, &io, &machine, self, members.servers[self - 1].address) == 0, "raft_init",
-        raft_errmsg(&node));
-  const int error = raft_bootstrap(&node, &members);
+  check(raft_init(&node, &io, &machine, self, own) == 0, "raft_init", raft_errmsg(&node));
+  const int error = self > members.n ? 0 : raft_bootstrap(&node, &members);
   check(error == 0 || error == RAFT_CANTBOOTSTRAP, "raft_bootstrap", raft_errmsg(&node));
   if (is_careful) record_bootstrap();
   raft_set_election_timeout(&node, 150);
@@ -211,7 +256,12 @@ int main(int argc, char** argv) {
   raft_set_install_snapshot_timeout(&node, 1000);
   raft_set_snapshot_threshold(&node, 32);
   raft_set_snapshot_trailing(&node, 16);
+  const char* const pre_vote = getenv("PRE_VOTE");
+  raft_set_pre_vote(&node, pre_vote != NULL && atoi(pre_vote) != 0);
   check(raft_start(&node) == 0, "raft_start", raft_errmsg(&node));
   listen_for_clients(loop, own_host);
+  static uv_check_t watcher;
+  uv_check_init(loop, &watcher);
+  uv_check_start(&watcher, report_state);
   return uv_run(loop, UV_RUN_DEFAULT);
 }
