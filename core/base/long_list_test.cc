@@ -4,8 +4,9 @@
 
 using namespace quorate;
 
-TEST_CASE("long list: one that has become long is not copied when it grows by gigabytes") {
-  if (kInstrumented) return;  // it gets one only
+// Under the sanitizers a list gets only one gigabyte at once.
+TEST_CASE("long list: one that has become long is not copied when it grows by gigabytes" *
+          doctest::skip(kInstrumented)) {
   constexpr std::size_t kMiB = std::size_t{1} << 20;
   std::vector<char> list;
   make_long_room(list, 16 * kMiB);

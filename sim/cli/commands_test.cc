@@ -210,8 +210,8 @@ TEST_CASE("commands: a command that there is not, is refused with its name") {
 }
 
 // Each worker takes some of the 16 file descriptors.
-TEST_CASE("commands: more jobs than the machine allows are done by fewer workers") {
-  if (quorate::kInstrumented) return;
+TEST_CASE("commands: more jobs than the machine allows are done by fewer workers" *
+          doctest::skip(quorate::kInstrumented)) {
   Scenarios shell;
   const std::string limits = "ulimit -n 16 && ";
   const nlohmann::json sweep = shell.json(limits + "$Q sweep five.json --jobs 9 --json");

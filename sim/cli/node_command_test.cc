@@ -330,8 +330,9 @@ TEST_CASE("node: a terminal that nobody reads does not hold it up") {
   CHECK(node.wait(test_deadline())->text() == "exit code 0");
 }
 
-TEST_CASE("node: it has no memory left, and says so, and that it is no bad configuration") {
-  if (kInstrumented) return;  // a sanitizer needs more address space than there is memory
+// A sanitizer needs more address space than there is memory.
+TEST_CASE("node: it has no memory left, and says so, and that it is no bad configuration" *
+          doctest::skip(kInstrumented)) {
   Site site;
   site.cluster.synced = false;
   site.write(text_of(site.cluster));

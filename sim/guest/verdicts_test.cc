@@ -126,8 +126,9 @@ TEST_CASE("verdicts: what differs between processes is found by a sweep and by a
   }
 }
 
-TEST_CASE("verdicts: a sweep names the node, the message and the byte that nobody has set") {
-  if (quorate::kInstrumented) return;  // a sanitizer's malloc fills each new block alike
+// A sanitizer's malloc fills each new block alike.
+TEST_CASE("verdicts: a sweep names the node, the message and the byte that nobody has set" *
+          doctest::skip(quorate::kInstrumented)) {
   Programs programs;
   CHECK(programs.habit("sends_unset_byte") == 1);
   CHECK(programs.says("byte 4 of the message from node-2 to node-"));

@@ -4,9 +4,10 @@
 
 namespace own_store_test {
 
+// The simulator and the nodes would need the same addresses for their shadow memory.
+const doctest::skip kNotSanitized(quorate::kInstrumented);
+
 void sweep(const std::string& system, const std::string& arguments) {
-  // The simulator and the nodes would need the same addresses for their shadow memory.
-  if (quorate::kInstrumented) return;
   Programs programs;
   programs.copy_example(system);
   CHECK_MESSAGE(
@@ -14,11 +15,13 @@ void sweep(const std::string& system, const std::string& arguments) {
       programs.out, programs.err);
 }
 
-TEST_CASE("own store: a fixed leader survives damaged disks" * doctest::test_suite("smoke")) {
+TEST_CASE("own store: a fixed leader survives damaged disks" * doctest::test_suite("smoke") *
+          kNotSanitized) {
   sweep("quorate_fixed.json", "damaged_disks --seeds 30");
 }
 
-TEST_CASE("own store: both profiles survive damaged disks, and pass each other swarm") {
+TEST_CASE("own store: both profiles survive damaged disks, and pass each other swarm" *
+          kNotSanitized) {
   for (const char* system : {"quorate_fixed.json", "quorate_elected.json"}) {
     CAPTURE(system);
     sweep(system, is_thorough() ? "damaged_disks --seeds 2000" : "damaged_disks --seeds 100");

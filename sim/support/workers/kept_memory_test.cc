@@ -24,9 +24,9 @@ long pages_for(std::size_t bytes) {
 
 }  // namespace
 
-TEST_CASE("kept_memory: what was freed, is had again without asking the kernel for pages") {
+TEST_CASE("kept_memory: what was freed, is had again without asking the kernel for pages" *
+          doctest::skip(quorate::kInstrumented)) {
 #ifdef __GLIBC__
-  if (quorate::kInstrumented) return;
   keep_freed_memory();
   constexpr std::size_t kBytes = std::size_t{20} << 20;
   pages_for(kBytes);
