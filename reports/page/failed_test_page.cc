@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "core/base/add_once.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::reports {
@@ -12,7 +13,7 @@ namespace {
 
 // Adds a note, and its lane if that is new. Successive notes of a lane have the same time.
 Page::Event& add_test_note(Page& page, const std::string& name, std::string words) {
-  if (std::ranges::count(page.lanes, name) == 0) page.lanes.push_back(name);
+  add_once(page.lanes, name);
   const auto lane = static_cast<int>(std::ranges::find(page.lanes, name) - page.lanes.begin());
   const std::int64_t at =
       page.events.empty() ? 1

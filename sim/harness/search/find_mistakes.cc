@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "core/base/add_once.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/support/workers/kept_memory.h"
@@ -203,7 +204,7 @@ reports::MistakesResult find_mistakes(const NodeKind& kind, const std::optional<
            *kind.with_mistake(wanted[m].mistake.name),
            result.mistakes.emplace_back(described(wanted[m].mistake)));
     for (const Scenario& scenario : *wanted[m].scenarios)
-      if (std::ranges::count(named, scenario.file) == 0) named.push_back(scenario.file);
+      add_once(named, scenario.file);
   }
   for (const std::string& file : named)
     result.scenario += (result.scenario.empty() ? "" : ", ") + file;

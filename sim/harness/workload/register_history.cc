@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "core/base/add_once.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -132,8 +133,7 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
     text += ", which " + client(anomaly.found) +
             (anomaly.newer == linear::kNone ? " had tried to write at " : " had written at ") +
             when(spans_[anomaly.found].began_at);
-    if (std::ranges::count(finding.operations, anomaly.found) == 0)
-      finding.operations.push_back(anomaly.found);
+    add_once(finding.operations, anomaly.found);
   }
   if (anomaly.found == linear::kNone && *read.seen() != linear::kNull) text += damage_to(read);
   if (anomaly.newer == linear::kNone) return;

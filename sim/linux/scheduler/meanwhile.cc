@@ -1,5 +1,6 @@
 #include "sim/linux/scheduler/meanwhile.h"
 
+#include "core/base/add_once.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/scheduler/runtimes.h"
 
@@ -47,7 +48,7 @@ void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread
     if (!lasts_now(held, kernel, machine)) continue;
     auto& calls = held.calls_of_others[name_of(process, thread)];
     const std::string call = name_of_call(number);
-    if (std::ranges::count(calls, call) == 0) calls.push_back(call);
+    add_once(calls, call);
     if (SeenThread* const seen = see_thread(held, process, thread))
       seen->has_ended = number == SYS_exit || number == SYS_exit_group;
   }

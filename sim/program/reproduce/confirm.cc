@@ -1,5 +1,6 @@
 #include "sim/program/reproduce/confirm.h"
 
+#include "core/base/add_once.h"
 #include "sim/harness/check/overtime.h"
 #include "sim/harness/run/trace.h"
 #include "sim/harness/search/failure_place.h"
@@ -181,8 +182,7 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
         was_reached || confirms || (plan.aiming == Aiming::loose ? !plan.paces_clients : !miss);
   }
   if (was_reached) all.missed.clear();
-  for (const std::string& what : plan.left_out)
-    if (std::ranges::count(all.left_out, what) == 0) all.left_out.push_back(what);
+  for (const std::string& what : plan.left_out) add_once(all.left_out, what);
   if (all.confirmed > 0 && plan.scenario.faults.empty())
     all.fails_without_faults = true;
   else if (all.confirmed > 0)

@@ -5,6 +5,7 @@
 
 #include <sstream>
 
+#include "core/base/add_once.h"
 #include "core/base/config/config.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/world/cannot_run.h"
@@ -57,8 +58,7 @@ std::vector<std::string> removed_files(const PlainRun& run) {
         (number != SYS_unlink && number != SYS_unlinkat && number != SYS_rmdir) ||
         is_temporary(run, call))
       continue;
-    const std::string file = run.system.name_of(call.node) + ": " + call.file;
-    if (std::ranges::count(files, file) == 0) files.push_back(file);
+    add_once(files, run.system.name_of(call.node) + ": " + call.file);
   }
   if (files.size() <= kMostShown) return files;
   const std::size_t more = files.size() - kMostShown;

@@ -1,5 +1,6 @@
 #include "sim/program/reproduce/real_means.h"
 
+#include "core/base/add_once.h"
 #include "sim/program/reproduce/real_steps.h"
 #include "sim/support/text/words.h"
 
@@ -8,10 +9,6 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr const char* kLosesPages = ", and has kept its pages from the disk";
-
-void add_once(std::vector<std::string>& to, const std::string& clause) {
-  if (std::ranges::count(to, clause) == 0) to.push_back(clause);
-}
 
 void add_write_back(const RealPlan& plan, std::vector<std::string>& to) {
   for (const RecordedRun::Change& loss : plan.recorded->changes) {

@@ -1,5 +1,6 @@
 #include "sim/program/system/compose.h"
 
+#include "core/base/add_once.h"
 #include "sim/program/system/compose_services.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/program/system/role_reader.h"
@@ -238,7 +239,7 @@ class ComposeTranslator {
     for (std::int64_t nth = 1; nth <= replicas_of(service); ++nth) {
       const std::string line =
           "{address:" + roles_.at(service) + '-' + std::to_string(before + nth) + "} " + name;
-      if (std::ranges::count(hosts_, line) == 0) hosts_.push_back(line);
+      add_once(hosts_, line);
     }
   }
 

@@ -1,5 +1,6 @@
 #include "sim/program/system/system_keys.h"
 
+#include "core/base/add_once.h"
 #include "sim/harness/scenario/range_json.h"
 #include "sim/harness/scenario/scenario_keys.h"
 
@@ -148,8 +149,7 @@ Fields<System> keys_of_clients() {
   Words workloads, promises(kSystemPromises.begin(), kSystemPromises.end());
   for (const workload::Entry& entry : workload::catalogue()) {
     workloads.push_back(entry.name);
-    for (const std::string_view promise : entry.promises)
-      if (std::ranges::count(promises, promise) == 0) promises.push_back(promise);
+    for (const std::string_view promise : entry.promises) add_once(promises, promise);
   }
   return {
       described("client", either({a_text(), shape_of(http_client_keys())}),

@@ -1,0 +1,15 @@
+// Short lists without repetitions, in the order in which their items first came.
+#pragma once
+
+#include <algorithm>
+#include <type_traits>
+#include <vector>
+
+namespace quorate {
+
+template <class Item>
+void add_once(std::vector<Item>& to, const std::type_identity_t<Item>& item) {
+  if (std::ranges::find(to, item) == to.end()) to.push_back(item);
+}
+
+}  // namespace quorate
