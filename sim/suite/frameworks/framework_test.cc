@@ -55,6 +55,14 @@ TEST_CASE("frameworks: since Go 1.20 only marked lines count") {
         "TestA passed; TestB skipped (no disk); TestC running; cut short");
 }
 
+TEST_CASE("frameworks: another thread may print within the lines of Rust's summary") {
+  const std::string counts = ". 1 passed; 0 failed; 0 ignored; 0 measured; 7 filtered out";
+  for (const endings::Lines& lines :
+       {endings::Lines{" test a ... ok", " test result: ok" + counts},
+        endings::Lines{"test result: oklate", "later. 3" + counts + "last"}})
+    CHECK(text_of(framework_with("RUST_TEST_THREADS").results({0, lines})) == " passed; complete");
+}
+
 TEST_CASE("frameworks: Catch2 3 says what it has skipped, and where it has crashed") {
   const std::string xml = R"(<Catch2TestRun>
     <TestCase name="a"><OverallResult success="true" skips="0"/></TestCase>

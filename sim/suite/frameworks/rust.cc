@@ -43,9 +43,12 @@ class RustTests final : public Framework {
   TestResults results(const Outputs& outputs) const override {
     using enum TestResult::State;
     TestResults results;
-    std::string summary;  // "ok. 2 passed; 0 failed; 1 ignored; ..."
+    std::string summary;  // ". 2 passed; 0 failed; 1 ignored; ..."
     for (const std::string& line : outputs.lines) {
-      if (line.starts_with("test result: ")) summary = line;
+      // Only the counts are written in one piece. Other threads may print before and after them.
+      const std::size_t counts = line.rfind(". ", line.find(" passed; "));
+      if (counts != line.npos && contains_any(between(line, " ignored; "), {" measured; "}))
+        summary = line.substr(counts);
       const std::size_t dots = line.find(kDots);
       if (!line.starts_with("test ") || dots == line.npos) continue;
       std::string name = between(line, "test ", kDots);
