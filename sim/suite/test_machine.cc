@@ -7,6 +7,7 @@
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/unwinder.h"
 #include "sim/program/simulated/waits.h"
+#include "sim/support/endings/excerpt.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/groups.h"
 #include "sim/support/endings/thread_dump.h"
@@ -21,15 +22,24 @@ namespace {
 
 constexpr std::size_t kLongestOutputLine = 240;
 
+bool is_of_go_testing(const CodeAddress& code) {
+  return code.function.starts_with("testing.") || code.place.starts_with("_testmain.go:");
+}
+
+// Those that run a test come last, where a short report begins.
 void add_goroutines(const endings::Lines& lines, FailureDetails& to) {
-  std::map<std::string, std::pair<endings::Cause, std::uint64_t>> groups;  // by state and stack
+  using Key = std::pair<bool, std::string>;  // whether it runs a test; its state and stack
+  std::map<Key, std::pair<endings::Cause, std::uint64_t>> groups;
   for (endings::Cause& one : endings::goroutines_in(endings::Output(lines))) {
+    const bool runs_test =
+        std::ranges::count(one.frames, "testing.tRunner", &CodeAddress::function) > 0;
     std::erase_if(one.frames, [](const CodeAddress& code) {
-      return is_in_runtime(code) || code.function.starts_with("created by ");
+      return is_in_runtime(code) || is_of_go_testing(code) ||
+             code.function.starts_with("created by ");
     });
     std::string key = one.headline;
     for (const CodeAddress& frame : one.frames) key += frame.place;
-    if (!one.frames.empty()) ++groups.try_emplace(key, one, 0).first->second.second;
+    if (!one.frames.empty()) ++groups.try_emplace({runs_test, key}, one, 0).first->second.second;
   }
   for (const auto& [key, group] : groups)
     to.waits.push_back(
@@ -194,14 +204,12 @@ endings::Lines TestMachine::lines() const {
 }
 
 std::vector<std::string> TestMachine::excerpt_at(std::size_t line) const {
-  constexpr std::size_t kLines = 16, kAfter = 5;
   const endings::Lines all = lines();
-  const std::size_t end = std::min(line + 1 + kAfter, all.size());
-  std::vector<std::string> excerpt;
-  for (std::size_t nth = end - std::min(end, kLines); nth < end; ++nth) {
-    std::string text = invocation_.without_values(reports::without_colours(all[nth]));
+  std::vector<std::string> excerpt = endings::excerpt_of(endings::Output(all), line);
+  for (std::string& text : excerpt) {
+    text = invocation_.without_values(text);
     std::ranges::replace(text, '\t', ' ');
-    excerpt.push_back(reading::shown(text, kLongestOutputLine));
+    text = reading::shown(text, kLongestOutputLine);
   }
   return excerpt;
 }

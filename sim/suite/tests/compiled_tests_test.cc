@@ -48,6 +48,15 @@ TEST_CASE_FIXTURE(GoTests, "go: -exec, with coverage, subtests and goroutines" *
   CHECK(err.empty());
 }
 
+TEST_CASE_FIXTURE(GoTests, "go: after a timeout the test's goroutine comes first" * Needs{"go"}) {
+  build(R"(func worker() { select {} }
+    func TestStuck(t *testing.T) { go worker(); <-make(chan int) })");
+  CHECK(sweep("--seeds 1 -- ./p.test -test.timeout 1s") == 1);
+  REQUIRE(says(".worker at "));
+  CHECK(out.find(".TestStuck at ") < out.find(".worker at "));
+  CHECK_FALSE(mentions("goroutine [running]"));
+}
+
 TEST_CASE_FIXTURE(GoTests, "go: QUORATE_CACHE says where the test program is kept" *
                                doctest::test_suite("smoke") * Needs{"go"}) {
   write_package("p", "func TestGood(t *testing.T) {}");

@@ -52,6 +52,17 @@ TEST_CASE_FIXTURE(Suites,
   CHECK(std::ranges::count(out, '\n') <= 20);
 }
 
+TEST_CASE_FIXTURE(Suites, "limits: the tests that an unknown runner marks as failed are shown") {
+  write("output",
+        "XFAIL: old\nFAIL: reader\nPASS: TEST_FAIL\nt.c:7:sum:FAIL: wrong\ncut ... FAILURE\n");
+  CHECK(sweep("--seeds 1 -- sh -c 'cat output; seq 99; exit 1'") == 1);
+  CHECK(says("| FAIL: reader\n    | t.c:7:sum:FAIL: wrong\n    | cut ... FAILURE\n    | ...\n"));
+  CHECK(says("    | 98\n    | 99\n"));
+  CHECK_FALSE(mentions("XFAIL"));
+  CHECK(sweep("--seeds 1 -- sh -c 'seq 99; echo FAILED; echo reason; seq 8; exit 1'") == 1);
+  CHECK(says("| FAILED\n    | reason\n"));
+}
+
 TEST_CASE_FIXTURE(Suites, "limits: the end of the output is shown without its colours") {
   CHECK(sweep(R"(--seeds 1 -- sh -c 'printf "\033[96mblue\033[0m sky\nend\n"; exit 3')") == 1);
   CHECK(says("    | blue sky\n"));

@@ -1,8 +1,8 @@
 # sim/support/endings: what programs print about their failures.
 endings_sources = files(
-  'code_address.cc', 'final_lines.cc', 'formats.cc', 'groups.cc', 'last_words.cc', 'log_lines.cc',
-  'origins.cc', 'output.cc', 'read_cpp_tests.cc', 'read_go.cc', 'read_junit.cc', 'read_loggers.cc',
-  'read_native.cc', 'read_node_tests.cc', 'read_python.cc', 'read_rust.cc',
+  'code_address.cc', 'excerpt.cc', 'final_lines.cc', 'formats.cc', 'groups.cc', 'last_words.cc',
+  'log_lines.cc', 'origins.cc', 'output.cc', 'read_cpp_tests.cc', 'read_go.cc', 'read_junit.cc',
+  'read_loggers.cc', 'read_native.cc', 'read_node_tests.cc', 'read_python.cc', 'read_rust.cc',
   'read_virtual_machines.cc', 'rust_names.cc', 'script_verdicts.cc', 'source_line.cc',
   'symbolizer.cc', 'thread_dump.cc')
 
