@@ -220,6 +220,14 @@ class ComposeTranslator {
     return members_.at(roles_.at(service));
   }
 
+  // That is so for a member, and for a `master` beside `replica1` and `replica2`.
+  bool has_image_of_cluster() const {
+    return std::ranges::any_of(members_, [this](const auto& role) {
+      return role.second.size() > 1 && text_member(find(services_.all, role.second.front()),
+                                                   "image") == text_member(service_, "image");
+    });
+  }
+
   std::int64_t replicas_of(const std::string& service) const {
     return replicas_in(find(services_.all, service));
   }
@@ -460,7 +468,7 @@ class ComposeTranslator {
     if (restart_policy_of(service_) == "on-failure")
       leave_out("on-failure", name_,
                 R"(`restarts` also follows exit code 0; for a one-time job, write "once" instead)");
-    if (!stores_.contains(name_) || peers_of(name_).size() > 1) return;
+    if (!stores_.contains(name_) || has_image_of_cluster()) return;
     dependencies_.insert(name_);
     add("without", JsonList{"power_loss", "disk_full"});
   }

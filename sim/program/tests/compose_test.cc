@@ -93,6 +93,14 @@ TEST_CASE_FIXTURE(Compose, "compose: a dependency is also known by the name of i
   CHECK(run("test $(grep -c power_loss system.json) = 1") == 0);
 }
 
+TEST_CASE_FIXTURE(Compose, "compose: the primary of numbered replicas is no dependency") {
+  REQUIRE(init(R"({"services": {"master": {"image": "redis"}, "db": {"image": "mysql"},
+      "replica1": {"image": "redis"}, "replica2": {"image": "redis"}}})") == 0);
+  const Json roles = Json::parse(text_of("system.json"))["roles"];
+  CHECK_FALSE(roles["master"].contains("without"));
+  CHECK(roles["db"].contains("without"));
+}
+
 TEST_CASE_FIXTURE(Compose, "compose: a file in another form is refused") {
   CHECK(init(R"({"roles": {}})") == 2);
   CHECK(init(R"({"services": {"a": {"image": "a", "environment": ["A=1"]}}})") == 2);
