@@ -50,7 +50,9 @@ ToolResult ask_tool(Arguments words, const Arguments& options) {
 [[noreturn]] void refuse_listing(const ToolResult& result) {
   OutputTail tail;
   for (const std::string& line : split_lines(result.output + result.errors)) tail.hear("", line);
-  throw BadInput("the command fails to list its tests (--whole runs it as one test)" + tail.text());
+  throw BadInput(
+      "the command fails outside of the simulator, where it only builds and lists its tests" +
+      tail.text());
 }
 
 // Returns the tool's own invocation, for the caller to change into that of the test.
