@@ -127,6 +127,14 @@ TEST_CASE("summary: each warning is the same in every format, and can be allowed
   }
 }
 
+TEST_CASE("summary: an interrupted sweep of tests says so in its last line") {
+  SweepResult sweep = clean();
+  sweep.scenario_noun = kTestNoun;
+  CHECK_FALSE(has(summarize(sweep).conclusion, "not finished"));
+  sweep.interrupted = true;
+  CHECK(has(summarize(sweep).conclusion, "not finished"));
+}
+
 TEST_CASE("summary: the manual describes each warning") {
   std::ostringstream page;
   page << std::ifstream(QUORATE_SOURCE_ROOT "/sim/docs/warnings.md").rdbuf();

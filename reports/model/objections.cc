@@ -25,7 +25,7 @@ std::string omitted_tests_text(const SweepResult& sweep) {
     omitted += test.runs == 0 && test.together_of == 0 ? 1 : 0;
   return omitted == 0 ? ""
                       : "the sweep has ended before " + counted(omitted, "test") +
-                            " could run; --for gives it more time";
+                            " could run; --for gives it more time, or try --whole";
 }
 
 std::string missed_probes_text(const SweepResult& sweep) {

@@ -79,6 +79,7 @@ std::string count_of_tests(const SweepResult& sweep) {
     text += std::exchange(separator, ", ") + grouped(count) + ' ' +
             kWords[static_cast<std::size_t>(outcome)];
   if (sweep.stopped_early) text += "; stopped at the first failure";
+  if (sweep.interrupted) text += "; not finished";
   if (std::ranges::any_of(sweep.kept, &KeptFailure::fails_sweep))
     text += "; a kept failure still fails";
   return text;

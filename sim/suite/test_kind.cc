@@ -114,6 +114,10 @@ std::optional<std::uint64_t> TestKind::together_of(const Scenario& scenario) con
   return test.together_of();
 }
 
+bool TestKind::has_failed_before(const Scenario& scenario) const {
+  return test_of(scenario).listed.has_failed;
+}
+
 // A swept scenario has no date, or shards from different days would not merge. Each pinned one has
 // `variables`.
 std::string TestKind::date_of(const Scenario& scenario) const {

@@ -34,6 +34,7 @@ class TestKind final : public NodeKind {
   std::vector<NamedScenario> scenarios() const override;
   bool covers(const std::string& test) const override { return tests_.contains(test); }
   std::optional<std::uint64_t> together_of(const Scenario& scenario) const override;
+  bool has_failed_before(const Scenario& scenario) const override;
   void fit(Scenario& scenario) const override;
   void pin(Scenario& scenario) const override;
   std::vector<ScenarioChange> simplifications() const override;

@@ -322,6 +322,11 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   SweepOutputs outputs(request.report, request.scenarios, /*is_shard=*/!request.shard.empty());
   std::string result_file = result_file_of(request, options.plan.shard);
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
+  if (!is_reticent)
+    options.on_overrun = [] {
+      end_progress();
+      complain("the time is up, but some scenarios have had no run yet; Ctrl-C leaves them out");
+    };
   const sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
   if (request.report.needs_drills && start.prepared.drills.empty())
@@ -391,7 +396,7 @@ void add_seed_options(Command& command, SweepRequest& request, const std::string
               "the seeds to run each " + noun +
                   " with: a count such as 100, a range such as 500..799, "
                   "or with --for an open range such as 500..");
-  command.add("--for DURATION", &request.lasts, "run for this long in all, such as 30s, 10m or 2h");
+  command.add("--for DURATION", &request.lasts, "run for about this long, such as 30s, 10m or 2h");
   command.add("--first-seed N", &request.first_seed,
               "begin with this seed (default: 0; with --for, derived from the commit)");
   add_jobs_option(command, request.jobs);

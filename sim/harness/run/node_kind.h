@@ -166,6 +166,8 @@ class NodeKind {
   virtual std::optional<std::uint64_t> together_of(const Scenario& /*scenario*/) const {
     return {};
   }
+  // Whether the scenario is a test that has failed before the sweep, which then begins with it.
+  virtual bool has_failed_before(const Scenario& /*scenario*/) const { return false; }
   // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.
   virtual void pin(Scenario& /*scenario*/) const {}
   // For `shrink`: each change puts a key back to its plainest value.

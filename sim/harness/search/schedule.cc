@@ -164,6 +164,8 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
     runs += lane.counted_runs;
     (lane.is_test ? tests : swarms) += lane.shares;
   }
+  std::stable_partition(round.begin(), round.end(),
+                        [this](const PlannedRun& run) { return lanes_[run.scenario].is_favoured; });
   if (!round.empty()) return round;
   for (std::size_t i = 0; i < lanes_.size(); ++i)
     if (lanes_[i].counted_runs == 0) add_runs(i, 1, round);

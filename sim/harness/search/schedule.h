@@ -65,7 +65,7 @@ class Schedule {
   // That scenario gets no further run. The rest of the round must be planned again.
   void drop(std::size_t scenario) { lanes_[scenario].left = 0; }
   // That test has failed. Its first 16 runs come before the further runs of all others, so that
-  // the report can tell how often it fails, and when.
+  // the report can tell how often it fails, and when. In the first round, too, it comes first.
   void favour(std::size_t test) { lanes_[test].is_favoured = lanes_[test].together_of == 0; }
   // `work`: its events, and what Coverage::work adds.
   void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work = 1);

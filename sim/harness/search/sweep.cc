@@ -41,7 +41,10 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
       options_(options),
       plan_(plan_for(kind, scenarios, options.plan)),
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
-      tally_(kind, scenarios, options.known, options.history) {}
+      tally_(kind, scenarios, options.known, options.history) {
+  for (std::size_t i = 0; i < scenarios.size(); ++i)
+    if (kind.has_failed_before(scenarios[i])) schedule_.favour(i);
+}
 
 Sweeper::Sweeper(const NodeKind& kind, const SweepStart& start, const SweepOptions& options)
     : Sweeper(kind, start.scenarios, options) {
@@ -148,6 +151,7 @@ reports::SweepResult Sweeper::run() {
   };
   Pace checkpoints(1'000'000);
   std::uint64_t total = 0;
+  std::function<void()> on_overrun = options_.on_overrun;
 
   std::vector<PlannedRun> round;
   const auto order = [&](std::size_t nth) { return order_for(round[nth]); };
@@ -159,9 +163,8 @@ reports::SweepResult Sweeper::run() {
         !options_.keep_going && (fails(outcome) || (outcome.is_given_up() && !is_costly));
     // A run that meets a limit takes long, and leaves the sweep undecided anyway. So the time is
     // then up even for scenarios that have had no run yet.
-    if (is_costly && outcome.is_given_up() && !kind_.traits().most_undecided_runs &&
-        elapsed_us() >= plan_.lasts_us.value_or(INT64_MAX))
-      stops = true;
+    const bool is_late = is_costly && elapsed_us() >= plan_.lasts_us.value_or(INT64_MAX);
+    if (is_late && outcome.is_given_up() && !kind_.traits().most_undecided_runs) stops = true;
     if (stops) {
       kind_.warm_workers().forget_expected();
       schedule_.wind_down(planned.scenario);
@@ -170,6 +173,7 @@ reports::SweepResult Sweeper::run() {
     if (plan_.is_of_tests && outcome.violated())
       favour_failed_tests(*outcome.violated(), scenarios_, schedule_);
     const bool is_over = schedule_.is_out_of_time(elapsed_us());
+    if (is_late && !is_over && !stops && on_overrun) std::exchange(on_overrun, {})();
     if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
       options_.checkpoint(so_far());
     const reports::SweptScenario& swept = tally_.swept(planned.scenario);

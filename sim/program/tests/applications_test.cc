@@ -230,4 +230,11 @@ TEST_CASE_FIXTURE(Application, "applications: --for says how long shrinking may 
   CHECK(says("shrunk for at most 1 s"));
 }
 
+TEST_CASE_FIXTURE(Application, "applications: a sweep that outlasts --for says why, once") {
+  write("system.json", '{' + std::string(kIdleNode) + R"("finally": "true"})");
+  run("$Q sweep calm quick_restarts early_crashes system.json --for 1ms");
+  CHECK(says("the time is up"));
+  CHECK(err.find("the time is up") == err.rfind("the time is up"));
+}
+
 }  // namespace quorate::sim::program::applications_test

@@ -42,6 +42,7 @@ struct ListedTest {
   std::string name;              // as the framework has it: any bytes, and perhaps not unique
   std::string selector = {};     // for Framework::select(), if the name does not do
   std::string skip_reason = {};  // if the list already says that it will not run
+  bool has_failed = false;       // in the run that has listed it
 };
 
 struct TestResult {

@@ -118,6 +118,7 @@ TEST_CASE_FIXTURE(Suites, "node:test: files, suites and subtests" * Needs{"node"
         "exit 1; a.test.js::(1 + 1) is 2 passed; a.test.js::later skipped (no database); "
         "a.test.js::wrong failed; b.test.js::wrong passed; (all together) failed");
   CHECK(nlohmann::json::parse(out).at("failures").size() == 1);
+  CHECK(sweep("--for 1ms -- node --test") == 1);  // its only run is of the test that has failed
   write("c.test.js", "throw new Error('broken');");
   CHECK(sweep("--seeds 1 -- node --test b.test.js c.test.js") == 1);
   write("c.test.js", "require('assert').ok(true);");
