@@ -558,12 +558,7 @@ void Storyteller::drop_printed_stack() {
 void Storyteller::stress_last_crash() {
   using enum RunEvent::Type;
   if (last_down_.number == 0) return;
-  // A node that has ended by itself may be failing to recover from the last fault that harmed it.
-  Line* harmful = nullptr;
-  for (const Harm& harm : immediate_harms())
-    if (harm.effect->event.party == last_down_.party) harmful = harm.fault;
-  if (harmful != nullptr && violated_.check == AlwaysAlive::kAbout.name)
-    harmful->weight += kLastTurn;
+  if (violated_.check == AlwaysAlive::kAbout.name) stress_last_harm(last_down_.party);
   Line* before = nullptr;
   for (auto& [number, line] : lines_) {
     if (line.event.type == fault && line.event.step == last_down_.step) line.weight += kLastTurn;
@@ -589,6 +584,18 @@ std::vector<Storyteller::Harm> Storyteller::immediate_harms() {
       harms.push_back({fault, &line});
   }
   return harms;
+}
+
+// A node that has ended by itself may have failed to cope with it. An error of a call comes long
+// after the line of its fault.
+void Storyteller::stress_last_harm(Party node) {
+  Line *fault = nullptr, *effect = nullptr;
+  for (const Harm& harm : immediate_harms())
+    if (harm.effect->event.party == node) fault = harm.fault;
+  for (auto& [number, line] : lines_)
+    if (line.event.party == node && line.event.salience == Salience::high) effect = &line;
+  for (Line* const line : {fault, effect})
+    if (line != nullptr) line->weight += kLastTurn;
 }
 
 // A check at the end of the run may notice the first harm only many faults later.

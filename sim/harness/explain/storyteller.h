@@ -96,6 +96,7 @@ class Storyteller {
   void stress_last_crash();
   std::vector<Harm> immediate_harms();
   void stress_first_harm();
+  void stress_last_harm(Party node);
   void follow_restart(const RunEvent& event);
   void insist_on(const RunEvent& event);
   std::set<Party> named_nodes() const;

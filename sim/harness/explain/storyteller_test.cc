@@ -160,6 +160,17 @@ TEST_CASE("short story: of many faults it has the one that has taken data") {
   CHECK(told_briefly("always_alive", "it refuses its file", events).starts_with("outage 7; "));
 }
 
+TEST_CASE("short story: it has the last harm that a node has met before it crashes") {
+  std::vector<RunEvent> events{{note, Time(1), 1, 0, "fails to sync"}};
+  events.back().salience = RunEvent::Salience::high;
+  for (std::size_t i = 1; i < 20; ++i) {
+    events.push_back({note, Time(2), 2, 0, "meets " + std::string(i, 'x')});
+    events.back().salience = RunEvent::Salience::high;
+  }
+  events.push_back({down, Time(3), 1, 0, "exits"});
+  CHECK(told_briefly("always_alive", "it has crashed", events).starts_with("fails to sync; "));
+}
+
 TEST_CASE("short story: it has the reply at which a check fails") {
   CHECK(told_briefly("always_on_quorum", "too early",
                      {{note, Time(1), 1, 0, "gives up"},
