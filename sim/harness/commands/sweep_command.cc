@@ -322,11 +322,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   SweepOutputs outputs(request.report, request.scenarios, /*is_shard=*/!request.shard.empty());
   std::string result_file = result_file_of(request, options.plan.shard);
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
-  if (!is_reticent)
-    options.on_overrun = [] {
-      end_progress();
-      complain("the time is up, but some scenarios have had no run yet; Ctrl-C leaves them out");
-    };
+  options.on_overrun = [&progress] { progress.overran(); };
   const sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
   if (request.report.needs_drills && start.prepared.drills.empty())

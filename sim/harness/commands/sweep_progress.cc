@@ -49,6 +49,12 @@ void SweepProgress::found(const reports::SweepResult& result) {
     if (!is_known(failure, result)) name(failure, failure.first);
 }
 
+void SweepProgress::overran() const {
+  if (is_reticent_) return;
+  end_progress();
+  complain("the time is up, but some scenarios have had no run yet; Ctrl-C leaves them out");
+}
+
 bool SweepProgress::is_due(std::int64_t now_us) {
   if (!is_live_) return !is_reticent_ && log_lines_.is_due(now_us - began_us_);
   if (now_us - shown_us_ < 100'000) return false;

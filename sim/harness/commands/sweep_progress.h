@@ -27,6 +27,8 @@ class SweepProgress {
 
   // Names those of its failures that have not been named yet.
   void found(const reports::SweepResult& result);
+  // Says why the sweep outlasts its time.
+  void overran() const;
 
  private:
   static constexpr std::int64_t kFirstLineUs = 5'000'000;
