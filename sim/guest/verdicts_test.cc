@@ -126,7 +126,7 @@ TEST_CASE("verdicts: what differs between processes is found by a sweep and by a
   }
 }
 
-// A sanitizer's malloc fills each new block alike.
+// A sanitizer's malloc fills every new block with the same bytes.
 TEST_CASE("verdicts: a sweep names the node, the message and the byte that nobody has set" *
           doctest::skip(quorate::kInstrumented)) {
   Programs programs;
