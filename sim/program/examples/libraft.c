@@ -121,6 +121,11 @@ static void transferred(struct raft_transfer* request) {
   finish(request->data, raft_state(&node) == RAFT_LEADER);
 }
 
+static int is_of_operator(const char* verb) {
+  return strcmp(verb, "ADD") == 0 || strcmp(verb, "PROMOTE") == 0 || strcmp(verb, "REMOVE") == 0 ||
+         strcmp(verb, "TRANSFER") == 0;
+}
+
 // ADD ID HOST, PROMOTE ID, REMOVE ID, TRANSFER ID
 static void operate(struct client* client, const char* verb, raft_id id, const char* host) {
   char address[48];
@@ -160,9 +165,9 @@ static void received(uv_stream_t* socket, ssize_t count, const uv_buf_t* room) {
       sscanf(client->in, "*%d $%*d %*s $%*d %31s $%*d %31s", &words, command.key, command.value);
   if (fields != words || client->in[client->size - 1] != '\n') return;  // more is to come
   client->size = 0;
-  char verb[16];
+  char verb[16] = "";
   sscanf(client->in, "*%*d $%*d %15s", verb);
-  if (strcmp(verb, "SET") != 0 && strcmp(verb, "GET") != 0) {
+  if (is_of_operator(verb)) {
     operate(client, verb, atoi(command.key), command.value);
     return;
   }
