@@ -1,36 +1,19 @@
 #include "core/posix/data_folder.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include <cerrno>
-#include <cstdio>
-#include <sstream>
-
-#include "core/base/crc32.h"
-#include "core/base/fd.h"
 #include "core/log/record_format.h"
 #include "core/posix/log_file.h"
+#include "core/posix/member_file.h"
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
+#include "core/posix/small_file.h"
 #include "core/protocol/cluster_number.h"
 #include "core/protocol/facts.h"
 
 namespace quorate {
 
 namespace {
-
-// Up to `most` bytes from the file's beginning; nothing where there is none.
-std::string head_of(const std::string& path, std::size_t most) {
-  const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!fd && errno != ENOENT) throw_errno("the file " + path);
-  std::string head(most, '\0');
-  const ssize_t count = fd ? ::pread(fd.get(), head.data(), most, 0) : 0;
-  if (count < 0) throw_errno("reading " + path);
-  head.resize(static_cast<std::size_t>(count));
-  return head;
-}
 
 // Can a record begin so, or one whose bytes have not reached the disk?
 bool may_be_record(const std::string& head) {
@@ -54,53 +37,11 @@ void require_log(const std::string& path) {
                    std::to_string(log.bytes.size()) + " bytes. It is left as it is");
 }
 
-// Whole, and lasting. Returns false if the file is still as it was.
-bool write_whole(const std::string& folder, const std::string& name, const std::string& text) {
-  const std::string path = folder + "/" + name;
-  const std::string draft = path + ".new";
-  Fd fd(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
-  const bool is_written =
-      fd && ::write(fd.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size());
-  if (!is_written || ::fsync(fd.get()) != 0 || std::rename(draft.c_str(), path.c_str()) != 0) {
-    ::unlink(draft.c_str());
-    return false;
-  }
-  fd = Fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (fd) ::fsync(fd.get());
-  return true;
-}
-
-bool is_there(const std::string& path) {
-  struct stat status {};
-  return ::stat(path.c_str(), &status) == 0 || errno != ENOENT;
-}
-
-// What the file `member` says.
-struct Claim {
-  NodeId id;
-  std::uint64_t cluster = 0;
-  bool has_crc = true;
-
-  std::string words() const {
-    return "node " + std::to_string(id.value()) + " cluster " + std::to_string(cluster);
-  }
-};
-
-std::string with_crc(const std::string& words) {
-  return words + " crc " + std::to_string(crc32(as_bytes(words))) + "\n";
-}
-
 Claim read_claim(const std::string& folder) {
   const std::string path = folder + "/member";
-  constexpr std::size_t kLongest = 4096;
-  const std::string text = head_of(path, kLongest);
-  std::string word;
-  std::uint32_t id = 0;
-  std::uint64_t cluster = 0;
-  std::istringstream(text) >> word >> id >> word >> cluster;
-  const Claim claim{NodeId(id), cluster, text == with_crc(text.substr(0, text.rfind(" crc ")))};
-  if (text == with_crc(claim.words()) || text == claim.words() + "\n") return claim;
-  if (claim.has_crc)
+  const MemberFile file = read_member_file(folder);
+  if (file.state == MemberFile::State::intact) return file.claim;
+  if (file.state == MemberFile::State::newer)
     throw PosixError("the file " + path +
                      " can't be read by this release, and is left as it is: start the member "
                      "with the release that wrote it, or remove the file");
@@ -140,8 +81,7 @@ std::uint64_t drawn_origin(std::uint64_t before) {
 }  // namespace
 
 void note_member(const std::string& folder, NodeId id, std::uint64_t cluster) {
-  if (!write_whole(folder, "member", with_crc(Claim{id, cluster}.words())))
-    ::unlink((folder + "/member").c_str());
+  if (!write_member_file(folder, id, cluster)) ::unlink((folder + "/member").c_str());
 }
 
 bool is_claimed(const std::string& folder) { return is_there(folder + "/member"); }
@@ -164,7 +104,7 @@ std::uint64_t claim_folder(const std::string& folder, const NodeConfig& node) {
   if (is_claimed(folder)) {
     const Claim claim = read_claim(folder);
     require_own(folder, claim, node);
-    if (!claim.has_crc) write_whole(folder, "member", with_crc(claim.words()));
+    if (!claim.has_crc) write_member_file(folder, claim.id, claim.cluster);
     if (!begins) return claim.cluster;
     origin = origin_of(claim.cluster);
   } else {

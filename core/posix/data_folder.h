@@ -1,13 +1,7 @@
 // Is this data folder ours? It is, if nobody else's log lies in it.
 //
-// Beside the log lies `member`, which says whose it is:
-//
-//   node 2 cluster 12884901889 crc 1098795880
-//
-// by its place among the members and its cluster number (cluster_number.h), in which a fixed leader
-// has drawn the origin. It is written before the log has its first byte, and whole or not at all; a
-// folder that has none yet gets it. Every release ends the line with the CRC-32 of what is before
-// " crc". A line without it, of the folder formats 1 and 2, gets it at the next start.
+// The file `member` (member_file.h) says whose it is. It is written before the log has its first
+// byte. A folder that has none yet, or one without a CRC, gets a new one at the next start.
 #pragma once
 
 #include <cstdint>
