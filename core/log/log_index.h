@@ -4,6 +4,7 @@
 // How far it reaches is kept beside the entries: that is asked for several times with each record.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -23,12 +24,24 @@ class LogIndex {
     std::uint32_t size = 0;
   };
 
+  // Returns an index that keeps only the LSN at which each generation begins. That is all that
+  // recovery looks up. at(), up_to() and drop_up_to() must not be called on it.
+  static LogIndex outline() {
+    LogIndex index;
+    index.is_outline_ = true;
+    return index;
+  }
+
   Lsn base() const { return base_; }
   Lsn last() const { return last_; }
   // Requires base() < lsn <= last().
   const Entry& at(Lsn lsn) const {
     QUORATE_CHECK(base_ < lsn && lsn <= last_, "only records that are in the log are looked up");
     return entries_[lsn.value() - base_.value() - 1];
+  }
+  // Requires base() < lsn <= last().
+  Generation generation_at(Lsn lsn) const {
+    return is_outline_ ? outlined_generation(lsn) : at(lsn).generation;
   }
   // Those up to that LSN, or all that there are. Requires base() <= lsn.
   std::span<const Entry> up_to(Lsn lsn) const {
@@ -39,18 +52,21 @@ class LogIndex {
 
   // The entry of last().next().
   void add(const Entry& entry) {
-    push(entries_, entry);
     last_ = last_.next();
+    if (is_outline_) return add_to_outline(entry.generation);
+    push(entries_, entry);
   }
   // Takes back all after `keep`. Requires base() <= keep <= last().
   void cut(Lsn keep) {
     QUORATE_CHECK(base_ <= keep && keep <= last_, "a log is cut within its records");
-    entries_.resize(keep.value() - base_.value());
+    while (!runs_.empty() && runs_.back().first > keep) runs_.pop_back();
+    if (!is_outline_) entries_.resize(keep.value() - base_.value());
     last_ = keep;
   }
   // Nothing is left; the next one follows `base`.
   void begin_behind(Lsn base) {
     entries_.clear();
+    runs_.clear();
     base_ = last_ = base;
   }
   // Takes those up to `base` off the front. Requires base() <= base <= last().
@@ -61,9 +77,24 @@ class LogIndex {
   }
 
  private:
+  struct Run {
+    Lsn first;
+    Generation generation;
+  };
+
+  [[gnu::noinline]] Generation outlined_generation(Lsn lsn) const {
+    return (std::ranges::upper_bound(runs_, lsn, {}, &Run::first) - 1)->generation;
+  }
+  [[gnu::noinline]] void add_to_outline(Generation generation) {
+    if (runs_.empty() || runs_.back().generation != generation)
+      runs_.push_back({last_, generation});
+  }
+
   std::vector<Entry> entries_;  // of base_ + i + 1
   Lsn base_;
   Lsn last_;  // base_ + how many there are
+  bool is_outline_ = false;
+  std::vector<Run> runs_;  // only in an outline, which has no entries
 };
 
 }  // namespace quorate

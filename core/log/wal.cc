@@ -6,16 +6,13 @@
 
 #include "core/base/check.h"
 #include "core/base/crc32.h"
+#include "core/log/log_walk.h"
 
 namespace quorate {
 
 using namespace snapshot_format;
 
 namespace {
-
-bool is_sound(ByteSpan from) {
-  return scan_record(from).status == RecordStatus::whole || is_unknown_record(from);
-}
 
 // Whether key and value are what this release writes with that op.
 bool has_known_form(const RecordView& record) {
@@ -28,24 +25,6 @@ bool has_known_form(const RecordView& record) {
     case Op::snapshot: return key == kId && value == kNote;
     default: return true;
   }
-}
-
-// Where the first sound record behind the damaged one at `at` begins, or the end of the file.
-// `is_begin`: a record began there, not some byte of one. Then what lies in damaged records is
-// passed over as long as their size is known: a client's value may hold whole records, and those
-// would speak for the log. Otherwise, and from then on, any byte may be a record's first.
-std::size_t next_sound(ByteSpan file, std::size_t at, bool& is_begin) {
-  while (is_begin) {
-    const std::optional<std::size_t> size = size_of_damaged(file.subspan(at));
-    if (!size) break;
-    if (*size >= file.size() - at) return file.size();
-    at += *size;
-    if (is_sound(file.subspan(at))) return at;
-  }
-  is_begin = false;
-  for (++at; at < file.size(); ++at)
-    if (has_sound_lengths(file.subspan(at)) && is_sound(file.subspan(at))) return at;
-  return file.size();
 }
 
 bool is_zeros(ByteSpan bytes) {
@@ -99,11 +78,12 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 }  // namespace
 
 Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable, CoveredCuts cuts,
-                      bool skips_damaged) {
+                      bool skips_damaged, LogIndex index) {
   found = {};
   const ByteCount begin = file.begin();
   Wal wal;
   wal.mirror_ = std::move(file);
+  wal.index_ = std::move(index);
   wal.begin_ = begin;
   // A head is dropped only for a snapshot that is durable: where none can be read, that is damage.
   wal.damaged_ = wal.awaits_note_ = !begin.is_none();
@@ -152,7 +132,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     const bool is_unwritten = offset >= std::max(known_durable, wal.snapshot_end()) &&
                               lacks_sector(bytes.subspan(at), offset);
     is_begin = is_begin && skips_damaged;
-    const std::size_t next = is_unwritten ? bytes.size() : next_sound(bytes, at, is_begin);
+    const std::size_t next = is_unwritten ? bytes.size() : next_sound(wal.mirror_, at, is_begin);
     if (next == bytes.size()) {
       found.torn_bytes = ByteCount(bytes.size() - at);
       break;

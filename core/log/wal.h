@@ -65,7 +65,14 @@ class Wal {
   }
   // Requires a mirror of one segment. `skips_damaged` is always true, but for a mistake.
   static Wal recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable = kAll,
-                          CoveredCuts cuts = CoveredCuts::replay, bool skips_damaged = true);
+                          CoveredCuts cuts = CoveredCuts::replay, bool skips_damaged = true,
+                          LogIndex index = {});
+  // Like recover_from(), but takes no memory for each record. The result is read-only, and can't
+  // look up records by their LSN.
+  static Wal outline(LogMirror file, WalRecovery& found, ByteCount known_durable = kAll) {
+    return recover_from(std::move(file), found, known_durable, CoveredCuts::replay, true,
+                        LogIndex::outline());
+  }
 
   // The low-water mark: of the records up to there only the snapshot is left. 0: all are here.
   Lsn base() const { return index_.base(); }
@@ -73,7 +80,7 @@ class Wal {
   Generation last_generation() const { return generation_at(last_lsn()); }
   // Of the record at that LSN; none for LSN 0, and before base(). Requires lsn <= last_lsn().
   Generation generation_at(Lsn lsn) const {
-    if (lsn > base()) return index_.at(lsn).generation;
+    if (lsn > base()) return index_.generation_at(lsn);
     return lsn == base() ? base_generation_ : Generation();
   }
   // The greatest LSN up to `at_most` whose generation is not above `generation`; 0 if there is
