@@ -14,6 +14,9 @@
 
 namespace quorate {
 
+// The cluster number in a folder of serve(). No cluster of the store has it: it means no members.
+inline constexpr std::uint64_t kServedCluster = 0;
+
 struct Claim {
   NodeId id;
   std::uint64_t cluster = 0;

@@ -4,7 +4,9 @@
 #include <stdexcept>
 #include <string>
 
+#include "core/posix/member_file.h"
 #include "core/posix/poll_loop.h"
+#include "core/posix/posix_error.h"
 #include "core/posix/process.h"
 #include "core/replica/replica_server.h"
 
@@ -26,6 +28,26 @@ PollLoopSettings loop_settings(const ServeSettings& settings) {
   return loop;
 }
 
+// Requires that the folder is locked. The number of nodes is not stored, since a cluster may grow.
+void claim_served_folder(const std::string& folder, NodeId self) {
+  const MemberFile file = read_member_file(folder);
+  if (file.state == MemberFile::State::missing) {
+    // On a full disk the node starts all the same, and its next start tries again.
+    write_member_file(folder, self, kServedCluster);
+    return;
+  }
+  const std::string node = "node " + std::to_string(self.value());
+  if (file.state != MemberFile::State::intact)
+    throw PosixError("serve(): the file " + folder + "/member is damaged, or of a newer release. " +
+                     "If the folder belongs to " + node + ", remove the file and start again");
+  const bool is_served = file.claim.cluster == kServedCluster;
+  if (is_served && file.claim.id == self) return;
+  const std::string owner =
+      is_served ? "node " + std::to_string(file.claim.id.value()) : "`quorate node`";
+  throw PosixError("serve(): the data folder " + folder + " belongs to " + owner + ", not to " +
+                   node + ". Start each node with its own folder");
+}
+
 std::uint64_t new_seed() {
   std::random_device device;
   return (std::uint64_t{device()} << 32) | device();
@@ -43,6 +65,7 @@ Served serve(const std::function<std::unique_ptr<Replica>()>& make, const ServeS
 Served serve(const ServerMaker& make, const ServeSettings& settings) {
   PollLoop loop(loop_settings(settings));
   ignore_write_signals();
+  claim_served_folder(settings.folder, NodeId(settings.self));
   stop_on_signals(loop.stop_fd());
   TestHooks no_test;
   const auto members = static_cast<std::uint32_t>(settings.nodes.size());

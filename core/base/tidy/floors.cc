@@ -63,7 +63,7 @@ struct Restriction {
 
 const std::vector<Restriction> kRestrictions{
     // No simulated code reaches the real clock, sockets or disk.
-    {{"core/posix/"}, {"core/replica/serve.cc", "sim/store/real/", "sim/cli/"}},
+    {{"core/posix/"}, {"core/replica/serve", "sim/store/real/", "sim/cli/"}},
     // The test of a system and its backends meet only in sim/program/machines.
     {{"sim/program/clients/"},
      {"sim/program/cluster/", "sim/program/preflight/", "sim/program/tests/"}},

@@ -36,6 +36,7 @@ struct ServeSettings {
 // Returns when the replica has called stop(), when its disk has failed, or after SIGTERM or SIGINT.
 // Start it again after a pause then, unless it was a signal: that is what the simulator does.
 // Throws std::runtime_error when an address or the folder can't be used, or the log is damaged.
+// The first start writes the file `member` into the folder, which other nodes then refuse.
 enum class Served { stopped, interrupted };
 Served serve(const std::function<std::unique_ptr<Replica>()>& make, const ServeSettings& settings);
 // The same for a Server, until it has halted.
