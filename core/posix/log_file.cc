@@ -17,6 +17,21 @@ ByteCount begin_of_data(int fd) {
   return ByteCount(data > 0 ? static_cast<std::uint64_t>(data) : 0);
 }
 
+Bytes read_range(int fd, ByteCount begin, ByteCount end, const std::string& name) {
+  Bytes bytes((end - std::min(begin, end)).value());
+  std::size_t got = 0;
+  while (got < bytes.size()) {
+    const ssize_t count = ::pread(fd, bytes.data() + got, bytes.size() - got,
+                                  static_cast<off_t>(begin.value() + got));
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) throw_errno(name);
+    if (count == 0) break;  // its node has just cut a torn tail
+    got += static_cast<std::size_t>(count);
+  }
+  bytes.resize(got);
+  return bytes;
+}
+
 namespace {
 
 LogFile read_once(const Fd& fd, const std::string& name) {
@@ -26,17 +41,7 @@ LogFile read_once(const Fd& fd, const std::string& name) {
   LogFile file;
   file.begin = begin_of_data(fd.get());
   const std::uint64_t size = static_cast<std::uint64_t>(status.st_size);
-  file.bytes.resize(size - std::min(size, file.begin.value()));
-  std::size_t got = 0;
-  while (got < file.bytes.size()) {
-    const ssize_t count = ::pread(fd.get(), file.bytes.data() + got, file.bytes.size() - got,
-                                  static_cast<off_t>(file.begin.value() + got));
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) throw_errno(name);
-    if (count == 0) break;  // its node has just cut a torn tail
-    got += static_cast<std::size_t>(count);
-  }
-  file.bytes.resize(got);
+  file.bytes = read_range(fd.get(), file.begin, ByteCount(size), name);
   return file;
 }
 

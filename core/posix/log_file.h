@@ -20,6 +20,9 @@ struct LogFile {
 // Where the first byte lies that is no hole; 0 where the file system can't tell.
 ByteCount begin_of_data(int fd);
 
+// Returns those bytes of the file, or fewer if it ends earlier. Throws a PosixError with `name`.
+Bytes read_range(int fd, ByteCount begin, ByteCount end, const std::string& name);
+
 // Opens it read-only. Throws PosixError, which names the file.
 LogFile read_log_file(const std::string& path);
 

@@ -25,6 +25,16 @@ std::uint64_t cluster_number(const NodeConfig& config) {
          (static_cast<std::uint64_t>(config.profile) << kProfileAt) | rule;
 }
 
+NodeConfig rules_of(std::uint64_t number) {
+  NodeConfig config;
+  config.cluster = part(number, 0, kMembersAt);
+  config.members = static_cast<std::uint32_t>(part(number, kMembersAt, kProfileAt - kMembersAt));
+  config.profile = static_cast<Profile>(part(number, kProfileAt, 4));
+  config.quorum = static_cast<QuorumRule>(part(number, kQuorumAt, 4));
+  config.election = static_cast<ElectionRule>(part(number, kElectionAt, 4));
+  return config;
+}
+
 std::string difference(std::uint64_t theirs, std::uint64_t ours) {
   std::string text;
   const auto compare = [&text, theirs, ours](int at, int bits, const auto& told) {

@@ -22,6 +22,8 @@ namespace quorate {
 
 // Requires config.cluster < 2^32.
 std::uint64_t cluster_number(const NodeConfig& config);
+// Returns a default configuration with the cluster, members, profile and rules of that number.
+NodeConfig rules_of(std::uint64_t number);
 
 constexpr int kOriginAt = 52;
 constexpr std::uint64_t origin_of(std::uint64_t number) { return number >> kOriginAt; }

@@ -1,6 +1,10 @@
 // quorate check FILE [--promise WORD]... [--initial VALUE] [--memory-mib N] [--all-keys]
+// quorate check FOLDER [--details]
+#include <filesystem>
 #include <utility>
 
+#include "core/posix/posix_error.h"
+#include "core/posix/process.h"
 #include "sim/cli/commands.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/page_file.h"
@@ -9,6 +13,7 @@
 #include "sim/harness/history/history_file.h"
 #include "sim/harness/history/history_line.h"
 #include "sim/harness/history/history_page.h"
+#include "sim/store/real/folder_report.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -25,6 +30,7 @@ struct CheckArguments {
   std::uint64_t memory_mib = 512;
   bool all_keys = false;
   std::string page;
+  bool details = default_details();
   bool json = false;
 };
 
@@ -43,7 +49,29 @@ auto progress_of_check(std::uint64_t keys) {
   };
 }
 
+int run_folder_check(const CheckArguments& options) {
+  if (!options.promises.empty() || options.initial != kNoInitial || options.all_keys ||
+      !options.page.empty() || options.memory_mib != CheckArguments().memory_mib)
+    throw BadInput(options.file + ": a data folder takes only --details and --json; the other " +
+                   "options are for histories");
+  exit_on_read_error("quorate: " + reports::printable(options.file) +
+                         "/log can't be read: its disk has failed, or the file was just truncated",
+                     kBadInput);
+  try {
+    const FolderCheck check = check_folder(options.file);
+    const bool is_written = print_folder_report(
+        check, {options.json, options.details, text_columns(STDOUT_FILENO)}, print);
+    if (check.verdict() == FolderVerdict::damaged) return kViolated;
+    return exit_code(check.verdict() == FolderVerdict::passed ? kFine : kUndecided, is_written);
+  } catch (const PosixError& error) {
+    throw BadInput(error.what());
+  }
+}
+
 int run_check(const CheckArguments& options) {
+  if (std::error_code error;
+      options.file != "-" && std::filesystem::is_directory(options.file, error))
+    return run_folder_check(options);
   std::optional<std::string> initial;
   if (options.initial != kNoInitial) initial = typed_value(options.initial, "--initial");
   std::optional<OutFile> page = page_file(options.page, {options.file});
@@ -65,12 +93,12 @@ int run_check(const CheckArguments& options) {
 }  // namespace
 
 void add_check(Program& program) {
-  Command& command =
-      program.add("check", "Check a recorded history of registers, transactions or a log");
+  Command& command = program.add("check", "Check a recorded history, or a member's data folder");
   auto& options = command.calls<CheckArguments>(run_check);
   command
       .add("FILE", &options.file,
-           "the history (JSON, EDN, Jepsen's text; gzip), or - for standard input")
+           "the history (JSON, EDN, Jepsen's text; gzip), - for standard input, or a data folder "
+           "of `quorate node`")
       .required();
   command
       .add("--promise NAME", &options.promises,
@@ -87,9 +115,10 @@ void add_check(Program& program) {
               "go on checking the other keys after one has failed");
   command.add("--page", &options.page,
               "also write the history as an interactive page to this HTML file");
+  command.add("--details", &options.details, "list the records of a data folder");
   command.add("--json", &options.json, "print one JSON object");
   command.footer =
-      "One event per line, in the order in which they happened:\n"
+      "A history has one event per line, in the order in which they happened:\n"
       "  {\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "  {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"key\": \"k1\", \"value\": 3}\n"
       "The type is invoke, ok, fail (it did not happen) or info (it may have happened).\n"
@@ -99,7 +128,9 @@ void add_check(Program& program) {
       "Jepsen's and Maelstrom's histories of registers, list-append and kafka are read\n"
       "as they are, and so are Porcupine's. histories.md in the manual has the details.\n"
       "Exit codes: 0 passed; 1 violated; 2 bad input; 4 undecided: the search was given\n"
-      "up, or answers are missing.";
+      "up, or answers are missing.\n"
+      "A data folder is only read, and its member may be running. Damage is exit code\n"
+      "1; a torn tail is not damage. store/cluster.md in the manual has the details.";
 }
 
 }  // namespace quorate::cli

@@ -145,7 +145,7 @@ TEST_CASE("check command: what can't be used, is refused in one line, and the ex
   CHECK(shell.run("$Q check nowhere.jsonl") == 2);
   CHECK(shell.err == "quorate: nowhere.jsonl: there is no such file\n");
   CHECK(shell.run("$Q check .") == 2);
-  CHECK(shell.err == "quorate: .: this is a directory, not a file\n");
+  CHECK(shell.err.starts_with("quorate: .: this is not the data folder of a member"));
   CHECK(shell.run("$Q check truncated.jsonl") == 2);
   CHECK(shell.err.starts_with("quorate: truncated.jsonl: line 2, column "));
   CHECK(shell.run("$Q check fine.jsonl --memory-mib 0") == 2);
@@ -179,7 +179,10 @@ TEST_CASE("check command: what its memory does not suffice for, is undecided, wi
   CHECK(shell.out.find("key 0: undecided, 1 MiB were not enough") != std::string::npos);
   CHECK(shell.run("$Q check hard.jsonl --memory-mib 1 --json") == 4);
   CHECK(nlohmann::json::parse(shell.out)["linearizable"].is_null());
-  if (quorate::kInstrumented) return;  // sanitizers take memory of their own
+  if (quorate::kInstrumented) {
+    MESSAGE("skipped: sanitizers take memory of their own");
+    return;
+  }
   // 24 MiB for the search, 6 for the history and the rest.
   CHECK(shell.run("ulimit -d 30720; $Q check hard.jsonl --memory-mib 24") == 4);
 }

@@ -1,0 +1,43 @@
+// A log file that is opened read-only, and read without loading it into memory.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/base/fd.h"
+#include "core/log/tail_loss.h"
+#include "core/log/wal.h"
+#include "core/posix/mapped_log.h"
+
+namespace quorate {
+
+// The arguments of Wal::recover() for a file.
+struct RecoveryBounds {
+  ByteCount begin;
+  ByteCount known_durable;
+};
+
+// All methods throw PosixError, which names the file.
+class LogReader {
+ public:
+  explicit LogReader(const std::string& path);
+
+  // The size when the file was opened.
+  ByteCount size() const { return size_; }
+  // Makes later reads see what the disk has, rather than the kernel's copy.
+  void drop_cached_pages() const;
+  // `mark` is that of the file `durable`, if it is intact. Invalidates earlier mirrors.
+  RecoveryBounds bounds(const std::optional<SyncMark>& mark);
+  // Returns that part of the file, up to size(), and invalidates earlier mirrors. The bytes are
+  // loaded only if the file system can't map them.
+  LogMirror mirror(ByteCount begin, ByteCount end = Wal::kAll);
+
+ private:
+  std::string path_;
+  Fd file_;
+  MappedLog mapped_;
+  ByteCount hole_end_;
+  ByteCount size_;
+};
+
+}  // namespace quorate

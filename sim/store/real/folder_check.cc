@@ -1,0 +1,194 @@
+#include "sim/store/real/folder_check.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "core/posix/durable_mark.h"
+#include "core/posix/log_reader.h"
+#include "core/posix/posix_error.h"
+#include "core/posix/small_file.h"
+#include "core/protocol/config.h"
+#include "core/protocol/replicated_log.h"
+#include "sim/support/text/words.h"
+
+namespace quorate::cli {
+
+namespace {
+
+std::string at_byte(ByteCount offset) { return "at byte " + std::to_string(offset.value()); }
+
+// One pass over a folder.
+class FolderReading {
+ public:
+  explicit FolderReading(const std::string& folder) { check_.folder = folder; }
+
+  // The mark is read before the log, which a running member extends first.
+  FolderCheck read() && {
+    read_owner();
+    read_mark();
+    if (is_there(path_of("log")))
+      read_log();
+    else if (is_claimed_)
+      add("missing_log", FolderVerdict::damaged, "The file `log` is gone.");
+    else
+      refuse("it has no file `log` or `member`");
+    return std::move(check_);
+  }
+
+ private:
+  std::string path_of(const char* name) const { return check_.folder + "/" + name; }
+
+  [[noreturn]] void refuse(const std::string& reason) const {
+    throw PosixError(check_.folder + ": this is not the data folder of a member: " + reason);
+  }
+
+  void add(const char* name, FolderVerdict verdict, const std::string& sentence,
+           std::optional<ByteCount> offset = {}) {
+    check_.findings.push_back({name, verdict, sentence, offset});
+  }
+
+  // Opening a named pipe would block, and DurableMark takes an unreadable file for a damaged one.
+  void require_readable(const char* name) const {
+    if (!is_there(path_of(name))) return;
+    std::error_code error;
+    if (!std::filesystem::is_regular_file(path_of(name), error) && !error)
+      refuse("its `" + std::string(name) + "` is not a regular file");
+    head_of(path_of(name), 1);
+  }
+
+  void read_owner() {
+    require_readable("member");
+    const MemberFile file = read_member_file(check_.folder);
+    is_claimed_ = file.state != MemberFile::State::missing;
+    if (file.state == MemberFile::State::intact) check_.owner = file.claim;
+    if (file.state == MemberFile::State::damaged)
+      add("damaged_member", FolderVerdict::damaged, "The file `member` is damaged.");
+    if (file.state == MemberFile::State::newer)
+      add("newer_format", FolderVerdict::undecided, "A newer release wrote the file `member`.");
+    if (check_.owner && check_.owner->cluster == kServedCluster)
+      refuse("it belongs to node " + std::to_string(check_.owner->id.value()) +
+             " of a program that calls serve()");
+  }
+
+  void read_mark() {
+    require_readable("durable");
+    const DurableMark file(check_.folder);
+    check_.mark = file.read();
+    if (check_.mark) return;
+    if (file.exists())
+      add("damaged_mark", FolderVerdict::damaged, "The file `durable` is damaged.");
+    else if (check_.owner && check_.owner->has_crc)
+      add("missing_mark", FolderVerdict::undecided,
+          "The file `durable` is missing, so the log may have lost its end. A cluster with "
+          "\"synced\": false does not keep that file.");
+  }
+
+  void read_log() {
+    require_readable("log");
+    LogReader log(path_of("log"));
+    log.drop_cached_pages();
+    const RecoveryBounds bounds = log.bounds(check_.mark);
+    check_.begin = bounds.begin;
+    check_.size = log.size();
+    WalRecovery found;
+    const Wal wal = Wal::outline(log.mirror(bounds.begin), found, bounds.known_durable);
+    if (!is_claimed_ && !log.size().is_none() && wal.generation().is_none())
+      refuse("it has no file `member`, and its `log` has no record of the store");
+    if (found.unknown_at)
+      return add("newer_format", FolderVerdict::undecided,
+                 "A newer release wrote the record " + at_byte(*found.unknown_at) + ".",
+                 found.unknown_at);
+    if (!ReplicatedLog::can_read(wal, NodeConfig().max_sessions))
+      return add("newer_format", FolderVerdict::undecided, "A newer release wrote the snapshot.");
+    check_.contents = {wal.base(),       wal.last_lsn(),  wal.snapshot(),
+                       wal.generation(), wal.voted_for(), wal.restore_until()};
+    judge_log(found, wal);
+    if (found.corrupt()) find_gaps(log.mirror(bounds.begin), found.damaged_at);
+  }
+
+  void judge_log(const WalRecovery& found, const Wal& wal) {
+    const SyncMark mark = check_.mark.value_or(SyncMark());
+    const ByteCount tail = check_.size - found.torn_bytes;
+    const bool lacks_tail =
+        SyncMark{mark.offset}.judge(found.intact_end, check_.size) == TailLoss::certain;
+    if (found.corrupt())
+      add("damaged_log", FolderVerdict::damaged,
+          "The log is damaged: its usable part ends " + at_byte(found.damaged_at) + ".",
+          found.damaged_at);
+    else if (!wal.restore_until().is_none() || mark.loss == TailLoss::certain)
+      add("unfinished_repair", FolderVerdict::damaged,
+          "The member has not yet recovered the records that it lost earlier.");
+    if (mark.loss == TailLoss::unknown && !wal.last_lsn().is_none())
+      add("missing_mark", FolderVerdict::undecided,
+          "The member has started without an intact file `durable`, and has not yet caught up.");
+    if (lacks_tail)
+      add("lost_tail", FolderVerdict::damaged,
+          "The log was synced up to byte " + std::to_string(mark.offset.value()) + ", but " +
+              (found.intact_end == check_.size ? "ends " : "breaks ") + at_byte(found.intact_end) +
+              ".",
+          found.intact_end);
+    else if (found.torn())
+      add("torn_tail", FolderVerdict::passed,
+          "The log ends with an unfinished write of " +
+              reports::counted(found.torn_bytes.value(), "byte") + " " + at_byte(tail) +
+              ", which a start removes. That is normal after a crash, and while the member runs.",
+          tail);
+  }
+
+  void find_gaps(const LogMirror& file, ByteCount from) {
+    walk_log(file, [&](const LogPiece& piece) {
+      if (piece.kind != LogPiece::Kind::record && piece.offset + piece.size > from)
+        check_.gaps.push_back(piece);
+      return check_.gaps.size() < FolderCheck::kMostGaps;
+    });
+  }
+
+  FolderCheck check_;
+  bool is_claimed_ = false;
+};
+
+bool have_same_damage(const FolderCheck& one, const FolderCheck& other) {
+  const auto damage_of = [](const FolderCheck& check) {
+    std::vector<std::pair<std::string, std::optional<ByteCount>>> damage;
+    for (const FolderFinding& finding : check.findings)
+      if (finding.verdict != FolderVerdict::passed)
+        damage.emplace_back(finding.name, finding.offset);
+    return damage;
+  };
+  return one.begin == other.begin && damage_of(one) == damage_of(other);
+}
+
+}  // namespace
+
+FolderVerdict FolderCheck::verdict() const {
+  FolderVerdict worst = FolderVerdict::passed;
+  for (const FolderFinding& finding : findings) worst = std::max(worst, finding.verdict);
+  return worst;
+}
+
+// A running member may drop the head of its log during a reading, which then sees zeros in place of
+// records. So damage counts only if the next reading finds it again.
+FolderCheck check_folder(const std::string& folder) {
+  constexpr int kMostReadings = 20;  // A reading is far quicker than writing the same bytes.
+  FolderCheck previous;
+  for (int reading = 0; reading < kMostReadings; ++reading) {
+    try {
+      FolderCheck check = FolderReading(folder).read();
+      if (check.verdict() == FolderVerdict::passed || have_same_damage(check, previous))
+        return check;
+      previous = std::move(check);
+    } catch (const DiskError&) {  // A record has changed since its CRC was checked.
+      previous = {};
+    }
+  }
+  throw PosixError(folder + ": the log changes faster than it can be read; stop the member first");
+}
+
+void walk_checked_log(const FolderCheck& check, const LogVisitor& visit) {
+  if (check.size.is_none()) return;
+  LogReader log(check.folder + "/log");
+  walk_log(log.mirror(check.begin, check.size), visit);
+}
+
+}  // namespace quorate::cli

@@ -1,0 +1,57 @@
+// Checks a member's data folder with the recovery code of the core, without changing or locking it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/log/log_walk.h"
+#include "core/log/snapshot_format.h"
+#include "core/log/tail_loss.h"
+#include "core/posix/member_file.h"
+
+namespace quorate::cli {
+
+// In ascending order: the worst finding decides.
+enum class FolderVerdict { passed, undecided, damaged };
+
+struct FolderFinding {
+  std::string name;  // such as "torn_tail"; store/cluster.md lists them
+  FolderVerdict verdict = FolderVerdict::passed;
+  std::string sentence;
+  std::optional<ByteCount> offset = {};  // in the log
+};
+
+// What a member that started on the log would have.
+struct LogContents {
+  Lsn base;  // The usable records are those after `base`, up to `last`.
+  Lsn last;
+  SnapshotId snapshot;
+  Generation generation;
+  NodeId voted_for;
+  Lsn restore_until;  // None, unless damage has cost records up to this LSN.
+};
+
+struct FolderCheck {
+  static constexpr std::size_t kMostGaps = 5;
+
+  std::string folder;
+  std::optional<Claim> owner;
+  ByteCount begin;  // The log has a hole before this offset.
+  ByteCount size;
+  std::optional<SyncMark> mark;
+  std::optional<LogContents> contents;  // Nothing if the log is missing, or of a newer release.
+  std::vector<LogPiece> gaps;           // In a damaged log, the first pieces that are not records.
+  std::vector<FolderFinding> findings;
+
+  FolderVerdict verdict() const;
+};
+
+// The member may be running. Throws PosixError if a file can't be read, or if this is not a folder
+// of the store. The log is mapped, so a disk that can't deliver it raises SIGBUS.
+FolderCheck check_folder(const std::string& folder);
+
+// Visits the part of the log that the check has read. Errors are those of check_folder().
+void walk_checked_log(const FolderCheck& check, const LogVisitor& visit);
+
+}  // namespace quorate::cli
