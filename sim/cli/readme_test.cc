@@ -369,10 +369,31 @@ TEST_CASE("the tests end with one command that installs what the skipped cases l
   shell.write("skips/some",
               "a node crashes (skipped: go is not installed)\n"
               "sockets (skipped: /bin/ss is not installed)\n"
+              "sockets (skipped: not installed: /usr/sbin/nginx, tini)\n"
               "disks (skipped: no privilege to mount a loop device)\n");
   CHECK(shell.run(list) == 77);
+  CHECK(shell.out.find("2 of them:\n") != std::string::npos);
   CHECK(shell.out.ends_with(
-      "2 of them:\n  apt-get install --no-install-recommends golang-go iproute2\n"));
+      " apt-get install --no-install-recommends golang-go iproute2 nginx tini\n"));
+}
+
+TEST_CASE("a skipped case names each program that it lacks") {
+  doctest::TestCaseData test{};
+  for (const char* program : {"/no/first", "sh", "/no/second"}) Needs{program}.fill(test);
+  CHECK(test.m_skip);
+  CHECK(std::string(test.m_description) == "/no/first, /no/second");
+}
+
+TEST_CASE("the first command of README.md uses sudo for the packages alone, and not as root") {
+  Shell shell;
+  shell.write("pasted", after(text_of(kRoot / "README.md"), "```sh\n", "meson compile") + "true");
+  shell.write("stub", "#!/bin/sh\necho ${0##*/} $1\n");
+  shell.write("id", "#!/bin/sh\necho $ID\n");
+  REQUIRE(shell.run("chmod +x stub id && ln stub sudo && ln stub apt-get && ln stub meson") == 0);
+  CHECK(shell.run("ID=1000 PATH=. /bin/sh -e pasted") == 0);
+  CHECK(shell.out == "sudo apt-get\nsudo apt-get\nmeson setup\n");
+  CHECK(shell.run("ID=0 PATH=. /bin/sh -e pasted") == 0);
+  CHECK(shell.out == "apt-get update\napt-get install\nmeson setup\n");
 }
 
 TEST_CASE("README.md installs each library that the build looks for, the optional ones too") {

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
+#include "sim/harness/commands/shell_fixture.h"
 #include "sim/store/real/processes_fixture.h"
 
 using namespace quorate;
@@ -93,8 +94,7 @@ TEST_CASE("stress: a node ends by itself, and it is said which, and the folder s
   CHECK((folder.clusters() == 1 && folder.processes() == 0));
 }
 
-TEST_CASE("stress: redis-benchmark loads it, too, where it is there") {
-  if (std::system("redis-benchmark --version >/dev/null 2>&1") != 0) return;
+TEST_CASE("stress: redis-benchmark loads it, too, where it is there" * Needs{"redis-benchmark"}) {
   const nlohmann::json json = stressed({"--kills", "4", "--redis-benchmark"});
   CHECK((json["redis_benchmark"] == true && json["benchmark_runs"] >= 1));
   CHECK(json["foreign_records"] > 0);

@@ -270,7 +270,10 @@ TEST_CASE("aimed faults: answering each copy of a message is a storm, if copies 
   };
   const std::string slow = R"("workload": {"writes": 2, "think_us": 1000000})";
   CHECK(first_violation(Testing::of<Answers>(), slow) == "");
-  if (kInstrumented) return;  // a storm takes long
+  if (kInstrumented) {
+    MESSAGE("skipped: a storm takes too long with sanitizers");
+    return;
+  }
   CHECK(first_violation(Testing::of<Answers>(), slow + R"(, "network": {"twice_percent": 50})")
             .ends_with("reacts with 1 more each time it comes"));
 }

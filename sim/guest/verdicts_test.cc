@@ -162,7 +162,10 @@ TEST_CASE("verdicts: nodes that would keep a run from ending are named") {
   CHECK(programs.says("has appended more than a million records"));
   CHECK(programs.habit("stops_at_start", "replay calm.json") == 1);
   CHECK(programs.says("stops itself again and again"));
-  if (quorate::kInstrumented) return;  // this storm is the longest
+  if (quorate::kInstrumented) {
+    MESSAGE("skipped: the longest storm takes too long with sanitizers");
+    return;
+  }
   CHECK(programs.habit("echoes", "replay calm.json") == 1);
   CHECK(programs.says("are under way, such as \"tick\" from node-"));
 }

@@ -34,7 +34,7 @@ struct Counter final : doctest::IReporter {
       note(test->m_name,
            test->m_description == nullptr
                ? "skipped: not for this build or machine"
-               : "skipped: " + std::string(test->m_description) + " is not installed");
+               : "skipped: not installed: " + std::string(test->m_description));
     }
   }
   void test_run_start() override {

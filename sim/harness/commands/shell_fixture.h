@@ -14,19 +14,23 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <string>
 
 #include "core/base/thorough_fixture.h"
 #include "sim/support/system/temp_folder.h"
 
-// TEST_CASE("..." * Needs{"gdb"}) is skipped unless that program is installed.
+// TEST_CASE("..." * Needs{"gdb"}) is skipped unless that program is installed. The
+// description of the case lists all programs that it lacks.
 struct Needs {
   const char* program;
 
   void fill(doctest::TestCaseData& test) const {
     if (std::system(("command -v " + std::string(program) + " >/dev/null").c_str()) == 0) return;
     test.m_skip = true;
-    test.m_description = program;
+    static std::set<std::string> descriptions;  // doctest keeps only a pointer
+    const std::string others = test.m_description ? test.m_description + std::string(", ") : "";
+    test.m_description = descriptions.insert(others + program).first->c_str();
   }
 };
 
@@ -48,6 +52,11 @@ class Shell {
     out = text_of("out");
     err = text_of("err");
     return WEXITSTATUS(status);
+  }
+  // Like `command | filter`, but returns the exit code of `command`, which a pipe would hide.
+  int run_filtered(const std::string& command, const std::string& filter) {
+    return run("(" + command + ") >unfiltered; code=$?; (" + filter +
+               ") <unfiltered; rm unfiltered; exit $code");
   }
   void write(const std::string& name, const std::string& text) const {
     std::ofstream(path_ / name, std::ios::binary) << text;

@@ -26,7 +26,7 @@ http.server.HTTPServer(("", 8080), Handler).serve_forever()
 class BugReports : public Programs {
  public:
   static bool can_run_scripts() {
-    return can_make_namespaces() && has_system_tool("strace") && has_system_tool("pkill");
+    return has_system_tools({"ip", "strace", "pkill"}) && can_make_namespaces();
   }
   void report() {
     REQUIRE(run("$Q replay s.json --system system.json --report bug.md --tries 1") == 1);
@@ -78,7 +78,8 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(BugReports, "bug reports: a kill replaces a power loss where it is enough") {
-  if (!can_run_scripts() || !has_system_tool("curl") || !has_system_tool("python3")) return;
+  const bool has_clients = has_system_tools({"curl", "python3"});
+  if (!can_run_scripts() || !has_clients) return;
   write("server.py", kLogServer);
   write("system.json", R"({"nodes": 1, "run": "/usr/bin/python3 ./server.py", "warm_up_ms": 100,
       "promises": "keeps_writes", "recover_within_ms": 2000, "client": {
@@ -115,8 +116,7 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: the read between a kill and a power 
   REQUIRE(run("$Q sweep swarm.json system.json --seeds 50 --jobs 1 --failures kept") == 1);
   run("cp kept/always_linearizable* s.json");
   report();
-  CHECK(run(R"(grep -E '^    [0-9]+\. ' bug.md | grep -oE 'SET|GET|kill|cut the power' | xargs)") ==
-        0);
+  run(R"(grep -E '^    [0-9]+\. ' bug.md | grep -oE 'SET|GET|kill|cut the power' | xargs)");
   CHECK(says("SET kill GET cut the power"));
   CHECK((reports("CONFIRMED") && reports("cut the power of node-1, before its next write")));
   CHECK(reports("The kernel has decided, as ext4,"));
