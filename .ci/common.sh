@@ -115,6 +115,10 @@ build_with_tests() { build gcc g++ --buildtype=release -- all_tests; }
 # tests_without_skips [MESON-OPTION...]: gcc's. Only the lack of a privilege excuses a skipped case.
 tests_without_skips() {
   tests gcc "$@"
+  forbid_skips
+}
+
+forbid_skips() {
   if grep -rhv 'skipped: no privilege' "$out/gcc/skips" | sort -u | grep .; then
     echo 'These cases must not be skipped.'
     return 1

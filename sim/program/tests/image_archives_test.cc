@@ -76,10 +76,12 @@ TEST_CASE_FIXTURE(Archives, "images: layers add, replace and hide files, in each
   run("mkdir -p a/srv/old/deep a/srv/kept a/opt b/srv/old b/srv/link && cd a && echo 1 >srv/one && "
       "ln srv/one srv/two && "
       "touch srv/gone srv/old/deep/x srv/kept/y 'srv/\xc3\xa4 b' && ln -s /opt srv/link && echo s "
-      ">secret && chmod 4100 secret && "
+      ">secret && "
       "cd ../b && echo 2 >srv/one && touch srv/.wh.gone srv/old/new srv/old/.wh..wh..opq "
       "srv/link/z");
-  add_layer("--format pax --owner 70 --group 71 -C a .", "gzip");
+  add_layer("--format pax --owner 70 --group 71 --exclude secret -C a .", "gzip");
+  // Only root could pack a file that really has this mode.
+  add_layer("--owner 70 --group 71 --mode 4100 -C a secret");
   add_layer("-C b srv/one srv/.wh.gone srv/old/new srv/old/.wh..wh..opq srv/link/z", "zstd");
   if (!pack()) return;
   run("tar -C oci -czf oci.tgz .");
@@ -92,7 +94,8 @@ TEST_CASE_FIXTURE(Archives, "images: layers add, replace and hide files, in each
         test $(stat -c %u:%g:%a /secret) = 70:71:4100; cat /secret)sh") == 0,
                   image);
   }
-  CHECK(run("find cache -perm /6000 | grep .") == 1);
+  CHECK(run("find cache -perm /6000") == 0);
+  CHECK(out.empty());
 }
 
 TEST_CASE_FIXTURE(Archives, "images: the configuration says what runs, and how it is stopped" *
