@@ -298,7 +298,9 @@ TEST_CASE("demo: it is killed itself, and its children die with it") {
 
 TEST_CASE("demo: a pipe that is closed early, ends it, and leaves nothing") {
   const TestFolder folder;
-  const std::string line = "'" QUORATE_BINARY "' demo --writes 1000 2>&1 | head -1 >/dev/null";
-  CHECK(std::system(line.c_str()) == 0);
+  const std::string line = "exit $({ { '" QUORATE_BINARY
+                           "' demo --writes 1000 2>&1 3>&-; echo $? >&3; } | read line; } 3>&1)";
+  const int status = std::system(line.c_str());
+  CHECK(WEXITSTATUS(status) == 128 + SIGPIPE);
   CHECK(comes_true([&] { return folder.nothing_is_left(); }));
 }

@@ -81,8 +81,8 @@ TEST_CASE("manners: a terminal gets one screen of scenarios, the lesson's first"
 
 TEST_CASE("manners: help COMMAND is COMMAND --help") {
   Folder folder;
-  CHECK(folder.run("$Q help sweep >a && $Q sweep --help | cmp - a") == 0);
-  CHECK(folder.run("$Q help >a && $Q --help | cmp - a") == 0);
+  CHECK(folder.run("$Q help sweep >a && $Q sweep --help >b && cmp a b") == 0);
+  CHECK(folder.run("$Q help >a && $Q --help >b && cmp a b") == 0);
   CHECK(folder.run("$Q help swep") == 2);
   CHECK(folder.said("did you mean \"sweep\"?"));
 }
@@ -125,7 +125,7 @@ TEST_CASE("manners: a dash stands for standard output, and the report gives way"
   CHECK((folder.out.starts_with("<svg") || folder.out.starts_with("<?xml")));
   CHECK(folder.said("passed: five.json, seed 1\n"));
   folder.write("reads.json", R"({"about": "x", "workload": {"writes": 9, "reads_percent": 50}})");
-  CHECK(folder.run("$Q replay reads.json --history - | $Q check -") == 0);
+  CHECK(folder.run("$Q replay reads.json --history - >h && $Q check - <h") == 0);
   CHECK(folder.has("linearizable: standard input"));
   CHECK(folder.run("$Q replay five.json --history - --trace") == 0);
   CHECK(folder.out.starts_with("{"));
@@ -178,9 +178,9 @@ TEST_CASE("manners: a byte order mark and the line ends of Windows change nothin
       "{\"about\": \"x\",\r\n \"workload\": {\"writes\": 9, \"reads_percent\": 50}}\r\n";
   folder.write("plain.json", scenario);
   folder.write("marked.json", "\xEF\xBB\xBF" + scenario);
-  CHECK(folder.run("$Q replay plain.json --history plain.jsonl | grep digest") == 0);
+  CHECK(folder.run("$Q replay plain.json --history plain.jsonl >all && grep digest all") == 0);
   const std::string digest = folder.out;
-  CHECK(folder.run("$Q replay marked.json | grep digest") == 0);
+  CHECK(folder.run("$Q replay marked.json >all && grep digest all") == 0);
   CHECK(folder.out == digest);
   CHECK(folder.run("{ printf '\\357\\273\\277'; sed 's/$/\\r/' plain.jsonl; } >marked.jsonl; "
                    "$Q check marked.jsonl") == 0);

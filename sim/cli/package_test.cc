@@ -15,7 +15,8 @@ void check_control(Shell& shell) {
   CHECK(shell.run("test \"$(dpkg-deb --field *.deb Version)\" = \"$($Q --version)\"") == 0);
   CHECK(shell.run("ldd $Q | grep -q statically || dpkg-deb --field *.deb Depends | "
                   "grep 'libc6 (>= .*libstdc++6 (>= '") == 0);
-  CHECK(shell.run("dpkg-deb --contents *.deb | grep -vE ' root/root .* \\./(usr/.*)?$'") == 1);
+  CHECK(shell.run("dpkg-deb --contents *.deb >contents") == 0);
+  CHECK(shell.run("grep -vE ' root/root .* \\./(usr/.*)?$' contents") == 1);
   CHECK(shell.run("dpkg-deb --info *.deb md5sums | (cd root && md5sum --check --quiet)") == 0);
 }
 
@@ -37,10 +38,11 @@ void check_files(Shell& shell) {
 void check_use(Shell& shell) {
   const std::string usr = (shell.path() / "root/usr").string();
   REQUIRE(shell.run("rm -r root/usr/share/doc") == 0);
-  CHECK(shell.run("root/usr/bin/quorate scenarios | grep -F ' in " + usr + "/share/'") == 0);
+  CHECK(shell.run("root/usr/bin/quorate scenarios") == 0);
+  CHECK(shell.out.find(" in " + usr + "/share/") != std::string::npos);
   CHECK(shell.run("root/usr/bin/quorate sweep general_swarm --seeds 5") == 0);
-  CHECK(shell.run("COLUMNS=999 root/usr/share/quorate/gallery/run --help | grep -F 'default: " +
-                  usr + "/bin/quorate'") == 0);
+  CHECK(shell.run("COLUMNS=999 root/usr/share/quorate/gallery/run --help") == 0);
+  CHECK(shell.out.find("default: " + usr + "/bin/quorate") != std::string::npos);
   CHECK(shell.run("cd root/usr/share/quorate/gallery && for file in $(grep -oh "
                   "'\\.\\./\\.\\./[^\"]*' */findings.json); do ls etcd/$file || exit; done") == 0);
   CHECK_FALSE(shell.out.empty());

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <tuple>
 
 #include "sim/harness/commands/shell_fixture.h"
 
@@ -148,15 +149,16 @@ TEST_CASE("scenarios: an installed quorate finds those that were installed with 
 TEST_CASE("scenarios: without their files, quorate has the same ones built in") {
   Shell shell;
   REQUIRE(shell.run("mkdir -p bin share/quorate/scenarios && cp $Q bin/quorate") == 0);
-  CHECK(shell.run("bin/quorate scenarios five_records | cmp - '" +
+  CHECK(shell.run("bin/quorate scenarios five_records >copy && cmp copy '" +
                   (kFolder / "five_records.json").string() + "'") == 0);
-  for (const std::string words :
-       {"scenarios --json | grep -v '\"file\"' | tr -d ,",
-        "sweep general_swarm raft_figure_8 --seeds 3 --json | grep '\"digest\"'",
-        "replay five_records --mistake votes_before_durable 2>&1 | grep -o ' replay .*'"}) {
-    CHECK(shell.run("$Q " + words) == 0);
+  for (const auto& [words, filter, code] :
+       {std::tuple{"scenarios --json", "grep -v '\"file\"' | tr -d ,", 0},
+        {"sweep general_swarm raft_figure_8 --seeds 3 --json", "grep '\"digest\"'", 0},
+        {"replay five_records --mistake votes_before_durable 2>&1", "grep -o ' replay .*'", 2}}) {
+    CHECK(shell.run_filtered("$Q " + std::string(words), filter) == code);
     const std::string with_files = shell.out;
-    CHECK(shell.run("bin/quorate " + words) == 0);
+    CHECK(with_files != "");
+    CHECK(shell.run_filtered("bin/quorate " + std::string(words), filter) == code);
     CHECK(shell.out == with_files);
   }
 }

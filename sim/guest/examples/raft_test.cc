@@ -128,7 +128,8 @@ TEST_CASE("raft: a leader that is cut off from its rival still serves reads, and
   const std::string sweep = "sweep rival.json --seeds 20 --keep-going";
   CHECK(raft.json(sweep)["violations"] == 0);
   CHECK(raft.json(sweep + " --mistake lease_during_transfer")["violations"] >= 10);
-  CHECK(raft.run("./raft replay rival.json --trace | grep 'tells node-. and node-.: snap'") == 0);
+  CHECK(raft.run("./raft replay rival.json --trace >trace") == 0);
+  CHECK(raft.run("grep 'tells node-. and node-.: snap' trace") == 0);
 }
 
 TEST_CASE("raft: a variation that is alone turns the others off") {

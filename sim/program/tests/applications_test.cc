@@ -71,7 +71,7 @@ TEST_CASE_FIXTURE(Application, "applications: {shared} is one folder for all tes
       R"("test": "sh ./test.sh {shared} {id}", "finally": "sh ./audit.sh {shared}")";
   CHECK(replay(kIdleNode + keys, R"(, "workload": {"clients": 4},
       "faults": [{"at_ms": 600, "fault": "power_cut", "node": "node-1", "for_ms": 5}])",
-               "--trace | sed -n 's/.*sh| all: //p'") == 0);
+               "--trace >trace && sed -n 's/.*sh| all: //p' trace") == 0);
   const std::string count = out.substr(0, out.find(' '));
   REQUIRE(!count.empty());
   CHECK(std::stoi(count) > 8);

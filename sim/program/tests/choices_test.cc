@@ -87,7 +87,9 @@ TEST_CASE("choices: the summary names the settings that no run has had") {
   Settings settings(R"({"limit": [2], "mode": ["a", "b"]})");
   settings.run("$Q sweep s.json --system system.json --seeds 1 | grep -c 'the settings limit = 2'");
   CHECK(settings.out == "1\n");
-  CHECK(settings.run("$Q sweep s.json --system system.json --seeds 20 | grep 'the settings'") == 1);
+  // Undecided, since its `finally` notices no drill.
+  CHECK(settings.run("$Q sweep s.json --system system.json --seeds 20") == 4);
+  CHECK(settings.out.find("the settings") == std::string::npos);
 }
 
 TEST_CASE("choices: a mistake in the key is named") {

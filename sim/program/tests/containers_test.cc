@@ -133,7 +133,8 @@ TEST_CASE_FIXTURE(Containers,
       "finally": "sh -c 'stat -c %i /bin/busybox /here/s.json; cat /proc/self/maps'"})");
   CHECK(run("mkdir -p far/away && cp -a root s.json system.json far/away && $Q replay s.json "
             "system.json --trace >near.txt && "
-            "cd far/away && $Q replay s.json system.json --trace | diff - ../../near.txt") == 0);
+            "cd far/away && $Q replay s.json system.json --trace >far.txt && "
+            "diff far.txt ../../near.txt") == 0);
 }
 
 TEST_CASE_FIXTURE(Containers,

@@ -93,7 +93,7 @@ void check_reports_of_known(FiveBugs& programs) {
       "grep -c '<failure' j.xml; grep -c '<skipped.*: known; ' j.xml; grep -c '\"accepted\"' "
       "s.sarif");
   CHECK(programs.out == "2\n4\n4\n");  // the scenario fails, and so does the fifth file
-  CHECK(programs.run(FiveBugs::kSweep + std::string("| grep -c '^VIOLATED: .*, seed'")) == 0);
+  CHECK(programs.run_filtered(FiveBugs::kSweep, "grep -c '^VIOLATED: .*, seed'") == 1);
   CHECK(programs.out == "1\n");
 }
 

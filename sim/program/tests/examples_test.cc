@@ -187,9 +187,9 @@ TEST_CASE("examples: Paxos in Node.js passes, but not if it breaks its promises"
 
 TEST_CASE("gallery: its page has each entry") {
   Programs programs;
-  CHECK(programs.run(
-            kPath + std::string(kGallery) +
-            "--list | while read -r name rest; do grep -c \"^| .$name. \" '" QUORATE_SOURCE_ROOT
+  CHECK(programs.run_filtered(
+            kPath + std::string(kGallery) + "--list",
+            "while read -r name rest; do grep -c \"^| .$name. \" '" QUORATE_SOURCE_ROOT
             "/sim/docs/gallery.md'; done | sort -u") == 0);
   CHECK(programs.out == "1\n");
 }

@@ -37,7 +37,8 @@ TEST_CASE("holds: only preemption finds a race between two calls, and shrink nam
   Racer racer;
   racer.compile("racer", "tests/racer.c", "-g");
   racer.run_as("./racer");
-  CHECK(racer.run("$Q scenarios late_threads system.json | grep -A6 preemption | grep few") == 0);
+  CHECK(racer.run_filtered("$Q scenarios late_threads system.json", "grep -A6 preemption") == 0);
+  CHECK(racer.says("few"));
   racer.draw("stall", "many");
   CHECK(racer.sweep(50) == 0);
   for (const char* sites : {"one", "few", "many"}) {

@@ -203,8 +203,9 @@ TEST_CASE("the help begins with replay, sweep and demo, and fits into 80 columns
        {"Linux programs", "library", "store", ":\n  replay ", "\n  sweep ", "\n  demo ",
         "\n  init ", "To begin:\n  quorate replay ", "\n  quorate init -- "})
     CHECK_MESSAGE((at = programs.out.find(part, at)) != std::string::npos, part);
-  CHECK(programs.run("for command in '' init; do (PATH=${Q%/*} quorate $command --help); done | "
-                     "grep '.\\{81\\}'") == 1);
+  CHECK(programs.run_filtered("PATH=${Q%/*}; quorate --help && quorate init --help",
+                              "grep '.\\{81\\}'") == 0);
+  CHECK(programs.out.empty());
 }
 
 }  // namespace init_test

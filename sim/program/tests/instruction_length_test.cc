@@ -12,8 +12,9 @@ namespace {
 int check_lengths_in(Programs& programs, const std::string& file) {
   using quorate::sim::program::instruction_length;
   // objdump joins FWAIT, 9b, with the instruction after it.
-  REQUIRE(programs.run("objdump -d --insn-width=15 " + file +
-                       R"( | awk -F'\t' 'NF > 2 && $2 !~ /^9b/ { print $2 }' | sort -u)") == 0);
+  REQUIRE(programs.run_filtered("objdump -d --insn-width=15 " + file,
+                                R"(awk -F'\t' 'NF > 2 && $2 !~ /^9b/ { print $2 }' | sort -u)") ==
+          0);
   std::istringstream lines(programs.out);
   std::string wrong;
   int count = 0;

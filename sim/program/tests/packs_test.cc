@@ -173,7 +173,7 @@ TEST_CASE_FIXTURE(Packs,
       sed -i 's/"clients_ask"/"finally": "false", "recover_within_ms": 100, &/' system.json)") ==
           0);
   const std::string replay = "QUORATE_CACHE=$PWD/cache $Q replay ";
-  CHECK(run(replay + "s.json system.json --pack p | tr '\\n' ' '") == 0);
+  CHECK(run_filtered(replay + "s.json system.json --pack p", "tr '\\n' ' '") == 0);
   CHECK((says("FROM_SHELL, MODE.") && says("FROM_FILE, FROM_SHELL.") && says("key.txt")));
   CHECK(run(replay + "p") == 1);
   CHECK(says("runs its maker's programs"));

@@ -44,12 +44,13 @@ TEST_CASE("printed commands: each names the system as the user has, and works") 
 TEST_CASE("printed commands: the list of scenarios marks those that a default sweep runs") {
   Programs programs;
   programs.make_server("", R"(if (strstr(in, "GET")) answer = "-BUSY\r\n")");
-  REQUIRE(programs.run("$Q scenarios system.json | sed -n 's/ (default)$//p' | sort") == 0);
+  REQUIRE(programs.run_filtered("$Q scenarios system.json", "sed -n 's/ (default)$//p' | sort") ==
+          0);
   const std::string marked = programs.out;
   CHECK(programs.says("power_cuts\n"));
-  REQUIRE(programs.run("$Q sweep system.json --seeds 1 --jobs 1 --keep-going --json | "
-                       "sed -n 's/^      \"file\": \"\\(.*\\)\",/\\1/p' | sort -u | "
-                       "grep -v each_restart") == 0);  // which has only its own few seeds
+  REQUIRE(programs.run_filtered("$Q sweep system.json --seeds 1 --jobs 1 --keep-going --json",
+                                "sed -n 's/^      \"file\": \"\\(.*\\)\",/\\1/p' | sort -u | "
+                                "grep -v each_restart") == 1);  // which has only its own few seeds
   CHECK(programs.out == marked);
 }
 

@@ -390,9 +390,9 @@ TEST_CASE_FIXTURE(RealRuns, "real: a sweep confirms its failure, and its files s
       "$Q sweep s.json --system system.json --seeds 2 --jobs 1 --failures kept ";
   CHECK(run(sweep + "--real --tries 1 --junit j.xml --sarif s.sarif --results results") == 1);
   CHECK(says("CONFIRMED with real processes in 1 of 1 try"));
-  CHECK(
-      run("grep CONFIRMED j.xml && grep CONFIRMED s.sarif && $Q merge results | grep CONFIRMED") ==
-      0);
+  CHECK(run("grep CONFIRMED j.xml && grep CONFIRMED s.sarif") == 0);
+  CHECK(run("$Q merge results") == 1);
+  CHECK(says("CONFIRMED"));
   CHECK(run(sweep + R"(; grep '"confirmed": 1' kept/*.json)") == 0);
   CHECK(run("$Q sweep five_records --real") == 2);
 }

@@ -240,7 +240,8 @@ TEST_CASE_FIXTURE(Recovery, "recovery: nor is one that gives up after listen(), 
 TEST_CASE_FIXTURE(Recovery, "recovery: a warning counts the aborts that `restarts` has excused") {
   REQUIRE(replay(node_that("mkdir once && kill -ABRT $$", R"("restarts": true, )" + kKnocks),
                  kCrash) == 0);
-  CHECK(run("$Q sweep s.json --system system.json --seeds 2 | grep tolerated_abort") == 0);
+  CHECK(run_filtered("$Q sweep s.json --system system.json --seeds 2", "grep tolerated_abort") ==
+        0);
   CHECK(says("`restarts` has excused 2 aborts"));
 }
 
@@ -503,7 +504,8 @@ TEST_CASE_FIXTURE(Recovery, "recovery: `ready` must succeed again, and only then
   CHECK(replay(node_that("touch busy", keys), kCrash) == 1);
   CHECK(says("node-1 is not ready again within 8000 ms"));
   CHECK(replay(node_that("touch busy; sleep 7; rm busy", keys), kCrash) == 0);
-  CHECK(run("$Q replay s.json --system system.json --trace | grep 'starts `finally`'") == 0);
+  CHECK(run_filtered("$Q replay s.json --system system.json --trace", "grep 'starts `finally`'") ==
+        0);
   CHECK(std::stod(out) > 7000);
 }
 
@@ -537,7 +539,8 @@ TEST_CASE_FIXTURE(Recovery, "recovery: `finally` runs after the loss of a minori
   CHECK(replay(system("false"), loss + R"(, {"at_ms": 20, "fault": "crash", "node": "node-3"})") ==
         0);
   CHECK(replay(system("true"), loss) == 0);
-  CHECK(run("$Q sweep s.json --system system.json --seeds 1 | grep 'survives_minority: 1 '") == 0);
+  CHECK(run("$Q sweep s.json --system system.json --seeds 1") == 4);  // `true` notices no drill
+  CHECK(says("survives_minority: 1 "));
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: a node that is added again, or wiped, may not crash") {

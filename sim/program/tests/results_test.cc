@@ -153,7 +153,8 @@ TEST_CASE_FIXTURE(Programs, "results: merge joins the shards of one system, from
     CHECK(run(shard + "2/2 --system " + other + " && $Q merge r") == 2);
     CHECK(says("belong to different sweeps"));
   }
-  CHECK(run("$Q replay calm --system a.json --json | grep -A99 build_ids | grep bin/sleep") == 0);
+  CHECK(run_filtered("$Q replay calm --system a.json --json", "grep -A99 build_ids") == 0);
+  CHECK(says("bin/sleep"));
 }
 
 TEST_CASE_FIXTURE(Programs,

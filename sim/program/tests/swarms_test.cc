@@ -331,7 +331,8 @@ TEST_CASE("swarms: a server that recovers without a sync loses what it has shown
   CHECK(programs.run("$Q sweep system.json early_crashes --seeds 30") == 0);
   CHECK(programs.run(
             "sed -i s/SYNCS/X/ system.json; $Q sweep system.json early_crashes --seeds 30") == 1);
-  CHECK(programs.run("$Q scenarios early_crashes system.json | grep 'relapses.: true'") == 0);
+  CHECK(programs.run("$Q scenarios early_crashes system.json") == 0);
+  CHECK(programs.says(R"("relapses": true)"));
   // One crash alone can't show it. The window lets it strike after the file's creation.
   programs.write("s.json", R"({"about": "A test.", "workload": {"writes": 20, "reads_percent": 70},
       "random_faults": {"window_ms": 20,

@@ -53,7 +53,8 @@ TEST_CASE("warm-ups: one that would end within a vfork() lasts until it can be s
                            usleep(7000), puts("awake"), fflush(stdout), pause();)");
   programs.write("system.json",
                  R"({"nodes": 1, "run": "./node", "finally": "true", "warm_up_ms": 9})");
-  CHECK(programs.run("$Q replay calm system.json --trace | grep -E '^ +7[.].*awake'") == 0);
+  CHECK(programs.run("$Q replay calm system.json --trace >trace") == 0);
+  CHECK(programs.run("grep -E '^ +7[.].*awake' trace") == 0);
 }
 
 // Reading a swarm may take a warm-up. Here it would fail, as there is no such scenario.

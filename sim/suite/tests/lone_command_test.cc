@@ -12,10 +12,12 @@ TEST_CASE("run: input, output, errors and the exit code are the command's own") 
   CHECK(programs.err == "[{id},x]\n");
   programs.run("$Q run -- sh -c 'echo 1; echo 2 >&2; echo 3' 2>&1");
   CHECK(programs.out == "1\n2\n3\n");
-  REQUIRE(programs.run("head -c 300000 $Q | tr -d '\\n' >line") == 0);
-  CHECK(programs.run("$Q run -- cat <line | cmp - line") == 0);
-  CHECK(programs.run("cat line | $Q run -- cat | cmp - line") == 0);
-  CHECK(programs.run("$Q run -- yes | head -1") == 0);
+  REQUIRE(programs.run("head -c 300000 $Q >bytes && tr -d '\\n' <bytes >line") == 0);
+  CHECK(programs.run("$Q run -- cat <line >copy && cmp copy line") == 0);
+  CHECK(programs.run("cat line | $Q run -- cat >copy && cmp copy line") == 0);
+  programs.run("{ $Q run -- yes; echo $? >code; } | head -1");
+  CHECK(programs.out == "y\n");
+  CHECK(std::stoi(programs.text_of("code")) == 128 + SIGPIPE);
 }
 
 TEST_CASE("run: an input that never ends is read only if the command waits for it") {

@@ -37,8 +37,9 @@ def test_it():
     print("seen", IMPORTED[1], random.random())
 )");
   const auto seen = [this](int seed) {
-    CHECK(run("$Q run --test test_image.py::test_it --seed " + std::to_string(seed) +
-              " -- pytest-3 -s | grep -o 'seen.*'") == 0);
+    CHECK(run_filtered("$Q run --test test_image.py::test_it --seed " + std::to_string(seed) +
+                           " -- pytest-3 -s",
+                       "grep -o 'seen.*'") == 0);
     return std::pair(out.substr(0, out.rfind(' ')), out.substr(out.rfind(' ') + 1));
   };
   const auto first = seen(1), second = seen(9);
