@@ -57,11 +57,7 @@ TEST_CASE_FIXTURE(Containers, "containers: all files can change, and none of the
 }
 
 TEST_CASE_FIXTURE(Containers, "containers: real ones do the same" * Needs{"busybox"}) {
-  if (!can_make_namespaces()) return;
-  if (::geteuid() != 0 && run("command -v newuidmap && grep ^$(id -un): /etc/subuid") != 0) {
-    MESSAGE("skipped: no privilege to have further users");
-    return;
-  }
+  if (!can_run_real_images()) return;
   const std::string keys = keys_with_mounts() + R"(, "failover_ms": 10, "client_image": "./root",
       "test": "sh -c 'echo {id} >{shared}/id'")";
   write("both.sh", "set -ex\n(" + std::string(kBecomesUser) + "\n)\n" + kChangesFiles);

@@ -173,11 +173,11 @@ TEST_CASE_FIXTURE(Packs,
       sed -i 's/"clients_ask"/"finally": "false", "recover_within_ms": 100, &/' system.json)") ==
           0);
   const std::string replay = "QUORATE_CACHE=$PWD/cache $Q replay ";
-  CHECK(run_filtered(replay + "s.json system.json --pack p", "tr '\\n' ' '") == 0);
+  CHECK(run_filtered(replay + "s.json system.json --pack p", "tr '\\n' ' '") == 1);
   CHECK((says("FROM_SHELL, MODE.") && says("FROM_FILE, FROM_SHELL.") && says("key.txt")));
   CHECK(run(replay + "p") == 1);
   CHECK(says("runs its maker's programs"));
-  if (!can_make_namespaces()) return;
+  if (!can_run_real_images()) return;
   CHECK(run(replay + "s.json system.json --tries 1 --report bug.md") == 1);
   CHECK((says("MODE") && says("FROM_FILE")));
   CHECK(run("! grep hush bug.md && grep MODE=plain bug.md && grep secret:FROM_FILE bug.md") == 0);

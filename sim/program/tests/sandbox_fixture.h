@@ -27,6 +27,15 @@ inline bool can_make_namespaces() {
   return can && has_system_tools({"ip"});
 }
 
+// An image has users of its own, for which anyone but root needs subordinate ids.
+inline bool can_run_real_images() {
+  const bool can =
+      ::geteuid() == 0 ||
+      std::system("command -v newuidmap >/dev/null && grep -qs ^$(id -un): /etc/subuid") == 0;
+  if (!can) MESSAGE("skipped: no privilege to have further users");
+  return can && can_make_namespaces();
+}
+
 inline bool can_mount_images() {
   const bool can = ::access("/dev/loop-control", W_OK) == 0 && std::system("unshare -m true") == 0;
   if (!can) MESSAGE("skipped: no privilege to mount a loop device");
