@@ -23,7 +23,8 @@ constexpr KindRow kKindRows[] = {  // by Observation::Kind
     {"failover", "a failover of about "},
     {"excused_end", ""},
     {"site", ""},
-    {"caveat", ""}};
+    {"caveat", ""},
+    {"log_pattern", ""}};
 
 std::string by_frequency(const Observations& all, Observation::Kind kind,
                          const std::string& title) {

@@ -27,6 +27,8 @@ struct Observation {
     site,            // text: its name; counted for each run in which `fault` has struck there
     // Its count does not matter.
     caveat,  // a warning, as raised by warn()
+    // Counted for each run in which it has matched a line; with a count of 0 it is only declared.
+    log_pattern,  // text: a key of `log_lines`, and its pattern
   };
 
   Kind kind = Kind::remark;

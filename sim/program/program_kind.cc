@@ -2,6 +2,8 @@
 
 #include "reports/model/liveness.h"
 #include "reports/model/warning.h"
+#include "sim/harness/check/always_applied_alike.h"
+#include "sim/harness/check/always_one_leader.h"
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/fault/site_faults.h"
 #include "sim/harness/run/runs.h"
@@ -68,6 +70,8 @@ void ProgramKind::load(System system, ProgramOptions options) {
   if (system_.has_test()) checks_.insert(checks_.end(), {kTestPasses, EventuallyServes::kAbout});
   if (system_.finally) checks_.push_back(kFinallyPasses);
   if (system_.has_agree()) checks_.push_back(kAgreesAtEnd);
+  if (system_.has_log_lines(LogKind::leads)) checks_.push_back(AlwaysOneLeader::kAbout);
+  if (system_.has_log_lines(LogKind::applied)) checks_.push_back(AlwaysAppliedAlike::kAbout);
   checks_.insert(checks_.end(), {kEventuallyUp, kAssertionsHold});
   plan_drills();
 }

@@ -1,7 +1,9 @@
-// Compares what nodes report through applied(). Indexes may begin anywhere and have gaps.
+// Compares the commands that nodes have applied. Indexes may begin anywhere and have gaps.
 #pragma once
 
 #include <algorithm>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "sim/harness/check/check.h"
@@ -14,17 +16,25 @@ class AlwaysAppliedAlike : public Check {
                                 "no two nodes carry out different commands with the same number"};
 
   void on(const event::CarriedOut& done) {
+    const auto [log, line] = done.source;
+    std::vector<Command>& commands = log.empty() ? commands_ : named_logs_[std::string(log)];
     // Without gaps, the index gives the place.
-    const std::uint64_t guess = commands_.empty() ? 0 : done.index - commands_.front().index;
-    auto place = guess < commands_.size() && commands_[guess].index == done.index
-                     ? commands_.begin() + static_cast<std::ptrdiff_t>(guess)
-                     : std::ranges::lower_bound(commands_, done.index, {}, &Command::index);
-    if (place == commands_.end() || place->index != done.index)
-      place = commands_.insert(place, {done.index, done.node, std::string(done.command)});
+    const std::uint64_t guess = commands.empty() ? 0 : done.index - commands.front().index;
+    auto place = guess < commands.size() && commands[guess].index == done.index
+                     ? commands.begin() + static_cast<std::ptrdiff_t>(guess)
+                     : std::ranges::lower_bound(commands, done.index, {}, &Command::index);
+    if (place == commands.end() || place->index != done.index)
+      place = commands.insert(
+          place, {done.index, done.node, std::string(done.command), std::string(line)});
     const Command& first = *place;
-    if (first.text != done.command)
+    if (first.text == done.command) return;
+    if (line.empty())
       violate("command {} is {} on {} and {} on {}", done.index, shown(done.command), done.node,
               shown(first.text), first.by);
+    else
+      violate_by_lines("different entries at one index",
+                       format("different entries were applied at index {}", done.index), first.by,
+                       first.line, done.node, line);
   }
 
  private:
@@ -32,8 +42,11 @@ class AlwaysAppliedAlike : public Check {
     std::uint64_t index = 0;
     NodeId by;  // the first node that carried it out
     std::string text;
+    std::string line;
   };
-  std::vector<Command> commands_;  // sorted by index
+  // Each log is sorted by index. Linked code has only the first, which needs no look-up.
+  std::vector<Command> commands_;
+  std::map<std::string, std::vector<Command>> named_logs_;
 };
 
 }  // namespace quorate::sim

@@ -1,10 +1,13 @@
 // Compares the terms in which the nodes say that they lead.
 //
 // A claim is forgotten if the node crashes before what it had written by then is durable: a node
-// may count its own vote as soon as it has appended it, provided that it tells nobody yet.
+// may count its own vote as soon as it has appended it, provided that it tells nobody yet. A
+// program's claim always counts, since its files are not on the world's disk.
 #pragma once
 
 #include <map>
+#include <string>
+#include <utility>
 
 #include "sim/harness/check/check.h"
 
@@ -19,10 +22,20 @@ class AlwaysOneLeader : public Check {
     synced_[turn.node] = world().disk(turn.node).durable;
     const Generation term = world().leads(turn.node);
     if (term.is_none() || std::exchange(claimed_[turn.node], term) == term) return;
-    const Claim claim{turn.node, world().disk(turn.node).size()};
-    const NodeId first = claims_.try_emplace(term, claim).first->second.node;
-    if (first != turn.node)
-      violate("{} leads {}, but {} is the leader of that generation", turn.node, term, first);
+    on(event::Leads{turn.node, term.value()});
+  }
+
+  [[gnu::noinline]] void on(const event::Leads& leads) {
+    const auto [log, line] = leads.source;
+    const Claim claim{leads.node, world().disk(leads.node).size(), std::string(line)};
+    const Claim& first = claims_.try_emplace({std::string(log), leads.term}, claim).first->second;
+    if (first.node == leads.node) return;
+    if (line.empty())
+      violate("{} leads generation {}, but {} is the leader of that generation", leads.node,
+              leads.term, first.node);
+    else
+      violate_by_lines("two leaders in one term", format("two nodes lead in term {}", leads.term),
+                       first.node, first.line, leads.node, line);
   }
 
   void on(const event::NodeDown& down) {
@@ -36,8 +49,9 @@ class AlwaysOneLeader : public Check {
   struct Claim {
     NodeId node;
     ByteCount written;  // the size of its file
+    std::string line;
   };
-  std::map<Generation, Claim> claims_;
+  std::map<std::pair<std::string, std::uint64_t>, Claim> claims_;  // by log and term
   // At its last turn. What is left of the file after a crash may be longer, but have holes.
   PerNode<ByteCount> synced_{};
   PerNode<Generation> claimed_{};  // its last claim, which need not be looked up again

@@ -112,6 +112,12 @@ void BlackBoxChecker::carried_out(NodeId node, std::uint64_t index, std::string_
   tell(event::CarriedOut{node, index, command});
 }
 
+void BlackBoxChecker::compare(const event::Leads& leads) { tell(leads); }
+
+void BlackBoxChecker::compare(const event::CarriedOut& applied) {
+  list_->AlwaysAppliedAlike::on(applied);
+}
+
 void BlackBoxChecker::crashed(NodeId node, ByteSpan /*file*/, ByteCount /*durable*/) {
   evidence_.workload->went_down(node);
   tell(event::NodeDown{node, false});

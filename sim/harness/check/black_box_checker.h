@@ -45,6 +45,10 @@ class BlackBoxChecker final : public Checker {
   // reads and plain writes. Requires count_evidence().
   void check_each_kind(const std::vector<WriteKind>& others);
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
+  // Compares what a program has printed with the other nodes' lines. Its entries are in its own
+  // format, so the workload does not get them.
+  void compare(const event::Leads& leads);
+  void compare(const event::CarriedOut& applied);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
   // At the end of a run.
   void add_coverage(Coverage& to) const;

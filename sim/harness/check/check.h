@@ -60,6 +60,19 @@ class Check {
   [[gnu::cold, gnu::noinline]] void violate(const char* sentence, auto... parts) const {
     verdict_->violate(about_->name, about_->clause, format(sentence, parts...), now());
   }
+  // A violation by two lines that programs have printed. `anomaly` names its group.
+  [[gnu::cold, gnu::noinline]] void violate_by_lines(const char* anomaly, const std::string& what,
+                                                     NodeId first, std::string_view first_line,
+                                                     NodeId second,
+                                                     std::string_view second_line) const {
+    verdict_->violate(
+        {.check = about_->name,
+         .clause = about_->clause,
+         .sentence = format(R"({}: {} printed "{}", and then {} printed "{}")", what, first,
+                            reports::printable(first_line), second, reports::printable(second_line)),
+         .at = now(),
+         .anomaly = anomaly});
+  }
   // A violation that lets the run go on (verdict.h).
   // NOLINTNEXTLINE(performance-unnecessary-value-param)
   [[gnu::cold, gnu::noinline]] void near_miss(const char* sentence, auto... parts) const {

@@ -21,10 +21,21 @@ struct WroteToPeer {
   NodeId to;
   std::size_t bytes;
 };
-struct CarriedOut {  // durably, as the node reports through TestHooks::applied()
+// Where a program has stated a term or an entry. Both fields are empty for linked code.
+struct Source {
+  std::string_view log;   // the replicated log; terms and indexes are compared only within one
+  std::string_view line;  // the program's line, for a violation to quote
+};
+struct Leads {
+  NodeId node;
+  std::uint64_t term;
+  Source source = {};
+};
+struct CarriedOut {  // durably, as the node reports through TestHooks::applied() or in a line
   NodeId node;
   std::uint64_t index;
   std::string_view command;
+  Source source = {};
 };
 struct StrayAnswer {
   NodeId node;

@@ -166,8 +166,34 @@ void add_words(Process& process, std::string_view bytes) {
   if (kept.size() > 2 * kKeptWords) kept.erase(0, kept.size() - kKeptWords);
 }
 
+bool are_logs_watched(const Call& call) {
+  return call.kernel.observer().watches_logs && call.process.command.is_of_node();
+}
+
+// Standard output and error may share an open file, but each has its own buffer in the program.
+void report_log_lines(Call& call, int descriptor, OpenFile& file, std::string_view bytes) {
+  const std::uint64_t writer =
+      static_cast<std::uint64_t>(call.thread.id) << 32 | static_cast<std::uint32_t>(descriptor);
+  for (const std::string& line : file.logged.add(bytes, writer))
+    call.kernel.observer().logged(call.machine.party, line);
+}
+
+// Like write_to_disk(). After a failed or short write the program may or may not write the rest, so
+// the line that it has interrupted is not reported.
+long write_to_log_file(Call& call, int descriptor, OpenFile& file, std::uint64_t at,
+                       const std::string& bytes) {
+  LineAssembler intact = file.logged;
+  file.logged.drop_line();  // in case the write throws
+  const long size = write_to_disk(call, file.as<DiskFile>()->file.inode, at, bytes);
+  file.logged = std::move(intact);
+  report_log_lines(call, descriptor, file, {bytes.data(), static_cast<std::size_t>(size)});
+  if (size < std::ssize(bytes)) file.logged.drop_line();
+  return size;
+}
+
 // `own_flags`: RWF_...
-long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, int own_flags) {
+long write_file(Call& call, int descriptor, OpenFile& file, const Buffers& from, Offset offset,
+                int own_flags) {
   DiskFile& on_disk = *file.as<DiskFile>();
   const InodeId inode = on_disk.file.inode;
   require(call.disk.at(inode).special != Special::full, ENOSPC);
@@ -187,7 +213,10 @@ long write_file(Call& call, OpenFile& file, const Buffers& from, Offset offset, 
   std::string bytes = from.gather(0, from.size());
   if (call.process.command.is_of_node() && call.kernel.observer().is_diagnostic(bytes))
     add_words(call.process, bytes);
-  const long size = write_to_disk(call, inode, at, std::move(bytes));
+  const bool is_log = are_logs_watched(call) && call.kernel.observer().is_log_file(
+                                                    call.machine.party, call.disk.path_of(inode));
+  const long size = is_log ? write_to_log_file(call, descriptor, file, at, bytes)
+                           : write_to_disk(call, inode, at, std::move(bytes));
   if (may_tear && std::cmp_equal(size, from.size()) && (own_flags & (RWF_DSYNC | RWF_SYNC)) == 0)
     call.machine.last_write = {call.process.pid,
                                inode,
@@ -252,7 +281,8 @@ long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, in
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
   keep_own_words(call, descriptor, file, from);
-  if (file.as<DiskFile>() != nullptr) return write_file(call, file, from, offset, own_flags);
+  if (file.as<DiskFile>() != nullptr)
+    return write_file(call, descriptor, file, from, offset, own_flags);
   require(!offset, ESPIPE);
   if (file.as<SocketEnd>() != nullptr) return send(call, file, from, 0);
   if (const PipeEnd* const end = file.as<PipeEnd>())
@@ -263,6 +293,7 @@ long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, in
   require(log != nullptr, EINVAL);
   const std::string bytes = from.gather(0, std::min(from.size(), kLargestToDevice));
   call.kernel.print(call.machine, call.process, *log, bytes);
+  if (are_logs_watched(call)) report_log_lines(call, descriptor, file, bytes);
   call.is_idle = true;
   return std::ssize(bytes);
 }

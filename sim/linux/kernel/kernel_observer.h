@@ -26,6 +26,11 @@ class KernelObserver {
   virtual void held(Party /*machine*/, const Hold& /*hold*/) {}
   virtual void printed(Party /*machine*/, CommandId /*command*/, std::string_view /*process*/,
                        std::string_view /*line*/) {}
+  // A server has written a complete line to its standard output or error, or to a log file. Unlike
+  // printed(), this never gets a part of a line. Called only if `watches_logs`.
+  virtual void logged(Party /*machine*/, const std::string& /*line*/) {}
+  // Returns whether logged() is to get the lines of the file with that absolute path.
+  virtual bool is_log_file(Party /*machine*/, const std::string& /*path*/) const { return false; }
   // A process has written a line to kAssertionsFile.
   virtual void asserted(Party /*machine*/, const std::string& /*process*/,
                         std::string_view /*line*/) {}
@@ -52,6 +57,7 @@ class KernelObserver {
   virtual void exceeds(const std::string& /*limit*/) {}
 
   bool watches_calls = false;
+  bool watches_logs = false;
 };
 
 }  // namespace quorate::sim::program

@@ -12,6 +12,7 @@
 
 #include "sim/linux/kernel/network.h"
 #include "sim/linux/kernel/paths.h"
+#include "sim/support/text/line_assembler.h"
 
 namespace quorate::sim::program {
 
@@ -128,6 +129,8 @@ struct OpenFile {
   int flags = 0;  // as F_GETFL gives them
   FileNumber number = 0;
   int descriptors = 0;  // and messages that pass it, and calls that wait for it
+
+  LineAssembler logged = {};  // for KernelObserver::logged()
 
   // Null if it is something else.
   template <class Kind>

@@ -2,6 +2,6 @@
 cluster_sources = files(
   'agreement.cc', 'client_machines.cc', 'drill.cc', 'end_rules.cc', 'failover_clock.cc',
   'node_lives.cc', 'node_status.cc', 'operator.cc', 'own_checks.cc', 'program_cluster.cc',
-  'recovery.cc')
+  'recovery.cc', 'replica_logs.cc')
 
 program_tests += {'sim/program/cluster': ['end_rules', 'program_cluster']}

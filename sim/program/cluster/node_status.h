@@ -38,8 +38,8 @@ class NodeStatus {
   // ---- role
 
   const Role& role(NodeId node) const { return role_of(system_.roles, node); }
-  // Whether its role has the key `leader`.
-  bool announces_lead(NodeId node) const { return !system_.settings_of(node).leader.empty(); }
+  // Whether its role has the key `leader` or `log_lines.leads`.
+  bool announces_lead(NodeId node) const { return system_.settings_of(node).announces_lead(); }
 
   // It has printed that, or has confirmed a write.
   void leads(NodeId node);

@@ -30,10 +30,8 @@ class ProgramCluster::NodeStub final : public IdleServer {
 };
 
 ProgramCluster::ProgramCluster(const System& system)
-    : BlackBoxCluster(workload::entry_named(system.workload).make(system.promises)) {
-  for (const auto& [role, settings] : system.role_settings)
-    leader_patterns_.try_emplace(role, settings.leader);
-}
+    : BlackBoxCluster(workload::entry_named(system.workload).make(system.promises)),
+      log_reader_(system) {}
 
 Checker& ProgramCluster::begin(const RunContext& run) {
   BlackBoxCluster::begin(run);
@@ -58,6 +56,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   operator_.emplace(shared, *lives_);
   drill_.emplace(shared, *lives_);
   own_checks_.emplace(shared, *lives_, *drill_, may_idle());
+  replica_logs_.emplace(shared, checker());
   exits_.clear();
   crashed_clients_.clear();
   for (const Role& role : system.roles)
@@ -70,6 +69,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   if (!system.chosen.empty())
     machines_->journal().note(1, "the settings are " + words_of_choice(system.chosen));
   judge_assertions();  // of the set-up and the warm-up
+  for (const LogFact& fact : machines_->warm_up().log_facts) replica_logs_->compare(fact);
   return checker();
 }
 
@@ -200,10 +200,19 @@ bool ProgramCluster::is_ending() const {
 
 void ProgramCluster::printed(Party machine, CommandId command, std::string_view process,
                              std::string_view line) {
-  if (!is_client(machine) &&
-      leader_patterns_.at(status_->role(NodeId(machine)).name).is_in(std::string(line)))
+  if (!is_client(machine) && log_reader_.is_leader_line(status_->role(NodeId(machine)), line))
     status_->leads(NodeId(machine));
   output_.hear(machine, command, process, line);
+}
+
+void ProgramCluster::logged(NodeId node, const std::string& line) {
+  // Nodes that a drill has emptied count their terms and indexes anew. To report that would hide
+  // whether the user's checks notice the loss.
+  const bool is_drilled = drill_->fate() != DrillFate::pending;
+  for (const LogFact& fact : log_reader_.facts_in(status_->role(node), node, line)) {
+    if (fact.aims_faults && (is_drilled || !replica_logs_->is_outdated(fact))) status_->leads(node);
+    if (!is_drilled) replica_logs_->compare(fact);
+  }
 }
 
 void ProgramCluster::asserted(Party machine, const std::string& process, std::string_view line) {
@@ -370,6 +379,7 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   to.excused_errors.assign(lives_->excused_errors().begin(), lives_->excused_errors().end());
   clients_->add_coverage(to);
   own_checks_->add_coverage(to);
+  replica_logs_->add_coverage(to);
   to.drill = drill_->fate();
   to.settings = words_of_choice(system().chosen);
 }

@@ -11,7 +11,7 @@
 #include "sim/program/cluster/client_machines.h"
 #include "sim/program/cluster/operator.h"
 #include "sim/program/cluster/own_checks.h"
-#include "sim/support/json/line_pattern.h"
+#include "sim/program/cluster/replica_logs.h"
 
 namespace quorate::sim::program {
 
@@ -75,6 +75,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
 
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
+  void logged(NodeId node, const std::string& line) override;
   void asserted(Party machine, const std::string& process, std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits_.emplace_back(machine, exit); }
   void transmitted(Party from, Party to) override;
@@ -98,7 +99,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void add_what_was_left_out(const Role& role, std::vector<std::string>& to) const;
   void add_what_was_left_out(std::vector<std::string>& to) const;
 
-  std::map<std::string, LinePattern> leader_patterns_;  // by role
+  const LogReader log_reader_;
   Machines* machines_ = nullptr;
   ObservedOutput output_;
   Assertions assertions_;
@@ -109,6 +110,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<Operator> operator_;
   std::optional<Drill> drill_;
   std::optional<OwnChecks> own_checks_;
+  std::optional<ReplicaLogs> replica_logs_;
   std::vector<std::pair<Party, Exit>> exits_;  // these two wait for the end of the turn
   std::vector<Party> crashed_clients_;
   PerNode<Leaders> leaders_{};  // by the first node of each role

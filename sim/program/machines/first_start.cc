@@ -27,9 +27,7 @@ Duration limit_of_step(const System& system) {
 
 }  // namespace
 
-FirstStart::FirstStart(const System& system) : system_(system) {
-  for (const auto& [role, settings] : system_.role_settings)
-    leader_patterns_.try_emplace(role, settings.leader);
+FirstStart::FirstStart(const System& system) : system_(system), log_reader_(system) {
   for (Party node = 1; node <= system_.nodes.size(); ++node)
     nodes_[node].output = ObservedOutput(system_.roles);
 }
@@ -221,7 +219,7 @@ void FirstStart::exited(Party machine, const Exit& exit) {
 
 void FirstStart::printed(Party machine, CommandId command, std::string_view process,
                          std::string_view line) {
-  if (leader_patterns_.at(role_of(system_.roles, NodeId(machine)).name).is_in(std::string(line)))
+  if (log_reader_.is_leader_line(role_of(system_.roles, NodeId(machine)), line))
     reported_.leaders.emplace_back(machine);
   Node& node = nodes_[machine];
   (command.is_of_node() ? node.own_lines : node.step_lines).hear(process, line);
@@ -229,6 +227,13 @@ void FirstStart::printed(Party machine, CommandId command, std::string_view proc
   if (reported_.alarms.size() < kMostAlarmsOfWarmUp && endings::is_alarming(line))
     reported_.alarms.emplace_back(line);
   node.output.hear(machine, command, process, line);
+}
+
+void FirstStart::logged(NodeId node, const std::string& line) {
+  for (LogFact& fact : log_reader_.facts_in(role_of(system_.roles, node), node, line)) {
+    if (fact.aims_faults) reported_.leaders.push_back(node);
+    reported_.log_facts.push_back(std::move(fact));
+  }
 }
 
 void FirstStart::asserted(Party machine, const std::string& process, std::string_view line) {

@@ -5,7 +5,6 @@
 
 #include "sim/program/machines/machines.h"
 #include "sim/program/output/output_tail.h"
-#include "sim/support/json/line_pattern.h"
 
 namespace quorate::sim::program {
 
@@ -29,6 +28,7 @@ class FirstStart : public ProgramEvents {
   void exited(Party machine, const Exit& exit) override;
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
+  void logged(NodeId node, const std::string& line) override;
   void asserted(Party machine, const std::string& process, std::string_view line) override;
 
  protected:
@@ -88,7 +88,7 @@ class FirstStart : public ProgramEvents {
   [[noreturn]] void complain(Party node, const std::string& problem);
 
   const System& system_;
-  std::map<std::string, LinePattern> leader_patterns_;  // by role
+  const LogReader log_reader_;
   std::map<Party, Node> nodes_;
   std::vector<Stage> stages_;  // that are not over
   NodeSet ready_ = 0;

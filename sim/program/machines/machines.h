@@ -14,6 +14,7 @@
 #include "sim/program/machines/journal.h"
 #include "sim/program/machines/machine_facts.h"
 #include "sim/program/output/assertions.h"
+#include "sim/program/output/log_reader.h"
 #include "sim/program/output/observed_output.h"
 #include "sim/program/system/system.h"
 
@@ -50,6 +51,9 @@ class ProgramEvents {
 
   virtual void printed(Party machine, CommandId command, std::string_view process,
                        std::string_view line) = 0;
+  // A node's own commands have written a complete line to their standard output or error, or to one
+  // of the node's `log_files`. A backend need not call it unless System::has_log_lines().
+  virtual void logged(NodeId node, const std::string& line) = 0;
   // A process has written a line to kAssertionsFile.
   virtual void asserted(Party machine, const std::string& process, std::string_view line) = 0;
   // A command has ended, or one of its other processes has failed.
@@ -97,7 +101,8 @@ struct WarmUp {
     ObservedOutput output;  // what the machine had printed by then
   };
 
-  std::vector<NodeId> leaders;  // the nodes that have printed their role's `leader`, in that order
+  std::vector<NodeId> leaders;  // the nodes that have printed that they lead, in that order
+  std::vector<LogFact> log_facts;
   Assertions assertions;
   // For each node that may be in a crash loop: how long its last start had lasted when it failed.
   std::map<Party, Duration> failed_after;

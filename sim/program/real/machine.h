@@ -7,6 +7,7 @@
 #include <list>
 
 #include "sim/program/real/disk.h"
+#include "sim/program/real/log_files.h"
 #include "sim/program/real/root_folder.h"
 #include "sim/program/real/stream.h"
 
@@ -50,6 +51,7 @@ class Machine {
   pid_t init = 0;
   std::list<Command> commands;
   Stream assertions;  // from kAssertionsFile
+  LogFiles log_files;
 
  private:
   void boot(bool has_shared_folder);

@@ -50,6 +50,10 @@ std::shared_ptr<Stream> Rack::start(Party machine, const SystemCommand& command,
 
 void Rack::start_node(Party node, const std::vector<SystemCommand>& commands) {
   logs_[at(node).name].emplace_back();
+  std::vector<fs::path> log_files;
+  for (const std::string& path : system_.nodes[node - 1].log_files)
+    log_files.push_back(at(node).root.written_outside(path));
+  at(node).log_files = LogFiles(std::move(log_files));
   int number = 0;
   for (const SystemCommand& command : commands)
     start(node, command, command_id(CommandKind::node, number++));
@@ -69,6 +73,7 @@ void Rack::kill(Party party) {
   while (machine.init != 0) reap(0);
   for (Machine::Command& command : machine.commands) take_log(machine, command);
   machine.commands.clear();
+  machine.log_files = LogFiles();
   for (const std::shared_ptr<Stream>& stream : streams_)
     if (stream->server == party) stream->state_at_end = Channel::State::broken;
 }
@@ -123,11 +128,25 @@ std::vector<std::string> Rack::take_log(const Machine& machine, Machine::Command
   return lines;
 }
 
+// An unfinished line stays in its stream, so a new LineAssembler sees all of it next time.
+bool Rack::report_log_lines(Machine& node, ProgramEvents& to) {
+  std::vector<std::string> lines = node.log_files.take_lines();
+  for (Machine::Command& command : node.commands) {
+    if (!command.exit.command.is_of_node()) continue;
+    if (command.pid == 0) command.log.receive();
+    for (std::string& line : LineAssembler().add(command.log.received))
+      lines.push_back(std::move(line));
+  }
+  for (const std::string& line : lines) to.logged(NodeId(node.party), line);
+  return !lines.empty();
+}
+
 // A command that has put itself into the background lasts until its last process ends.
 std::set<Party> Rack::report(ProgramEvents& to) {
   std::set<Party> heard;
   for (auto& [party, machine] : machines_) {
     if (machine.commands.empty()) continue;
+    if (system_.has_log_lines() && report_log_lines(machine, to)) heard.insert(party);
     machine.assertions.receive();
     for (const std::string& line : machine.assertions.take_lines()) {
       to.asserted(party, machine.commands.front().exit.name, line);

@@ -64,6 +64,8 @@ class Rack {
 
   void watch(Poller& poller, Stream& stream);
   bool reap(int options);
+  // Must precede take_log(). Returns whether there was a line.
+  static bool report_log_lines(Machine& node, ProgramEvents& to);
   std::vector<std::string> take_log(const Machine& machine, Machine::Command& command);
 
   const System& system_;

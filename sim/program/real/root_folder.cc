@@ -63,6 +63,10 @@ fs::path RootFolder::outside(const fs::path& path) const {
   return (is_in(normal, kOnDisk) ? disk_ : root_) / normal.relative_path();
 }
 
+fs::path RootFolder::written_outside(const fs::path& path) const {
+  return image_ ? disk_ / kChangedFiles / path.relative_path() : outside(path);
+}
+
 // A folder that has files of the machine shows the host's other files one by one.
 void RootFolder::show_host(const fs::path& folder) const {
   std::error_code none;

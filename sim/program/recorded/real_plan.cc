@@ -175,7 +175,7 @@ class RealPlanner {
 
   // A real run mostly begins with the same leaders, but later elections go their own way.
   NodeId meaning_of(NodeId node) const {
-    if (system_.settings_of(node).leader.empty() || terms_[node] == 0) return node;
+    if (!system_.settings_of(node).announces_lead() || terms_[node] == 0) return node;
     const NodeSet peers = role_of(system_.roles, node).nodes;
     for (const NodeId other : EachOf{peers})
       if (terms_[other] > terms_[node]) return node;

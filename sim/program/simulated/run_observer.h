@@ -37,6 +37,12 @@ class RunObserver final : public GapCollector {
   void held(Party machine, const Hold& hold) override;
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
+  void logged(Party machine, const std::string& line) override {
+    run_.events.logged(NodeId(machine), line);
+  }
+  bool is_log_file(Party machine, const std::string& path) const override {
+    return run_.system.is_log_file(machine, path);
+  }
   void exited(Party machine, const Exit& exit) override;
   void child_failed(Party machine, const Exit& exit) override { exited(machine, exit); }
   void refused(Party machine, const Endpoint& to) override {

@@ -38,6 +38,7 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
  public:
   SimulatedFirstStart(Testbed& bed, Kernel& kernel)
       : FirstStart(bed.system), bed_(bed), kernel_(kernel) {
+    watches_logs = bed.system.has_log_lines();
     kernel.attach({.observer = this});
   }
 
@@ -47,6 +48,11 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override {
     FirstStart::printed(machine, command, process, line);
+  }
+  using FirstStart::logged;
+  void logged(Party machine, const std::string& line) override { logged(NodeId(machine), line); }
+  bool is_log_file(Party machine, const std::string& path) const override {
+    return bed_.system.is_log_file(machine, path);
   }
   void asserted(Party machine, const std::string& process, std::string_view line) override {
     FirstStart::asserted(machine, process, line);

@@ -1,7 +1,7 @@
 # sim/program/system: the system file, and the scenarios that suit it.
 system_sources = files(
   'choices.cc', 'compose.cc', 'compose_secrets.cc', 'compose_services.cc',
-  'container_reader.cc', 'drill_scenarios.cc', 'http.cc',
+  'container_reader.cc', 'drill_scenarios.cc', 'http.cc', 'log_pattern.cc',
   'placeholders.cc', 'program_format.cc', 'role_files.cc', 'role_reader.cc',
   'scaled_swarms.cc', 'system.cc', 'system_keys.cc')
 
@@ -9,4 +9,4 @@ configure_file(input: 'shipped_roles.h.in', output: 'shipped_roles.h',
   configuration: {'postgresql': fs.read('roles/postgresql.json'),
                   'redis': fs.read('roles/redis.json')})
 
-program_tests += {'sim/program/system': ['http', 'role_reader', 'system_keys']}
+program_tests += {'sim/program/system': ['http', 'log_pattern', 'role_reader', 'system_keys']}

@@ -104,6 +104,7 @@ class RoleReader {
     if (const std::string problem = LinePattern(settings.leader).problem(); !problem.empty())
       key_of_role(file_, role, "leader")
           .at.complain("this is no POSIX extended regular expression: " + problem);
+    read_log_lines(role, settings.log_lines);
     const Given without = key_of_role(file_, role, "without");
     leave_out(without.texts(), without.at, role.offers);
     for (const std::string& fault : file_["roles"][role.name]["without"].texts())
@@ -113,6 +114,23 @@ class RoleReader {
     read(role, "once", settings.is_once);
     if (settings.is_once) make_one_time_job(role, settings);
     system_.roles.push_back(std::move(role));
+  }
+
+  // A role's empty object turns off the key at the top.
+  void read_log_lines(const Role& role, DeclaredLines& to) const {
+    const Given given = key_of_role(file_, role, "log_lines");
+    for (const LogKind kind : kLogKinds) {
+      const Given pattern = given[key_of(kind)];
+      if (!pattern) continue;
+      const LogPattern compiled(kind, to.patterns[kind] = *pattern.value->text());
+      if (!compiled.problem().empty()) pattern.at.complain(compiled.problem());
+    }
+    if (to.patterns.empty() && (given["files"] || given["log"]))
+      given.at.complain(R"(this needs "leads" or "applied")");
+    if (given["log"] && !system_.has_roles)
+      given["log"].at.complain(R"(this needs "roles"; log files belong in "files")");
+    to.log = given["log"] ? *given["log"].value->text() : role.name;
+    to.is_inherited = !file_["roles"][role.name]["log_lines"];
   }
 
   // An empty list is clearly meant to replace the one at the top.
@@ -242,7 +260,7 @@ void read_roles(const Given& file, std::int64_t founders, System& system) {
   system.hosts = "127.0.0.1 localhost\n";
   for (Role& role : system.roles) {
     role.has_leader =
-        !system.role_settings.at(role.name).leader.empty() || (role.is_asked && file["client"]);
+        system.role_settings.at(role.name).announces_lead() || (role.is_asked && file["client"]);
     for (const NodeId node : EachOf{role.nodes}) {
       const std::string own = system.nodes[node.value() - 1].host_name =
           read_host_name(file, role, node);

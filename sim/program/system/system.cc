@@ -1,5 +1,7 @@
 #include "sim/program/system/system.h"
 
+#include <fnmatch.h>
+
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -297,12 +299,17 @@ class SystemReader {
       to.push_back(command_of(line, id, commands.at, variables_[id]));
   }
 
+  // Returns the absolute path of a file whose name may be relative to {data}.
+  fs::path path_on_node(const std::string& name, int id, const Place& at) {
+    fs::path path = (fs::path(filled("{data}", id, at)) / filled(name, id, at)).lexically_normal();
+    if (!path.has_filename()) at.complain(in_quotes(name) + " is not the name of a file");
+    return path;
+  }
+
   void read_files(const Given& files, int id, TextsByName& to) {
     if (!files) return;
     for (const auto& [name, value] : *files.value->object()) {
-      const fs::path path = (fs::path(filled("{data}", id, files.at)) / filled(name, id, files.at))
-                                .lexically_normal();
-      if (!path.has_filename()) files.at.complain(in_quotes(name) + " is not the name of a file");
+      const fs::path path = path_on_node(name, id, files.at);
       std::string& text = to[path] = system_.has_roles && path == kHostsFile ? system_.hosts : "";
       for (const std::string& line : files[name].texts())
         text += filled(line, id, files[name].at) + (value.list() != nullptr ? "\n" : "");
@@ -334,6 +341,9 @@ class SystemReader {
       read_files(keys["files"], id, node.files);
       read_variables(keys["env"].value, id, keys["env"].at, variables_[id]);
     }
+    const Given log_files = nearest("log_lines")["files"];
+    for (const std::string& name : log_files.texts())
+      node.log_files.push_back(path_on_node(name, id, log_files.at));
     read_commands(nearest("setup"), id, node.setup);
     read_commands(nearest("run"), id, node.run);
     read_commands(nearest("join"), id, node.join);
@@ -684,6 +694,12 @@ System read_system(const JsonValue& file, const std::string& name, const std::st
   for (const TextsByName& chosen : combinations_of(system.choices))
     if (chosen != system.chosen) system.read_again(0, 0, chosen);
   return system;
+}
+
+bool System::is_log_file(Party node, const std::string& path) const {
+  return std::ranges::any_of(nodes[node - 1].log_files, [&path](const std::string& pattern) {
+    return ::fnmatch(pattern.c_str(), path.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
+  });
 }
 
 std::string System::own_name_of(Party machine) const {

@@ -21,6 +21,7 @@
 #include "sim/program/system/choices.h"
 #include "sim/program/system/drill_keys.h"
 #include "sim/program/system/http.h"
+#include "sim/program/system/log_pattern.h"
 #include "sim/support/json/json_value.h"
 
 namespace quorate::sim::program {
@@ -33,9 +34,17 @@ inline constexpr std::array kSystemPromises{"survives_minority", "serves_without
                                             "survives_damage", "every_node_serves",
                                             "replicas_agree"};
 
+// The key `log_lines` of a role. Its `files` are in System::Node.
+struct DeclaredLines {
+  std::map<LogKind, std::string> patterns;  // each is valid as a LogPattern
+  std::string log;                          // roles with the same name here are compared
+  bool is_inherited = false;                // the key stands at the top of the file
+};
+
 // What only programs know of a role.
 struct RoleSettings {
   std::string leader;  // a POSIX extended regular expression
+  DeclaredLines log_lines;
   bool restarts = false;
   std::optional<std::vector<std::int64_t>> ok_exits;
   bool agrees_exactly = false;
@@ -45,6 +54,10 @@ struct RoleSettings {
 
   // Whether that status, as wait() gives it, is an exit with one of `ok_exits`, by default with 0.
   bool is_ok_exit(int status) const;
+  // Whether a line tells which node leads.
+  bool announces_lead() const {
+    return !leader.empty() || log_lines.patterns.contains(LogKind::leads);
+  }
 };
 
 // A value that reports leave out.
@@ -72,6 +85,8 @@ struct System {
     std::optional<SystemCommand> agree, ready;
     TextsByName files;      // by absolute path
     std::string host_name;  // empty: it calls itself by name_of()
+    // The `files` of `log_lines`: absolute paths, which may have a shell's wildcards.
+    std::vector<std::string> log_files;
     // By name, one for each subject in its role. One without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
     Endpoint server;  // where built-in clients reach it
@@ -170,6 +185,17 @@ struct System {
   bool has_agree() const {
     return std::ranges::any_of(nodes, [](const Node& node) { return node.agree.has_value(); });
   }
+  // Whether any role has that pattern of `log_lines`.
+  bool has_log_lines(LogKind kind) const {
+    return std::ranges::any_of(role_settings, [kind](const auto& role) {
+      return role.second.log_lines.patterns.contains(kind);
+    });
+  }
+  bool has_log_lines() const {
+    return has_log_lines(LogKind::leads) || has_log_lines(LogKind::applied);
+  }
+  // Whether that absolute path is one of the node's `log_files`.
+  bool is_log_file(Party node, const std::string& path) const;
   bool has_test() const { return !tests.empty(); }
   bool has_own_checks() const { return has_test() || finally || has_agree(); }
   // Null: it sees the host's files.

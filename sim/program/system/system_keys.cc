@@ -42,6 +42,14 @@ Shape object_with(std::vector<KeyShape> keys) {
   return shape;
 }
 
+Shape shape_of_log_lines() {
+  return object_with(
+      {{"leads", a_text(), "The line of a node that has become leader, with `{term}`."},
+       {"applied", a_text(), "The line for an applied entry, with `{index}` and `{entry}`."},
+       {"files", some_texts(), "Log files to read, besides standard output and error."},
+       {"log", a_text(), "A name. Roles that have the same one are compared with each other."}});
+}
+
 Fields<System> keys_of_nodes() {
   return {
       described("run", some_texts(),
@@ -84,9 +92,14 @@ Fields<System> keys_of_nodes() {
                  kOfRole}),
       of_role("leader", &RoleSettings::leader, a_text(),
               {"A POSIX extended regular expression for the line that a node prints when it "
-               "becomes leader. Without it, the node that last confirmed a write counts as the "
-               "leader. It only tells faults and clients where to aim; no check depends on it.",
+               "becomes leader. Without it or `log_lines.leads`, the node that last confirmed a "
+               "write counts as the leader. It tells faults and clients where to aim; no violation "
+               "depends on it.",
                kOfRole}),
+      described("log_lines", shape_of_log_lines(),
+                {"[The lines](log_lines.md) in which a node says that it leads in a term, or has "
+                 "applied an entry. quorate compares them between the nodes.",
+                 kOfRole}),
       field("failover_ms", &System::failover_ms, whole(10, 60'000),
             "How long the system takes to serve again after it loses its leader. The length of "
             "faults and the timeouts of clients [scale with it](#time-limits). A sweep measures "

@@ -167,6 +167,7 @@ class GeneratedSystem {
           R"("follow": "k[0-9]+")", R"("max_clients": 2, "allow": "unobserved_role")",
           R"("without": "pause")", R"("corrupts": true)", R"("fsync_keeps_name": false)",
           R"("env": {"TIMER": "1"})", R"("recover_within_ms": 7000)", R"("fails_opens": true)",
+          R"("log_lines": {"leads": "serves {term}", "files": "*"})",
           R"("choose": {"name": [1, 2]}, "env": {"NAME": "{name}"})"})
       if (is_drawn(12)) add(sound, keys);
     if (sound.contains("test") && is_drawn(30))

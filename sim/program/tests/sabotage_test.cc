@@ -98,6 +98,7 @@ const std::vector<Column> kColumns{
     {R"("restarts": true)", "", {{"aborts_at_sigterm", "under `restarts`"}}},
     {R"("restarts": true, "ok_exits": [124])", "", {{"aborts_at_sigterm", "under `restarts`"}}},
     {R"("leader": "serves")"},
+    {R"("log_lines": {"leads": "serves {term}", "files": "*"})"},
     {R"("failover_ms": 100)"},
     {R"("date": "2030-01-01")"},
     {R"("memory_mib": 64)"},

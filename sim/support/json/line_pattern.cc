@@ -24,6 +24,8 @@ class PosixPattern {
   }
 
   std::string text;
+  std::size_t groups = 0;
+  bool ends_in_brackets = false;
   std::string problem;  // empty: there is none
 
  private:
@@ -61,11 +63,13 @@ class PosixPattern {
     if (skip("(?:")) {
       has_unnumbered_group_ = true;
       text += '(';
+      ++groups;
       return;
     }
     if (rest_.starts_with("(?")) return refuse(std::string(take(3)));
     const char first = take(1).front();
     text += first;
+    if (first == '(') ++groups;
     const bool repeats = std::string_view("*+?}").find(first) != std::string_view::npos;
     if (repeats && skip("?") && needs_match_) refuse(std::string("the lazy ") + first + '?');
   }
@@ -115,6 +119,7 @@ class PosixPattern {
         text += take(1);
       }
     }
+    ends_in_brackets = rest_.empty();
     text += take(1);
   }
 
@@ -145,6 +150,25 @@ LinePattern::LinePattern(const std::string& pattern, int flags) {
   std::array<char, 100> words{};
   if (!is_compiled_) ::regerror(error, &compiled_, words.data(), words.size());
   problem_ = words.data();
+}
+
+std::vector<std::optional<std::string_view>> LinePattern::groups_in(const std::string& line) const {
+  std::vector<regmatch_t> matches(compiled_.re_nsub + 1);
+  if (!is_compiled_ || ::regexec(&compiled_, line.c_str(), matches.size(), matches.data(), 0) != 0)
+    return {};
+  std::vector<std::optional<std::string_view>> groups(matches.size());
+  for (std::size_t nth = 0; nth < matches.size(); ++nth)
+    if (const auto [begin, end] = matches[nth]; begin >= 0)
+      groups[nth].emplace(line.data() + begin, line.data() + end);
+  return groups;
+}
+
+std::size_t LinePattern::count_groups(std::string_view pattern) {
+  return PosixPattern(pattern, /*needs_match=*/false).groups;
+}
+
+bool LinePattern::ends_in_brackets(std::string_view beginning) {
+  return PosixPattern(beginning, /*needs_match=*/false).ends_in_brackets;
 }
 
 }  // namespace quorate::sim

@@ -6,7 +6,10 @@
 
 #include <regex.h>
 
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace quorate::sim {
 
@@ -33,6 +36,14 @@ class LinePattern {
     if (!is_compiled_ || ::regexec(&compiled_, line.c_str(), 1, &match, 0) != 0) return {};
     return {line.begin() + match.rm_so, line.begin() + match.rm_eo};
   }
+  // Returns the first match, followed by what each group in parentheses has matched, if anything.
+  // Empty if there is no match. Requires kWithMatch.
+  std::vector<std::optional<std::string_view>> groups_in(const std::string& line) const;
+
+  // Returns how many groups are opened in a pattern, or in its beginning. (?:...) counts, too.
+  static std::size_t count_groups(std::string_view pattern);
+  // Returns whether the beginning of a pattern leaves a set of characters open, as "a[bc" does.
+  static bool ends_in_brackets(std::string_view beginning);
 
  private:
   regex_t compiled_{};

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"hash/crc32"
 	"log"
 	"os"
 	"time"
@@ -193,6 +194,8 @@ func (n *node) follow(leader uint64) {
 // An entry has the id of its request and the command's words, or nothing.
 func (n *node) apply(entry pb.Entry) {
 	n.applied = entry.Index
+	log.Printf("applied %d: term %d, crc %08x", entry.Index, entry.Term,
+		crc32.ChecksumIEEE(entry.Data))
 	if entry.Type == pb.EntryConfChange {
 		var change pb.ConfChange
 		check(change.Unmarshal(entry.Data))

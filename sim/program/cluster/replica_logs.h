@@ -1,0 +1,44 @@
+// Hands the terms and entries that nodes state in their `log_lines` to the checker, and reports how
+// much it could compare.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "sim/harness/check/black_box_checker.h"
+#include "sim/program/cluster/program_run.h"
+
+namespace quorate::sim::program {
+
+class ReplicaLogs {
+ public:
+  // `checker` must outlive it.
+  ReplicaLogs(const ProgramRun& run, BlackBoxChecker& checker) : run_(run), checker_(checker) {}
+
+  // Returns whether the fact is a claim to lead in a term below the highest one of its log.
+  bool is_outdated(const LogFact& fact) const;
+  // Returns whether the fact is the first one with its term or index.
+  bool compare(const LogFact& fact);
+  void add_coverage(Coverage& to) const;
+
+ private:
+  // What the lines of one kind have stated.
+  struct Seen {
+    std::map<std::string, std::set<std::uint64_t>> numbers;  // the terms or indexes of each log
+    NodeSet nodes = 0;
+    reports::PromiseEvidence evidence;
+  };
+
+  const Seen& seen(LogKind kind) const { return kind == LogKind::leads ? terms_ : entries_; }
+  void add_patterns(Observations& to) const;
+  void add_what_was_not_compared(std::vector<std::string>& to) const;
+
+  const ProgramRun run_;
+  BlackBoxChecker& checker_;
+  Seen terms_{{}, 0, {.unit = "term", .why_none = "no line has matched", .is_needed = false}};
+  Seen entries_{
+      {}, 0, {.unit = "comparison", .why_none = "no index was printed twice", .is_needed = false}};
+};
+
+}  // namespace quorate::sim::program

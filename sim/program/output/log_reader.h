@@ -1,0 +1,46 @@
+// Reads what nodes print by the patterns that their roles declare: `leader` and `log_lines`.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/program/system/system.h"
+
+namespace quorate::sim::program {
+
+// What a line of `log_lines` states: that the node leads in a term, or has applied an entry.
+struct LogFact {
+  LogKind kind = LogKind::leads;
+  NodeId node;
+  std::string log;           // identifies the replicated log, by role and {group}; never empty
+  std::uint64_t number = 0;  // the term or the index
+  std::string entry;
+  std::string quote;         // the line; if it is long, only the part around the match
+  bool aims_faults = false;  // it names a leader, and the role has no `leader` for that purpose
+};
+
+class LogReader {
+ public:
+  // The reader serves every size of the system.
+  explicit LogReader(const System& system);
+
+  // Returns whether the line matches the role's `leader`.
+  bool is_leader_line(const Role& role, std::string_view line) const;
+  // Returns a fact for each pattern of `log_lines` that matches. Requires a complete line.
+  std::vector<LogFact> facts_in(const Role& role, NodeId node, const std::string& line) const;
+
+ private:
+  struct Patterns {
+    explicit Patterns(const RoleSettings& role);
+
+    LinePattern leader;
+    bool has_leader;
+    std::string log;
+    std::map<LogKind, LogPattern> log_lines;
+  };
+
+  std::map<std::string, Patterns> by_role_;
+};
+
+}  // namespace quorate::sim::program

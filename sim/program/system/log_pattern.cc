@@ -1,0 +1,94 @@
+#include "sim/program/system/log_pattern.h"
+
+#include <cctype>
+
+#include "sim/support/json/parse_number.h"
+#include "sim/support/text/wording.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr std::string_view kAnyLoggedNumber = "0x[0-9a-fA-F]+|[0-9]+";
+constexpr std::string_view kAnyLoggedEntry = ".*";
+constexpr std::string_view kAnyLoggedGroup = "[[:alnum:]_.:/-]+";
+
+// Returns the length of the placeholder at the beginning of `text`, with its braces, or else 0.
+std::size_t length_of_placeholder(std::string_view text) {
+  if (text.size() < 2 || text[0] != '{' || std::isalpha(static_cast<unsigned char>(text[1])) == 0)
+    return 0;
+  int depth = 0;
+  for (std::size_t at = 0; at < text.size(); at += text[at] == '\\' ? 2 : 1) {
+    if (text[at] == '{') ++depth;
+    if (text[at] == '}' && --depth == 0) return at + 1;
+  }
+  return 0;
+}
+
+}  // namespace
+
+LogPattern::LogPattern(LogKind kind, std::string_view pattern) : kind_(kind) {
+  std::string expression;
+  for (std::size_t length = 0; !pattern.empty(); pattern.remove_prefix(length)) {
+    length = length_of_placeholder(pattern);
+    if (length > 0) {
+      add_placeholder(pattern.substr(1, length - 2), expression);
+    } else {
+      length = pattern.size() > 1 && pattern.front() == '\\' ? 2 : 1;
+      expression += pattern.substr(0, length);
+    }
+    if (!problem_.empty()) return;
+  }
+  if (const std::string why = compiled_.emplace(expression, LinePattern::kWithMatch).problem();
+      !why.empty())
+    problem_ = "this is not a POSIX extended regular expression: " + why;
+  else if (number_.empty())
+    problem_ = std::string("this needs the placeholder {") + name_of_number() + '}';
+  else if (kind == LogKind::applied && entry_.empty())
+    problem_ = "this needs the placeholder {entry}";
+}
+
+void LogPattern::add_placeholder(std::string_view placeholder, std::string& expression) {
+  const std::string name(placeholder.substr(0, placeholder.find(':')));
+  const bool has_own_expression = name.size() < placeholder.size();
+  const bool is_number = name == name_of_number();
+  const bool is_entry = name == "entry" && kind_ == LogKind::applied;
+  if (!is_number && !is_entry && name != "group")
+    problem_ = "there is no placeholder " + reading::in_quotes(name) + " (placeholders: " +
+               (kind_ == LogKind::leads ? "{term}" : "{index}, {entry}") + ", {group})";
+  else if (is_number && has_own_expression)
+    problem_ = '{' + name + "} is always a number, and takes no expression";
+  else if (LinePattern::ends_in_brackets(expression))
+    problem_ = '{' + name + R"(} stands in a set of characters; a plain bracket is "\\[" in JSON)";
+
+  // Otherwise ".*{term}" would leave only the last digit for the term.
+  if (!is_entry && (expression.ends_with('*') || expression.ends_with('+'))) expression += "\\b";
+  expression += '(';
+  Groups& groups = is_number ? number_ : is_entry ? entry_ : group_;
+  groups.push_back(LinePattern::count_groups(expression));
+  if (has_own_expression)
+    expression += placeholder.substr(name.size() + 1);
+  else
+    expression += is_number ? kAnyLoggedNumber : is_entry ? kAnyLoggedEntry : kAnyLoggedGroup;
+  expression += ')';
+}
+
+std::optional<LogPattern::Match> LogPattern::match(const std::string& line) const {
+  if (!problem_.empty()) return {};
+  const std::vector<std::optional<std::string_view>> found = compiled_->groups_in(line);
+  if (found.empty()) return {};
+  const auto text_of = [&found](const Groups& groups) -> std::optional<std::string_view> {
+    for (const std::size_t nth : groups)
+      if (found[nth]) return found[nth];
+    return {};
+  };
+  const std::string_view digits = text_of(number_).value_or("");
+  const std::optional<std::uint64_t> number =
+      digits.starts_with("0x") ? parse_number<std::uint64_t>(digits.substr(2), 16)
+                               : parse_number<std::uint64_t>(digits);
+  const std::optional<std::string_view> entry = text_of(entry_);
+  if (!number || (kind_ == LogKind::applied && !entry)) return {};
+  return Match{*found.front(), *number, entry.value_or(""), text_of(group_).value_or("")};
+}
+
+}  // namespace quorate::sim::program
