@@ -112,8 +112,8 @@ Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
 void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) const {
   if (!simulated_->observer().has_shortened_file())
     to.emplace_back(
-        "snapshots and compaction: no file was renamed, removed or shortened; lower their "
-        "thresholds, or raise max_writes");
+        "snapshots and compaction: no file was renamed, removed or shortened while its node "
+        "served; lower their thresholds, or raise max_writes");
   const auto has_mapped_data = [](const auto& entry) {
     return entry.second.starts > 1 && entry.second.disk.has_mirrors();
   };

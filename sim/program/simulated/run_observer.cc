@@ -18,17 +18,24 @@ void RunObserver::watch_site(const PlannedFault& fault) {
   watches_calls = watches_calls || !fault.site.empty() || fault.kind == FaultKind::fail_call;
 }
 
+void RunObserver::node_starts(NodeId node) {
+  serves_from_[node] = world_.now() + milliseconds(run_.system.failover_ms);
+}
+
 void RunObserver::sent(Party from, Party to, std::size_t size) {
   did(from, is_client(to) ? Moment::reply : Moment::ship);
   run_.events.transmitted(from, to);
   bytes_sent_ += size;
   if (!is_client(from)) run_.sites.has_sent(NodeId(from));
+  if (!is_client(from) && is_client(to) && serves_from_[NodeId(from)] != Time::never())
+    serves_from_[NodeId(from)] = world_.now();
   if (run_.recorder != nullptr) run_.recorder->sent(world_.now(), from, to);
 }
 
 void RunObserver::did(Party machine, Moment what) {
   if (is_client(machine)) return;
-  has_shortened_file_ = has_shortened_file_ || what == Moment::truncation;
+  if (what == Moment::truncation && world_.now() >= serves_from_[NodeId(machine)])
+    has_shortened_file_ = true;
   if (what != Moment::syncing)
     instants_.push_back(run_.in_world(run_.kernel.now()) + microseconds(1));
   if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);

@@ -25,7 +25,10 @@ class RunObserver final : public GapCollector {
   std::span<const Time> instants() const { return instants_; }
   void forget_instants() { instants_.clear(); }
   std::uint64_t bytes_sent() const { return bytes_sent_; }
-  // Whether a node has shortened, renamed or removed a file.
+  void node_starts(NodeId node);
+  void node_stops(NodeId node) { serves_from_[node] = Time::never(); }
+  // Whether a node has shortened, renamed or removed a file while it served. Programs also do that
+  // as they start or stop, but to locks and temporary files, which says nothing about snapshots.
   bool has_shortened_file() const { return has_shortened_file_; }
   // Where a client was last refused a connection.
   const Endpoint& last_refusal() const { return last_refusal_; }
@@ -59,6 +62,8 @@ class RunObserver final : public GapCollector {
   std::vector<Time> instants_;
   std::uint64_t bytes_sent_ = 0;
   bool is_last_caller_node_ = false, has_shortened_file_ = false;
+  // A node serves from its first answer to a client, or one failover after its start, until SIGTERM.
+  PerNode<Time> serves_from_{};
   Endpoint last_refusal_;
   std::set<Party> machines_of_tests_;
   std::set<std::string> files_of_tests_;

@@ -119,6 +119,7 @@ struct SimulatedMachines::Injector {
       if (runs_for_node(process) && (container == nullptr || process.is_main))
         send_signal(run.kernel_now(), machine, process, {number, SI_USER, Process::kInit});
     }
+    machines.observer_.node_stops(stop.node);
     machines.wake(stop.node.value());
     if (run.recorder != nullptr) run.recorder->asked_to_stop(stop.node.value());
   }

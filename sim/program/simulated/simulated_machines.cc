@@ -57,6 +57,7 @@ void SimulatedMachines::run_due() {
 void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
   trace_.forget_connections(node);
   run_.sites.started(node);
+  observer_.node_starts(node);
   Machine& machine = run_.machine_now(node.value());
   machine.earlier_serving = std::max(machine.earlier_serving, std::exchange(machine.serving, {}));
   run_.record({RecordedRun::Change::Kind::start, run_.world.now(), node.value()});
