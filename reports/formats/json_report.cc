@@ -119,6 +119,8 @@ void map_observation(const JsonMapping& json, Observation& one, std::uint64_t& c
   if (json.has("text", !one.text.empty())) json["text"].text(one.text);
   if (json.has("last_words", !one.last_words.empty())) json["last_words"].text(one.last_words);
   if (json.has("abort", one.is_unprovoked_abort)) json["abort"].flag(one.is_unprovoked_abort);
+  if (json.has("abort_message", !one.abort_message.empty()))
+    json["abort_message"].text(one.abort_message);
   if (json.has("warning", one.kind == Observation::Kind::caveat)) {
     std::string name(to_text(one.warning));
     json["warning"].text(name);
@@ -316,6 +318,12 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario, const SweepResu
     map_given_up(json["given_up"], scenario.given_up);
   if (json.has("unrepeated", scenario.unrepeated.runs > 0))
     map_given_up(json["unrepeated"], scenario.unrepeated);
+  map_entries(json, "warned", scenario.warned,
+              [](const JsonMapping& item, std::string& text, WarnedRun& run) {
+                item["text"].text(text);
+                item["seed"].count(run.seed);
+                item["repro"].text(run.repro);
+              });
   if (json.has("together_of", scenario.together_of > 0))
     json["together_of"].count(scenario.together_of);
   if (json.has("skipped", scenario.skipped > 0)) {

@@ -108,6 +108,16 @@ std::vector<std::string> unstruck_sites(const Observations& all) {
   return lines;
 }
 
+std::vector<std::string> excused_aborts(const Observations& all) {
+  std::multimap<std::uint64_t, const Observation*> by_count;
+  for (const auto& [one, count] : all)
+    if (!one.abort_message.empty()) by_count.emplace(count, &one);
+  std::vector<std::string> lines;
+  for (const auto& [count, one] : by_count)
+    lines.push_back(counted(count, "time") + ' ' + one->text + ": " + one->abort_message);
+  return lines;
+}
+
 std::string ends_text(const Observations& all) {
   using enum Observation::Kind;
   return by_frequency(all, client_failure, "The client ended with an error ") +

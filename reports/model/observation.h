@@ -39,6 +39,7 @@ struct Observation {
   std::string fault = {};            // of a site: the kind that aims at it
   bool is_unprovoked_abort = false;  // of an end: an abort that only `restarts` excuses
   WarningName warning = {};          // the name of a caveat
+  std::string abort_message = {};    // empty unless an excused end was an abort or another crash
 
   friend auto operator<=>(const Observation&, const Observation&) = default;
 };
@@ -61,6 +62,10 @@ std::optional<Observation> observation_named(std::string_view probe);
 std::string struck_sites_text(const Observations& all);
 // "crash: NAME"
 std::vector<std::string> unstruck_sites(const Observations& all);
+
+// Returns "3 times after an error of its disk: MESSAGE" for each kind of excused abort. The rarest
+// come first, since the frequent ones tend to be a program's usual answer to the fault.
+std::vector<std::string> excused_aborts(const Observations& all);
 
 // Paragraphs on the ends of clients and of nodes, the most frequent first. Empty if there are none.
 std::string ends_text(const Observations& all);

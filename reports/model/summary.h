@@ -32,6 +32,7 @@ struct Summary {
   std::vector<Warning> warnings;         // without the allowed ones
   std::vector<Warning> allowed;
   std::vector<std::string> checked, tolerated, not_tested;  // a phrase for each item
+  std::vector<std::string> aborts;                          // see excused_aborts()
   // The last line of the text is these two, joined by a colon.
   std::string word;        // "passed", "VIOLATED"
   std::string conclusion;  // "76 runs of 14 scenarios, no violation, 2 warnings"

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -42,6 +43,12 @@ struct GivenUp {
   std::vector<Run> named = {};  // ascending; the lowest kMostNamed. None in results of 0.2.0
 };
 
+// The run with the lowest seed among those of a scenario that have raised one warning.
+struct WarnedRun {
+  std::uint64_t seed = 0;
+  std::string repro;
+};
+
 struct SweptScenario {
   std::string file;  // as it was named on the command line
   std::string about;
@@ -68,6 +75,7 @@ struct SweptScenario {
   // The events of all its runs, plus the work of their programs. It is the same on every machine.
   std::uint64_t cost = 0;
   AimedFaults aimed_faults = {};
+  std::map<std::string, WarnedRun> warned = {};  // by the warning's text; see is_about_one_run()
 };
 
 // The runs of one scenario that failed in the same way.

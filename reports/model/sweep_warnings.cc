@@ -9,10 +9,21 @@ namespace quorate::reports {
 
 namespace {
 
+Warning raised_warning(const Observation& caveat, const SweepResult& sweep) {
+  Warning warning{caveat.warning, caveat.text};
+  if (caveat.warning == WarningName::failing_action)
+    warning.advice = "If that answer is legitimate, declare it in `refusals`.";
+  for (const SweptScenario& scenario : sweep.scenarios)
+    if (const auto run = scenario.warned.find(caveat.text);
+        run != scenario.warned.end() && warning.command.empty())
+      warning.command = run->second.repro;
+  return warning;
+}
+
 void add_observed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   std::uint64_t aborts = 0;
   for (const auto& [one, count] : sweep.observations) {
-    if (one.kind == Observation::Kind::caveat) to.push_back({one.warning, one.text});
+    if (one.kind == Observation::Kind::caveat) to.push_back(raised_warning(one, sweep));
     if (one.kind == Observation::Kind::assertion && count == 0 && !sweep.stopped_early)
       to.push_back({WarningName::unmet_assertion, "no run has met the assertion: " + one.text});
     if (one.kind == Observation::Kind::log_pattern && count == 0 && !sweep.stopped_early)

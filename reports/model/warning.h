@@ -23,6 +23,8 @@ enum class WarningName : std::uint8_t {
   printed_failure,
   unfinished_agree,
   stuck_node,
+  failing_action,
+  endless_elections,
   long_values,
   refused_bind,
   wrong_address,
@@ -47,6 +49,8 @@ inline constexpr std::string_view kWarningNames[] = {"other",
                                                      "printed_failure",
                                                      "unfinished_agree",
                                                      "stuck_node",
+                                                     "failing_action",
+                                                     "endless_elections",
                                                      "long_values",
                                                      "refused_bind",
                                                      "wrong_address",
@@ -72,6 +76,11 @@ constexpr std::optional<WarningName> warning_named(std::string_view word) {
   for (std::size_t i = 0; i < std::size(kWarningNames); ++i)
     if (kWarningNames[i] == word) return static_cast<WarningName>(i);
   return {};
+}
+
+// Returns whether the warning is a sign of a bug in a particular run, which a sweep then names.
+constexpr bool is_about_one_run(WarningName name) {
+  return name == WarningName::failing_action || name == WarningName::endless_elections;
 }
 
 // Raises a warning. A sweep reports each text once, so it should not vary from run to run.

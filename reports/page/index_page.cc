@@ -99,6 +99,7 @@ std::string coverage(const Summary& summary) {
   };
   add("checked", summary.checked);
   add("tolerated", summary.tolerated);
+  add("aborted", summary.aborts);
   add("not tested", summary.not_tested);
   return markup.empty() ? "" : element("dl", markup);
 }

@@ -43,6 +43,7 @@ class SweepScreen {
     Screen rows(options_.screen_columns, kLongestLabel.size());
     rows.list("checked", summary_.checked);
     rows.list("tolerated", summary_.tolerated);
+    add_aborts(rows);
     rows.list("not tested", summary_.not_tested);
     add_kept(rows);
     add_notes(rows);
@@ -132,6 +133,15 @@ class SweepScreen {
       rows.row("", known.empty() ? nearby_text(kept, sweep_) : kept.place + ": " + known, 3);
     }
     if (still_fixed > 0) rows.row("kept", counted(still_fixed, "failure") + " (still fixed)");
+  }
+
+  void add_aborts(Screen& rows) const {
+    constexpr std::size_t kMostAborts = 8;
+    const std::vector<std::string>& aborts = summary_.aborts;
+    for (std::size_t nth = 0; nth < std::min(aborts.size(), kMostAborts); ++nth)
+      rows.row(nth == 0 ? "aborted" : "", aborts[nth], 2);
+    if (aborts.size() > kMostAborts)
+      rows.row("", "--json lists " + counted(aborts.size() - kMostAborts, "more message"));
   }
 
   void add_notes(Screen& rows) const {

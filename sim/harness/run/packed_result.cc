@@ -16,7 +16,7 @@ void members(sim::Packing& each, Clue& of) {
 }
 void members(sim::Packing& each, Observation& of) {
   each.all_of(of, of.kind, of.text, of.last_words, of.took_ms, of.stated_ms, of.fault,
-              of.is_unprovoked_abort, of.warning);
+              of.is_unprovoked_abort, of.warning, of.abort_message);
 }
 void members(sim::Packing& each, SettingsEvidence& of) {
   each.all_of(of, of.runs, of.runs_with_any, of.why_none);

@@ -456,6 +456,7 @@ bool Runner::is_over() {
   }
   const bool may_write = clients_.draw_writes() && can_recover();
   if (may_write && adds_extra_load()) return false;
+  const NodeSet leaving = faults_.membership().removed() & ~cluster_->never_removed();
   const event::Settling settling{.gone = faults_.down_for_good(),
                                  .had_faults = faults_.struck() > 0,
                                  .may_write = may_write,
@@ -464,7 +465,7 @@ bool Runner::is_over() {
                                  .within = milliseconds(scenario_->recover_within_ms),
                                  .may_read = may_write && clients_.draw_reads(),
                                  .excused = faults_.excused(),
-                                 .leaving = faults_.membership().removed()};
+                                 .leaving = leaving};
   const Next next = checker_->settle(settling);
   if (next == Next::wait) return false;
   if (next == Next::end) {

@@ -120,6 +120,12 @@ void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part) {
   sum.named.resize(std::min(sum.named.size(), reports::GivenUp::kMostNamed));
 }
 
+void add_warned_run(reports::SweptScenario& sum, const std::string& warning,
+                    const reports::WarnedRun& run) {
+  reports::WarnedRun& lowest = sum.warned.try_emplace(warning, run).first->second;
+  if (run.seed < lowest.seed) lowest = run;
+}
+
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part) {
   const auto key = [](const auto& pair) { return std::tie(pair.one, pair.other); };
   insert_or_add(sum.fault_pairs, part, key,

@@ -13,7 +13,7 @@ Judgement judge_node(Owner owner, Ending ending, const Circumstances& node) {
   if (node.has_lost_process && ending != Ending::memory_fault) return Judgement::lost_process;
   if (ending == Ending::memory_fault || ending == Ending::broken_pipe) return Judgement::violation;
   if (node.is_stopping && !is_assertion) return Judgement::sigterm;
-  if (node.may_be_removed) return Judgement::removal;
+  if (node.may_be_removed && !is_assertion) return Judgement::removal;
   const bool has_failed = is_error(ending, node);
   if (node.may_need_more && owner == Owner::node && !node.had_disk_error &&
       (has_failed || !node.restarts))

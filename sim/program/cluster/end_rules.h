@@ -21,7 +21,7 @@ struct Circumstances {
   bool is_damaged = false;
   // It has got SIGTERM. Until its next start.
   bool is_stopping = false;
-  // Its removal was asked for, whatever the answer. Until it is added again.
+  // Its removal was asked for, and has not certainly failed. Until it is added again.
   bool may_be_removed = false;
   // It joins, as a spare or with an empty disk. Until it is a voter that has answered a client or
   // has stayed up, or is overdue.

@@ -25,7 +25,7 @@ TEST_CASE("ends: the table") {
       {{.restarts = true},                               "xxxxVxV", ".....xV"},
       {{.had_disk_error = true},                         "eeeeVeV", ".....eV"},
       {{.has_lost_process = true},                       "ppppppV", ".....pV"},
-      {{.may_be_removed = true},                         "rrrrVrV", ".....rV"},
+      {{.may_be_removed = true},                         "rrrrVVV", ".....VV"},
       {{.is_newcomer = true},                            "nnVVVVV", ".....VV"},
       {{.is_stopping = true},                            ".ss.VVV", ".....VV"},
       {{.is_damaged = true},                             "ddddddd", ".....dd", "......d"},
@@ -40,7 +40,7 @@ TEST_CASE("ends: the table") {
       {{.is_stopping = true, .may_need_more = true},     ".ss.V?V", ".....VV"},
       {{.is_stopping = true, .had_disk_error = true},    ".ss.VeV", ".....eV"},
       {{.is_newcomer = true, .restarts = true},          "nnxxVxV", ".....xV"},
-      {{false, true, true, true, true, false, true},     ".ss.VrV", ".....rV"}}) {
+      {{false, true, true, true, true, false, true},     ".ss.VeV", ".....eV"}}) {
     // clang-format on
     CHECK(row_of(Owner::node, row.circumstances) == row.of_node);
     CHECK(row_of(Owner::child, row.circumstances) == row.of_child);

@@ -56,15 +56,22 @@ void NodeStatus::wiped(NodeId node) {
   own.has_answered = own.is_damaged = own.has_lost_data = false;
 }
 
-bool NodeStatus::addition_asked(NodeId node, bool may_leave_again) {
+bool NodeStatus::addition_asked(NodeId node, std::int64_t open_removals) {
   if (!std::exchange(all_[node].is_removed, false)) return false;
-  all_[node].may_be_removed = may_leave_again;
+  all_[node].past_removals = all_[node].removals - open_removals;
   return true;
 }
 
 void NodeStatus::removed(NodeId node) {
   voters_ &= ~bit(node);
   all_[node].is_removed = true;
+}
+
+NodeSet NodeStatus::never_removed() const {
+  NodeSet nodes = 0;
+  for (const NodeId node : EachOf{world_.nodes()})
+    if (all_[node].removals == 0) nodes |= bit(node);
+  return nodes;
 }
 
 // ---- excuses
@@ -97,7 +104,7 @@ NodeSet NodeStatus::working_nodes() const {
   for (const Role& one : system_.roles)
     for (const NodeId node : EachOf{current_voters(one)})
       if (const Node& own = all_[node]; world_.is_up(node) && !own.is_damaged &&
-                                        !own.may_be_removed &&
+                                        !own.may_be_removed() &&
                                         !(own.has_lost_data && is_newcomer(node)))
         nodes |= bit(node);
   return nodes;
@@ -108,6 +115,12 @@ NodeSet NodeStatus::healthy_nodes() const {
   for (const NodeId node : EachOf{working_nodes()})
     nodes |= all_[node].has_lost_data ? 0 : bit(node);
   return nodes;
+}
+
+bool NodeStatus::are_voters_intact(const Role& of) const {
+  for (const NodeId node : EachOf{current_voters(of)})
+    if (!is_intact(node)) return false;
+  return true;
 }
 
 bool NodeStatus::has_healthy_majorities() const {
@@ -142,7 +155,7 @@ Circumstances NodeStatus::circumstances(Party machine) const {
   const Node& own = all_[node];
   return {.is_damaged = own.is_damaged,
           .is_stopping = own.state == NodeState::stopping,
-          .may_be_removed = own.may_be_removed,
+          .may_be_removed = own.may_be_removed(),
           .is_newcomer = is_newcomer(node),
           .had_disk_error = own.disk_error_at != Time::never(),
           .has_lost_process = own.lost_process_at != Time::never(),

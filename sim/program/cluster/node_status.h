@@ -48,11 +48,13 @@ class NodeStatus {
   void lost_processes(NodeId node);
   void wiped(NodeId node);
   void became_voter(NodeId node) { voters_ |= bit(node); }
-  void removal_asked(NodeId node) { all_[node].may_be_removed = true; }
+  void removal_asked(NodeId node) { ++all_[node].removals; }
+  // One request for its removal has certainly had no effect.
+  void removal_refused(NodeId node) { --all_[node].removals; }
   void removed(NodeId node);
-  // Returns whether it had been removed. `may_leave_again`: a request for its removal is still
-  // open.
-  bool addition_asked(NodeId node, bool may_leave_again);
+  // Returns whether it had been removed. `open_removals` is the number of requests for its removal
+  // that have not ended.
+  bool addition_asked(NodeId node, std::int64_t open_removals);
 
   // When a client's machine has last sent it something.
   std::optional<Time> asked_at(NodeId node) const { return all_[node].asked_at; }
@@ -64,6 +66,8 @@ class NodeStatus {
   // Of its role: the founders, with the changes that are known to have succeeded. Empty: members
   // never change.
   NodeSet voters(NodeId node) const { return voters_ & role(node).nodes; }
+  // The nodes whose removal was never asked for, or has certainly failed each time.
+  NodeSet never_removed() const;
   // Whether it runs `join`: it is a spare, or was wiped.
   bool joins(NodeId node) const { return all_[node].joins; }
 
@@ -93,6 +97,11 @@ class NodeStatus {
   NodeSet healthy_nodes() const;
   // Those, and the wiped ones that have joined again.
   NodeSet working_nodes() const;
+  // Whether its machine is up, and no fault has damaged or wiped its disk.
+  bool is_intact(NodeId node) const {
+    return world_.is_up(node) && !all_[node].is_damaged && !all_[node].has_lost_data;
+  }
+  bool are_voters_intact(const Role& of) const;
   // Whether the healthy nodes of each role are a majority of its voters, or lack no more than the
   // role may lose.
   bool has_healthy_majorities() const;
@@ -109,10 +118,14 @@ class NodeStatus {
     bool joins = false;
     bool has_answered = false;  // a client, since it was last wiped
     bool is_damaged = false;
-    bool may_be_removed = false;
+    // The requests for its removal that may have an effect, and how many of them had ended when it
+    // was last added again.
+    std::int64_t removals = 0, past_removals = 0;
     bool is_removed = false;
     bool has_lost_data = false;
     bool is_overdue = false;
+
+    bool may_be_removed() const { return removals > past_removals; }
   };
   struct Reign {
     NodeId leader;

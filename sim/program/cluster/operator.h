@@ -1,7 +1,8 @@
 // Carries out the `actions` of a system: each is a command on the node's machine, or a request to
 // it.
 //
-// A change of members that succeeds changes the voters. Of other actions only the trace tells.
+// A change of members that succeeds changes the voters. An action that fails may still have had an
+// effect, unless it was never sent, or was refused.
 #pragma once
 
 #include <quorate/hooks.h>
@@ -9,6 +10,8 @@
 #include <list>
 #include <memory>
 #include <set>
+#include <string>
+#include <vector>
 
 #include "sim/program/clients/transport.h"
 #include "sim/program/cluster/node_lives.h"
@@ -20,6 +23,16 @@ class Operator {
   // Requests are sent from the first client's machine, which then is on no side of a partition, and
   // suffers no fault.
   static constexpr Party kMachine = kFirstClient;
+
+  // An action that has neither succeeded nor got one of the role's `refusals`, and that no later
+  // action has made pointless.
+  struct Unfinished {
+    std::string name;
+    NodeId subject;
+
+    bool changes_members() const { return name == "add" || name == "promote" || name == "remove"; }
+    bool operator==(const Unfinished&) const = default;
+  };
 
   // `lives` must outlive it.
   Operator(const ProgramRun& run, NodeLives& lives) : run_(run), lives_(lives) {}
@@ -33,23 +46,40 @@ class Operator {
   bool has_carried_out(const Role& role, const std::string& name) const {
     return succeeded_.contains({role.name, name});
   }
+  // In the order in which they were first asked for.
+  const std::vector<Unfinished>& unfinished() const { return unfinished_; }
+  // Returns the message with which the latest action has ended, without its numbers, or nothing
+  // while that action is under way.
+  const std::optional<std::string>& latest_answer() const { return latest_answer_; }
 
  private:
+  enum class Result : std::uint8_t {
+    succeeded,
+    refused,   // with one of the role's `refusals`
+    not_done,  // the request was never sent, or was turned away, as with NOTLEADER
+    unknown,
+  };
   struct Open {
     std::string name;
     NodeId subject;
-    int command = 0;  // the number in its CommandId; 0: it is a request
+    int number = 0;  // counts the actions from 1; a command has it in its CommandId
     Request request = {};
     std::unique_ptr<ClientTransport> transport = {};
   };
 
-  void settle(const Open& action, bool has_succeeded);
+  LinePattern refusals_of(NodeId node) const {
+    return LinePattern(run_.system.settings_of(node).refusals);
+  }
+  void add_unfinished(const Unfinished& action);
+  void settle(const Open& action, Result result, std::string answer);
 
   const ProgramRun run_;
   NodeLives& lives_;
   std::list<Open> open_;
   std::set<std::pair<std::string, std::string>> succeeded_;  // names of roles and actions
-  int last_command_ = 0;
+  std::vector<Unfinished> unfinished_;
+  int latest_number_ = 0;
+  std::optional<std::string> latest_answer_;
 };
 
 }  // namespace quorate::sim::program

@@ -57,6 +57,8 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   drill_.emplace(shared, *lives_);
   own_checks_.emplace(shared, *lives_, *drill_, may_idle());
   replica_logs_.emplace(shared, checker());
+  late_elections_.emplace(shared);
+  final_actions_.emplace(shared, *operator_);
   exits_.clear();
   crashed_clients_.clear();
   for (const Role& role : system.roles)
@@ -190,7 +192,13 @@ ExtraLoad ProgramCluster::extra_load(Time faults_over_at) {
 bool ProgramCluster::goes_on_at_end(const Aftermath& aftermath) {
   for (Party node = 1; node <= run().world->node_count(); ++node)
     if (status_->state(NodeId(node)) == NodeState::stopping) return true;
-  return own_checks_->goes_on(aftermath);
+  if (own_checks_->goes_on(aftermath)) return true;
+  if (!checker().verdict().sound() || !aftermath.can_recover || drill_of(*run().scenario))
+    return false;
+  // Repeated actions may cause elections.
+  if (!final_actions_->has_acted() && late_elections_->goes_on(aftermath.faults_over_at))
+    return true;
+  return final_actions_->goes_on(aftermath.faults_over_at);
 }
 
 bool ProgramCluster::is_ending() const {
@@ -200,9 +208,13 @@ bool ProgramCluster::is_ending() const {
 
 void ProgramCluster::printed(Party machine, CommandId command, std::string_view process,
                              std::string_view line) {
-  if (!is_client(machine) && log_reader_.is_leader_line(status_->role(NodeId(machine)), line))
-    status_->leads(NodeId(machine));
   output_.hear(machine, command, process, line);
+  const NodeId node(machine);
+  if (is_client(machine) || !log_reader_.is_leader_line(status_->role(node), line)) return;
+  status_->leads(node);
+  // Terms tell better than this line whether there was a new election.
+  if (!system().settings_of(node).log_lines.patterns.contains(LogKind::leads))
+    late_elections_->elected(node, status_->role(node).name);
 }
 
 void ProgramCluster::logged(NodeId node, const std::string& line) {
@@ -211,7 +223,9 @@ void ProgramCluster::logged(NodeId node, const std::string& line) {
   const bool is_drilled = drill_->fate() != DrillFate::pending;
   for (const LogFact& fact : log_reader_.facts_in(status_->role(node), node, line)) {
     if (fact.aims_faults && (is_drilled || !replica_logs_->is_outdated(fact))) status_->leads(node);
-    if (!is_drilled) replica_logs_->compare(fact);
+    if (is_drilled) continue;
+    const bool is_first = replica_logs_->compare(fact);
+    if (is_first && fact.kind == LogKind::leads) late_elections_->elected(node, fact.log);
   }
 }
 

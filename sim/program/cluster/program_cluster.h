@@ -9,6 +9,8 @@
 #include "sim/harness/fault/fault.h"
 #include "sim/harness/run/black_box_cluster.h"
 #include "sim/program/cluster/client_machines.h"
+#include "sim/program/cluster/final_actions.h"
+#include "sim/program/cluster/late_elections.h"
 #include "sim/program/cluster/operator.h"
 #include "sim/program/cluster/own_checks.h"
 #include "sim/program/cluster/replica_logs.h"
@@ -27,6 +29,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   ExtraLoad extra_load(Time faults_over_at) override;
   bool goes_on_at_end(const Aftermath& aftermath) override;
   Time connections_resume_at() const override { return machines_->facts().connections_resume_at(); }
+  NodeSet never_removed() const override { return status_->never_removed(); }
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
   bool aims_clients() const override { return machines_->system().aims_clients(); }
@@ -111,6 +114,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<Drill> drill_;
   std::optional<OwnChecks> own_checks_;
   std::optional<ReplicaLogs> replica_logs_;
+  std::optional<LateElections> late_elections_;
+  std::optional<FinalActions> final_actions_;
   std::vector<std::pair<Party, Exit>> exits_;  // these two wait for the end of the turn
   std::vector<Party> crashed_clients_;
   PerNode<Leaders> leaders_{};  // by the first node of each role

@@ -99,6 +99,7 @@ void aborts(MachineEvents& events) {
   events.printed(1, {}, "kv", "fatal: entry 17");
   events.exited(1, {{}, SIGABRT, "kv", {{}, SIGABRT}});
 }
+void exits(MachineEvents& events) { events.exited(1, {{}, 256, "kv", {}}); }
 void fills_disk(MachineEvents& events) { events.disk_error(NodeId(1), DiskError::full); }
 
 constexpr auto kExcused = Observation::Kind::excused_end;
@@ -116,14 +117,15 @@ TEST_CASE("cluster: an error of the disk excuses only the life that has had it")
   CHECK(Trial("", "", {{50, fills_disk}, {100, aborts}, {1500, aborts}}).check() == "always_alive");
 }
 
-TEST_CASE("cluster: a removal that has failed is named as the excuse, and only of its subject") {
+TEST_CASE("cluster: a removal that may have happened excuses only a plain exit of its subject") {
   const std::string keys = R"(, "actions": {"remove": "false"})";
   const std::string remove =
       R"({"at_ms": 10, "fault": "action", "name": "remove", "node": "node-2", "subject": )";
-  CHECK(Trial(keys, remove + R"("node-1"})", {{100, aborts}})
+  CHECK(Trial(keys, remove + R"("node-1"})", {{100, exits}})
             .observed(kExcused)
             .starts_with("1 after a removal"));
-  CHECK(Trial(keys, remove + R"("node-3"})", {{100, aborts}}).check() == "always_alive");
+  CHECK(Trial(keys, remove + R"("node-1"})", {{100, aborts}}).check() == "always_alive");
+  CHECK(Trial(keys, remove + R"("node-3"})", {{100, exits}}).check() == "always_alive");
 }
 
 TEST_CASE("cluster: a node that ignores SIGTERM gets a remark") {

@@ -26,11 +26,14 @@ struct ProgramRun {
     observations[{Observation::Kind::remark, std::move(sentence)}] = 1;
   }
   // For the summary. `summary`: see ObservedOutput::summary_of().
-  void count_excuse(Judgement excuse, std::string summary, bool is_unprovoked_abort = false) const {
+  // `abort_message` is empty unless the process has crashed.
+  void count_excuse(Judgement excuse, std::string summary, std::string abort_message = {}) const {
+    const bool is_unprovoked_abort = excuse == Judgement::restarts && !abort_message.empty();
     ++observations[{.kind = Observation::Kind::excused_end,
                     .text = std::string(reason_of(excuse)),
                     .last_words = std::move(summary),
-                    .is_unprovoked_abort = is_unprovoked_abort}];
+                    .is_unprovoked_abort = is_unprovoked_abort,
+ .abort_message = std::move(abort_message)}];
   }
   // Between two tries of something that has `recover_within_ms` from `began_at` on. Pauses grow
   // with the wait, so that a long one stays cheap, and shrink again towards its limit.

@@ -2,6 +2,7 @@
 
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstring>
 
 #include "sim/linux/interface/addresses.h"
@@ -78,6 +79,17 @@ void attribute_to(const std::string& program, const std::string& role,
 
 }  // namespace
 
+std::string with_numbers_masked(const std::string& words) {
+  std::string result;
+  for (std::size_t at = 0; at < words.size();) {
+    const std::size_t end = std::min(words.find_first_not_of("0123456789", at), words.size());
+    const bool varies = end > at && !(at >= 2 && words[at - 1] == ':' && words[at - 2] >= 'a');
+    result += varies ? "N" : words.substr(at, std::max<std::size_t>(end - at, 1));
+    at = std::max(end, at + 1);
+  }
+  return result;
+}
+
 std::string end_of(Party machine, const Exit& exit, Roles roles) {
   return reading::shown(exit.name, kLongestProgramName) + " on " + host_name_of(machine, roles) +
          how_it_ended(exit);
@@ -141,17 +153,23 @@ std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
   return end_of(machine, exit, roles_) + what_it_said(last_words(machine, exit));
 }
 
-// The line in "client.c:12" stays.
 std::string ObservedOutput::summary_of(Party machine, const Exit& exit) const {
-  const std::string words = what_it_said(last_words(machine, exit));
-  std::string result = reading::shown(exit.name, kLongestProgramName) + how_it_ended(exit);
-  for (std::size_t at = 0; at < words.size();) {
-    const std::size_t end = std::min(words.find_first_not_of("0123456789", at), words.size());
-    const bool varies = end > at && !(words[at - 1] == ':' && words[at - 2] >= 'a');
-    result += varies ? "N" : words.substr(at, std::max<std::size_t>(end - at, 1));
-    at = std::max(end, at + 1);
-  }
-  return result;
+  return reading::shown(exit.name, kLongestProgramName) + how_it_ended(exit) +
+         with_numbers_masked(what_it_said(last_words(machine, exit)));
+}
+
+std::string ObservedOutput::message_of(Party machine, const Exit& exit) const {
+  const std::string quote = quote_of(machine, exit);
+  return quote.empty() ? summary_of(machine, exit)
+                       : with_numbers_masked(reading::shown(quote, kLongestCause));
+}
+
+bool ObservedOutput::has_printed(Party machine, CommandId command,
+                                 const LinePattern& pattern) const {
+  const auto found = printed_.find({machine, command});
+  return found != printed_.end() &&
+         std::ranges::any_of(found->second.lines,
+                             [&pattern](const std::string& line) { return pattern.is_in(line); });
 }
 
 std::string ObservedOutput::role_name(Party machine, CommandId command) const {

@@ -9,6 +9,7 @@
 #include "sim/harness/spec/roles.h"
 #include "sim/harness/world/pipe.h"
 #include "sim/program/output/ending.h"
+#include "sim/support/json/line_pattern.h"
 
 namespace quorate::sim::program {
 
@@ -42,6 +43,10 @@ class ObservedOutput {
   }
   // words_of() without the machine and the numbers, so that a sweep counts like ends together.
   std::string summary_of(Party machine, const Exit& exit) const;
+  // Returns quote_of() without its numbers, or summary_of() if the process has printed nothing.
+  std::string message_of(Party machine, const Exit& exit) const;
+  // Returns whether one of the command's last lines matches.
+  bool has_printed(Party machine, CommandId command, const LinePattern& pattern) const;
   // `whose` precedes the name of its process.
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose = {}) const;
   // Of one of the user's checks that does not end, as `sentence` says.
@@ -64,6 +69,9 @@ class ObservedOutput {
   Roles roles_;
   std::map<std::pair<Party, CommandId>, Printed> printed_;
 };
+
+// Replaces each number by N, except for a line of source code, as in "client.c:12".
+std::string with_numbers_masked(const std::string& words);
 
 // "kv on node-1 has exited with code 1"
 std::string end_of(Party machine, const Exit& exit, Roles roles);

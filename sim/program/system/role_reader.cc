@@ -72,6 +72,13 @@ class RoleReader {
                  std::ranges::find(role_shape().keys, key, &KeyShape::key)->shape, to);
   }
 
+  void read_pattern(const Role& role, std::string_view key, std::string& to) const {
+    read(role, key, to);
+    if (const std::string problem = LinePattern(to).problem(); !problem.empty())
+      key_of_role(file_, role, key)
+          .at.complain("this is no POSIX extended regular expression: " + problem);
+  }
+
   static void check_name(const std::string& name, const Place& at) {
     if (!is_role_name(name))
       at.complain("a role's name is a host name: up to " + std::to_string(kLongestRoleName) +
@@ -100,10 +107,11 @@ class RoleReader {
     read(role, "agree_exactly", settings.agrees_exactly);
     if (const Given drills = key_of_role(file_, role, "drills")) read_drills(drills, settings);
     read(role, "rejoins", role.offers.rejoins);
-    read(role, "leader", settings.leader);
-    if (const std::string problem = LinePattern(settings.leader).problem(); !problem.empty())
-      key_of_role(file_, role, "leader")
-          .at.complain("this is no POSIX extended regular expression: " + problem);
+    read_pattern(role, "leader", settings.leader);
+    read_pattern(role, "refusals", settings.refusals);
+    if (const Given own = file_["roles"][role.name].or_else(file_)["refusals"];
+        own && !key_of_role(file_, role, "actions"))
+      own.at.complain(R"(this needs "actions")");
     read_log_lines(role, settings.log_lines);
     const Given without = key_of_role(file_, role, "without");
     leave_out(without.texts(), without.at, role.offers);

@@ -241,6 +241,10 @@ Fields<System> keys_of_faults() {
           "actions", map_of(either({a_text(), request})),
           {"[Commands of an operator](#actions), by name, which the swarms run amid the faults.",
            kOfRole}),
+      of_role("refusals", &RoleSettings::refusals, a_text(),
+              {"A regular expression for the messages with which an action [may be "
+               "refused](#actions-that-fail), such as `already a member`.",
+               kOfRole}),
       field("spares", &System::most_spares, whole(0, kMaxNodes - 1),
             {"The number of extra nodes that start outside the cluster. The action `add` makes "
              "them [members](#members).",

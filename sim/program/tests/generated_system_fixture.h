@@ -135,6 +135,7 @@ class GeneratedSystem {
         break;
       case 1:
         add(keys, R"("rejoins": true, "actions": {"add": "true", "remove": "true"})");
+        add(keys, R"("refusals": "already a member")");
         add_action(10, "remove");
         add_action(100, "add");
         break;

@@ -1,0 +1,50 @@
+// Repeats the operator's unfinished actions at the end of a run, and warns of one that still fails.
+//
+// An action is given to each healthy node of its role in turn, the leader first, in several rounds.
+// This follows all other checks, since an action could repair or disturb what they look for.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "sim/program/cluster/operator.h"
+
+namespace quorate::sim::program {
+
+class FinalActions {
+ public:
+  // `the_operator` must outlive it.
+  FinalActions(const ProgramRun& run, Operator& the_operator)
+      : run_(run), operator_(the_operator) {}
+
+  // Call it after each step once the other checks are done. Returns whether the run must go on. A
+  // late fault makes it start over.
+  bool goes_on(Time faults_over_at);
+  bool has_acted() const { return has_acted_; }
+
+ private:
+  // The tries of one action.
+  struct Repetition {
+    Operator::Unfinished action;
+    Time faults_over_at;
+    int rounds = 0;
+    std::deque<NodeId> receivers = {};  // those that are left in this round
+    bool awaits_answer = false;
+    Time due = {};  // the time limit of the present try, or the end of the pause after a round
+    std::string first_answer = {};  // of this round, and so the leader's if there is one
+  };
+
+  bool should_succeed(const Operator::Unfinished& action) const;
+  // Returns false when the last try has failed.
+  bool advance(Repetition& tries);
+  void begin_round(Repetition& tries) const;
+  void wait(Repetition& tries, Duration time) const;
+
+  const ProgramRun run_;
+  Operator& operator_;
+  std::optional<Repetition> repetition_;
+  bool has_acted_ = false, has_warned_ = false;
+};
+
+}  // namespace quorate::sim::program
