@@ -40,29 +40,13 @@ enum class WarningName : std::uint8_t {
 };
 
 // In the order of WarningName.
-inline constexpr std::string_view kWarningNames[] = {"other",
-                                                     "no_effect",
-                                                     "missed_drill",
-                                                     "known_drill",
-                                                     "unobserved_role",
-                                                     "tolerated_abort",
-                                                     "printed_failure",
-                                                     "unfinished_agree",
-                                                     "stuck_node",
-                                                     "failing_action",
-                                                     "endless_elections",
-                                                     "long_values",
-                                                     "refused_bind",
-                                                     "wrong_address",
-                                                     "unreadable_answer",
-                                                     "wrong_failover",
-                                                     "unmet_assertion",
-                                                     "unmatched_pattern",
-                                                     "unchecked_run",
-                                                     "depends_on_speed",
-                                                     "few_seeds",
-                                                     "unchecked_leaks",
-                                                     "unmerged_shard"};
+inline constexpr std::string_view kWarningNames[] = {
+    "other",           "no_effect",         "missed_drill",      "known_drill",
+    "unobserved_role", "tolerated_abort",   "printed_failure",   "unfinished_agree",
+    "stuck_node",      "failing_action",    "endless_elections", "long_values",
+    "refused_bind",    "wrong_address",     "unreadable_answer", "wrong_failover",
+    "unmet_assertion", "unmatched_pattern", "unchecked_run",     "depends_on_speed",
+    "few_seeds",       "unchecked_leaks",   "unmerged_shard"};
 
 constexpr std::string_view to_text(WarningName name) {
   return kWarningNames[static_cast<std::size_t>(name)];

@@ -65,13 +65,13 @@ class Check {
                                                      NodeId first, std::string_view first_line,
                                                      NodeId second,
                                                      std::string_view second_line) const {
-    verdict_->violate(
-        {.check = about_->name,
-         .clause = about_->clause,
-         .sentence = format(R"({}: {} printed "{}", and then {} printed "{}")", what, first,
-                            reports::printable(first_line), second, reports::printable(second_line)),
-         .at = now(),
-         .anomaly = anomaly});
+    verdict_->violate({.check = about_->name,
+                       .clause = about_->clause,
+                       .sentence = format(R"({}: {} printed "{}", and then {} printed "{}")", what,
+                                          first, reports::printable(first_line), second,
+                                          reports::printable(second_line)),
+                       .at = now(),
+                       .anomaly = anomaly});
   }
   // A violation that lets the run go on (verdict.h).
   // NOLINTNEXTLINE(performance-unnecessary-value-param)

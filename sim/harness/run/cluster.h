@@ -68,7 +68,8 @@ class Cluster {
   virtual std::span<const Time> instants() const { return {}; }
   // When the last connection that a partition has held up will resume. Asked when faults end.
   virtual Time connections_resume_at() const { return {}; }
-  // Returns the nodes that no action has removed, if that is certain, even though one may have tried.
+  // Returns the nodes that no action has removed, if that is certain, even though one may have
+  // tried.
   virtual NodeSet never_removed() const { return 0; }
   // Called before goes_on_at_end(), and before the checker's own last requests, if the cluster must
   // serve.

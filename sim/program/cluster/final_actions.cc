@@ -19,7 +19,8 @@ constexpr int kRoundsOfFinalAction = 4;
 bool FinalActions::goes_on(Time faults_over_at) {
   if (has_warned_) return false;  // later actions may fail only because of that one
   const std::vector<Operator::Unfinished>& all = operator_.unfinished();
-  const auto next = std::ranges::find_if(all, [this](const auto& one) { return should_succeed(one); });
+  const auto next =
+      std::ranges::find_if(all, [this](const auto& one) { return should_succeed(one); });
   if (next == all.end()) return false;
   if (!repetition_ || repetition_->action != *next || repetition_->faults_over_at != faults_over_at)
     repetition_ = Repetition{*next, faults_over_at};

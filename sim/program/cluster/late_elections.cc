@@ -35,7 +35,8 @@ bool LateElections::goes_on(Time faults_over_at) {
                std::to_string(kTooManyLateElections) + " or more");
       return false;
     }
-    if (late == 0 || times.back() + unsettled <= std::max(watches_until_, run_.world.now())) continue;
+    if (late == 0 || times.back() + unsettled <= std::max(watches_until_, run_.world.now()))
+      continue;
     watches_until_ = times.back() + unsettled;
     run_.world.set_alarm(watches_until_, World::kBackendAlarm);
   }

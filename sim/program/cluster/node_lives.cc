@@ -240,7 +240,8 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
                      ? ""
                      : key_that_allows(end, exit, now, run_.system.settings_of(NodeId(machine))));
   } else if (judgement != Judgement::ordinary) {
-    const bool has_crashed = end.ending == Ending::failed_assertion || end.ending == Ending::memory_fault;
+    const bool has_crashed =
+        end.ending == Ending::failed_assertion || end.ending == Ending::memory_fault;
     run_.count_excuse(judgement, output.summary_of(machine, exit),
                       has_crashed ? output.message_of(machine, exit) : "");
     if (end.ending != Ending::success && is_error(end.ending, now))

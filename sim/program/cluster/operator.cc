@@ -58,9 +58,10 @@ void Operator::look() {
                                                      " gets " + reply->text.value_or("an answer"));
     open.transport->hang_up();
     const std::string text = reply->text.value_or("");
-    const Result result = reply->kind == Reply::Kind::ok ? Result::succeeded
-        : refusals_of(open.subject).is_in(text) ? Result::refused
-        : reply->kind == Reply::Kind::fail ? Result::not_done : Result::unknown;
+    const Result result = reply->kind == Reply::Kind::ok          ? Result::succeeded
+                          : refusals_of(open.subject).is_in(text) ? Result::refused
+                          : reply->kind == Reply::Kind::fail      ? Result::not_done
+                                                                  : Result::unknown;
     settle(open, result, with_numbers_masked(reading::shown(text, kLongestQuote)));
     return true;
   });
@@ -72,7 +73,9 @@ void Operator::has_ended(NodeId node, const Exit& exit) {
   if (open == open_.end()) return;
   Result result = Result::succeeded;
   if (exit.status != 0)
-    result = run_.output.has_printed(node.value(), exit.command, refusals_of(node)) ? Result::refused : Result::unknown;
+    result = run_.output.has_printed(node.value(), exit.command, refusals_of(node))
+                 ? Result::refused
+                 : Result::unknown;
   settle(*open, result, run_.output.message_of(node.value(), exit));
   open_.erase(open);
 }

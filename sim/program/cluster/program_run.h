@@ -33,7 +33,7 @@ struct ProgramRun {
                     .text = std::string(reason_of(excuse)),
                     .last_words = std::move(summary),
                     .is_unprovoked_abort = is_unprovoked_abort,
- .abort_message = std::move(abort_message)}];
+                    .abort_message = std::move(abort_message)}];
   }
   // Between two tries of something that has `recover_within_ms` from `began_at` on. Pauses grow
   // with the wait, so that a long one stays cheap, and shrink again towards its limit.

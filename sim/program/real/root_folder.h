@@ -19,7 +19,8 @@ class RootFolder {
   void enter(bool has_shared_folder) const;
   // Where the sandbox sees that absolute path of the machine.
   fs::path outside(const fs::path& path) const;
-  // Like outside(), for a file that the machine's programs have written. With an image that differs.
+  // Like outside(), for a file that the machine's programs have written. With an image that
+  // differs.
   fs::path written_outside(const fs::path& path) const;
 
  private:

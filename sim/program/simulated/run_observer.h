@@ -62,7 +62,8 @@ class RunObserver final : public GapCollector {
   std::vector<Time> instants_;
   std::uint64_t bytes_sent_ = 0;
   bool is_last_caller_node_ = false, has_shortened_file_ = false;
-  // A node serves from its first answer to a client, or one failover after its start, until SIGTERM.
+  // A node serves from its first answer to a client, or one failover after its start, until
+  // SIGTERM.
   PerNode<Time> serves_from_{};
   Endpoint last_refusal_;
   std::set<Party> machines_of_tests_;

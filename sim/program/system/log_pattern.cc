@@ -54,8 +54,9 @@ void LogPattern::add_placeholder(std::string_view placeholder, std::string& expr
   const bool is_number = name == name_of_number();
   const bool is_entry = name == "entry" && kind_ == LogKind::applied;
   if (!is_number && !is_entry && name != "group")
-    problem_ = "there is no placeholder " + reading::in_quotes(name) + " (placeholders: " +
-               (kind_ == LogKind::leads ? "{term}" : "{index}, {entry}") + ", {group})";
+    problem_ = "there is no placeholder " + reading::in_quotes(name) +
+               " (placeholders: " + (kind_ == LogKind::leads ? "{term}" : "{index}, {entry}") +
+               ", {group})";
   else if (is_number && has_own_expression)
     problem_ = '{' + name + "} is always a number, and takes no expression";
   else if (LinePattern::ends_in_brackets(expression))

@@ -160,16 +160,26 @@ class GeneratedSystem {
   }
 
   void draw_harmless_keys() {
-    for (const char* keys :
-         {R"("about": "Drawn.", "$schema": "system.schema.json")", R"("files": {"log": ""})",
-          R"("setup": "touch log")", R"("init": "true")", R"("warm_up_ms": 100)",
-          R"("leader": "serves")", R"("failover_ms": 200)", R"("date": "2030-01-01")",
-          R"("memory_mib": 64)", R"("max_calls": 5000000, "max_busy_ms": 60000)",
-          R"("follow": "k[0-9]+")", R"("max_clients": 2, "allow": "unobserved_role")",
-          R"("without": "pause")", R"("corrupts": true)", R"("fsync_keeps_name": false)",
-          R"("env": {"TIMER": "1"})", R"("recover_within_ms": 7000)", R"("fails_opens": true)",
-          R"("log_lines": {"leads": "serves {term}", "files": "*"})",
-          R"("choose": {"name": [1, 2]}, "env": {"NAME": "{name}"})"})
+    for (const char* keys : {R"("about": "Drawn.", "$schema": "system.schema.json")",
+                             R"("files": {"log": ""})",
+                             R"("setup": "touch log")",
+                             R"("init": "true")",
+                             R"("warm_up_ms": 100)",
+                             R"("leader": "serves")",
+                             R"("failover_ms": 200)",
+                             R"("date": "2030-01-01")",
+                             R"("memory_mib": 64)",
+                             R"("max_calls": 5000000, "max_busy_ms": 60000)",
+                             R"("follow": "k[0-9]+")",
+                             R"("max_clients": 2, "allow": "unobserved_role")",
+                             R"("without": "pause")",
+                             R"("corrupts": true)",
+                             R"("fsync_keeps_name": false)",
+                             R"("env": {"TIMER": "1"})",
+                             R"("recover_within_ms": 7000)",
+                             R"("fails_opens": true)",
+                             R"("log_lines": {"leads": "serves {term}", "files": "*"})",
+                             R"("choose": {"name": [1, 2]}, "env": {"NAME": "{name}"})"})
       if (is_drawn(12)) add(sound, keys);
     if (sound.contains("test") && is_drawn(30))
       sound["test"] = {sound["test"], "touch {shared}/{id}"};

@@ -1,5 +1,6 @@
 # sim/program/tests: tests that put real programs under the executable.
 end_to_end_tests += {'sim/program/tests': [
+  'aftermath', 'log_lines',
   'applications', 'assertions', 'bench', 'bug_reports', 'calls', 'catch_ups', 'causes', 'choices',
   'clients', 'compose', 'conformance', 'containers', 'crashes', 'disks', 'drills', 'elsewhere',
   'examples', 'ext4', 'fault_effects', 'file_system', 'generated_systems', 'holds', 'http',
