@@ -15,6 +15,7 @@ base_dep = declare_dependency(link_with: base_lib, dependencies: common_dep)
 core_hot = [
   static_library('core_hot', log_sources, wire_sources, protocol_hot_sources,
     kwargs: hot, dependencies: common_dep),
+  static_library('quorum', quorum_sources, kwargs: hot, dependencies: common_dep),
   static_library('driver', env_hot_sources, kwargs: hot, dependencies: common_dep)]
 core_lib = static_library('core', protocol_sources, env_sources, posix_sources,
   kwargs: warm, dependencies: [common_dep, threads_dep])

@@ -4,6 +4,8 @@ protocol_hot_sources = files(
   'forwards.cc', 'kv.cc', 'leader.cc', 'leadership.cc', 'links.cc', 'node.cc', 'pending_writes.cc',
   'replicated_log.cc', 'restore.cc', 'rules.cc', 'sessions.cc', 'snapshot_writer.cc',
   'snapshots.cc', 'state_codec.cc', 'state_machine.cc')
+# A library of its own, so that an experiment with the quorum rule compiles nothing else.
+quorum_sources = files('quorum.cc')
 # What is not needed at each step of a run.
 protocol_sources = files('config.cc', 'facts.cc')
 
