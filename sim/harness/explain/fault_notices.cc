@@ -29,7 +29,8 @@ class FaultAdvisor {
   Advice on(NoEffect why) const {
     using enum NoEffect;
     if (joins_followers())
-      return {"no_link", "followers have no link to each other", R"(Use "peer": "leader".)"};
+      return {"no_link", "followers have no link to each other",
+              fault_.sides.empty() ? R"(Use "peer": "leader".)" : R"(Put "leader" on a side.)"};
     switch (why) {
       case node_down:
         return {"node_down", node() + " was down",
@@ -103,7 +104,7 @@ class FaultAdvisor {
   static std::string with_lsn(std::int64_t lsn) {
     return lsn == 0 ? "" : " with LSN=" + std::to_string(lsn);
   }
-  std::string node() const { return name_of(fault_.node); }
+  std::string node() const { return fault_.sides.empty() ? name_of(fault_.node) : "every node"; }
   std::string peer() const { return fault_.peer.empty() ? "another node" : name_of(fault_.peer); }
   bool lasts() const { return row_of(fault_.fault).needs("for_ms"); }
   std::string period() const { return lasts() ? " while it lasted" : " afterwards"; }
@@ -122,6 +123,9 @@ class FaultAdvisor {
     return !scenario_.elects && id > kWithFixedLeader.leader && id < kWhoLeads;
   }
   bool joins_followers() const {
+    const auto has_leader = [](const auto& side) { return std::ranges::count(side, "leader") > 0; };
+    if (!fault_.sides.empty())
+      return !scenario_.elects && std::ranges::none_of(fault_.sides, has_leader);
     return needs_others(fault_.fault) && is_fixed_follower(fault_.node) &&
            is_fixed_follower(fault_.peer);
   }

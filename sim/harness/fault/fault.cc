@@ -143,7 +143,7 @@ void tell_event(World& world, NodeSet nodes, Moment event) {
 void end_isolation(World& world, const PlannedFault& fault) {
   if (!holds_up_messages(fault.kind))
     each_pair(world, fault, [&](NodeId node, NodeId peer) { world.cut(node, peer); });
-  tell_event(world, candidates_for(fault.node) | fault.companions, Moment::recovery);
+  tell_event(world, named_by(fault) | fault.companions, Moment::recovery);
 }
 
 }  // namespace
@@ -373,8 +373,7 @@ bool Faults::strike(World& world, std::uint32_t index, Observer& observer) {
   if (announce) announce(fault);
   if (fault.entry) fault.no_effect = await_effect(world, fault);
   take_effect(world, fault, observer);
-  if (fault.kind != FaultKind::action && !fault.node.is_none())
-    tell_event(world, candidates_for(fault.node), Moment::fault);
+  if (fault.kind != FaultKind::action) tell_event(world, named_by(fault), Moment::fault);
   return true;
 }
 

@@ -13,6 +13,7 @@
 
 #include "sim/harness/fault/churn.h"
 #include "sim/harness/fault/membership.h"
+#include "sim/harness/fault/named_sides.h"
 #include "sim/harness/fault/no_effect.h"
 #include "sim/harness/fault/overlaps.h"
 #include "sim/harness/fault/seesaw.h"
@@ -48,6 +49,7 @@ struct PlannedFault {
   std::int64_t among_last = 0;  // damage_disk
   std::int64_t group = 1;       // of a partition: the size of the node's side ...
   NodeSet companions = 0;       // ... and, once it has struck, the others that it strikes
+  NamedSides named_sides;       // of a partition that has neither `node` nor `peer`
   std::optional<Sides> sides;   // churn and seesaw, once they have begun: `one` is cut off
   NodeSet restarted = 0;        // seesaw: the nodes that lose power as it tips
   std::string_view action;      // its name, which lives in the scenario

@@ -16,6 +16,18 @@ std::string names_of(NodeSet nodes, const Topology& topology) {
   return names;
 }
 
+// "between {node-1, node-2} and {node-3}"
+std::string between_text(const NamedSides& sides, const Topology& topology) {
+  std::string text;
+  for (const NodeSet side : sides.all()) {
+    text += text.empty() ? "between " : " and ";
+    for (const NodeId node : EachOf{side})
+      text += (node == first_of(side) ? "{" : ", ") + topology.name_of(node);
+    text += '}';
+  }
+  return text;
+}
+
 std::string peer_text(const PlannedFault& fault, const Topology& topology) {
   if (!fault.peer.is_none()) {
     const bool is_own = means_group(fault.peer) &&
@@ -70,6 +82,7 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
     return fault.lsn.is_none() ? "the next message"
                                : "the message with LSN=" + std::to_string(fault.lsn.value());
   if (blank == "direction") {
+    if (!fault.named_sides.empty()) return between_text(fault.named_sides, topology);
     if (fault.direction == Direction::from_peer) return "from " + peer + " to " + node;
     return "from " + node + " to " + peer + (fault.direction == Direction::both ? " or back" : "");
   }

@@ -46,6 +46,10 @@ FaultEntry entry_of(const PlannedFault& fault, const Topology& topology) {
   }
   if (row_of(fault.kind).takes("peer") || row_of(fault.kind).takes("subject"))
     entry.peer = name_of(fault.peer, topology);
+  for (const NodeSet side : fault.named_sides.all()) {
+    std::vector<std::string>& names = entry.sides.emplace_back();
+    for (const NodeId node : EachOf{side}) names.push_back(topology.name_of(node));
+  }
   entry.name = fault.action;
   entry.subject_is = fault.subject_is;
   entry.back = fault.is_back;

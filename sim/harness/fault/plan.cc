@@ -62,6 +62,17 @@ PlannedFault resolve(const FaultEntry& entry, const Topology& topology) {
   return fault;
 }
 
+// Leaves out the nodes that this seed's cluster does not have.
+NamedSides sides_of(const FaultEntry& entry, const Topology& topology, NodeSet cluster) {
+  NamedSides sides;
+  for (const std::vector<std::string>& names : entry.sides) {
+    NodeSet side = 0;
+    for (const std::string& name : names) side |= candidates_for(topology.node_named(name));
+    sides.add(side & cluster);
+  }
+  return sides;
+}
+
 Range draw_call_time(Range range, const Choice& choice) {
   const auto doublings = std::bit_width(static_cast<std::uint64_t>(range.max / range.min));
   range.min <<= choice.below(doublings, Purpose::plan_call_time, 0, 0);
@@ -114,6 +125,8 @@ const Scenario& draw_settings(const Scenario& given, std::uint64_t seed, Plan& p
     if (is_left_out(fault.node) || is_left_out(fault.peer) ||
         (fault.after && is_left_out(fault.after->node)))
       continue;
+    fault.named_sides = sides_of(scenario.faults[entry], topology, first_nodes(plan.world.nodes));
+    if (!scenario.faults[entry].sides.empty() && fault.named_sides.all().size() < 2) continue;
     plan.faults.push_back(fault);
   }
   plan.fault_window_ms = draw(scenario.random_faults.window_ms, Purpose::fault_at);

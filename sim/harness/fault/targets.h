@@ -5,6 +5,11 @@
 
 namespace quorate::sim {
 
+// Returns the nodes that its `node` or its `sides` name.
+inline NodeSet named_by(const PlannedFault& fault) {
+  return fault.node.is_none() ? fault.named_sides.nodes() : candidates_for(fault.node);
+}
+
 // "All others" leaves out the roles that are tested without this fault.
 inline NodeSet peers_in(const World& world, const PlannedFault& fault) {
   return candidates_for(fault.peer) & exposed_to(world.roles(), fault.kind) & world.nodes();
@@ -17,6 +22,12 @@ void each_peer(const World& world, const PlannedFault& fault, Act act) {
 
 template <class Act>
 void each_pair(const World& world, const PlannedFault& fault, Act act) {
+  if (const NamedSides& sides = fault.named_sides; !sides.empty()) {
+    for (const NodeId node : EachOf{sides.nodes()})
+      for (const NodeId peer : EachOf{sides.nodes()})
+        if (node < peer && sides.separate(node, peer)) act(node, peer);
+    return;
+  }
   const NodeSet side = fault.companions | candidates_for(fault.node);
   for (const NodeId peer : EachOf{peers_in(world, fault) & ~side})
     for (const NodeId node : EachOf{side}) act(node, peer);

@@ -99,6 +99,9 @@ const Fields<FaultEntry>& all_keys() {
             "node whose event (`after`) or call (`site`) set the fault off"),
       field("peer", &FaultEntry::peer, node_name(),
             "the other side of the link; without it, all other nodes"),
+      field("sides", &FaultEntry::sides, list(list(node_name(), 1, kMaxNodes), 2, kMaxNodes),
+            "in place of `node`: groups of nodes that are cut off from each other; a node that is "
+            "on no side keeps all its links"),
       field("for_ms", &FaultEntry::for_ms, whole(1, kLongestMs), "how long it lasts"),
       field("by_us", &FaultEntry::by_us, whole(1, kLongestUs),
             "a delay or an interval; the fault model says which for each kind"),
@@ -185,13 +188,18 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
       part("after", &FaultEntry::after, after_keys(),
            "strike right after this event, in place of a fixed time"),
   }};
-  if (kind.names_node()) table.add(key_named("node", Need::required));
+  if (kind.takes("sides")) {
+    table.exactly_one_of = {"node", "sides"};
+    for (const auto key : table.exactly_one_of) table.add(key_named(key, Need::optional));
+  } else if (kind.names_node()) {
+    table.add(key_named("node", Need::required));
+  }
   for (const std::string_view key : kind.required)
     if (!key.empty()) table.add(key_named(key, Need::required));
   for (const std::string_view key : kind.optional)
-    if (!key.empty()) table.add(key_named(key, Need::optional));
+    if (!key.empty() && table.find(key) == nullptr) table.add(key_named(key, Need::optional));
   if (kind.takes("subject")) table.add(key_named("subject_is", Need::optional));
-  table.exactly_one_of = {"at_ms", "at_us", "after"};
+  table.at_most_one_of = {"at_ms", "at_us", "after"};
   return table;
 }
 

@@ -42,6 +42,7 @@ constexpr Synonyms kSynonyms[] = {
     {"by", {"delay", "latency", "extra", "amount"}},
     {"node", {"target", "from", "source", "sender", "on"}},
     {"peer", {"to", "destination", "receiver"}},
+    {"sides", {"groups", "partitions", "parts", "halves", "between", "split"}},
     {"did", {"event", "type"}},
     {"window", {"within", "duration"}},
     {"chance_percent", {"probability", "percent", "rate"}},

@@ -23,6 +23,11 @@ std::string why_not(const FaultEntry& fault, NodeId end, Roles roles) {
 
 std::optional<Objection> objection_to(const FaultEntry& fault, const Topology& topology) {
   if (topology.roles.empty()) return {};
+  for (const std::vector<std::string>& side : fault.sides)
+    for (const std::string& name : side)
+      if (std::string cause = why_not(fault, topology.node_named(name), topology.roles);
+          !cause.empty())
+        return {{"sides", std::move(cause)}};
   const bool is_action = fault.fault == FaultKind::action;
   const char* const peer_key = is_action ? "subject" : "peer";
   const NodeId node = topology.node_named(fault.node), peer = topology.node_named(fault.peer);

@@ -21,6 +21,7 @@ void rename_nodes(Scenario& scenario, Rename rename) {
   for (FaultEntry& fault : scenario.faults) {
     rename(fault.node);
     rename(fault.peer);
+    for (auto& side : fault.sides) std::ranges::for_each(side, rename);
     if (fault.after) rename(fault.after->node);
   }
 }

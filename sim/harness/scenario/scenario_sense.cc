@@ -17,14 +17,16 @@ namespace {
 class NodeNames {
  public:
   NodeNames(const Scenario& scenario, const Place& cluster)
-      : elects_(scenario.elects), topology_(topology_of(scenario)), names_{"leader"} {
+      : elects_(scenario.elects),
+        topology_(topology_of(scenario)),
+        own_names_(scenario.cluster.names),
+        names_{"leader"} {
     const std::int64_t most = elects_ ? scenario.cluster.nodes.max : scenario.cluster.followers.max;
     for (std::int64_t i = 1; i <= most && scenario.roles.empty(); ++i)
       names_.push_back(std::string(prefix()) + std::to_string(i));
     for (const Role& role : scenario.roles)
       for (const NodeId node : EachOf{role.nodes}) names_.push_back(role.name_of(node));
-    const std::vector<std::string>& own = scenario.cluster.names;
-    names_.insert(names_.end(), own.begin(), own.end());
+    names_.insert(names_.end(), own_names_.begin(), own_names_.end());
     for (const char* key : {"followers", "nodes", "names"})
       are_in_doubt_ = are_in_doubt_ || cluster.key(key).has_errors();
   }
@@ -44,6 +46,14 @@ class NodeNames {
         means_leader(id) || id == kWhoWrites || means_partner(id))
       at.report("the " + name + " is not known in advance here: name a node by its number");
   }
+  // Checks the name like check_numbered(). Returns the nodes that it means, or none after an error.
+  NodeSet nodes_named(const std::string& name, const Place& at) const {
+    check_numbered(name, at);
+    if (are_in_doubt_ || at.has_errors()) return 0;
+    const auto own = std::ranges::find(own_names_, name);
+    return own != own_names_.end() ? NodeSet{1} << (own - own_names_.begin())
+                                   : candidates_for(topology_.node_named(name));
+  }
 
  private:
   std::string_view prefix() const { return elects_ ? "node-" : "follower-"; }
@@ -61,6 +71,7 @@ class NodeNames {
   bool elects_;
   bool are_in_doubt_ = false;  // a key that decides them has an error
   Topology topology_;
+  std::vector<std::string> own_names_;  // the scenario's `names`
   std::vector<std::string> names_;
 };
 
@@ -131,10 +142,27 @@ void check_holds(const FaultEntry& fault, const Place& at) {
   }
 }
 
+void check_sides(const FaultEntry& fault, const Place& at, const NodeNames& nodes) {
+  for (const auto& [key, is_given] : {std::pair{"peer", !fault.peer.empty()},
+                                      {"group", fault.group > 1},
+                                      {"direction", fault.direction != Direction::both}})
+    if (is_given) at.key(key).report("goes with `node`, not with `sides`; leave it out");
+  if (at.key("sides").has_errors()) return;
+  NodeSet placed = 0;
+  for (std::size_t side = 0; side < fault.sides.size(); ++side)
+    for (std::size_t i = 0; const std::string& name : fault.sides[side]) {
+      const Place here = at.key("sides").item(side).item(i++);
+      const NodeSet named = nodes.nodes_named(name, here);
+      if ((placed & named) != 0) here.report(in_quotes(name) + " is on a side already");
+      placed |= named;
+    }
+}
+
 void check_fault(const FaultEntry& fault, const Place& at, const NodeNames& nodes,
                  const Topology& topology, bool has_files) {
   if (fault.after) check_after(*fault.after, at.key("after"), nodes, topology);
   if (!row_of(fault.fault).names_node()) return;
+  if (!fault.sides.empty() || at.key("sides").has_errors()) return check_sides(fault, at, nodes);
   if (fault.node != "actor")
     nodes.check(fault.node, at.key("node"));
   else if (!fault.after && (fault.site.empty() || fault.fault == FaultKind::stall))

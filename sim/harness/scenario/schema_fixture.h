@@ -37,6 +37,9 @@ inline bool has_default(const KeyShape& key, const Shape& object) {
   const JsonValue& value = key.by_default;
   if (key.use.need == Need::required) return false;
   if (std::find(one_of.begin(), one_of.end(), key.key) != one_of.end()) return false;
+  if (std::ranges::count(object.at_most_one_of, key.key) > 0 &&
+      key.key != object.at_most_one_of.front())
+    return false;
   if (value.text() != nullptr) return !value.text()->empty();
   if (key.shape.kind == ShapeKind::whole && value.number() != nullptr)
     return within(key.shape.limits, value.number()->as_int64().value());
@@ -198,12 +201,21 @@ class SchemaWriter {
     for (const std::string_view key : shape.exactly_one_of)
       one_of.push_back(json("required", json(Words{key})));
     if (!one_of.empty()) schema.push_back({"oneOf", {one_of}});
+    JsonObject dependent;
+    for (const std::string_view key : shape.at_most_one_of) {
+      JsonObject excluded;
+      for (const std::string_view other : shape.at_most_one_of)
+        if (other != key) excluded.push_back({std::string(other), {false}});
+      const JsonObject rule{{"properties", json(excluded)}};
+      dependent.push_back({std::string(key), json(shared("only_" + std::string(key), rule))});
+    }
     if (!shape.alone.empty()) {
       Words allowed = shape.beside;
       allowed.push_back(shape.alone);
-      schema.push_back({"dependentSchemas",
-                        json(shape.alone, json("propertyNames", json("enum", json(allowed))))});
+      dependent.push_back(
+          {std::string(shape.alone), json("propertyNames", json("enum", json(allowed)))});
     }
+    if (!dependent.empty()) schema.push_back({"dependentSchemas", json(dependent)});
     schema.push_back({"properties", json(keys)});
     return schema;
   }

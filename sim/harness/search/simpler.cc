@@ -72,10 +72,19 @@ void rename(std::string& name, std::int64_t gone) {
   if (number > gone) name = name.substr(0, name.find('-') + 1) + std::to_string(number - 1);
 }
 
+void remove_from(std::vector<std::string>& names, std::int64_t gone) {
+  std::erase_if(names, [gone](const std::string& name) { return number_of(name) == gone; });
+  for (std::string& name : names) rename(name, gone);
+}
+
 void remove_node(Scenario& scenario, std::int64_t gone) {
+  for (FaultEntry& fault : scenario.faults) {
+    for (std::vector<std::string>& side : fault.sides) remove_from(side, gone);
+    std::erase(fault.sides, std::vector<std::string>());
+  }
   std::erase_if(scenario.faults, [gone](const FaultEntry& fault) {
     return number_of(fault.node) == gone || number_of(fault.peer) == gone ||
-           (fault.after && number_of(fault.after->node) == gone);
+           (fault.after && number_of(fault.after->node) == gone) || fault.sides.size() == 1;
   });
   for (FaultEntry& fault : scenario.faults) {
     rename(fault.node, gone);

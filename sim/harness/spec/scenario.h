@@ -246,6 +246,7 @@ struct FaultEntry {
   std::int64_t nth = 1;
   CallError error = CallError::eio;
   bool keeps_cache = false;
+  std::vector<std::vector<std::string>> sides = {};  // of a partition, in place of `node`
 
   std::int64_t time_us() const { return at_ms * 1000 + at_us; }
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;

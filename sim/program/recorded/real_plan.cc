@@ -325,6 +325,8 @@ void repeat_faults(const System& system, RealPlan& plan) {
       fault.by_us = fault.by_us * percent / 100;
       fault.node = rotated(system, topology, fault.node, round);
       fault.peer = rotated(system, topology, fault.peer, round);
+      for (std::vector<std::string>& side : fault.sides)
+        for (std::string& name : side) name = rotated(system, topology, name, round);
       end_us = std::max(end_us, fault.time_us() + (fault.for_ms + system.failover_ms) * 1000);
       scenario.faults.push_back(fault);
     }

@@ -36,6 +36,7 @@ std::vector<FaultInjector::Way> FaultInjector::ways_of(const PlannedFault& fault
   for (const NodeId high : cluster_.nodes())
     for (NodeId low(1); low < high; low = low.next()) {
       if (!cluster_.elects() && low != cluster_.leader()) continue;  // followers have no link
+      if (!fault.named_sides.empty() && !fault.named_sides.separate(low, high)) continue;
       if (!(fits(fault.node, high) && fits(fault.peer, low)) &&
           !(fits(fault.node, low) && fits(fault.peer, high)))
         continue;

@@ -44,13 +44,17 @@ std::string link_to(std::string_view section) {
   return "[" + std::string(section) + "](#" + std::string(section) + ")";
 }
 
-// "node, for_ms, (peer)", without the keys that choose the kind or exclude each other.
+// "node, for_ms, (peer)", without the keys that choose the kind or the time.
 std::string keys_of(const Shape& object) {
   std::string keys;
   for (const KeyShape& key : object.keys) {
-    if (key.key == object.family || std::ranges::count(object.exactly_one_of, key.key) > 0)
+    if (key.key == object.family || std::ranges::count(object.at_most_one_of, key.key) > 0)
       continue;
     const std::string word(key.key);
+    if (std::ranges::count(object.exactly_one_of, key.key) > 0) {
+      keys += (keys.empty() ? "" : key.key == object.exactly_one_of.front() ? ", " : " or ") + word;
+      continue;
+    }
     keys += (keys.empty() ? "" : ", ") + (key.use.need == Need::required ? word : '(' + word + ')');
   }
   return keys;
@@ -67,6 +71,7 @@ std::string value_of(const Shape& shape, std::string_view key) {
     case ShapeKind::text: return shape.form == TextForm::node ? "node" : "string";
     case ShapeKind::list: {
       const std::string item = value_of(shape.items[0], key);
+      if (shape.items[0].kind == ShapeKind::list) return "list of " + item + 's';
       return item.empty() || shape.items[0].kind == ShapeKind::word ? "list" : item + " list";
     }
     case ShapeKind::object:
@@ -153,7 +158,9 @@ class PageWriter {
   }
 
   void add_keys(const Shape& object, Section& to) {
-    if (!object.exactly_one_of.empty())
+    if (!object.at_most_one_of.empty())
+      add_once(to.rules, "\nGive at most one of " + joined(object.at_most_one_of) + ".\n");
+    if (!object.exactly_one_of.empty() && object.family.empty())
       add_once(to.rules, "\nGive exactly one of " + joined(object.exactly_one_of) + ".\n");
     if (!object.alone.empty())
       add_once(to.rules, "\nWith " + std::string(object.alone) + ", no other key but " +

@@ -40,7 +40,7 @@ TEST_CASE("scenario errors: all come at once, also those behind a wrong key") {
       "faults": [{"type": "isolate", "node": "follower4",
                   "duration_ms": 900}],
       "seed": 1,
-      "seed": 2})") == R"(x has 11 errors:
+      "seed": 2})") == R"(x has 10 errors:
 x:1: /description: there is no such key; did you mean "about"?
 x:1: /followers: there is no such key; did you mean "followers" inside "cluster"?
 x:2: /cluster/timeout_ms: there is no such key; did you mean "write_timeout_ms"?
@@ -48,7 +48,6 @@ x:3: /workload/operations/0/op: there is no "put"; did you mean "set"?
 x:4: /workload/operations/0/value: must be a text, not the number 7
 x:5: /faults/0/type: there is no such key; did you mean "fault"?
 x:5: /faults/0/type: there is no "isolate"; did you mean "partition"?
-x:5: /faults/0/at_ms: one of these must be given: at_ms, at_us, after
 x:5: /faults/0/node: there is no node "follower4"; did you mean "follower-4"? )"
                        R"((nodes: leader, follower-1 .. follower-4)
 x:6: /faults/0/duration_ms: fault "partition" has no such key; did you mean "for_ms"?

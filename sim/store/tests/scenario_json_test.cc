@@ -301,12 +301,10 @@ TEST_CASE("scenario_json: a fault right after a step of a node, is read") {
   CHECK_FALSE(faults[0].restart_after_ms.has_value());
 }
 
-TEST_CASE("scenario_json: a fault with both at_ms and after or with neither, is refused") {
+TEST_CASE("scenario_json: a fault with both at_ms and after is refused") {
   CHECK(refusal(fault(R"("fault": "cut", "node": "leader", "at_ms": 1,
                          "after": {"node": "leader", "did": "ship", "lsn": 1})")) ==
         "/faults/0/after: only one of these may be given: at_ms, at_us, after");
-  CHECK(refusal(fault(R"("fault": "cut", "node": "leader")")) ==
-        "/faults/0/at_ms: one of these must be given: at_ms, at_us, after");
 }
 
 TEST_CASE("scenario_json: a key that means nothing for a kind of fault, is refused") {

@@ -26,17 +26,18 @@ void AnyFields::read(const JsonValue& value, const Place& at, const Shape& shape
 }
 
 JsonObject AnyFields::write(const void* from) const {
-  // Where one of several keys is needed and none has more to say than its default: the first.
-  std::string_view needed = exactly_one_of.empty() ? "" : exactly_one_of.front();
-  for (const AnyField& field : fields)
-    if (std::count(exactly_one_of.begin(), exactly_one_of.end(), field.key.key) > 0 &&
-        field.write(from, false))
-      needed = field.key.key;
+  // Of keys that exclude each other, the first is written if all have their defaults.
+  const auto stands_for = [&](const AnyField& field, const Words& keys) {
+    const auto is_set = [&](auto key) { return find(key)->write(from, false).has_value(); };
+    return !keys.empty() && field.key.key == keys.front() && std::ranges::none_of(keys, is_set);
+  };
   JsonObject object;
-  for (const AnyField& field : fields)
-    if (auto value =
-            field.write(from, field.key.use.need == Need::required || field.key.key == needed))
+  for (const AnyField& field : fields) {
+    const bool always = field.key.use.need == Need::required || stands_for(field, exactly_one_of) ||
+                        stands_for(field, at_most_one_of);
+    if (auto value = field.write(from, always))
       object.push_back({std::string(field.key.key), std::move(*value)});
+  }
   return object;
 }
 
@@ -54,6 +55,7 @@ const AnyField* AnyFields::find(std::string_view key) const {
 Shape shape_of(const AnyFields& table) {
   Shape shape = of_kind(ShapeKind::object);
   shape.exactly_one_of = table.exactly_one_of;
+  shape.at_most_one_of = table.at_most_one_of;
   shape.alone = table.alone;
   shape.beside = table.beside;
   std::vector<KeyShape> keys;

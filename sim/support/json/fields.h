@@ -54,6 +54,7 @@ struct AnyFields {
 
   std::vector<AnyField> fields;
   Words exactly_one_of;    // as in Shape
+  Words at_most_one_of;    // as in Shape
   std::string_view alone;  // as in Shape
   Words beside;            // as in Shape
 };

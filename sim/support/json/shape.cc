@@ -12,7 +12,7 @@ Words names_of(std::span<const KeyShape> keys) {
   return words;
 }
 
-void check_exactly_one(const JsonObject& object, const Place& at, const Words& keys) {
+void check_one_of(const JsonObject& object, const Place& at, const Words& keys, Need need) {
   if (keys.empty()) return;
   std::string_view given;
   for (const std::string_view key : keys) {
@@ -20,7 +20,8 @@ void check_exactly_one(const JsonObject& object, const Place& at, const Words& k
     if (!given.empty()) at.key(key).report("only one of these may be given: " + joined(keys));
     given = key;
   }
-  if (given.empty()) at.key(keys.front()).report("one of these must be given: " + joined(keys));
+  if (given.empty() && need == Need::required)
+    at.key(keys.front()).report("one of these must be given: " + joined(keys));
 }
 
 void check_alone(const JsonObject& object, const Place& at, const Shape& shape) {
@@ -177,7 +178,8 @@ void check_keys(const JsonObject& object, const Place& at, const Shape& shape,
   for (const KeyShape& key : shape.keys)
     if (key.use.need == Need::required && find(object, key.key) == nullptr)
       at.key(key.key).report(whose.empty() ? "must be given" : whose + " needs this key");
-  check_exactly_one(object, at, shape.exactly_one_of);
+  check_one_of(object, at, shape.exactly_one_of, Need::required);
+  check_one_of(object, at, shape.at_most_one_of, Need::optional);
   check_alone(object, at, shape);
 }
 

@@ -77,6 +77,7 @@ struct Shape {
   std::vector<Shape> items;  // one, of a list or a map
   std::span<const KeyShape> keys;
   Words exactly_one_of;    // keys of an object: one of them is needed, two are too many
+  Words at_most_one_of;    // keys of an object; without any, the first one's default applies
   std::string_view alone;  // a key of an object that no other may stand beside ...
   Words beside;            // ... but these
   std::string_view by;
