@@ -251,6 +251,8 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["cluster"].text(run.cluster);
   json["variations"].texts(run.variations);
   map_answers(json["answers"], run.answers);
+  if (json.has("added_requests", run.added_requests > 0))
+    json["added_requests"].count(run.added_requests);
   json["never_struck"].texts(run.never_struck);
   json["struck_late"].texts(run.struck_late);
   map_notices(json, run.notices);

@@ -99,7 +99,8 @@ struct ReplayResult {
   std::uint64_t committed = 0;  // records on a quorum at the end
   std::string cluster;  // "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks"
   std::vector<std::string> variations;  // that this seed has on
-  Answers answers;
+  Answers answers;                   // to the workload's requests
+  std::uint64_t added_requests = 0;  // by checks
   std::vector<Probe> probes;  // those reached
   std::vector<Violation> violations;
   std::string repro;               // the command that plays it again

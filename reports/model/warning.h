@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "reports/model/observation.h"
 
@@ -16,6 +17,7 @@ namespace quorate::reports {
 enum class WarningName : std::uint8_t {
   other,  // from the stored result of another release
   no_effect,
+  counts_added_requests,
   missed_drill,
   known_drill,
   unobserved_role,
@@ -40,13 +42,30 @@ enum class WarningName : std::uint8_t {
 };
 
 // In the order of WarningName.
-inline constexpr std::string_view kWarningNames[] = {
-    "other",           "no_effect",         "missed_drill",      "known_drill",
-    "unobserved_role", "tolerated_abort",   "printed_failure",   "unfinished_agree",
-    "stuck_node",      "failing_action",    "endless_elections", "long_values",
-    "refused_bind",    "wrong_address",     "unreadable_answer", "wrong_failover",
-    "unmet_assertion", "unmatched_pattern", "unchecked_run",     "depends_on_speed",
-    "few_seeds",       "unchecked_leaks",   "unmerged_shard"};
+inline constexpr std::string_view kWarningNames[] = {"other",
+                                                     "no_effect",
+                                                     "counts_added_requests",
+                                                     "missed_drill",
+                                                     "known_drill",
+                                                     "unobserved_role",
+                                                     "tolerated_abort",
+                                                     "printed_failure",
+                                                     "unfinished_agree",
+                                                     "stuck_node",
+                                                     "failing_action",
+                                                     "endless_elections",
+                                                     "long_values",
+                                                     "refused_bind",
+                                                     "wrong_address",
+                                                     "unreadable_answer",
+                                                     "wrong_failover",
+                                                     "unmet_assertion",
+                                                     "unmatched_pattern",
+                                                     "unchecked_run",
+                                                     "depends_on_speed",
+                                                     "few_seeds",
+                                                     "unchecked_leaks",
+                                                     "unmerged_shard"};
 
 constexpr std::string_view to_text(WarningName name) {
   return kWarningNames[static_cast<std::size_t>(name)];
@@ -65,6 +84,15 @@ constexpr std::optional<WarningName> warning_named(std::string_view word) {
 // Returns whether the warning is a sign of a bug in a particular run, which a sweep then names.
 constexpr bool is_about_one_run(WarningName name) {
   return name == WarningName::failing_action || name == WarningName::endless_elections;
+}
+
+// Returns a line "warning[NAME]: text" for each warning of that name that a run has raised.
+inline std::vector<std::string> warning_lines(const Observations& all, WarningName name) {
+  std::vector<std::string> lines;
+  for (const auto& [one, count] : all)
+    if (one.kind == Observation::Kind::caveat && one.warning == name)
+      lines.push_back("warning[" + std::string(to_text(name)) + "]: " + one.text);
+  return lines;
 }
 
 // Raises a warning. A sweep reports each text once, so it should not vary from run to run.

@@ -29,6 +29,8 @@ std::string figures_of(const ReplayResult& run) {
   table.row("answers", grouped(run.answers.ok) + " ok, " + grouped(run.answers.timeout) +
                            " timeout, " + grouped(run.answers.error) + " error, " +
                            grouped(run.answers.lost) + " lost");
+  if (run.added_requests > 0)
+    table.row("not counted", counted(run.added_requests, "request") + " that checks have added");
   if (!run.reason.empty())
     table.row(run.not_judged == kTooLong ? "no verdict" : "no second run", run.reason);
   else if (run.not_judged == kTooLong)

@@ -18,17 +18,19 @@ void Evidence::begin(const World& of, const Topology& shape, workload::Workload&
 
 void Evidence::count(const Request& request, Outcome outcome) {
   answered_at = now();
+  AnswerCounts& counts = request.is_added ? added_answers : answers;
   switch (outcome) {
-    case Outcome::ok: ++answers.ok; break;
-    case Outcome::timeout: ++answers.timeout; break;
-    case Outcome::error: ++answers.error; break;
-    case Outcome::lost: ++answers.lost; break;
+    case Outcome::ok: ++counts.ok; break;
+    case Outcome::timeout: ++counts.timeout; break;
+    case Outcome::error: ++counts.error; break;
+    case Outcome::lost: ++counts.lost; break;
   }
   if (outcome != Outcome::ok || !request.is_write()) return;
+  written_at = std::max(written_at, request.began_at);
+  if (request.is_added) return;
   const std::int64_t took_us = (now() - request.began_at).us();
   least_write_us = std::min(least_write_us, took_us);
   most_write_us = std::max(most_write_us, took_us);
-  written_at = std::max(written_at, request.began_at);
 }
 
 }  // namespace quorate::sim

@@ -19,14 +19,17 @@ namespace quorate::sim {
 
 struct AnswerCounts {
   std::uint64_t ok = 0, timeout = 0, error = 0, lost = 0;
+
+  std::uint64_t total() const { return ok + timeout + error + lost; }
 };
 
 // The part of the evidence that is plain numbers, which each run resets.
 struct ClientTotals {
-  AnswerCounts answers;
+  // The answers to the workload's requests, and to those that checks have added.
+  AnswerCounts answers, added_answers;
   Time answered_at;     // when the last request ended
   Time written_at{-1};  // when the newest write began that was answered OK
-  // What those writes took, as their clients saw it; least above most: there was none.
+  // How long the workload's successful writes took, as their clients saw it.
   std::int64_t least_write_us = std::numeric_limits<std::int64_t>::max();
   std::int64_t most_write_us = 0;
   Time must_succeed_from = Time::never();  // requests that begin from then on (L2)
@@ -34,6 +37,8 @@ struct ClientTotals {
   Time first_settling = Time::never();     // not put off by the writes that checks ask for
   // The times of the first fault, the first damaged disk, and the first permanent loss of a node.
   Time faults_from = Time::never(), damaged_from = Time::never(), lost_from = Time::never();
+
+  bool has_workload_written() const { return least_write_us <= most_write_us; }
 };
 
 struct Evidence : ClientTotals {

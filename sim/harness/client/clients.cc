@@ -201,6 +201,7 @@ void Clients::open(Client& client) {
   Place& request = *client.line.emplace_back(&client.places[place]);
   request.client = client.number;
   request.place = place;
+  const bool is_added = client.asks_once_more || client.script.has_added_read();
   if (!client.tests_old_leader)
     client.script.take(world_->choice(), request);
   else if (client.has_written_at_new_leader)
@@ -208,6 +209,7 @@ void Clients::open(Client& client) {
   else
     client.script.take_for_node(world_->choice(), request, world_->who_leads(asked_),
                                 /*is_read=*/false);
+  request.is_added = is_added;
   request.session = client.session;
   if (settings_.manners.has_session_per_place)
     request.session = ClientId(client.session.value() + place * settings_.clients);

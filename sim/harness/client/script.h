@@ -46,6 +46,7 @@ class Script {
   void take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read);
   void add_write(workload::Wish wish = workload::Wish::any);
   void add_read() { must_read_ = true; }
+  bool has_added_read() const { return must_read_; }
   // The next request is for that node alone.
   void aim_at(NodeId node, Time not_before) {
     next_node_ = node;

@@ -90,6 +90,7 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   result.faults = run.faults;
   result.committed = run.committed;
   result.answers = {run.answers.ok, run.answers.timeout, run.answers.error, run.answers.lost};
+  result.added_requests = run.added_answers.total();
   if (run.open_check) result.not_judged = run.open_check->name;
   if (run.is_given_up()) result.not_judged = reports::kTooLong;
   result.reason = run.cannot_run();

@@ -98,8 +98,9 @@ void members(Packing& each, RunResult::OpenCheck& of) { each.all_of(of, of.name,
 void members(Packing& each, RunResult& of) {
   each.all_of(of, of.outcome, of.open_check, of.digest, of.happenings, of.ended_at,
               of.workload_ended_at, of.took_us, of.cpu_us, of.nodes, of.faults, of.fault_fates,
-              of.aimed_faults, of.committed, of.answers, of.coverage, of.events, of.history,
-              of.openings, of.failure_details, of.holds, of.worker, of.warm_up_us, of.is_of_copy);
+              of.aimed_faults, of.committed, of.answers, of.added_answers, of.coverage, of.events,
+              of.history, of.openings, of.failure_details, of.holds, of.worker, of.warm_up_us,
+              of.is_of_copy);
 }
 void members(Packing& each, Branch& of) { each.all_of(of, of.after, of.dice, of.spared); }
 void members(Packing&, EventSink&) {}

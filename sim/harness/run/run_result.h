@@ -111,7 +111,8 @@ struct RunResult {
   std::vector<FaultFate> fault_fates;  // one for each of the scenario's `faults`, then drawn ones
   reports::AimedFaults aimed_faults;   // empty unless the run has reached its end
   std::uint64_t committed = 0;         // records or commands
-  AnswerCounts answers;
+  AnswerCounts answers;                // to the workload's requests
+  AnswerCounts added_answers;          // to those that checks have added
   Coverage coverage;
 
   // These only when asked for.

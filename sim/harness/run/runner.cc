@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "sim/harness/run/expectations.h"
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/node_names.h"
@@ -94,6 +93,9 @@ bool Runner::set_up() {
                                attempt_, options_.followed_value, options_.lists_build_ids,
                                kind_.known_assertions(), options_.lists_sites});
   call_site->is_in_set_up = false;
+  expectations_.reset();
+  if (scenario_->expect != ExpectSpec())
+    expectations_.emplace(kind_, *scenario_, *cluster_, *checker_);
   clients_done_ = has_gone_on_at_end_ = is_given_up_ = has_reached_end_ = false;
   workload_ended_at_ = Time::never();
   last_read_at_ = Time();
@@ -164,7 +166,8 @@ void Runner::begin_clients() {
     expected_.emplace(world_, settings.spec->operations);
   clients_.begin(world_, settings,
                  {checker_, recorder_ ? &*recorder_ : nullptr, history_ ? &*history_ : nullptr,
-                  expected_ ? &*expected_ : nullptr, listener_});
+                  expected_ ? &*expected_ : nullptr, expectations_ ? &*expectations_ : nullptr,
+                  listener_});
   clients_done_ = clients_.all_done();
 }
 
@@ -492,20 +495,14 @@ void Runner::end() {
     checker_->end(faults_.down_for_good());
     if (checker_->verdict().sound()) cluster_->passed();
     if (expected_) expected_->report(checker_->verdict());
-    if (scenario_->expect == ExpectSpec()) return;
-    // A mistake changes what happens: that alone is not what should give it away.
-    const bool has_digest = seed_ == scenario_->seed && kind_.without_mistake() == nullptr;
-    check_expectations(scenario_->expect, has_digest, world_, *checker_, [this](const auto& probe) {
-      const std::span<const std::string_view> names = kind_.traits().counted_probes;
-      const auto nth = std::ranges::find(names, probe) - names.begin();
-      return coverage().probe_counts.at(static_cast<std::size_t>(nth)) > 0;
-    });
+    if (expectations_) expectations_->check(seed_);
   });
 }
 
 Coverage Runner::coverage() const {
   Coverage coverage;
   cluster_->add_coverage(coverage);
+  if (expectations_) expectations_->add_coverage(coverage);
   return coverage;
 }
 
@@ -589,6 +586,7 @@ RunResult Runner::result() {
   result.workload_ended_at = workload_ended_at_;
   result.committed = checker_->committed();
   result.answers = checker_->evidence().answers;
+  result.added_answers = checker_->evidence().added_answers;
   result.coverage = coverage();
   for (auto& [promise, evidence] : result.coverage.evidence) {
     const bool is_void = result.has_ended_by_failure() || is_given_up_;

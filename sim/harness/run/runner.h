@@ -13,6 +13,7 @@
 #include "sim/harness/client/client_recorder.h"
 #include "sim/harness/client/clients.h"
 #include "sim/harness/run/broken_checks.h"
+#include "sim/harness/run/expectations.h"
 #include "sim/harness/run/expected_answers.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/recorder.h"
@@ -125,6 +126,7 @@ class Runner {
   ClientListener* listener_ = nullptr;
   std::optional<ClientRecorder> history_;
   std::optional<ExpectedAnswers> expected_;
+  std::optional<Expectations> expectations_;
   std::vector<Opening> openings_;
   std::set<std::tuple<std::string, Moment, std::int64_t>> moments_seen_;
   bool is_watched_ = false;  // something has to be done after each step

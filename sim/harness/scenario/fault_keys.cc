@@ -11,8 +11,6 @@ constexpr std::int64_t kMostRandomFaults = 1000;  // of one kind
 constexpr std::int64_t kLongestSite = 2000;
 constexpr std::int64_t kMostRoomBytes = 1'000'000'000;
 
-Shape node_name() { return text(1, 40, TextForm::node); }
-
 Shape action_name() { return text(1, kLongestAction, TextForm::sentence); }
 
 template <class Enum>

@@ -49,6 +49,7 @@ constexpr Synonyms kSynonyms[] = {
     {"ok", {"committed", "success", "succeeded", "acked", "confirmed"}},
     {"timeout", {"timeouts", "timed_out"}},
     {"error", {"failed", "fail", "failures", "refused", "rejected"}},
+    {"leader", {"leads", "final_leader", "new_leader", "leader_at_end", "elected", "winner"}},
     // Words.
     {"set", {"put", "write", "insert"}},
     {"get", {"read"}},

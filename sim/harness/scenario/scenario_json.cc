@@ -18,6 +18,7 @@ namespace {
 template <class Rename>
 void rename_nodes(Scenario& scenario, Rename rename) {
   for (Operation& operation : scenario.workload.operations) rename(operation.node);
+  std::ranges::for_each(scenario.expect.leader, rename);
   for (FaultEntry& fault : scenario.faults) {
     rename(fault.node);
     rename(fault.peer);

@@ -219,7 +219,7 @@ Fields<WorkloadSpec> workload_keys() {
       field(
           "writes", &WorkloadSpec::writes, range(0, kMostWrites),
           "how many writes all clients make together, or how many reads if `reads_percent` is 100; "
-          "with a fixed leader, one more write follows if none has succeeded since the last fault"),
+          "checks may add requests, which `expect` does not count"),
       field("value_bytes", &WorkloadSpec::value_bytes, range(0, kLongestDrawnValue),
             "length of a value; all values differ if they are long enough"),
       field("key_bytes", &WorkloadSpec::key_bytes, range(0, kLongestKey),
@@ -270,17 +270,35 @@ Fields<WorkloadSpec> workload_keys() {
   return table;
 }
 
+// One name stands for a list with that name.
+Field<ExpectSpec> leader_key() {
+  const Shape one = node_name(), several = list(one, 1, kMaxNodes);
+  const Shape shape = either({one, several});
+  return {{"leader", shape, "the node that leads at the end, or a list of those that may"},
+          [=](const JsonValue& value, const Place& at, ExpectSpec& into) {
+            check_structure(value, at, shape);
+            if (value.list() != nullptr) return read_value(value, at, several, into.leader);
+            read_value(value, at, one, into.leader.emplace_back());
+          },
+          [](const ExpectSpec& from, bool) -> std::optional<JsonValue> {
+            if (from.leader.empty()) return {};
+            return from.leader.size() == 1 ? write_value(from.leader[0]) : write_value(from.leader);
+          }};
+}
+
 Fields<ExpectSpec> expect_keys() {
   return {{
       field("ok", &ExpectSpec::ok, count(), "requests answered OK or with a value"),
       field("timeout", &ExpectSpec::timeout, count(), "requests whose outcome is unknown"),
       field("error", &ExpectSpec::error, count(), "requests refused: nothing has happened"),
       field("lost", &ExpectSpec::lost, count(),
-            "requests whose connection broke before the answer"),
+            "requests without an answer: the connection broke, or the client gave up"),
       field("write_ms", &ExpectSpec::write_ms, range(0, kLongestMs),
-            "how long each successful write took, as its client saw it, rounded down"),
+            "how long each successful write took, as its client saw it, rounded down; at least "
+            "one write must succeed"),
+      leader_key(),
       field("last_lsn", &ExpectSpec::last_lsn, range(0, kHighestLsn),
-            {"the leader's last LSN at the end", kRecords}),
+            {"the leader's last LSN at the end, before any write that a check adds", kRecords}),
       field("reached", &ExpectSpec::reached,
             list(text(1, kLongestText, TextForm::probe), 0, kMostProbes),
             {"probes that must have been seen at least once", kListedProbes}),

@@ -43,4 +43,6 @@ Variants<FaultEntry> fault_keys();
 Fields<RandomFaultsSpec> random_fault_keys();
 Fields<Scenario> with_variations(Fields<Scenario> table);
 
+inline Shape node_name() { return text(1, 40, TextForm::node); }
+
 }  // namespace quorate::sim::reading

@@ -79,7 +79,7 @@ class NodeNames {
 // as the writer gives it: without the keys that have their defaults.
 void check_scopes(const JsonValue& value, const Shape& shape, const Place& at,
                   const ScenarioFormat& format, Features features) {
-  if (const JsonList* items = value.list())
+  if (const JsonList* items = value.list(); items != nullptr && shape.kind == ShapeKind::list)
     for (std::size_t i = 0; i < items->size(); ++i)
       check_scopes((*items)[i], shape.items.front(), at.item(i), format, features);
   if (shape.kind == ShapeKind::variants)
@@ -303,6 +303,8 @@ void check_sense(const ScenarioFormat& format, const Scenario& scenario, const P
     if (const auto objection = objection_to(scenario.faults[i], topology_of(scenario)))
       faults.item(i).key(objection->key).report(objection->cause);
   }
+  for (const std::string& name : scenario.expect.leader)
+    nodes.check_numbered(name, whole.key("expect").key("leader"));
   if (scenario.node_time_scale_ms > 0 && scenario.time_scale_ms == 0)
     whole.key("node_time_scale_ms").report("has no effect without \"time_scale_ms\"");
   check_wake_ups(scenario.faults, faults);

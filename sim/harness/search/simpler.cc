@@ -95,6 +95,7 @@ void remove_node(Scenario& scenario, std::int64_t gone) {
     if (number_of(operation.node) == gone) operation.node.clear();  // then anyone is asked
     rename(operation.node, gone);
   }
+  remove_from(scenario.expect.leader, gone);
   std::vector<std::string>& names = scenario.cluster.names;
   if (gone <= std::ssize(names)) names.erase(names.begin() + gone - 1);
 }

@@ -307,6 +307,7 @@ struct ExpectSpec {
   std::optional<Range> last_lsn;
   std::vector<std::string> reached;
   std::optional<std::string> digest;
+  std::vector<std::string> leader = {};  // any one of these
   friend bool operator==(const ExpectSpec&, const ExpectSpec&) = default;
 };
 

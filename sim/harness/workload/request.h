@@ -48,6 +48,7 @@ struct Request {
   std::uint64_t ends_at = 0;  // bytes of the connection up to and including its own
 
   const Operation* listed = nullptr;  // in the scenario; null: it is drawn
+  bool is_added = false;              // for the sake of a check, and not a part of the workload
 
   void set_line(std::string line, bool writes);
   std::optional<std::string_view> expected() const {

@@ -50,8 +50,9 @@ bool Drill::is_due(bool has_node_answered) const {
   const Evidence& evidence = run_.checker.evidence();
   if (run_.system.has_client()) {
     if (run_.status.has_final_read_begun()) return true;  // and no node has seen it yet
+    const std::uint64_t successes = evidence.answers.ok + evidence.added_answers.ok;
     return !is_last_ && run_.status.has_confirmed_write() &&
-           (kind_ == DrillKind::cut_off || 2 * evidence.answers.ok >= run_.plan.writes);
+           (kind_ == DrillKind::cut_off || 2 * successes >= run_.plan.writes);
   }
   if (is_last_) return false;
   return !run_.system.has_test() || (has_node_answered && run_.world.now() >= copies_work_until_);

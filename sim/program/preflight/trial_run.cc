@@ -157,7 +157,7 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
     for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
       const RunResult run = run_with(kMargin * bytes);
       if (!run.has_ended_by_failure() && !run.is_given_up() &&
-          std::cmp_greater_equal(run.answers.ok, calm.workload.writes.max)) {
+          std::cmp_greater_equal(run.answers.ok + run.added_answers.ok, calm.workload.writes.max)) {
         sizes.longest = bytes;
         continue;
       }

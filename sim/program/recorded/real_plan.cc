@@ -395,7 +395,8 @@ RealPlan plan_real_run(const System& system, const Scenario& scenario, const Rec
   RealPlan plan{&recorded, rules_of_try(nth, /*has_many_holds=*/false).aiming, false, true,
                 scenario};
   plan.scenario.faults.clear();
-  plan.scenario.expect = {};
+  if (std::exchange(plan.scenario.expect, {}) != ExpectSpec())
+    plan.left_out.emplace_back("the scenario's `expect`, which only the simulated run checks");
   RealPlanner planner(system, scenario, plan);
   for (const RunEvent& event : events) planner.take(event);
   if (const NetworkSpec& udp = scenario.network;

@@ -40,7 +40,9 @@ class CourseRecorder final : public ClientListener {
       look();
     }
     runner_.end();
-    course_.violated = runner_.result().violated();
+    RunResult result = runner_.result();
+    course_.observations = std::move(result.coverage.observations);
+    course_.violated = result.has_failed() ? std::optional(*result.violated()) : std::nullopt;
     if (course_.violated) return std::move(course_);
     for (std::uint32_t n = 1; n <= nodes_.size(); ++n) {
       const SimDisk& disk = runner_.world().disk(NodeId(n));

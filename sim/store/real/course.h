@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/model/observation.h"
 #include "sim/harness/check/verdict.h"
 #include "sim/harness/fault/plan.h"
 #include "sim/harness/spec/scenario.h"
@@ -59,6 +60,7 @@ struct Course {
   // A client read a key while another one's write to it was under way: it may have been either way.
   bool reads_race = false;
   std::optional<Violated> violated;  // the simulated world breaks a check: no course
+  reports::Observations observations;  // of the simulated run
 };
 
 // Plays it with the sound core.

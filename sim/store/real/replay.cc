@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/model/warning.h"
 #include "sim/harness/world/node_names.h"
 #include "sim/store/nodes/store_settings.h"
 #include "sim/store/real/errors.h"
@@ -82,6 +83,7 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
     return result;
   }
   result.cluster = course.cluster;
+  result.notes = warning_lines(course.observations, reports::WarningName::counts_added_requests);
   if (is_not_for_real(scenario, course, result)) {
     result.outcome = "not_for_real";
     return result;

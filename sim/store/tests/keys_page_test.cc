@@ -74,9 +74,10 @@ std::string value_of(const Shape& shape, std::string_view key) {
       if (shape.items[0].kind == ShapeKind::list) return "list of " + item + 's';
       return item.empty() || shape.items[0].kind == ShapeKind::word ? "list" : item + " list";
     }
+    case ShapeKind::either:
+      return value_of(shape.variants[0], key) + " or " + value_of(shape.variants[1], key);
     case ShapeKind::object:
     case ShapeKind::map:
-    case ShapeKind::either:
     case ShapeKind::any:
     case ShapeKind::variants: break;
   }

@@ -217,7 +217,8 @@ TEST_CASE("run: writes that were all over before the last fault, are followed by
     scenario.faults = {fault(FaultKind::cut, "follower-1", ms)};
     const RunResult outcome = run(scenario);
     CHECK_FALSE(outcome.violated());
-    return outcome.answers.ok;
+    CHECK(outcome.answers.ok == 5);
+    return outcome.answers.ok + outcome.added_answers.ok;
   };
   CHECK(ok_with_cut_at(1) == 5);
   CHECK(ok_with_cut_at(500) == 6);
