@@ -23,7 +23,10 @@ std::string cause_of_failure(const std::string& group, const std::optional<Repla
   if (!finding.message.empty())
     return finding.message + (finding.functions.empty() ? "" : ", in " + finding.functions.front());
   // A group such as "a stale read" says it best. A pattern, a line of code or a scenario does not.
-  if (group.find('*') == group.npos && !finding.source && !is_expectation(first.check))
+  // Nor does the group of an outage that needed no fault, since its name assumes one.
+  const bool is_calm_outage = first.check == "eventually_serves" && run->faults == 0;
+  if (group.find('*') == group.npos && !finding.source && !is_expectation(first.check) &&
+      !is_calm_outage)
     return group;
   const std::optional<ShortStory>& story = run->short_story;
   if (story && !story->cause.empty()) return "a confirmed write was lost (" + story->cause + ')';

@@ -6,6 +6,7 @@
 #include "sim/store/nodes/lesson.h"
 #include "sim/store/nodes/store_manners.h"
 #include "sim/store/nodes/store_words.h"
+#include "sim/store/short_timeouts.h"
 #include "sim/store/store_kind.h"
 #include "sim/support/text/words.h"
 
@@ -81,6 +82,13 @@ void StoreCluster::happened(const Happening& happening) {
 void StoreCluster::add_coverage(Coverage& to) const {
   const std::span<const std::uint64_t> counts = checker_.probes().counts();
   to.probe_counts.assign(counts.begin(), counts.end());
+  // Such a run passes if its requests are over before the cluster has to serve.
+  const AnswerCounts& answers = checker_.evidence().answers;
+  if (answers.ok > 0 || answers.total() == 0 || !checker_.verdict().sound()) return;
+  const Scenario& scenario = *run_.scenario;
+  if (scenario.expect != ExpectSpec() || !scenario.random_faults.faults.empty()) return;
+  if (const std::string advice = advice_on_timeouts(scenario, Delays::with_faults); !advice.empty())
+    to.observations[{Observation::Kind::remark, "no request has succeeded; " + advice}] = 1;
 }
 
 void StoreCluster::record_turn(NodeId node) {

@@ -5,10 +5,13 @@
 
 #include "core/base/bad_input.h"
 #include "core/base/config/config.h"
+#include "reports/model/liveness.h"
+#include "reports/model/sweep_result.h"
 #include "sim/harness/run/runner.h"
 #include "sim/store/built_in_scenarios.h"
 #include "sim/store/check/store_checker.h"
 #include "sim/store/general_swarm.h"
+#include "sim/store/short_timeouts.h"
 #include "sim/store/store_cluster.h"
 #include "sim/store/store_format.h"
 #include "sim/support/text/words.h"
@@ -142,6 +145,20 @@ std::vector<ScenarioChange> StoreKind::simplifications() const {
 }
 
 std::span<const About> StoreKind::checks() const { return store_checks(); }
+
+std::string StoreKind::remark_on(const Scenario& scenario, std::uint64_t seed,
+                                 const Violated& violated) const {
+  const bool is_outage = reports::is_liveness_check(violated.check);
+  if (!is_outage && !reports::is_expectation(violated.check)) return {};
+  Plan plan;
+  const std::string advice = advice_on_timeouts(
+      draw_plan(scenario, seed, plan), is_outage ? Delays::permanent : Delays::with_faults);
+  if (advice.empty()) return {};
+  // The timeouts are not to blame if the sound store gets along with them.
+  const RunResult sound = Runner(StoreKind()).run(scenario, seed);
+  const bool has_suffered = is_outage || sound.answers.ok < sound.answers.total();
+  return sound.has_failed() && has_suffered ? "; " + advice : "";
+}
 
 std::vector<std::string> StoreKind::probes_of(const std::vector<Scenario>& scenarios) const {
   std::vector<std::string> names;

@@ -108,7 +108,7 @@ TEST_CASE("black box: reads must succeed again, too, and without the help of a w
   stuck.ask(OperationKind::set, "a").end(Outcome::ok, RespReply{RespKind::simple, "OK"});
   CHECK(stuck.settle(1020, true) == Next::read);
   stuck.ask(OperationKind::get).end(Outcome::lost, {});
-  CHECK(stuck.sentence().starts_with("no read succeeds for 1000 ms after the last fault"));
+  CHECK(stuck.sentence().starts_with("no read succeeds for 1000 ms in a run without faults"));
 
   Trial unwritable;
   unwritable.ask(OperationKind::set, "a").at(milliseconds(1011)).end(Outcome::lost, {});

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/harness/check/deadline_words.h"
 #include "sim/harness/check/events.h"
 #include "sim/harness/check/verdict.h"
 #include "sim/support/text/utf8.h"
@@ -88,6 +89,7 @@ class Check {
   [[gnu::noinline]] std::string text(NodeId node) const {
     return evidence_->topology.name_of(node);
   }
+  std::string text(const DeadlineWords& words) const { return words.in(*evidence_); }
   static std::string text(Lsn lsn) { return "LSN=" + text(lsn.value()); }
   static std::string text(Generation generation) {
     return "generation " + text(generation.value());

@@ -30,8 +30,8 @@ class EventuallyAgrees : public Check {
     const Time deadline = settling.first_deadline(evidence());
     const Duration half = microseconds(settling.within.us() / 2);
     if (!difference_.empty() && now() > std::max(deadline, evidence().answered_at + half))
-      return violate("{} within {} ms after the last fault and the last request", difference_,
-                     settling.within.us() / 1000);
+      return violate("{} within {} ms {}", difference_, settling.within.us() / 1000,
+                     kAfterFaultsAndRequests);
     if (std::exchange(has_changed_, false)) difference_ = difference(settling.gone);
     if (difference_.empty()) return;
     const bool has_rested =

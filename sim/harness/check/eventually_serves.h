@@ -126,6 +126,17 @@ class EventuallyServes : public Check {
     if (outage.length > within) outage.overdue_at = std::min(outage.overdue_at, now());
   }
 
+  // The timeouts of a user's nodes are unknown, but hardly any is too short for a local network.
+  std::string hint_on_delays() const {
+    constexpr std::int64_t kLongRoundTripMs = 50;
+    const std::int64_t round_trip_ms = 2 * world().settings().network.delay.us.min / 1000;
+    if (evidence().faults_from != Time::never() || round_trip_ms < kLongRoundTripMs) return {};
+    return format(
+        "; a round trip takes {} ms or more, and both the nodes' own timeouts and "
+        "`recover_within_ms` must allow for several",
+        round_trip_ms);
+  }
+
   void report(const Service& service) const {
     if (!is_required(service)) return;
     // If plain writes fail as well, this is an outage like any other.
@@ -144,8 +155,9 @@ class EventuallyServes : public Check {
     verdict().violate(
         {.check = kAbout.name,
          .clause = kAbout.clause,
-         .sentence = format("no {} succeeds for {} ms after the last fault{}", service.noun,
-                            evidence().recover_within.us() / 1000, are_all_up ? "" : hint),
+         .sentence = format("no {} succeeds for {} ms {}{}", service.noun,
+                            evidence().recover_within.us() / 1000, kAfterFaults,
+                            are_all_up ? hint_on_delays() : hint),
          .at = now(),
          .anomaly = group + (are_all_up ? "" : ", with nodes down")});
   }

@@ -212,8 +212,8 @@ void FinalReads::hear_of_each(const Answer& answer) {
       report(
           {.check = kEveryNode.name,
            .clause = kEveryNode.clause,
-           .sentence = format("{} does not answer {} for {} ms after the last fault", nodes_[node_],
-                              shown(text_of(tasks_.back().read)), within_.us() / 1000),
+           .sentence = format("{} does not answer {} for {} ms {}", nodes_[node_],
+                              shown(text_of(tasks_.back().read)), within_.us() / 1000, kAfterFaults),
            .at = now(),
            .stuck_node = nodes_[node_]});
     return;
@@ -267,9 +267,9 @@ Violated FinalReads::disagreement(std::size_t first) const {
   return {
       .check = kAgree.name,
       .clause = kAgree.clause,
-      .sentence = format("{} answers {} with {}, and {} with {}, even {} ms after the last fault",
+      .sentence = format("{} answers {} with {}, and {} with {}, even {} ms {}",
                          nodes_[first], shown(text_of(next_.read)), words(both[0]),
-                         nodes_[first + 1], words(both[1]), (now() - faults_over_at_).us() / 1000),
+                         nodes_[first + 1], words(both[1]), (now() - faults_over_at_).us() / 1000, kAfterFaults),
       .at = now(),
       .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
                                                     : "the nodes have different values",
@@ -311,7 +311,7 @@ void FinalReads::report(const About& check, const std::string& sentence, const c
                         const std::string& hint) {
   report({.check = check.name,
           .clause = check.clause,
-          .sentence = format("{} {} ms after the last fault", sentence, within_.us() / 1000) + hint,
+          .sentence = format("{} {} ms {}", sentence, within_.us() / 1000, kAfterFaults) + hint,
           .at = now(),
           .anomaly = group});
 }

@@ -87,8 +87,8 @@ void FinalWrites::report(NodeId node) {
   verdict().violate(
       {.check = FinalReads::kEveryNode.name,
        .clause = FinalReads::kEveryNode.clause,
-       .sentence = format("{} used to take writes, but takes none for {} ms after the last fault{}",
-                          node, within_.us() / 1000, others),
+       .sentence = format("{} used to take writes, but takes none for {} ms {}{}",
+                          node, within_.us() / 1000, kAfterFaults, others),
        .at = now(),
        .requests = {probes_[node]},
        .anomaly = "a node takes no more writes",

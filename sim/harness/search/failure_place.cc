@@ -6,6 +6,7 @@
 #include <sstream>
 #include <vector>
 
+#include "sim/harness/check/deadline_words.h"
 #include "sim/support/endings/source_line.h"
 #include "sim/support/text/utf8.h"
 
@@ -79,7 +80,7 @@ std::string place_without_cause(const Violated& violated, const Scenario& scenar
     return reports::printable(std::filesystem::path(scenario.file).stem().string());
   if (!violated.anomaly.empty()) return reports::printable(violated.anomaly);
   const std::optional<reports::SourceLine> source = violated.source();
-  if (!source) return pattern_of(violated.sentence, scenario);
+  if (!source) return pattern_of(as_with_faults(violated.sentence), scenario);
   std::string file = project_path(source->file);
   while (file.starts_with("../")) file.erase(0, 3);  // a compiler names it from the build folder
   return reports::printable(file) + ':' + std::to_string(source->line);

@@ -331,17 +331,18 @@ void OwnChecks::judge_serving() {
   if (aftermath_.can_recover && !unanswered().empty()) {
     for (const auto& [machine, copy] : copies_) watch_tries(machine);
     if (!has_waited(recover_within_)) return;
+    const std::string since = kAfterFaults.in(run_.checker.evidence());
     if (late_try_at_ == Time::never()) {
       if (has_tried_again_ && !has_waited(microseconds(kMostPeriods * recover_within_.us())))
         return;
       if (has_tried_again_)
-        run_.remark("no node has answered the test after the last fault, but it has hardly tried");
+        run_.remark("no node has answered the test " + since + ", but it has hardly tried");
     } else {
       if (now() < late_try_at_ + microseconds(recover_within_.us() / 4)) return;
       run_.checker.violate(EventuallyServes::kAbout,
                            "no node answers the test" + name_of(unanswered().front()) + " for " +
                                std::to_string(run_.scenario.recover_within_ms) +
-                               " ms after the last fault");
+                               " ms " + since);
     }
     for (const std::size_t command : unanswered()) answered_at_.erase(command);
   }

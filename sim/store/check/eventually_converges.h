@@ -10,16 +10,15 @@ class EventuallyConverges : public Diagnostic {
  public:
   static constexpr About kAbout{
       "eventually_converges", "L1", kAnyLeader,
-      "after the last fault the leader serves, and all nodes have its log and its state"};
+      "in the end the leader serves, and all nodes have its log and its state"};
 
   void on(const event::Settling& settling) const {
     if (first_lag(settling.gone).what == nullptr) return;
     if (now() <= settling.since + settling.within)
       settling.next = event::Settling::Next::wait;
     else if (!evidence().may_refuse_for_ever(settling.gone))
-      violate(
-          "the cluster has not recovered within {} ms after the last fault: it is waiting for {}",
-          settling.within.us() / 1000, waits_for(settling.gone));
+      violate("the cluster has not recovered within {} ms {}: it is waiting for {}",
+              settling.within.us() / 1000, kAfterFaults, waits_for(settling.gone));
   }
 
   void on(const event::RunEnded& ended) const {

@@ -78,7 +78,9 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   const sim::Course course = sim::course_of(scenario, seed);
   if (course.violated) {
     result.outcome = "broken";
-    result.broken = course.violated->sentence + " (check " + course.violated->check +
+    result.broken = course.violated->sentence +
+                    sim::StoreKind().remark_on(scenario, seed, *course.violated) + " (check " +
+                    course.violated->check +
                     ", in the simulator; nothing was run with real processes)";
     return result;
   }

@@ -1,0 +1,20 @@
+// Finds the timeouts of the store that are too short for the delays of a scenario.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/harness/spec/scenario.h"
+
+namespace quorate::sim {
+
+enum class Delays : std::uint8_t {
+  permanent,    // those of `network` and `disk`
+  with_faults,  // also those of the listed faults, which explain no failure after their end
+};
+
+// Returns a clause that names each key to raise, with a value that is enough. Returns an empty
+// string if the timeouts allow for the delays. Requires that the variations have been applied.
+std::string advice_on_timeouts(const Scenario& scenario, Delays counted);
+
+}  // namespace quorate::sim
