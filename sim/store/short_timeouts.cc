@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "sim/store/nodes/store_manners.h"
 #include "sim/store/nodes/store_settings.h"
 #include "sim/support/text/strings.h"
 
@@ -12,10 +13,13 @@ namespace {
 
 // A message that is split, or that waits behind another, takes up to twice its delay.
 constexpr std::int64_t kMargin = 2;
+// A round is a round trip and a sync. The first write waits for a dial, the hellos, a comparison of
+// the logs, and its own record.
+constexpr std::int64_t kRoundsOfFirstWrite = 4;
 // Connecting, a pre-vote, a vote, finding where the logs agree, and a first commit.
 constexpr std::int64_t kRoundsOfRecovery = 8;
 // Votes may be split, and each election waits for up to two election timeouts.
-constexpr std::int64_t kElectionTimeoutsOfRecovery = 10;
+constexpr std::int64_t kElectionsOfRecovery = 5;
 
 struct Timeout {
   const char* key;
@@ -46,25 +50,33 @@ std::vector<Timeout> timeouts_of(const Scenario& scenario, Delays counted) {
       late_message_us = std::max(late_message_us, fault.by_us);
     if (fault.fault == FaultKind::slow_disk) late_sync_us = std::max(late_sync_us, fault.by_us);
   }
-  const std::int64_t trip_us = 2 * longest_usual_us(scenario.network.delay) + late_message_us;
-  const std::int64_t round_us = trip_us + longest_usual_us(scenario.disk.sync) + late_sync_us;
+  const std::int64_t late_us = late_message_us + late_sync_us;
+  const std::int64_t trip_us = 2 * longest_usual_us(scenario.network.delay);
+  const std::int64_t round_us = trip_us + longest_usual_us(scenario.disk.sync);
   const StoreKeys& keys = store_keys(scenario);
-  // Each covers two steps: a dial and the hellos; the record in flight and the write's own; a vote
-  // and the first entry.
+  // A dial and the hellos take a round trip each.
   std::vector<Timeout> all{
-      {"cluster.peer_silence_ms", keys.peer_silence_ms.min, 2 * trip_us},
-      {"cluster.write_timeout_ms", scenario.cluster.write_timeout_ms, 2 * round_us}};
+      {"cluster.peer_silence_ms", keys.peer_silence_ms.min, 2 * (trip_us + late_message_us)}};
+  std::int64_t write_us = kRoundsOfFirstWrite * round_us + 2 * late_us;
   std::int64_t recovery_us = kRoundsOfRecovery * round_us;
   if (scenario.elects) {
-    all.push_back({"cluster.election_timeout_ms", keys.election_timeout_ms.min, 2 * round_us});
-    recovery_us += kElectionTimeoutsOfRecovery * kMargin * all.back().needed_us;
+    const std::int64_t election_us = 2 * (round_us + late_us);  // a vote, and the first entry
+    all.push_back({"cluster.election_timeout_ms", keys.election_timeout_ms.min, election_us});
+    recovery_us += kElectionsOfRecovery * 2 * kMargin * election_us;
+    // The first write waits for an election, of which its client's retries cover a part.
+    write_us = std::max(write_us, recovery_us / 2 - manners_of(/*elects=*/true).patience.us());
   }
-  if (counted == Delays::permanent || late_message_us + late_sync_us == 0)
-    all.push_back({"recover_within_ms", scenario.recover_within_ms, recovery_us});
+  all.push_back({"cluster.write_timeout_ms", scenario.cluster.write_timeout_ms, write_us});
+  if (late_us == 0) all.push_back({"recover_within_ms", scenario.recover_within_ms, recovery_us});
   return all;
 }
 
 }  // namespace
+
+// Clients of an elected leader retry after a refusal, until their time is up.
+bool has_overdue_request(const Scenario& scenario, const AnswerCounts& answers) {
+  return answers.timeout + answers.lost + (scenario.elects ? answers.error : 0) > 0;
+}
 
 std::string advice_on_timeouts(const Scenario& scenario, Delays counted) {
   const std::vector<Timeout> timeouts = timeouts_of(scenario, counted);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/harness/check/evidence.h"
 #include "sim/harness/spec/scenario.h"
 
 namespace quorate::sim {
@@ -12,6 +13,9 @@ enum class Delays : std::uint8_t {
   permanent,    // those of `network` and `disk`
   with_faults,  // also those of the listed faults, which explain no failure after their end
 };
+
+// Returns whether a request may have failed for lack of time.
+bool has_overdue_request(const Scenario& scenario, const AnswerCounts& answers);
 
 // Returns a clause that names each key to raise, with a value that is enough. Returns an empty
 // string if the timeouts allow for the delays. Requires that the variations have been applied.

@@ -84,8 +84,10 @@ void StoreCluster::add_coverage(Coverage& to) const {
   to.probe_counts.assign(counts.begin(), counts.end());
   // Such a run passes if its requests are over before the cluster has to serve.
   const AnswerCounts& answers = checker_.evidence().answers;
-  if (answers.ok > 0 || answers.total() == 0 || !checker_.verdict().sound()) return;
   const Scenario& scenario = *run_.scenario;
+  if (answers.ok > 0 || !has_overdue_request(scenario, answers)) return;
+  // A violation gets the same advice, and an expectation or a swarm may intend the failures.
+  if (!checker_.verdict().sound()) return;
   if (scenario.expect != ExpectSpec() || !scenario.random_faults.faults.empty()) return;
   if (const std::string advice = advice_on_timeouts(scenario, Delays::with_faults); !advice.empty())
     to.observations[{Observation::Kind::remark, "no request has succeeded; " + advice}] = 1;

@@ -156,7 +156,7 @@ std::string StoreKind::remark_on(const Scenario& scenario, std::uint64_t seed,
   if (advice.empty()) return {};
   // The timeouts are not to blame if the sound store gets along with them.
   const RunResult sound = Runner(StoreKind()).run(scenario, seed);
-  const bool has_suffered = is_outage || sound.answers.ok < sound.answers.total();
+  const bool has_suffered = is_outage || has_overdue_request(scenario, sound.answers);
   return sound.has_failed() && has_suffered ? "; " + advice : "";
 }
 
