@@ -152,14 +152,13 @@ class EventuallyServes : public Check {
                    ? "a majority has to be enough, unless the scenario has restart_all_after_ms"
                    : "no role has lost more than it may");
     const bool are_all_up = up == std::ssize(all);
-    verdict().violate(
-        {.check = kAbout.name,
-         .clause = kAbout.clause,
-         .sentence = format("no {} succeeds for {} ms {}{}", service.noun,
-                            evidence().recover_within.us() / 1000, kAfterFaults,
-                            are_all_up ? hint_on_delays() : hint),
-         .at = now(),
-         .anomaly = group + (are_all_up ? "" : ", with nodes down")});
+    verdict().violate({.check = kAbout.name,
+                       .clause = kAbout.clause,
+                       .sentence = format("no {} succeeds for {} ms {}{}", service.noun,
+                                          evidence().recover_within.us() / 1000, kAfterFaults,
+                                          are_all_up ? hint_on_delays() : hint),
+                       .at = now(),
+                       .anomaly = group + (are_all_up ? "" : ", with nodes down")});
   }
 
   Service writes_{"write"};

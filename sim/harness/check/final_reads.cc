@@ -209,13 +209,13 @@ void FinalReads::hear_of_each(const Answer& answer) {
     if (disagreement_ && overtime_->is_over(world()))
       report(*disagreement_);
     else if (!disagreement_ && now() > overdue_at_)
-      report(
-          {.check = kEveryNode.name,
-           .clause = kEveryNode.clause,
-           .sentence = format("{} does not answer {} for {} ms {}", nodes_[node_],
-                              shown(text_of(tasks_.back().read)), within_.us() / 1000, kAfterFaults),
-           .at = now(),
-           .stuck_node = nodes_[node_]});
+      report({.check = kEveryNode.name,
+              .clause = kEveryNode.clause,
+              .sentence =
+                  format("{} does not answer {} for {} ms {}", nodes_[node_],
+                         shown(text_of(tasks_.back().read)), within_.us() / 1000, kAfterFaults),
+              .at = now(),
+              .stuck_node = nodes_[node_]});
     return;
   }
   ++answers_of_each_;
@@ -264,16 +264,15 @@ Violated FinalReads::disagreement(std::size_t first) const {
   const auto words = [&](std::string_view one) {
     return one.empty() ? "nothing" : shown(reports::abbreviated(one, both, 60));
   };
-  return {
-      .check = kAgree.name,
-      .clause = kAgree.clause,
-      .sentence = format("{} answers {} with {}, and {} with {}, even {} ms {}",
-                         nodes_[first], shown(text_of(next_.read)), words(both[0]),
-                         nodes_[first + 1], words(both[1]), (now() - faults_over_at_).us() / 1000, kAfterFaults),
-      .at = now(),
-      .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
-                                                    : "the nodes have different values",
-      .missed_value = std::string(next_.read.key.empty() ? "" : std::max(both[0], both[1]))};
+  return {.check = kAgree.name,
+          .clause = kAgree.clause,
+          .sentence = format("{} answers {} with {}, and {} with {}, even {} ms {}", nodes_[first],
+                             shown(text_of(next_.read)), words(both[0]), nodes_[first + 1],
+                             words(both[1]), (now() - faults_over_at_).us() / 1000, kAfterFaults),
+          .at = now(),
+          .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
+                                                        : "the nodes have different values",
+          .missed_value = std::string(next_.read.key.empty() ? "" : std::max(both[0], both[1]))};
 }
 
 void FinalReads::report_late_agreement() {

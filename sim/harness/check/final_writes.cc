@@ -84,15 +84,14 @@ void FinalWrites::report(NodeId node) {
   has_stuck_node_ = true;
   if (!settings_.every_node_serves) return;
   const std::string others = confirmed_ == 0 ? "" : format(", while {} does", first_of(confirmed_));
-  verdict().violate(
-      {.check = FinalReads::kEveryNode.name,
-       .clause = FinalReads::kEveryNode.clause,
-       .sentence = format("{} used to take writes, but takes none for {} ms {}{}",
-                          node, within_.us() / 1000, kAfterFaults, others),
-       .at = now(),
-       .requests = {probes_[node]},
-       .anomaly = "a node takes no more writes",
-       .stuck_node = node});
+  verdict().violate({.check = FinalReads::kEveryNode.name,
+                     .clause = FinalReads::kEveryNode.clause,
+                     .sentence = format("{} used to take writes, but takes none for {} ms {}{}",
+                                        node, within_.us() / 1000, kAfterFaults, others),
+                     .at = now(),
+                     .requests = {probes_[node]},
+                     .anomaly = "a node takes no more writes",
+                     .stuck_node = node});
 }
 
 void FinalWrites::add_to(reports::Observations& to) const {

@@ -32,6 +32,10 @@ void Expectations::began(const Request& request) {
     before_added_requests_ = totals_so_far();
 }
 
+void Expectations::ended(const Request& request, const Answer& answer) {
+  if (!request.is_added && answer.outcome == Outcome::lost && !answer.reply) ++given_up_;
+}
+
 void Expectations::check(std::uint64_t seed) {
   check_totals();
   check_write_times();
@@ -77,7 +81,7 @@ std::vector<Expectations::Miss> Expectations::misses_of(const Totals& totals) co
   // Without a fixed leader, a request that runs out of time mostly ends as lost, since its client
   // is the one that gives up. "timeout": 0 by itself must not overlook those.
   if (scenario_.elects && !wanted.lost)
-    compare("timeout", "requests timed out or lost", wanted.timeout, got.timeout + got.lost);
+    compare("timeout", "requests timed out or given up", wanted.timeout, got.timeout + given_up_);
   else
     compare("timeout", "requests timed out", wanted.timeout, got.timeout);
   compare("error", "requests refused", wanted.error, got.error);

@@ -22,6 +22,7 @@ class Expectations final : public ClientListener {
       : kind_(kind), scenario_(scenario), cluster_(cluster), checker_(checker) {}
 
   void began(const Request& request) override;
+  void ended(const Request& request, const Answer& answer) override;
   // Tells the checker's verdict the first expectation that is not met. Requires that the run, which
   // had this seed, is over.
   void check(std::uint64_t seed);
@@ -54,7 +55,8 @@ class Expectations final : public ClientListener {
   const Cluster& cluster_;
   Checker& checker_;
   std::optional<Totals> before_added_requests_;
-  std::string corrections_;  // for a file that fits only if the added requests count
+  std::uint64_t given_up_ = 0;  // lost requests of the workload that no answer has ended
+  std::string corrections_;     // for a file that fits only if the added requests count
   bool has_skipped_digest_ = false;
 };
 

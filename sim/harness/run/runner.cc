@@ -164,10 +164,10 @@ void Runner::begin_clients() {
   const auto expects = [](const Operation& one) { return one.expected != ExpectedAnswer(); };
   if (std::ranges::any_of(settings.spec->operations, expects))
     expected_.emplace(world_, settings.spec->operations);
-  clients_.begin(world_, settings,
-                 {checker_, recorder_ ? &*recorder_ : nullptr, history_ ? &*history_ : nullptr,
-                  expected_ ? &*expected_ : nullptr, expectations_ ? &*expectations_ : nullptr,
-                  listener_});
+  clients_.begin(
+      world_, settings,
+      {checker_, recorder_ ? &*recorder_ : nullptr, history_ ? &*history_ : nullptr,
+       expected_ ? &*expected_ : nullptr, expectations_ ? &*expectations_ : nullptr, listener_});
   clients_done_ = clients_.all_done();
 }
 

@@ -341,8 +341,7 @@ void OwnChecks::judge_serving() {
       if (now() < late_try_at_ + microseconds(recover_within_.us() / 4)) return;
       run_.checker.violate(EventuallyServes::kAbout,
                            "no node answers the test" + name_of(unanswered().front()) + " for " +
-                               std::to_string(run_.scenario.recover_within_ms) +
-                               " ms " + since);
+                               std::to_string(run_.scenario.recover_within_ms) + " ms " + since);
     }
     for (const std::size_t command : unanswered()) answered_at_.erase(command);
   }

@@ -37,6 +37,12 @@ TEST_CASE_FIXTURE(Lesson, "fault effects: a fault of a link needs a link that is
   CHECK(has_notice(fault(R"("drop", "for_ms": 500)")));
 }
 
+TEST_CASE_FIXTURE(Lesson, "fault effects: named sides block only the links between them") {
+  const std::string partition = R"({"fault": "partition", "for_ms": 300, "sides": )";
+  CHECK_FALSE(has_notice(partition + R"([["node-1", "node-2"], ["node-3"]]})"));
+  CHECK(has_notice(partition + R"([["node-2"], ["node-3"]]})"));
+}
+
 TEST_CASE_FIXTURE(Lesson, "fault effects: a fault of a disk or a process needs a running node") {
   for (const std::string keys :
        {R"("slow_disk", "for_ms": 50, "by_ms": 5)", R"("disk_full", "for_ms": 50)",

@@ -56,4 +56,20 @@ TEST_CASE_FIXTURE(Student, "own solution: a swarm finds an OK that comes just af
   CHECK(says("always_keeps_writes"));
 }
 
+TEST_CASE_FIXTURE(Student, "own solution: expectations count the workload, and need evidence") {
+  build("");
+  const auto sweep_expecting = [this](const std::string& expect, const std::string& fault = "") {
+    write("s.json", R"({"workload": {"writes": 5, "think_ms": 20}, "faults": [)" + fault +
+                        R"(], "expect": {)" + expect + "}}");
+    return sweep("s.json --deny counts_added_requests");
+  };
+  CHECK(sweep_expecting(R"("ok": 5, "timeout": 0)") == 0);
+  CHECK(sweep_expecting(R"("ok": 4)") == 1);
+  CHECK(sweep_expecting(R"("ok": {"min": 6, "max": 99})") == 5);
+  CHECK(sweep_expecting(R"("timeout": 0)", R"({"fault": "partition", "at_ms": 30, "for_ms": 2000,
+                                               "sides": [["node-1"], ["node-2", "node-3"]]})") ==
+        1);
+  CHECK(sweep_expecting(R"("leader": "node-1")") == 2);  // the system file has no `leader`
+}
+
 }  // namespace own_solution_test

@@ -59,7 +59,7 @@ struct Course {
   std::vector<UnsyncedEnd> unsynced_ends;
   // A client read a key while another one's write to it was under way: it may have been either way.
   bool reads_race = false;
-  std::optional<Violated> violated;  // the simulated world breaks a check: no course
+  std::optional<Violated> violated;    // the simulated world breaks a check: no course
   reports::Observations observations;  // of the simulated run
 };
 

@@ -83,9 +83,9 @@ TEST_CASE("real replay: clients that compete, the order is that of the simulated
 // ---- nodes that elect their leader
 
 TEST_CASE("real replay: with an elected leader, both worlds decide the same, where it may be") {
-  for (const std::string name :
-       {"partition_isolates_the_leader", "failover_amid_a_write", "raft_figure_8",
-        "kip_101_same_offset_another_message", "vote_of_a_node_that_has_lost_its_log"}) {
+  for (const std::string name : {"partition_isolates_the_leader", "failover_amid_a_write",
+                                 "raft_figure_8", "kip_101_same_offset_another_message",
+                                 "vote_of_a_node_that_has_lost_its_log", "two_against_three"}) {
     CAPTURE(name);
     CHECK(agrees_at_last(scenario_of(name)) == "agrees");
   }

@@ -89,6 +89,7 @@ const Caught kCaught[] = {
     {"snapshot_torn_while_installed", "acks_snapshot_before_sync", kAckIsTrue},
     {"snapshot_torn_while_installed", "drops_log_before_snapshot_is_durable", kSnapshot},
     {"torn_tail_behind_a_lost_snapshot", "drops_log_before_snapshot_is_durable", kSnapshot},
+    {"two_against_three", "leads_alone", "always_has_majority"},
     {"two_candidates_of_one_generation", "votes_twice", kOneVote},
     {"vote_asked_for_again", "votes_before_durable", kOneVote},
     {"vote_forgotten_over_a_restart", "votes_before_durable", kOneVote},

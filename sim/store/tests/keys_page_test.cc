@@ -144,6 +144,7 @@ class PageWriter {
   void add(const Shape& shape, std::string_view key) {
     if (shape.kind == ShapeKind::list) add(shape.items.front(), key);
     if (shape.kind == ShapeKind::object) add_keys(shape, section(key));
+    if (shape.kind != ShapeKind::variants) return;
     for (std::size_t i = 0; i < shape.variants.size(); ++i)
       add_kind(shape.words[i], shape.variants[i], section(key));
   }
@@ -168,6 +169,8 @@ class PageWriter {
                              joined(object.beside) + " may be given.\n");
     for (const KeyShape& key : object.keys) {
       if (key.key == object.family) continue;
+      const bool is_alternative = std::ranges::count(object.exactly_one_of, key.key) > 0;
+      if (is_alternative && to.lines.find("- " + quoted(key.key)) != std::string::npos) continue;
       if (!key.shape.family.empty()) {  // a kind of random fault: they differ little
         add_once(to.rules,
                  "\nAny other key is the name of a [fault](faults.md), such as `crash`. Its value "

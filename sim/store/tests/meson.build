@@ -1,8 +1,9 @@
 # sim/store/tests: tests of the harness that take the store as their subject.
 store_tests += {'sim/store/tests': [
-  'asks_leader', 'classics', 'damaged', 'events', 'expected_answers', 'explore', 'fault_notices',
-  'go_on', 'keys_page', 'liveness', 'long_waits', 'lying_sync', 'node_names', 'overlaps', 'picture',
-  'pipelined_sessions', 'plan', 'rare_runs', 'run', 'scenario_errors', 'scenario_json', 'scenarios',
-  'schema', 'sessions', 'shrink', 'swarm_reach', 'sweep', 'variations', 'write_scenario']}
+  'asks_leader', 'classics', 'damaged', 'events', 'expectations', 'expected_answers', 'explore',
+  'fault_notices', 'go_on', 'keys_page', 'liveness', 'long_waits', 'lying_sync', 'node_names',
+  'overlaps', 'picture', 'pipelined_sessions', 'plan', 'rare_runs', 'run', 'scenario_errors',
+  'scenario_json', 'scenarios', 'schema', 'sessions', 'short_timeouts', 'shrink', 'sides',
+  'swarm_reach', 'sweep', 'variations', 'write_scenario']}
 
 fuzzers += {'scenario': files('scenario_fuzz.cc')}
