@@ -1,8 +1,10 @@
 // quorate's client of etcd. It sends each request to the JSON gateway of a random member.
 //
 //	etcd_client ADDRESS,... [serializable]
+//	etcd_client ADDRESS dump
 //
-// With `serializable` a member answers reads from its own copy, which may be stale.
+// With `serializable` a member answers reads from its own copy, which may be stale. `dump` prints
+// that whole copy, so that quorate can compare the members.
 package main
 
 import (
@@ -11,6 +13,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
+	"log"
 	"math/rand"
 	"net"
 	"net/http"
@@ -24,9 +28,14 @@ type object = map[string]any
 
 // The gateway leaves out what is false or empty.
 type response struct {
-	Kvs       []struct{ Value []byte }
+	Kvs       []keyValue
 	Succeeded bool
 	Error     string
+}
+
+type keyValue struct {
+	Key, Value []byte
+	Revision   string `json:"mod_revision"`
 }
 
 func post(address, method string, request object) (response, error) {
@@ -90,7 +99,22 @@ func answer(address string, words []string, serializable bool) string {
 	}
 }
 
+func dump(address string) {
+	all := []byte{0} // as both ends of a range, this stands for every key
+	result, err := post(address, "range", object{"key": all, "range_end": all, "serializable": true})
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, kv := range result.Kvs {
+		fmt.Printf("%s: revision %s, crc %08x\n", kv.Key, kv.Revision, crc32.ChecksumIEEE(kv.Value))
+	}
+}
+
 func main() {
+	if len(os.Args) > 2 && os.Args[2] == "dump" {
+		dump(os.Args[1])
+		return
+	}
 	addresses := strings.Split(os.Args[1], ",")
 	serializable := len(os.Args) > 2 && os.Args[2] == "serializable"
 	var random *rand.Rand

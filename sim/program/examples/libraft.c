@@ -110,15 +110,17 @@ static void applied(struct raft_apply* request, int error, void* result) {
 }
 
 static void finish(struct client* client, int error) {
+  char failure[100];
+  snprintf(failure, sizeof failure, "-ERR %s\r\n", raft_strerror(error));
   client->is_waiting = 0;
-  answer(client, error == 0 ? "+OK\r\n" : "-ERR not done\r\n");
+  answer(client, error == 0 ? "+OK\r\n" : failure);
   release(client);
 }
 
 static void changed(struct raft_change* request, int error) { finish(request->data, error); }
 
 static void transferred(struct raft_transfer* request) {
-  finish(request->data, raft_state(&node) == RAFT_LEADER);
+  finish(request->data, raft_state(&node) == RAFT_LEADER ? RAFT_CANCELED : 0);
 }
 
 static int is_of_operator(const char* verb) {
@@ -142,7 +144,7 @@ static void operate(struct client* client, const char* verb, raft_id id, const c
 static void report_state(uv_check_t* handle) {
   static int led;
   const int leads = raft_state(&node) == RAFT_LEADER;
-  if (leads && !led) fprintf(stderr, "became leader\n");
+  if (leads && !led) fprintf(stderr, "became leader in term %llu\n", node.current_term);
   led = leads;
   check(raft_state(&node) != RAFT_UNAVAILABLE, "raft has shut down", raft_errmsg(&node));
 }
