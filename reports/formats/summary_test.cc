@@ -70,7 +70,7 @@ SweepResult with_warning(WarningName name) {
       seen[{.kind = Kind::failover, .took_ms = 600, .stated_ms = 200}] = 10;
       break;
     case unmet_assertion: seen[{Kind::assertion, "a snapshot is sent"}] = 0; break;
-    case unmatched_pattern: seen[{Kind::log_pattern, "log_lines.leads: won {term}"}] = 0; break;
+    case unmatched_pattern: seen[{Kind::log_pattern, "log_lines.leads: won"}] = 0; break;
     case unchecked_run: sweep.not_judged = 1; break;
     case depends_on_speed:
       sweep.failures = {{kTestCheck, "slow", {{0, 1, {3}}}}};
