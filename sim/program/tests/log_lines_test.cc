@@ -126,6 +126,14 @@ TEST_CASE_FIXTURE(Printers, "log lines: a file that a start or a stop removes is
   CHECK(!is_untested("snapshots"));
 }
 
+TEST_CASE_FIXTURE(Printers, "log lines: they do not hide that the user's checks miss a drill") {
+  system["nodes"] = 1;
+  system["log_lines"].erase("leads");
+  sweep("[ -e entry ] || date +%s%N >entry; sync; echo apply 1: $(cat entry)");
+  REQUIRE(result.at("warnings").size() == 1);
+  CHECK(result["warnings"][0]["name"] == "missed_drill");
+}
+
 TEST_CASE_FIXTURE(Printers, "log lines: a wrong pattern is refused with its place") {
   system["log_lines"]["leads"] = "leads in {epoch}";
   make("");

@@ -1,15 +1,14 @@
 # sim/program/tests: tests that put real programs under the executable.
 end_to_end_tests += {'sim/program/tests': [
-  'aftermath', 'log_lines',
-  'applications', 'assertions', 'bench', 'bug_reports', 'calls', 'catch_ups', 'causes', 'choices',
-  'clients', 'compose', 'conformance', 'containers', 'crashes', 'disks', 'drills', 'elsewhere',
-  'examples', 'ext4', 'fault_effects', 'file_system', 'generated_systems', 'holds', 'http',
-  'image_archives', 'init', 'installed_files', 'instruction_length', 'job_queues', 'known',
-  'limits', 'lives', 'lost_processes', 'machines', 'network', 'own_checks', 'own_solution',
-  'own_store', 'packs', 'printed_commands', 'program_format', 'programs', 'real', 'recovery',
-  'request_kinds', 'results', 'roles', 'runtimes', 'sabotage', 'screens', 'searches', 'sites',
-  'starts', 'streams', 'swarms', 'system_file', 'tours', 'verdicts', 'warm_up', 'working_nodes',
-  'workloads']}
+  'aftermath', 'applications', 'assertions', 'bench', 'bug_reports', 'calls', 'catch_ups', 'causes',
+  'choices', 'clients', 'compose', 'conformance', 'containers', 'crashes', 'disks', 'drills',
+  'elsewhere', 'examples', 'ext4', 'fault_effects', 'file_system', 'generated_systems', 'holds',
+  'http', 'image_archives', 'init', 'installed_files', 'instruction_length', 'job_queues', 'known',
+  'limits', 'lives', 'log_lines', 'lost_processes', 'machines', 'network', 'own_checks',
+  'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs', 'real',
+  'recovery', 'request_kinds', 'results', 'roles', 'runtimes', 'sabotage', 'screens', 'searches',
+  'sites', 'starts', 'streams', 'swarms', 'system_file', 'tours', 'verdicts', 'warm_up',
+  'working_nodes', 'workloads']}
 slow_tests += {'sim/program/tests': [
   'applications', 'bench', 'bug_reports', 'catch_ups', 'clients', 'conformance', 'crashes', 'disks',
   'drills', 'elsewhere', 'examples', 'generated_systems', 'holds', 'image_archives', 'job_queues',
