@@ -258,6 +258,11 @@ std::string hidden_place(const std::string& secret, const std::string& shown) {
   return secret == shown ? shown : shown + std::string(kBeforeId) + id_of_place(printable(secret));
 }
 
+std::string shown_place(const std::string& place) {
+  const std::string end = std::string(kBeforeId) + id_of_place(place);
+  return place.ends_with(end) ? place.substr(0, place.size() - end.size()) : place;
+}
+
 std::vector<std::string> missed_probes(const SweepResult& sweep) {
   std::vector<std::string> missed = sweep.needed_probes;
   for (const Probe& probe : all_probes(sweep.probes, sweep.observations))

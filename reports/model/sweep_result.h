@@ -325,6 +325,8 @@ std::uint64_t fingerprint_of(std::string_view text);
 std::string failure_id(const std::string& check, const std::string& place);
 // Returns a place that reads as `shown`, in which values are hidden, but has the id of `secret`.
 std::string hidden_place(const std::string& secret, const std::string& shown);
+// Returns the `shown` of such a place, and any other place as it is.
+std::string shown_place(const std::string& place);
 
 // The needed probes that no run reached.
 std::vector<std::string> missed_probes(const SweepResult& sweep);

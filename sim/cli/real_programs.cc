@@ -26,10 +26,8 @@ sim::program::ConfirmOptions confirm_options(const RealArguments& given, WaitPro
           [&progress](const std::string& what) { progress.doing(what); }, complain};
 }
 
-using sim::program::Redaction;
-
 // Returns what the user should know before passing the report on.
-std::string contents_of_report(const reports::BugReport& report, const Redaction& redaction) {
+std::string contents_of_report(const reports::BugReport& report, const sim::Secrets& hidden) {
   std::set<std::string> files, variables;
   for (const auto& [title, text] : report.files) files.insert(title);
   for (const auto& [machine, all] : report.variables)
@@ -47,7 +45,7 @@ std::string contents_of_report(const reports::BugReport& report, const Redaction
           "The report has the programs' commands, and parts of their output." +
           sentence(" It has these files: ", files) +
           sentence(" It has the values of these variables: ", variables) +
-          sentence(" Without --report-secrets it leaves out these secrets: ", redaction.names())),
+          sentence(" Without --report-secrets it leaves out these secrets: ", hidden.names())),
       0, reports::kTextColumns);
 }
 
@@ -66,11 +64,11 @@ class ReportFiles {
   bool is_standard_output() const { return report_.is_standard_output(); }
 
   // False: that has failed, and has been said.
-  bool write(reports::BugReport report, const Redaction& redaction) {
+  bool write(reports::BugReport report, const sim::Secrets& hidden) {
     const bool has_file = !script_.empty() && !report.script.text.empty();
     if (has_file) report.script.file = std::filesystem::path(script_).filename();
-    report_.text() << redaction.of_text(bug_report_text(report));
-    std::cerr << contents_of_report(report, redaction);
+    report_.text() << hidden.hidden_in(bug_report_text(report));
+    std::cerr << contents_of_report(report, hidden);
     return report_.close() && (!has_file || write_file("--report", script_, report.script.text));
   }
 
@@ -90,6 +88,10 @@ int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& req
   if (!given.report.empty()) sim::program::host::take_notes();
   const std::unique_ptr<sim::program::ProgramKind> loaded = load_system(subject);
   const sim::program::ProgramKind& kind = *loaded;
+  if (given.reports_secrets) {
+    warn_of_secrets(kind, "--report-secrets");
+    loaded->show_secrets();
+  }
   const sim::Scenario named = UnderTest(kind, run).scenarios.front();
   std::optional<ReportFiles> files;
   if (!given.report.empty())
@@ -103,13 +105,14 @@ int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& req
   const sim::program::ConfirmOptions options = confirm_options(given, *progress);
   const sim::program::PlainRun plain = plain_run(kind, kept.scenario, kept.seed, options);
   const reports::Confirmation& real = result.real.emplace(confirm(kind, plain, options));
-  const Redaction redaction = given.reports_secrets ? Redaction() : Redaction(plain.system);
+  const auto hidden =
+      given.reports_secrets ? sim::program::SystemSecrets() : plain.system.all_secrets;
   reports::BugReport report;
-  if (files && !interrupted()) report = bug_report_on(kind, plain, real, options, redaction);
+  if (files && !interrupted()) report = bug_report_on(kind, plain, real, options, hidden);
   progress.reset();
   end_progress();
   if (interrupted()) return kInterrupted;
-  const bool is_saved = !files || files->write(report, redaction);
+  const bool is_saved = !files || files->write(report, hidden.values);
   std::string text = confirmation_text(real, request.trace);
   if (files && real.has_failure) text += script_sentences(report.script) + '\n';
   if (!kept.caveat().empty()) text += "The simulated run has " + kept.caveat() + '\n';

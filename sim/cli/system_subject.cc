@@ -138,6 +138,7 @@ std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject
   auto kind = std::make_unique<sim::program::ProgramKind>("quorate");
   kind->add_known_assertions(subject.programs.known_assertions);
   kind->load(std::move(system), options);
+  if (!options.files_to.empty()) warn_of_secrets(*kind, "--files");
   return kind;
 }
 

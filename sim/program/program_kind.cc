@@ -51,6 +51,7 @@ void ProgramKind::load(System system, ProgramOptions options) {
   options_ = std::move(options);
   if (!options_.file.empty()) mutable_traits().source = reports::SourceLine{options_.file, 1};
   mutable_traits().any_majority_suffices = system_.survives_minority || system_.may_lose_nodes();
+  mutable_traits().secrets = system_.all_secrets.values;
   installed_files_ = InstalledFile::share();
   for (const std::string& warning : std::exchange(system_.warnings, {})) options_.warn(warning);
   format_ = std::make_unique<ProgramFormat>(system_, options_.warn);

@@ -38,6 +38,8 @@ class ProgramKind final : public NodeKind {
   // Required before any run. Throws CannotRun if this machine can't run programs.
   void load(System system, ProgramOptions options);
   const System& system() const { return system_; }
+  // Leaves the secrets in the results and events of runs. Requires that there has been no run.
+  void show_secrets() { mutable_traits().secrets = {}; }
 
   Prepared prepare(const std::vector<Scenario>& scenarios) const override;
   std::vector<std::string> learn(const Tours& tours) const override;

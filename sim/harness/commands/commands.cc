@@ -3,6 +3,8 @@
 #include <algorithm>
 #include "sim/harness/search/failure_file.h"
 #include "sim/harness/search/scenario_source.h"
+#include "sim/support/text/strings.h"
+#include "sim/support/text/utf8.h"
 #include "sim/support/workers/usable_processors.h"
 
 namespace quorate::cli {
@@ -125,6 +127,12 @@ void check_has_history(const sim::NodeKind& kind) {
     throw BadInput(
         "--history: these clients have a workload of their own, which `quorate check` "
         "can't read; --trace shows their requests and answers");
+}
+
+void warn_of_secrets(const sim::NodeKind& kind, const std::string& option) {
+  if (const std::set<std::string> names = kind.traits().secrets.names(); !names.empty())
+    complain("warning: the output of " + option + " may have the values of these secrets: " +
+             reports::printable(sim::join({names.begin(), names.end()}, ", ")));
 }
 
 void add_strategy_option(Command& command, std::string& to) {

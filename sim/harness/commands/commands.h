@@ -167,6 +167,8 @@ void add_jobs_option(Command& command, int& to);
 int jobs_for(const sim::NodeKind& kind, int given = 0);
 // Throws BadInput unless `quorate check` can read the histories of these nodes.
 void check_has_history(const sim::NodeKind& kind);
+// Tells the user that the output of this option may have the secrets of these nodes, if any.
+void warn_of_secrets(const sim::NodeKind& kind, const std::string& option);
 
 // The option is accepted for scripts that still have it; this says that it has no effect.
 void add_strategy_option(Command& command, std::string& to);

@@ -75,7 +75,10 @@ sim::TraceFilter filter_of(const ReplayRequest& request, const sim::Scenario& sc
 int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
   const RunArguments& run = request.run;
   check_is_svg(request.picture);
-  if (!request.history.empty()) check_has_history(sound);
+  if (!request.history.empty()) {
+    check_has_history(sound);
+    warn_of_secrets(sound, "--history");
+  }
   const sim::TimeWindow window = request.gdb ? sim::TimeWindow() : window_of(request);
   std::optional<WaitProgress> progress(/*is_reticent=*/true);
   const UnderTest tested(sound, run);

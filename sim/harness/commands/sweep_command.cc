@@ -307,7 +307,10 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   const bool is_reticent = request.report.json && request.lasts.empty();
   set_default_time(sound, request, is_reticent);
   add_known_assertions(sound, request.report.failures);
-  if (!request.history.empty()) check_has_history(sound);
+  if (!request.history.empty()) {
+    check_has_history(sound);
+    warn_of_secrets(sound, "--history");
+  }
   WaitProgress progress(is_reticent);
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;

@@ -32,7 +32,7 @@ reports::ShortStory short_story_of(const reports::Violation& violation, Storytel
 endings::Finding reported(endings::Finding finding) {
   finding.frames = users_frames(finding.frames);
   finding.frames.resize(std::min(finding.frames.size(), kCrashFrames));
-  finding.secret_message.clear();
+  finding.secret_message = finding.former_group = finding.former_sentence = "";
   return finding;
 }
 

@@ -15,11 +15,11 @@ namespace {
 
 // Programs throw nothing into the simulator, so any exception but these is its own bug.
 template <class Run>
-RunResult result_or_exception(const RunOrder& order, Run run) {
+RunResult result_or_exception(const NodeKind& kind, const RunOrder& order, Run run) {
   try {
     return run();
   } catch (const CannotRun& why) {
-    return aborted_by(why);
+    return aborted_by(why, kind);
   } catch (const std::bad_alloc&) {
     throw;
   } catch (const std::system_error&) {
@@ -39,7 +39,7 @@ RunResult Brancher::run(const RunOrder& order) {
                            options.lists_openings;
   began_us_ = wall_us();
   const std::int64_t ordered_us = cpu_before_us_ = cpu_us();
-  RunResult result = result_or_exception(order, [&] {
+  RunResult result = result_or_exception(kind_, order, [&] {
     if (options.branch && options.branch->after >= Time() && !is_observed) return run_branch(order);
     begin(order, options);
     return runner_->finish();
@@ -76,7 +76,7 @@ RunResult Brancher::run_branch(const RunOrder& order) {
 
   const auto in_copy = [&](std::uint64_t) {
     runner_->forked();
-    return packed(result_or_exception(order, finish));
+    return packed(result_or_exception(kind_, order, finish));
   };
   RunResult result = without_verdict({});
   const auto take = [&result](JobResult&& job) {

@@ -18,6 +18,7 @@
 #include "sim/harness/run/repeat_sample.h"
 #include "sim/harness/spec/scenario.h"
 #include "sim/support/endings/source_line.h"
+#include "sim/support/text/secrets.h"
 #include "sim/support/text/shell_command.h"
 
 namespace quorate::sim {
@@ -88,6 +89,7 @@ struct KindTraits {
   std::uint64_t default_seeds = 1000;
   bool has_known_history = true;  // `quorate check` can read the history of its clients
   std::string mistake = {};       // the one of NodeKind::known_mistakes() that is switched on
+  Secrets secrets = {};           // the values that results and events must not show
 };
 
 class NodeKind {

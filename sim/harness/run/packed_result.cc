@@ -4,6 +4,7 @@
 
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/run/sanitize.h"
 #include "sim/support/endings/output.h"
 
 namespace quorate::reports {
@@ -36,7 +37,7 @@ void members(Packing& each, Frame& of) {
 }
 void members(Packing& each, Finding& of) {
   each.all_of(of, of.role, of.message, of.source, of.frames, of.functions, of.is_native_crash,
-              of.secret_message);
+              of.secret_message, of.former_group, of.former_sentence);
 }
 
 }  // namespace quorate::sim::endings
@@ -135,7 +136,7 @@ RunResult result_of(const JobResult& job) {
     if (check.source != endings::source_in(sentence))
       result.violated()->also.push_back(
           {check.source, check.headline, {}, {.source = reports::source_at(check.source)}});
-  return result;
+  return sanitized(std::move(result), {});  // code in the worker's own process has no secrets
 }
 
 RunResult result_or_no_verdict(const JobResult& job) {

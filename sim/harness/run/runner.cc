@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "sim/harness/run/run_again.h"
+#include "sim/harness/run/sanitize.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/node_names.h"
 #include "sim/support/text/words.h"
@@ -18,7 +19,7 @@ constexpr std::uint32_t kIdleAlarm = Faults::kAlarms - 1;  // only makes time pa
 
 }  // namespace
 
-RunResult aborted_by(const CannotRun& why) {
+RunResult aborted_by(const CannotRun& why, const NodeKind& kind) {
   using enum RunResult::Aborted::Blame;
   const bool is_faulty = dynamic_cast<const FaultySystem*>(&why) != nullptr;
   const bool spoils_all_runs =
@@ -26,7 +27,7 @@ RunResult aborted_by(const CannotRun& why) {
   RunResult result =
       without_verdict(why.what(), is_faulty ? bad_input : limit_of_simulator, spoils_all_runs);
   result.failure_details.waits = why.waits;
-  return result;
+  return sanitized(std::move(result), kind.traits().secrets);
 }
 
 template <class Act>
@@ -49,6 +50,8 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
   options_ = std::move(options);
   attempt_ = 0;
   events_told_ = 0;
+  known_assertions_ = kind_.known_assertions();
+  for (std::string& message : known_assertions_) message = secrets().revealed_in(message);
   return begin_attempt();
 }
 
@@ -75,11 +78,13 @@ bool Runner::set_up() {
   openings_.clear();
   moments_seen_.clear();
   if (options_.records_events) {
-    const EventSink keep = [this](const RunEvent& event) { events_.push_back(event); };
+    const EventSink keep = [this](const RunEvent& event) {
+      events_.push_back(sanitized(event, secrets()));
+    };
     const EventSink tell = [this](const RunEvent& event) {
       if (event.number <= events_told_) return;
       events_told_ = event.number;
-      options_.on_event(event);
+      options_.on_event(sanitized(event, secrets()));
     };
     recorder_.emplace(*scenario_, world_, *cluster_, options_.explains_messages,
                       options_.on_event ? tell : keep);
@@ -91,7 +96,7 @@ bool Runner::set_up() {
   call_site->is_in_set_up = true;
   checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr,
                                attempt_, options_.followed_value, options_.lists_build_ids,
-                               kind_.known_assertions(), options_.lists_sites});
+                               known_assertions_, options_.lists_sites});
   call_site->is_in_set_up = false;
   expectations_.reset();
   if (scenario_->expect != ExpectSpec())
@@ -175,7 +180,7 @@ RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions o
   try {
     begin(scenario, seed, std::move(options));
   } catch (const CannotRun& why) {
-    return without_verdict(why.what());
+    return sanitized(without_verdict(why.what()), secrets());
   }
   return finish();
 }
@@ -210,7 +215,7 @@ RunResult Runner::finish() {
     if (made.violated()) add_cause_of_loss(*made.violated());
     return made;
   } catch (const CannotRun& why) {
-    RunResult none = aborted_by(why);
+    RunResult none = aborted_by(why, kind_);
     none.ended_at = world_.now();
     return none;
   }
@@ -236,7 +241,7 @@ RunResult Runner::finish_as(const Scenario& scenario, RunOptions options) {
     if (is_forked_) cluster_->forked();
     if (!turn_into(scenario)) begin(scenario, seed_, options_);
   } catch (const CannotRun& why) {
-    return without_verdict(why.what());
+    return sanitized(without_verdict(why.what()), secrets());
   }
   return finish();
 }
@@ -562,7 +567,9 @@ reports::AimedFaults Runner::aimed_faults() {
   return aimed;
 }
 
-RunResult Runner::result() {
+RunResult Runner::result() { return sanitized(raw_result(), secrets()); }
+
+RunResult Runner::raw_result() {
   RunResult result;
   BrokenChecks broken = broken_;
   if (const auto& last = checker_->verdict().violated()) broken.add(*last);

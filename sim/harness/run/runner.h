@@ -101,6 +101,8 @@ class Runner {
   bool came_too_late(std::uint32_t fault) const;
   std::vector<FaultFate> fault_fates();
   reports::AimedFaults aimed_faults();
+  RunResult raw_result();
+  const Secrets& secrets() const { return kind_.traits().secrets; }
 
   const NodeKind& kind_;
   std::unique_ptr<Cluster>
@@ -111,6 +113,7 @@ class Runner {
   const Scenario* scenario_ = nullptr;  // with its variations applied
   std::uint64_t seed_ = 0;
   RunOptions options_;
+  std::vector<std::string> known_assertions_;  // as the nodes write them, with any secrets
   std::uint32_t attempt_ = 0;
   std::uint64_t events_told_ = 0;  // to on_event, by all attempts
   bool is_before_branch_ = false;
@@ -142,6 +145,6 @@ class Runner {
 };
 
 // Returns the result of a run that this exception has just ended.
-RunResult aborted_by(const CannotRun& why);
+RunResult aborted_by(const CannotRun& why, const NodeKind& kind);
 
 }  // namespace quorate::sim

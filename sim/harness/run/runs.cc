@@ -10,6 +10,7 @@
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/run/repeats.h"
 #include "sim/harness/run/runner.h"
+#include "sim/harness/run/sanitize.h"
 #include "sim/harness/run/warm_workers.h"
 #include "sim/support/workers/kept_memory.h"
 #include "sim/support/workers/supervisor.h"
@@ -65,7 +66,7 @@ RunResult run_in_new_worker(const NodeKind& kind, const RunOrder& order) {
            output_notes(job.death->place.node, result.ended_at, job.untaken_output)) {
         note.number = last_number + 1;
         note.step = last_step;
-        add(note);
+        add(sanitized(note, kind.traits().secrets));
       }
     return false;
   };

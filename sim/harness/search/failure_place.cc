@@ -108,6 +108,16 @@ std::vector<Violated> failures_in(const Violated& violated) {
   return all;
 }
 
+std::optional<Violated> as_formerly_kept(const Violated& failure) {
+  const endings::Finding& finding = failure.finding;
+  if (finding.former_group.empty() && finding.former_sentence.empty()) return {};
+  Violated former = failure;
+  if (!finding.former_group.empty()) former.anomaly = finding.former_group;
+  if (!finding.former_sentence.empty()) former.sentence = finding.former_sentence;
+  if (!finding.secret_message.empty()) former.finding.message = finding.secret_message;
+  return former;
+}
+
 std::string project_path(const std::string& path) {
   const std::string normal = std::filesystem::path(path).lexically_normal().string();
   std::error_code error;

@@ -1,6 +1,7 @@
 // The place of a violation: what tells two failures of one check apart, whatever their seeds.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,10 @@ std::string failure_place(const Violated& violated, const Scenario& scenario);
 
 // Each failure of a run as a violation of its own: the first, and then those of Violated::also.
 std::vector<Violated> failures_in(const Violated& violated);
+
+// Returns the failure as release 0.6.0 kept it, if that may differ. It may have secrets, so it is
+// only for comparisons.
+std::optional<Violated> as_formerly_kept(const Violated& failure);
 
 using reports::is_expectation;
 

@@ -8,6 +8,7 @@
 #include "sim/harness/fault/pinned.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/scenario/scenario_format.h"
+#include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim {
@@ -17,8 +18,8 @@ inline std::string about_found(const char* how, const NodeKind& kind, const Scen
                                std::uint64_t seed, const Violated& violated) {
   constexpr std::size_t kLongest = 490;  // bytes; a scenario may have 500
   const std::string mistake = kind.mistake().empty() ? "" : ", with the mistake " + kind.mistake();
-  return reading::shown(std::string(how) + " from " + from.file + ", seed " + std::to_string(seed) +
-                            mistake + ": " + violated.sentence + ".",
+  return reading::shown(std::string(how) + " from " + reports::printable(from.file) + ", seed " +
+                            std::to_string(seed) + mistake + ": " + violated.sentence + ".",
                         kLongest);
 }
 

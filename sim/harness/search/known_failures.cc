@@ -46,16 +46,27 @@ void KnownFailures::add(const std::string& check, const std::string& place) {
   by_id_.emplace(reports::failure_id(check, place), Entry{place, ""});
 }
 
-std::string KnownFailures::place_of(const Violated& failure, const Scenario& scenario) const {
-  std::string place = failure_place(failure, scenario);
+const std::string* KnownFailures::known_place(const Violated& failure,
+                                              const std::string& place) const {
   if (const auto same = by_id_.find(reports::failure_id(failure.check, place));
       same != by_id_.end())
-    return same->second.place;
+    return &same->second.place;
+  if (reports::shown_place(place) != place)  // a hidden value may have changed, and with it the id
+    for (const auto& [id, entry] : by_id_)
+      if (reports::shown_place(entry.place) == reports::shown_place(place)) return &entry.place;
   for (const RecordedFailure& one : patterns_)
     if (one.check == failure.check &&
         (one.match ? one.match->fits(failure, place) : one.has_formerly_covered(failure, place)))
-      return one.place;
-  return place;
+      return &one.place;
+  return nullptr;
+}
+
+std::string KnownFailures::place_of(const Violated& failure, const Scenario& scenario) const {
+  const std::string place = failure_place(failure, scenario);
+  const std::string* known = known_place(failure, place);
+  if (const std::optional<Violated> former = as_formerly_kept(failure); former && known == nullptr)
+    known = known_place(*former, failure_place(*former, scenario));
+  return known != nullptr ? *known : place;
 }
 
 std::string KnownFailures::file_at(const std::string& check, const std::string& place) const {

@@ -42,6 +42,9 @@ class KnownFailures {
     std::string place, file;
   };
 
+  // Returns the place of the known failure that covers this one, or null.
+  const std::string* known_place(const Violated& failure, const std::string& place) const;
+
   std::map<std::string, Entry> by_id_;
   std::vector<RecordedFailure> patterns_;  // those with a match or a former place
   std::vector<std::string> files_;

@@ -195,7 +195,8 @@ enum class Likeness : std::uint8_t { same, shifted, same_place, renamed, none };
 Likeness likeness_of(const RecordedFailure& record, const Violated& one, const Scenario& scenario) {
   const std::string place = failure_place(one, scenario);
   if (record.match) return record.match->fits(one, place) ? Likeness::same : Likeness::none;
-  if (reports::failure_id({}, place) == reports::failure_id({}, record.place))
+  if (reports::failure_id({}, place) == reports::failure_id({}, record.place) ||
+      reports::shown_place(place) == reports::shown_place(record.place))
     return has_message(record, one) ? Likeness::same : Likeness::same_place;
   if (std::ranges::count(record.places_of_twins, place) > 0) return Likeness::none;
   const std::string before = without_line_numbers(record.place), now = without_line_numbers(place);
@@ -216,7 +217,10 @@ std::optional<Violated> RecordedFailure::find_in(const Violated& violated,
   std::pair<Likeness, std::int64_t> best_rank{Likeness::none, 0};  // and the distance of the lines
   for (Violated& one : failures_in(violated)) {
     const std::int64_t line = line_number_in(failure_place(one, scenario));
-    const std::pair rank{likeness_of(*this, one, scenario), std::abs(line - line_number_in(place))};
+    Likeness likeness = likeness_of(*this, one, scenario);
+    if (const std::optional<Violated> former = as_formerly_kept(one))
+      likeness = std::min(likeness, likeness_of(*this, *former, scenario));
+    const std::pair rank{likeness, std::abs(line - line_number_in(place))};
     if (rank >= best_rank) continue;
     best_rank = rank;
     best = std::move(one);

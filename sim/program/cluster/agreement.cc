@@ -179,13 +179,17 @@ ObservedOutput::Failure Agreement::disagreements() const {
     if (!run_.system.has_roles) return {sentence, ""};
     const bool has_outputs = std::ranges::all_of(
         statements_of(role), [](const auto& one) { return one.second->error == ""; });
-    const std::string group =
-        role.name + ": " +
-        (has_outputs ? "the nodes disagree" : endings::without_numbers(sentence));
+    const auto group_of = [&](const std::string& text) {
+      return role.name + ": " +
+             (has_outputs ? "the nodes disagree" : endings::without_numbers(text));
+    };
+    const std::string group = group_of(run_.system.all_secrets.values.hidden_in(sentence));
+    endings::Finding finding{.role = role.name};
+    if (group != group_of(sentence)) finding.former_group = group_of(sentence);
     if (all.sentence.empty())
-      all = {sentence, group, {.role = role.name}};
+      all = {sentence, group, finding};
     else
-      all.also.push_back({group, sentence, {}, {.role = role.name}});
+      all.also.push_back({group, sentence, {}, finding});
   }
   return all;
 }

@@ -43,7 +43,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   if (system.has_client()) checker().check_each_kind(other_writes_of(system));
   const bool has_overtime = is_waiting_free() && !drill_of(*run.scenario);
   plan_final_requests(system, *run.scenario, has_overtime);
-  output_ = ObservedOutput(system.roles);
+  output_ = ObservedOutput(system.roles, system.all_secrets.values);
   observations_.clear();
   assertions_ = machines_->warm_up().assertions;
   status_.emplace(system, *run.world);

@@ -29,7 +29,7 @@ Duration limit_of_step(const System& system) {
 
 FirstStart::FirstStart(const System& system) : system_(system), log_reader_(system) {
   for (Party node = 1; node <= system_.nodes.size(); ++node)
-    nodes_[node].output = ObservedOutput(system_.roles);
+    nodes_[node].output = ObservedOutput(system_.roles, system_.all_secrets.values);
 }
 
 void FirstStart::finish_setup(Party node, const SystemCommand& command) {

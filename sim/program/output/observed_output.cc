@@ -34,21 +34,36 @@ bool is_users_check(CommandId command) {
   return command.kind == CommandKind::test || command.kind == CommandKind::agree;
 }
 
-// `end`: the words for the end of the process that has printed it.
-ObservedOutput::Failure failure_of_check(const endings::Cause& check, const std::string& end) {
-  const endings::Finding finding = finding_of(check);
-  const std::string test = check.test.empty() ? "" : check.test + ": ";
-  return {reading::shown(test + finding.message, kLongestCause) + " (" + end + ')',
-          test + (check.source.empty() ? "" : check.place() + ": ") +
-              endings::without_numbers(check.message),
-          finding};
+endings::Cause without_secrets(endings::Cause cause, const Secrets& secrets) {
+  for (std::string* const text : {&cause.headline, &cause.source, &cause.message, &cause.test})
+    *text = secrets.hidden_in(*text);
+  return cause;
 }
 
-ObservedOutput::Failure failure_of_end(const endings::LastWords& said, const Exit& exit,
-                                       const std::string& end) {
+std::string group_of_check(const endings::Cause& check) {
+  return (check.test.empty() ? "" : check.test + ": ") +
+         (check.source.empty() ? "" : check.place() + ": ") +
+         endings::without_numbers(check.message);
+}
+
+// `end`: the words for the end of the process that has printed it.
+ObservedOutput::Failure failure_of_check(const endings::Cause& check, const std::string& end,
+                                         const Secrets& secrets) {
+  endings::Finding finding = finding_of(check);
+  if (!secrets.empty()) finding.former_group = group_of_check(check);
+  const std::string test = check.test.empty() ? "" : check.test + ": ";
+  return {reading::shown(test + finding.message, kLongestCause) + " (" + end + ')',
+          group_of_check(without_secrets(check, secrets)), finding};
+}
+
+ObservedOutput::Failure failure_of_end(endings::LastWords said, const Exit& exit,
+                                       const std::string& end, const Secrets& secrets) {
   const int signal = exit.crash.signal;
   const endings::Termination how = termination_of(exit);
-  const endings::Finding finding = finding_of_end(said, how, exit.crash.frames, exit.crash.memo);
+  endings::Finding finding = finding_of_end(said, how, exit.crash.frames, exit.crash.memo);
+  if (!secrets.empty()) finding.former_group = group_of_end(said, how, finding);
+  said.message = secrets.hidden_in(said.message);
+  if (said.cause) said.cause = without_secrets(*said.cause, secrets);
   ObservedOutput::Failure failure{end, group_of_end(said, how, finding), finding};
   if (said.is_certain || (signal == 0 && is_users_check(exit.command) && !said.quote.empty())) {
     failure.sentence = reading::shown(said.quote, kLongestCause) + " (" + end + ')';
@@ -73,7 +88,9 @@ ObservedOutput::Failure first_with_others(std::vector<ObservedOutput::Failure> a
 
 void attribute_to(const std::string& program, const std::string& role,
                   ObservedOutput::Failure& failure) {
-  failure.group.insert(0, reading::shown(program, kLongestProgramName) + " (" + role + "): ");
+  const std::string head = reading::shown(program, kLongestProgramName) + " (" + role + "): ";
+  failure.group.insert(0, head);
+  if (std::string& former = failure.finding.former_group; !former.empty()) former.insert(0, head);
   failure.finding.role = role;
 }
 
@@ -155,11 +172,11 @@ std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
 
 std::string ObservedOutput::summary_of(Party machine, const Exit& exit) const {
   return reading::shown(exit.name, kLongestProgramName) + how_it_ended(exit) +
-         with_numbers_masked(what_it_said(last_words(machine, exit)));
+         with_numbers_masked(secrets_.hidden_in(what_it_said(last_words(machine, exit))));
 }
 
 std::string ObservedOutput::message_of(Party machine, const Exit& exit) const {
-  const std::string quote = quote_of(machine, exit);
+  const std::string quote = secrets_.hidden_in(quote_of(machine, exit));
   return quote.empty() ? summary_of(machine, exit)
                        : with_numbers_masked(reading::shown(quote, kLongestCause));
 }
@@ -192,18 +209,18 @@ ObservedOutput::Failure ObservedOutput::failure_of(Party machine, const Exit& ex
   const std::string end = whose + end_of(machine, exit, roles_);
   const bool has_checks = is_users_check(exit.command);
   std::vector<Failure> all;
-  if (!has_checks || !said.are_checks_all) all.push_back(failure_of_end(said, exit, end));
+  if (!has_checks || !said.are_checks_all) all.push_back(failure_of_end(said, exit, end, secrets_));
   if (has_checks)
     for (const endings::Cause& check : said.failed_checks)
-      all.push_back(failure_of_check(check, end));
+      all.push_back(failure_of_check(check, end, secrets_));
   if (has_checks && !said.later_error.empty())
-    all.push_back(
-        failure_of_check({.headline = said.later_error, .message = said.later_error}, end));
+    all.push_back(failure_of_check({.headline = said.later_error, .message = said.later_error}, end,
+                                   secrets_));
   if (has_checks)
     for (const std::string& error : said.earlier_errors)
       all.push_back(termination_of(exit).signal == 0
-                        ? failure_of_end({.message = error, .quote = error}, exit, end)
-                        : failure_of_check({.headline = error, .message = error}, end));
+                        ? failure_of_end({.message = error, .quote = error}, exit, end, secrets_)
+                        : failure_of_check({.headline = error, .message = error}, end, secrets_));
   for (Failure& one : all) attribute_to(exit.name, role_name(machine, exit.command), one);
   return first_with_others(std::move(all));
 }
@@ -218,14 +235,16 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
   std::vector<Failure> all{
       {sentence + what_it_said(said), endings::without_numbers(sentence), {.role = role}}};
   for (const endings::Cause& check : said.failed_checks)
-    attribute_to(printed.speaker, role, all.emplace_back(failure_of_check(check, sentence)));
+    attribute_to(printed.speaker, role,
+                 all.emplace_back(failure_of_check(check, sentence, secrets_)));
   return first_with_others(std::move(all));
 }
 
 std::string ObservedOutput::reported_failure(Party machine, CommandId command) const {
   const auto found = printed_.find({machine, command});
   if (found == printed_.end()) return {};
-  return endings::without_numbers(endings::reported_failure(endings::Output(found->second.lines)));
+  return endings::without_numbers(
+      secrets_.hidden_in(endings::reported_failure(endings::Output(found->second.lines))));
 }
 
 endings::Causes ObservedOutput::causes_of_threads(Party machine) const {

@@ -10,6 +10,7 @@
 #include "sim/harness/world/pipe.h"
 #include "sim/program/output/ending.h"
 #include "sim/support/json/line_pattern.h"
+#include "sim/support/text/secrets.h"
 
 namespace quorate::sim::program {
 
@@ -26,8 +27,10 @@ class ObservedOutput {
     Failure after(const std::string& words) const;
   };
 
-  // The roles name the machines, and must outlive it.
-  explicit ObservedOutput(Roles roles = {}) : roles_(roles) {}
+  // The roles name the machines, and must outlive it. Groups and summaries drop digits, after which
+  // no secret could be recognised, so they are made from text without the `secrets`.
+  explicit ObservedOutput(Roles roles = {}, Secrets secrets = {})
+      : roles_(roles), secrets_(std::move(secrets)) {}
 
   void hear(Party machine, CommandId command, std::string_view process, std::string_view line);
   void forget(Party machine);
@@ -67,6 +70,7 @@ class ObservedOutput {
   std::string role_name(Party machine, CommandId command) const;
 
   Roles roles_;
+  Secrets secrets_;
   std::map<std::pair<Party, CommandId>, Printed> printed_;
 };
 

@@ -135,6 +135,15 @@ void try_without_faults(const ProgramKind& kind, const PlainRun& simulated, cons
   if (to.tries_without_faults > 0) to.fails_without_faults = to.confirmed_without_faults > 0;
 }
 
+// These texts come from commands, paths and logs, and not from the result of a run.
+void hide_secrets(const Secrets& secrets, reports::Confirmation& real) {
+  std::vector lists{&real.steps, &real.by_kernel, &real.injected, &real.fallbacks};
+  for (auto& [machine, lines] : real.logs) lists.push_back(&lines);
+  for (std::vector<std::string>* const lines : lists)
+    for (std::string& line : *lines) line = secrets.hidden_in(line);
+  real.missed = secrets.hidden_in(real.missed);
+}
+
 }  // namespace
 
 reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated,
@@ -187,6 +196,7 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
     all.fails_without_faults = true;
   else if (all.confirmed > 0)
     try_without_faults(kind, simulated, plan, limit, options, all);
+  hide_secrets(kind.traits().secrets, all);
   return all;
 }
 

@@ -92,13 +92,13 @@ bool is_small_text(const std::string& bytes) {
 
 // The texts beside the system file that the programs have read, and the sources of such programs.
 // Installed packages and hidden files are left out.
-void add_users_files(const std::string& folder, const Redaction& redaction,
+void add_users_files(const std::string& folder, const SystemSecrets& hidden,
                      reports::BugReport& to) {
   constexpr std::size_t kMostShown = 20;
   std::vector<std::string> paths;
   for (const auto& [path, file] : host::seen_files().files)
     if (file.contents == host::SeenFiles::Contents::read && path.starts_with(folder + '/') &&
-        !path.ends_with(".so") && !redaction.hides_file(path) &&
+        !path.ends_with(".so") && !hidden.files.contains(path) &&
         !contains_any(path.substr(folder.size()),
                       {"/lib/python", "/node_modules/", "/share/", "/.", ".so."}))
       paths.push_back(path);
@@ -114,19 +114,25 @@ void add_users_files(const std::string& folder, const Redaction& redaction,
   }
 }
 
-void add_configuration(const System& system, const Redaction& redaction, reports::BugReport& to) {
-  add_users_files(system.folders.front(), redaction, to);
+// `variable` is NAME=VALUE.
+std::string variable_without(const Secrets& secrets, const std::string& variable) {
+  const std::size_t value = variable.find('=') + 1;
+  return variable.substr(0, value) + secrets.hidden_as_whole(variable.substr(value));
+}
+
+void add_configuration(const System& system, const SystemSecrets& hidden, reports::BugReport& to) {
+  add_users_files(system.folders.front(), hidden, to);
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     const std::string name = system.name_of(node) + " (" + to_text(address_of(node)) + ')';
     for (const auto& [path, text] : system.nodes[node - 1].files)
-      if (!redaction.hides_file(path)) to.files[name + ": " + path] = text;
+      if (!hidden.files.contains(path)) to.files[name + ": " + path] = text;
     TextsByName usual{{"HOME", "/data"}, {"USER", "quorate"}};
     add_usual_variables(usual);
     const std::vector<std::string> known = environment_of(usual);
     for (const std::string& variable : system.nodes[node - 1].main().environment)
       if (std::ranges::count(known, variable) == 0 && variable != "TZ=UTC0" &&
           !variable.starts_with("PATH=" + usual.at("PATH")))
-        to.variables[name].push_back(redaction.of_variable(variable));
+        to.variables[name].push_back(variable_without(hidden.values, variable));
   }
 }
 
@@ -193,7 +199,7 @@ std::vector<std::string> versions_of(const System& system,
 
 reports::BugReport bug_report_on(const ProgramKind& kind, const PlainRun& run,
                                  const reports::Confirmation& real, const ConfirmOptions& options,
-                                 const Redaction& redaction) {
+                                 const SystemSecrets& hidden) {
   const reports::ReplayResult story = replay(kind, run.scenario, run.scenario.seed);
   reports::BugReport report{.subject = subject_of(run.system), .real = real};
   if (run.result.violated() && !story.violations.empty()) {
@@ -202,10 +208,10 @@ reports::BugReport bug_report_on(const ProgramKind& kind, const PlainRun& run,
       if (check.name == report.violation->check) report.promise = check.sentence;
     add_damage(run, report);
   }
-  add_configuration(run.system, redaction, report);
+  add_configuration(run.system, hidden, report);
   report.versions = versions_of(run.system, story.build_ids);
   report.script = find_script(run, options);
-  if (redaction.of_text(report.script.text) != report.script.text)
+  if (hidden.values.hidden_in(report.script.text) != report.script.text)
     report.script = {.why_none = "it would have a secret, which takes --report-secrets"};
   return report;
 }

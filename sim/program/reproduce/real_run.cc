@@ -2,6 +2,7 @@
 
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/run/runner.h"
+#include "sim/harness/run/sanitize.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/cluster/program_cluster.h"
 #include "sim/program/real/real_machines.h"
@@ -73,7 +74,8 @@ RealRun make_real_run(const ProgramKind& kind, RealPlan plan, Duration limit,
     plan.favourite = plan.recorded->first_leaders.back();
   }
 } catch (const CannotRun& why) {
-  return {.result = without_verdict(why.what()), .has_started = false};
+  return {.result = sanitized(without_verdict(why.what()), kind.traits().secrets),
+          .has_started = false};
 }
 
 }  // namespace quorate::sim::program

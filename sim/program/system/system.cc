@@ -71,6 +71,7 @@ class SystemReader {
     read_roles(file_, founders_, system_);
     add_with_linked_folders(folder_, system_.folders);
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) read_node(id);
+    system_.all_secrets = collect_secrets(system_);
     read_client_side();
     for (Role& role : system_.roles) {
       read_actions(role);

@@ -22,6 +22,7 @@
 #include "sim/program/system/drill_keys.h"
 #include "sim/program/system/http.h"
 #include "sim/program/system/log_pattern.h"
+#include "sim/program/system/system_secrets.h"
 #include "sim/support/json/json_value.h"
 
 namespace quorate::sim::program {
@@ -107,6 +108,7 @@ struct System {
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
   std::map<std::string, Secret, std::less<>> secrets;  // by name
+  SystemSecrets all_secrets;
   Choices choices;
   TextsByName chosen;  // as it is read: the first value of each
   // See resized().

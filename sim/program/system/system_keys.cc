@@ -137,7 +137,7 @@ Fields<System> keys_of_machines() {
                  kOfNode}),
       described("secrets", map_of(a_text()),
                 "For each name a file, whose contents replace `{secret:NAME}`. "
-                "[Reports](reports.md#secrets) leave them out."),
+                "[Results](images.md#secrets) leave them out."),
       described(
           "image", a_text(),
           {"A [container image](images.md), which is then the node's whole file system.", kOfNode}),

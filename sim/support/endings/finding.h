@@ -37,8 +37,12 @@ struct Finding {
   Frames frames = {};
   std::vector<std::string> functions = {};  // own_functions() of the frames, if they name its group
   bool is_native_crash = false;             // the frames are those at a signal, and not printed
-  // The message before the values of variables were hidden in it. No report may show it.
-  std::string secret_message = {};
+
+  // No report may show these three, since they may have secrets. Only kept files are compared with
+  // them. Each may be empty if it equals the text that reports show.
+  std::string secret_message = {};  // the message before values were hidden in it
+  std::string former_group = {};    // the failure's group and sentence as release 0.6.0 kept them
+  std::string former_sentence = {};
 };
 
 }  // namespace quorate::sim::endings

@@ -1,0 +1,111 @@
+#include "sim/harness/run/sanitize.h"
+
+#include <utility>
+
+#include "sim/support/text/rune.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// printable() writes a '?' as well, so this changes the place of no failure.
+void make_utf8(std::string& text) {
+  for (std::size_t at = 0; at < text.size();) {
+    const Rune rune = first_rune(std::string_view(text).substr(at));
+    if (!rune.sound) text.replace(at, rune.bytes, 1, '?');
+    at += rune.sound ? rune.bytes : 1;
+  }
+}
+
+class Sanitizer {
+ public:
+  explicit Sanitizer(const Secrets& secrets) : secrets_(secrets) {}
+
+  void clean(std::string& text) const {
+    if (!secrets_.empty()) text = secrets_.hidden_in(text);
+    make_utf8(text);
+  }
+
+  void clean(Violated& violated) const {
+    clean_failure(violated.anomaly, violated.sentence, violated.finding);
+    for (FurtherFailure& one : violated.also) clean_failure(one.anomaly, one.sentence, one.finding);
+    for (reports::CycleStep& step : violated.cycle) {
+      clean(step.words);
+      clean(step.reason);
+    }
+  }
+
+  void clean(FailureDetails& details) const {
+    for (HeldThread& hold : details.holds) clean(hold.words);
+    for (ThreadWait& wait : details.waits) clean(wait.words);
+    for (reports::Clue& clue : details.trail) clean(clue.words);
+    if (details.output)
+      for (std::string& line : *details.output) clean(line);
+  }
+
+  void clean(Coverage& coverage) const {
+    using enum Observation::Kind;
+    for (const auto& [raw, count] : std::exchange(coverage.observations, {})) {
+      Observation observation = raw;
+      if (raw.kind != assertion && raw.kind != site) clean(observation.text);
+      clean(observation.last_words);
+      coverage.observations[observation] += count;
+    }
+    for (auto& [promise, evidence] : coverage.evidence) {
+      clean(evidence.why_none);
+      for (auto& [settings, part] : evidence.by_settings) clean(part.why_none);
+    }
+    for (std::string& error : coverage.excused_errors) clean(error);
+    if (coverage.skip_reason) clean(*coverage.skip_reason);
+  }
+
+ private:
+  // Leaves the text with its secrets in `former`. A text that has such a copy is hidden already.
+  void clean_with_copy(std::string& text, std::string& former) const {
+    if (std::string hidden = secrets_.hidden_in(text); former.empty() && hidden != text)
+      former = std::exchange(text, std::move(hidden));
+    make_utf8(text);
+  }
+
+  void clean_failure(std::string& group, std::string& sentence, endings::Finding& finding) const {
+    clean_with_copy(group, finding.former_group);
+    clean_with_copy(sentence, finding.former_sentence);
+    clean_with_copy(finding.message, finding.secret_message);
+    // An address such as app:password@db.local:5432 looks like a line of source.
+    if (const auto& source = finding.source; source &&
+                                             source->file.find(':') != std::string::npos &&
+                                             secrets_.hidden_in(source->file) != source->file)
+      finding.source.reset();
+  }
+
+  const Secrets& secrets_;
+};
+
+}  // namespace
+
+RunResult sanitized(RunResult result, const Secrets& secrets) {
+  const Sanitizer sanitizer(secrets);
+  if (auto* const failed = std::get_if<RunResult::Failed>(&result.outcome)) {
+    sanitizer.clean(failed->first);
+    for (Violated& further : failed->further) sanitizer.clean(further);
+  }
+  if (auto* const aborted = std::get_if<RunResult::Aborted>(&result.outcome))
+    sanitizer.clean(aborted->reason);
+  sanitizer.clean(result.coverage);
+  sanitizer.clean(result.failure_details);
+  return result;
+}
+
+RunEvent sanitized(RunEvent event, const Secrets& secrets) {
+  using enum RunEvent::Type;
+  const bool is_message = event.type == send || event.type == receive || event.type == loss;
+  for (std::string* const text : {&event.text, &event.caption, &event.detail}) {
+    if (!secrets.empty())
+      *text = is_message ? secrets.hidden_in_fragment(*text) : secrets.hidden_in(*text);
+    make_utf8(*text);
+  }
+  if (!secrets.empty()) event.bytes = secrets.hidden_in(event.bytes);
+  return event;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,22 @@
+// All secrets of a system: those of the key `secrets`, and the files that it puts into
+// /run/secrets.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "sim/support/text/secrets.h"
+
+namespace quorate::sim::program {
+
+struct System;
+
+struct SystemSecrets {
+  Secrets values;
+  std::set<std::string> files;  // that have them: paths of the host, or of a machine
+};
+
+// Requires the system's `secrets` and `nodes`.
+SystemSecrets collect_secrets(const System& system);
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,99 @@
+#include "sim/support/text/secrets.h"
+
+#include <algorithm>
+
+#include "sim/support/text/strings.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// Anything shorter is all over a report by chance.
+constexpr std::size_t kShortestSecret = 4, kShortestFragment = 6;
+
+std::string placeholder_of(const std::string& name) { return "{secret:" + name + '}'; }
+
+bool is_quote_or_blank(char one) {
+  return std::string_view(" \t\r\n'\"\\").find(one) != std::string_view::npos;
+}
+
+// Returns the length of `secret` at the beginning of `text`, or 0 if it is not there. Quotes and
+// blanks are skipped; `secret` must have none.
+std::size_t length_of_secret(std::string_view text, std::string_view secret) {
+  std::size_t matched = 0, at = 0;
+  for (; at < text.size() && matched < secret.size(); ++at)
+    if (text[at] == secret[matched])
+      ++matched;
+    else if (matched == 0 || !is_quote_or_blank(text[at]))
+      break;
+  const bool has_ended = matched == secret.size() || text.substr(at).starts_with("...");
+  return has_ended && matched >= kShortestSecret ? at : 0;
+}
+
+// Returns the length of the longest beginning of `text` that is in `secret`, or 0 if it is short.
+std::size_t length_of_fragment(std::string_view text, std::string_view secret) {
+  std::size_t length = kShortestFragment;
+  while (length <= text.size() && secret.find(text.substr(0, length)) != secret.npos) ++length;
+  return length > kShortestFragment ? length - 1 : 0;
+}
+
+}  // namespace
+
+void Secrets::add(const std::string& name, const std::string& value) {
+  values_.emplace(name, value);
+  for (std::string& line : split_lines(value)) {
+    std::erase_if(line, is_quote_or_blank);
+    if (line.size() >= kShortestSecret) placeholders_.emplace(line, placeholder_of(name));
+  }
+}
+
+std::set<std::string> Secrets::names() const {
+  std::set<std::string> all;
+  for (const auto& [name, value] : values_) all.insert(name);
+  return all;
+}
+
+std::string Secrets::hide(std::string_view text, bool with_fragments) const {
+  if (placeholders_.empty()) return std::string(text);
+  std::string result;
+  while (!text.empty()) {
+    std::size_t longest = 1;
+    std::string_view shown = text.substr(0, 1);
+    for (const auto& [line, placeholder] : placeholders_) {
+      const std::size_t length = std::max({text.starts_with(placeholder) ? placeholder.size() : 0,
+                                           length_of_secret(text, line),
+                                           with_fragments ? length_of_fragment(text, line) : 0});
+      if (length <= longest) continue;
+      longest = length;
+      shown = placeholder;
+    }
+    result += shown;
+    text.remove_prefix(longest);
+  }
+  return result;
+}
+
+std::string Secrets::hidden_in(std::string_view text) const {
+  return hide(text, /*with_fragments=*/false);
+}
+
+std::string Secrets::hidden_in_fragment(std::string_view text) const {
+  return hide(text, /*with_fragments=*/true);
+}
+
+std::string Secrets::hidden_as_whole(const std::string& text) const {
+  for (const auto& [name, value] : values_)
+    if (text == value) return placeholder_of(name);
+  return text;
+}
+
+std::string Secrets::revealed_in(std::string text) const {
+  for (const auto& [name, value] : values_) {
+    const std::string placeholder = placeholder_of(name);
+    for (std::size_t at = 0; (at = text.find(placeholder, at)) != text.npos; at += value.size())
+      text.replace(at, placeholder.size(), value);
+  }
+  return text;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,37 @@
+// Named values that no result may show, and their replacement by {secret:NAME}.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace quorate::sim {
+
+class Secrets {
+ public:
+  // A name may have several values.
+  void add(const std::string& name, const std::string& value);
+
+  bool empty() const { return values_.empty(); }
+  std::set<std::string> names() const;
+
+  // Replaces each line of a value that has at least four characters, also if it has been quoted,
+  // wrapped, or shortened with "...". Placeholders in the text stay as they are.
+  std::string hidden_in(std::string_view text) const;
+  // Also replaces any six or more consecutive characters of a value. That suits the label of a
+  // message, which the network may have split or damaged.
+  std::string hidden_in_fragment(std::string_view text) const;
+  // Returns the placeholder if the text is exactly one value, however short; otherwise the text.
+  std::string hidden_as_whole(const std::string& text) const;
+  // Replaces each placeholder with its value.
+  std::string revealed_in(std::string text) const;
+
+ private:
+  std::string hide(std::string_view text, bool with_fragments) const;
+
+  std::multimap<std::string, std::string> values_;   // by name
+  std::map<std::string, std::string> placeholders_;  // by a value's line, without quotes and blanks
+};
+
+}  // namespace quorate::sim

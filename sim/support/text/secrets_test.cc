@@ -1,0 +1,33 @@
+#include "sim/support/text/secrets.h"
+
+#include <doctest/doctest.h>
+
+namespace quorate::sim::secrets_test {
+
+TEST_CASE("secrets: a value is hidden also if it is quoted, shortened, or one line of several") {
+  Secrets secrets;
+  secrets.add("PW", "it's mine");
+  secrets.add("KEY", "first-line\r\nsecond-line\r\n");
+  secrets.add("PIN", "123");
+  CHECK(secrets.hidden_in(R"(x='it'\''s mine';)") == "x='{secret:PW}';");
+  CHECK(secrets.hidden_in("second-line, first-l...") == "{secret:KEY}, {secret:KEY}...");
+  CHECK(secrets.hidden_in("the first 123") == "the first 123");
+  CHECK(secrets.hidden_as_whole("123") == "{secret:PIN}");
+  CHECK(secrets.revealed_in("a {secret:PW} {secret:NO}") == "a it's mine {secret:NO}");
+}
+
+TEST_CASE("secrets: hiding twice changes nothing, even if a placeholder has the value") {
+  Secrets secrets;
+  secrets.add("PW", "secret");
+  CHECK(secrets.hidden_in(secrets.hidden_in("a secret")) == "a {secret:PW}");
+}
+
+TEST_CASE("secrets: the parts of a split or damaged value are hidden") {
+  Secrets secrets;
+  secrets.add("PW", "madeup-password");
+  CHECK(secrets.hidden_in_fragment("AUTH madeup-") == "AUTH {secret:PW}");
+  CHECK(secrets.hidden_in_fragment("madeup#password") == "{secret:PW}#{secret:PW}");
+  CHECK(secrets.hidden_in_fragment("a word") == "a word");
+}
+
+}  // namespace quorate::sim::secrets_test
