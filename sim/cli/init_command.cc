@@ -27,6 +27,7 @@ struct InitArguments {
   std::vector<std::string> words;
   std::string file = "system.json";
   std::int64_t nodes = 0;
+  std::vector<std::string> not_secret;
 };
 
 #if QUORATE_RUNS_PROGRAMS
@@ -112,8 +113,9 @@ int init(const InitArguments& given) {
   if (words.size() == 1 && is_compose_file(words.front())) {
     if (given.nodes != 0)
       throw BadInput("init: a compose file says itself how many nodes there are");
-    return init_from_compose(words.front(), given.file);
+    return init_from_compose(words.front(), given.file, given.not_secret);
   }
+  if (!given.not_secret.empty()) throw BadInput("init: --not-secret needs a compose file");
   OutFile out("--out", given.file);
   const fs::path folder = fs::weakly_canonical(fs::absolute(given.file)).parent_path();
   const std::string run = run_line(words, folder);
@@ -190,6 +192,10 @@ void add_init(Program& program) {
            "the number of nodes (default: 3 if the command has {id}, {address} or {addresses}, "
            "otherwise 1)")
       .within(1, sim::kMaxNodes);
+  command
+      .add("--not-secret NAME", &given.not_secret,
+           "write these values of .env or your shell into the system file, such as PORT,DB_USER")
+      .comma_separated();
   command.footer =
       "The command runs only in the simulator, in an empty folder; {here} stands for\n"
       "the folder of the system file. quorate sees where the server listens, and tries\n"

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <set>
 #include <sstream>
 
 #include "core/base/config/config.h"
@@ -101,16 +102,24 @@ bool write_secrets(const fs::path& folder, const sim::program::TextsByName& secr
 
 }  // namespace
 
-int init_from_compose(const std::string& compose_file, const std::string& out) {
+int init_from_compose(const std::string& compose_file, const std::string& out,
+                      const std::vector<std::string>& not_secret) {
   using namespace sim::reading;
   using namespace sim::program;
   ComposeProject project = read_compose(compose_file);
   const fs::path folder = fs::absolute(out).lexically_normal().parent_path();
   const fs::path dotenv = fs::path(compose_file).replace_filename(".env");
-  const TextsByName secrets =
+  TextsByName secrets =
       take_secrets(project.resolved,
                    project.written ? *project.written
                                    : guess_written(project.resolved, host::contents_of(dotenv)));
+  for (const std::string& name : std::set(not_secret.begin(), not_secret.end())) {
+    if (const auto secret = secrets.extract(name))
+      put_back_value(project.resolved, name, secret.mapped());
+    else
+      complain("warning: --not-secret: no value from your shell or .env has the name " +
+               reports::printable(in_quotes(name)));
+  }
   JsonObject files;
   Words names;
   for (const auto& [name, value] : secrets) {
@@ -130,7 +139,9 @@ int init_from_compose(const std::string& compose_file, const std::string& out) {
       (project.override_file.empty() ? "" : " and " + project.override_file) + '.');
   if (!names.empty())
     say("These values came from your shell or a file such as .env, so they are in " +
-        std::string(kSecretsFolder) + ", which git ignores: " + joined(names) + '.');
+        std::string(kSecretsFolder) + ", which git ignores: " + joined(names) +
+        ". Results will hide them. To declare that one is not a secret, such as a port, give "
+        "--not-secret NAME.");
   if (!project.written)
     say("Compose has not said where each value came from, so look for secrets in " + out +
         " before you commit it.");

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace quorate::cli {
 
@@ -9,7 +10,8 @@ namespace quorate::cli {
 bool is_compose_file(const std::string& word);
 
 // Writes the system file `out`, which must be new, and returns the exit code. Only where programs
-// can be run.
-int init_from_compose(const std::string& compose_file, const std::string& out);
+// can be run. `not_secret` names the outside values that go into that file.
+int init_from_compose(const std::string& compose_file, const std::string& out,
+                      const std::vector<std::string>& not_secret);
 
 }  // namespace quorate::cli

@@ -7,6 +7,7 @@
 
 #include "sim/program/system/compose_services.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/text/secrets.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
@@ -176,6 +177,13 @@ TextsByName take_secrets(JsonValue& project, const JsonValue& written) {
       text = without_outside_values(text, path, written_at(written, path), secrets);
   });
   return secrets;
+}
+
+void put_back_value(JsonValue& project, const std::string& name, const std::string& value) {
+  Secrets one;
+  one.add(name, with_double_dollars(value));
+  visit_strings(project, {},
+                [&](std::string& text, const KeyPath&) { text = one.revealed_in(text); });
 }
 
 JsonValue guess_written(JsonValue project, const std::string& dotenv) {

@@ -11,6 +11,9 @@ namespace quorate::sim::program {
 // Returns the values by name. A name is also fit for a file.
 TextsByName take_secrets(reading::JsonValue& project, const reading::JsonValue& written);
 
+// Undoes take_secrets() for one of its names.
+void put_back_value(reading::JsonValue& project, const std::string& name, const std::string& value);
+
 // Returns a substitute for `written`: the project with ${NAME} for each value that can be
 // recognised in this process's environment, or in `dotenv`, the text of a file .env.
 reading::JsonValue guess_written(reading::JsonValue project, const std::string& dotenv);

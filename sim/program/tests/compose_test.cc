@@ -143,6 +143,12 @@ TEST_CASE_FIXTURE(Compose, "compose: an override file counts, and outside values
               "URL": "p://{secret:PW}@h:80"}, "files": {"/c": "a {secret:PW}"}})json"));
   run("cd .quorate-secrets; stat -c %a .; cat .gitignore PW");
   CHECK(out == "700\n*\nhush$1\n");
+
+  REQUIRE(run("PATH=$PWD $Q init --out open.json --not-secret PW,SH,TYPO compose.yaml") == 0);
+  CHECK(says("has the name \"TYPO\""));
+  const Json open = Json::parse(text_of("open.json"));
+  CHECK(open["secrets"] == Json{{"FILE", ".quorate-secrets/FILE"}});
+  CHECK(open["roles"]["a"]["env"]["URL"] == "p://hush$1@h:80");
 }
 
 TEST_CASE_FIXTURE(Compose, "compose: numbered services of one image are one role") {
