@@ -44,6 +44,13 @@ Json sarif_message(const std::string& text) {
   return {{"text", plain}};
 }
 
+Json sarif_location(const SourceLine& source) {
+  const Json region{
+      {"startLine", source.line}, {"startColumn", 1}, {"endLine", source.line}, {"endColumn", 1}};
+  return {{"physicalLocation",
+           Json{{"artifactLocation", Json{{"uri", uri_of(source.file)}}}, {"region", region}}}};
+}
+
 class SarifRun {
  public:
   SarifRun(const SweepResult& sweep, const FindInRepository& find) : sweep_(sweep), find_(find) {
@@ -53,7 +60,8 @@ class SarifRun {
       const KeptFailure* const kept = kept_of(failure, sweep);
       const std::string known =
           kept != nullptr && kept->is_known ? ". It is " + known_text(*kept, sweep) : "";
-      add(failure.check, failure.place, failure.first, scenario.path,
+      add(failure.check, failure.place, failure.first,
+          scenario.path.empty() && kept != nullptr ? kept->file : scenario.path,
           counted(runs_of(failure), "run") + " failed this way. Seeds of " + scenario.file + ": " +
               seeds_text(first, 10) + known,
           is_known(failure, sweep));
@@ -89,8 +97,8 @@ class SarifRun {
             {"defaultConfiguration", Json{{"level", "error"}}}};
   }
 
-  SourceLine locate(const std::string& check, const Violation* violation,
-                    const std::string& scenario) const {
+  std::optional<SourceLine> locate(const std::string& check, const Violation* violation,
+                                   const std::string& scenario) const {
     std::vector<SourceLine> candidates;
     if (violation != nullptr) {
       if (violation->finding.source) candidates.push_back(*violation->finding.source);
@@ -98,10 +106,11 @@ class SarifRun {
         if (frame.source) candidates.push_back(*frame.source);
     }
     if (sweep_.source && !is_expectation(check)) candidates.push_back(*sweep_.source);
-    candidates.push_back({scenario, 1});
+    if (!scenario.empty()) candidates.push_back({scenario, 1});
     for (const SourceLine& candidate : candidates)
       if (const std::optional<std::string> file = find_ ? find_(candidate.file) : std::nullopt)
-        return {*file, candidate.line};
+        return SourceLine{*file, candidate.line};
+    if (candidates.empty()) return {};
     return candidates.front();
   }
 
@@ -120,16 +129,14 @@ class SarifRun {
     if (story && story->real) text += '\n' + headline_of(*story->real);
     if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
 
-    const SourceLine source = locate(check, violation, file);
-    const Json region{
-        {"startLine", source.line}, {"startColumn", 1}, {"endLine", source.line}, {"endColumn", 1}};
-    const Json location{{"artifactLocation", Json{{"uri", uri_of(source.file)}}},
-                        {"region", region}};
+    JsonList locations;
+    if (const std::optional<SourceLine> source = locate(check, violation, file))
+      locations.emplace_back(sarif_location(*source));
     Json result{
         {"ruleId", check},
         {"level", is_known ? "note" : "error"},
         {"message", sarif_message(text)},
-        {"locations", JsonList{Json{{"physicalLocation", location}}}},
+        {"locations", locations},
         // Under the one name that GitHub reads.
         {"partialFingerprints", Json{{"primaryLocationLineHash", failure_id(check, place)}}}};
     // SARIF wants this key in all results or in none.

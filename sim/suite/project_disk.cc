@@ -1,5 +1,6 @@
 #include "sim/suite/project_disk.h"
 
+#include <elf.h>
 #include <sys/stat.h>
 
 #include <sstream>
@@ -38,6 +39,22 @@ fs::path project_of(const fs::path& folder, const fs::path& below) {
     for (const char* const mark : kProjectMarks)
       if (host::exists(above / mark)) project = above;
   return project;
+}
+
+std::optional<std::string> file_of_tests(const Invocation& given) {
+  const fs::path folder = given.folder, project = project_of(folder);
+  std::vector<std::string> scripts;
+  for (const std::string& word : given.words)
+    if (!word.starts_with('/') && host::is_file(folder / word) &&
+        host::contents_of(folder / word, SELFMAG) != ELFMAG)
+      scripts.push_back(word);
+  if (scripts.size() == 1) return scripts.front();
+  for (fs::path above = folder;; above = above.parent_path()) {
+    for (const char* const mark : kProjectMarks)
+      if (*mark != '.' && host::is_file(above / mark))
+        return (above / mark).lexically_relative(folder).string();
+    if (above == project) return {};
+  }
 }
 
 FileSystem project_disk(const Invocation& given, const SystemCommand& command) {

@@ -11,6 +11,10 @@ namespace quorate::sim::program {
 std::filesystem::path project_of(const std::filesystem::path& folder,
                                  const std::filesystem::path& below = "/");
 
+// Returns the file to which reports link a test that names no line itself: the command's only
+// script, or else the nearest build file. The path is relative to the command's folder.
+std::optional<std::string> file_of_tests(const Invocation& given);
+
 FileSystem project_disk(const Invocation& given, const SystemCommand& command);
 
 // Returns the day after the newest file of the project, but at most tomorrow, and at least the

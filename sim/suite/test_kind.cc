@@ -10,6 +10,7 @@
 #include "sim/suite/build_tool.h"
 #include "sim/suite/declared_tests.h"
 #include "sim/suite/diagnosis.h"
+#include "sim/suite/project_disk.h"
 #include "sim/suite/test_cluster.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -30,6 +31,8 @@ std::vector<std::string> TestKind::load(const Arguments& words,
   options.workers = worker_settings(*this, {});
   const TestProgram& typed = programs_.emplace_back(*invocation_, "", options);
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
+  if (const std::optional<std::string> file = file_of_tests(*invocation_))
+    mutable_traits().source = reports::SourceLine{*file, 1};
 
   std::vector<std::string> notices;
   const bool is_tool = is_build_tool(words) || declares_tests(words);

@@ -148,7 +148,7 @@ std::string scenario_path(const NodeKind& kind, const std::string& word) {
   const std::optional<NamedScenario> known = named(kind, word);
   if (!known || !known->file.empty()) return known ? known->file : word;
   const std::optional<reports::SourceLine> source = source_in_repository(kind);
-  return source ? source->file : kind.program();
+  return source ? source->file : "";
 }
 
 }  // namespace quorate::sim

@@ -28,7 +28,7 @@ std::vector<Scenario> default_scenarios(const NodeKind& kind);
 // The same scenario with another seed as its own.
 Scenario with_seed(Scenario scenario, std::uint64_t seed);
 
-// The file to which reports link for that word.
+// The file to which reports link for that word. Empty if there is none.
 std::string scenario_path(const NodeKind& kind, const std::string& word);
 
 struct FailureFile;

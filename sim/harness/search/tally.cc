@@ -53,7 +53,8 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
     reports::SweptScenario& swept = result_.scenarios.emplace_back();
     swept.file = scenario.file;
     swept.about = scenario.about;
-    swept.path = plain_path(scenario_path(kind, scenario.file));
+    if (const std::string path = scenario_path(kind, scenario.file); !path.empty())
+      swept.path = plain_path(path);
     swept.fingerprint = reports::fingerprint_of(write_scenario(kind.format(), scenario));
     swept.is_swarm = is_swarm(scenario);
     swept.together_of = kind.together_of(scenario).value_or(0);
