@@ -139,7 +139,8 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
   if (!run.violated() && !run.is_given_up()) return kFine;
   complain(reports::printable(
       run.violated()
-          ? "the test fails: " + run.violated()->sentence
+          ? "the test fails: " + run.violated()->sentence +
+                kind.remark_on(scenario, seed, *run.violated())
           : "no verdict: " + (run.cannot_run().empty() ? reports::kAtLimit : run.cannot_run())));
   if (run.violated()) {
     for (const sim::FurtherFailure& also : run.violated()->also)

@@ -18,7 +18,8 @@ LoneResult run_to_end(LoneMachine& machine) {
     machine.advance();
     machine.kernel().calls = 0;  // it may take as long as it likes
   }
-  if (const std::optional<std::string> limit = gaps.limit_met(); limit && machine.status() != 0)
+  if (const std::optional<std::string> limit = gaps.limit_met();
+      limit && gaps.has_crashed_at_limit && machine.status() != 0)
     throw CannotRun("the command has failed after " + *limit);
   return {*machine.status(), gaps.lacking()};
 }

@@ -47,7 +47,7 @@ struct LoneResult {
 };
 
 // In this process, whose signal handlers it takes over. Throws ScenarioError and CannotRun; the
-// latter also if the command fails after it has met a limit of the simulator.
+// latter also if the command fails after a crash at a limit of the simulator.
 LoneResult run_alone(const LoneCommand& lone);
 
 }  // namespace quorate::sim::program

@@ -3,7 +3,6 @@
 #include "reports/model/warning.h"
 #include "sim/harness/run/black_box_cluster.h"
 #include "sim/harness/run/recorder.h"
-#include "sim/harness/run/run_again.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/build_id.h"
 #include "sim/linux/scheduler/breakpoints.h"
@@ -23,6 +22,10 @@ namespace {
 
 constexpr const char* kAdviceOnTogether = "; --without together runs the tests only one by one";
 
+std::string words_of_gaps(const std::vector<std::string>& gaps) {
+  return gaps.empty() ? "" : "the simulator lacks what it has asked for: " + join(gaps, ", ");
+}
+
 class TestCluster final : public BlackBoxCluster {
  public:
   TestCluster(const TestKind& kind, RunTiming::WeightsByTest& weights)
@@ -30,17 +33,13 @@ class TestCluster final : public BlackBoxCluster {
 
   Checker& begin(const RunContext& run) override {
     machine_.reset();
-    if (run.attempt == 0) {
-      exchanged_ = {};
-      harmless_gaps_.reset();
-    }
+    if (run.attempt == 0) exchanged_ = {};
     failure_details_ = {};
     skip_reason_.reset();
     remarks_.clear();
     test_ = &kind_.test_of(*run.scenario);
     const TestProgram& program = *test_->program;
     const std::string date = kind_.date_of(*run.scenario);
-    if (harmless_gaps_) harmless_gaps_ = program.harmless_gaps(*test_, date);
     timing_.begin(*run.scenario, *run.plan, date, Time() + time_limit(), [&](Exchanged& exchanged) {
       return program.start_quietly(*test_, date, exchanged);
     });
@@ -75,10 +74,6 @@ class TestCluster final : public BlackBoxCluster {
       run().recorder->note_routine(NodeId(1), "has a turn");
     if (!machine_->status() && machine_->next_at() <= Time() + time_limit() && !is_too_busy())
       return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kBackendAlarm);
-    if (machine_->status() != 0 && !harmless_gaps_ && !machine_->suspect_gaps().empty()) {
-      harmless_gaps_.emplace();  // begin() finds them, as only one machine can exist at a time
-      throw RunAgain();
-    }
     if (!options_.files_to.empty())
       export_changes(machine_->users_files(), test_->program->disk().end(), options_.files_to);
     conclude();
@@ -170,27 +165,16 @@ class TestCluster final : public BlackBoxCluster {
 
   std::string with_gaps(const std::string& skip_reason) const {
     constexpr std::size_t kLongestReason = 200;
-    std::string text = reading::shown(skip_reason, kLongestReason);
-    const auto add = [&text](const std::string& more) {
-      text += (text.empty() ? "" : "; ") + more;
-    };
-    if (const std::vector<std::string> lacking = machine_->gaps().lacking(); !lacking.empty())
-      add("the simulator lacks what it has asked for: " +
-          reading::joined(reading::Words(lacking.begin(), lacking.end())));
-    if (const std::optional<std::string> limit = machine_->gaps().limit_met()) add(*limit);
-    return text;
+    const std::string text = reading::shown(skip_reason, kLongestReason),
+                      gaps = words_of_gaps(machine_->gaps().lacking());
+    return text + (text.empty() || gaps.empty() ? "" : "; ") + gaps;
   }
 
   // The gravest comes first.
   void violate(std::vector<FurtherFailure> failures) {
-    if (const std::optional<std::string> limit = machine_->gaps().limit_met())
+    if (const auto limit = machine_->gaps().limit_met();
+        limit && machine_->gaps().has_crashed_at_limit)
       throw CannotRun("it has failed after " + *limit);
-    std::vector<std::string> gaps = machine_->suspect_gaps();
-    if (harmless_gaps_)
-      for (const std::string& harmless : *harmless_gaps_) std::erase(gaps, harmless);
-    if (!gaps.empty())
-      throw CannotRun("it has asked for what the simulator lacks (" + join(gaps, ", ") +
-                      "), and then failed: " + failures.front().sentence);
     checker().verdict().violate({.check = std::string(reports::kTestCheck),
                                  .clause = {},
                                  .sentence = failures.front().sentence,
@@ -199,7 +183,8 @@ class TestCluster final : public BlackBoxCluster {
                                  .is_at_extreme_speed = timing_.is_extreme(machine_->kernel()),
                                  .also = {failures.begin() + 1, failures.end()},
                                  .test = failures.front().test,
-                                 .finding = failures.front().finding});
+                                 .finding = failures.front().finding,
+                                 .caveat = words_of_gaps(machine_->suspect_gaps())});
   }
 
   std::vector<SeenFailure> hang(Duration limit) {
@@ -228,7 +213,6 @@ class TestCluster final : public BlackBoxCluster {
   const Test* test_ = nullptr;
   RunTiming timing_;
   Exchanged exchanged_;
-  std::optional<std::vector<std::string>> harmless_gaps_;  // only if an attempt has needed them
   std::unique_ptr<TestMachine> machine_;
   FailureDetails failure_details_;
   std::optional<std::string> skip_reason_;

@@ -28,6 +28,8 @@ class TestKind final : public NodeKind {
   std::string repro(const std::string& file, std::uint64_t seed) const override;
   reports::SystemId system_id() const override;
   std::unique_ptr<Cluster> make_cluster() const override;
+  std::string remark_on(const Scenario& scenario, std::uint64_t seed,
+                        const Violated& violated) const override;
   void diagnose(const Scenario& scenario, const Violated& seen,
                 reports::ReplayResult& story) const override;
   const ScenarioFormat& format() const override;

@@ -251,26 +251,4 @@ std::unique_ptr<TestMachine> TestProgram::start_quietly(const Test& test, const 
   return machine;
 }
 
-const std::vector<std::string>& TestProgram::harmless_gaps(const Test& test,
-                                                           const std::string& date) const {
-  constexpr std::uint64_t kTries = 6;  // enough for a test that fails every other run
-  const auto [entry, is_new] = harmless_gaps_.try_emplace({test.name, date});
-  Exchanged exchanged;
-  for (std::uint64_t seed = 0; is_new && seed < kTries;) {
-    try {
-      const std::unique_ptr<TestMachine> machine = make_machine(test, {seed, date}, exchanged);
-      machine->draw_settings(kSpeeds[0]);
-      while (!machine->status() && machine->next_at() <= Time() + kUsualTimeLimit)
-        machine->advance();
-      if (machine->status() == 0) return entry->second = machine->gaps().lacking();
-      ++seed;
-      exchanged = {};
-    } catch (const RunAgain&) {  // `exchanged` has what the next attempt needs
-    } catch (const CannotRun&) {
-      break;
-    }
-  }
-  return entry->second;
-}
-
 }  // namespace quorate::sim::program

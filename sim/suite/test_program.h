@@ -74,10 +74,6 @@ class TestProgram {
   std::unique_ptr<TestMachine> start_quietly(const Test& test, const std::string& date,
                                              Exchanged& exchanged) const;
 
-  // Returns what the simulator lacks, and the test has asked for in a run that passed nonetheless.
-  // The first call makes a few runs without holds. Requires that no machine exists.
-  const std::vector<std::string>& harmless_gaps(const Test& test, const std::string& date) const;
-
   // Of `go test -cover`: the file that it expects, which may be none. Nothing without -cover.
   const std::optional<std::string>& cover_profile() const { return cover_profile_; }
   // The whole command without holds, in a new process. `first`: a further argument.
@@ -105,7 +101,6 @@ class TestProgram {
   std::vector<Test> tests_;
   mutable std::optional<FileSystem> disk_;
   mutable std::map<DatedSeed, std::optional<TestImage>> images_;
-  mutable std::map<std::pair<std::string, std::string>, std::vector<std::string>> harmless_gaps_;
 };
 
 }  // namespace quorate::sim::program

@@ -51,6 +51,7 @@ struct Violated {
   std::vector<std::vector<CodeAddress>> waiting_stacks = {};  // one for each thread of a hang
   std::string remedy = {};  // a clause that names the key which would allow it
   NodeId stuck_node = {};   // the one node that does not serve, while others do
+  std::string caveat = {};  // a clause on what the simulator has refused before the failure
 
   // Code in the simulator's own process fails with nothing but a message, such as an exception's.
   // Its source is then the line that this message names.

@@ -28,6 +28,7 @@ class Sanitizer {
 
   void clean(Violated& violated) const {
     clean_failure(violated.anomaly, violated.sentence, violated.finding);
+    clean(violated.caveat);
     for (FurtherFailure& one : violated.also) clean_failure(one.anomaly, one.sentence, one.finding);
     for (reports::CycleStep& step : violated.cycle) {
       clean(step.words);

@@ -16,6 +16,8 @@ namespace quorate::sim::program {
 namespace {
 
 constexpr int kNoFollow = AT_SYMLINK_NOFOLLOW;
+// The headers of older kernels lack this number.
+constexpr long kFchmodat2 = 452;
 
 bool is_dots(const Found& found) { return found.name == "." || found.name == ".."; }
 
@@ -201,12 +203,27 @@ long set_mode(Call& call, FileRef file, mode_t mode) {
 long sys_fchmodat(Call& call, int directory, Path path, mode_t mode) {
   return set_mode(call, call.find_existing(directory, path, 0), mode);
 }
+long sys_fchmodat2(Call& call, int directory, Path path, mode_t mode, int flags) {
+  require((flags & ~(kNoFollow | AT_EMPTY_PATH)) == 0, EINVAL);
+  const FileRef file = call.find_existing(directory, path, flags);
+  require(!S_ISLNK(mode_of(call.disk, file)), EOPNOTSUPP);
+  return set_mode(call, file, mode);
+}
 long sys_chmod(Call& call, Path path, mode_t mode) {
   return sys_fchmodat(call, AT_FDCWD, path, mode);
 }
 long sys_fchmod(Call& call, int descriptor, mode_t mode) {
   const DiskFile* const file = call.file(descriptor).as<DiskFile>();
   return file == nullptr ? 0 : set_mode(call, file->file, mode);
+}
+
+// `sed -i`, `cp -p` and `install` offer a file's mode as an access control list, and call chmod()
+// if the file system has no such lists. They lose nothing by that, so it is not reported.
+long sys_setxattr(Call& call, Address /*file*/, Path name, Address /*value*/, std::size_t size) {
+  constexpr std::size_t kSizeOfModeAsList = 4 + 3 * 8;  // a header; owner, group and others
+  if (size > kSizeOfModeAsList || !call.text(name).starts_with("system.posix_acl_"))
+    call.kernel.observer().meets_limit(static_cast<long>(call.thread.registers.rax));
+  return returns<-EOPNOTSUPP>(call);
 }
 
 // -1 leaves an id as it is. Without `file` it is a pipe or the like, whose owner is the caller.
@@ -295,15 +312,18 @@ CallRows name_calls() {
                 row<sys_chmod>(SYS_chmod),
                 row<sys_fchmod>(SYS_fchmod),
                 row<sys_fchmodat>(SYS_fchmodat),
+                row<sys_fchmodat2>(kFchmodat2),
                 row<sys_chown>(SYS_chown),
                 row<sys_lchown>(SYS_lchown),
                 row<sys_fchown>(SYS_fchown),
                 row<sys_fchownat>(SYS_fchownat),
                 row<sys_utimensat>(SYS_utimensat),
                 row<sys_umask>(SYS_umask)};
-  for (long attribute_call = SYS_setxattr; attribute_call <= SYS_fremovexattr; ++attribute_call)
-    rows.push_back(partial(row<returns<-EOPNOTSUPP>>(attribute_call),
-                           "fails with EOPNOTSUPP: there are no extended attributes"));
+  constexpr const char* kNoAttributes = "fails with EOPNOTSUPP: there are no extended attributes";
+  for (long number = SYS_setxattr; number <= SYS_fremovexattr; ++number)
+    rows.push_back(number <= SYS_fsetxattr
+                       ? with_gaps(row<sys_setxattr>(number), kNoAttributes)
+                       : partial(row<returns<-EOPNOTSUPP>>(number), kNoAttributes));
   return rows;
 }
 

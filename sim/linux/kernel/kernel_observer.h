@@ -53,8 +53,10 @@ class KernelObserver {
   // The simulator lacks this path below /proc or /sys. A process's number is written as "PID".
   virtual void misses_path(const std::string& /*path*/) {}
   // A program has been denied what Linux would have given, and goes on. `limit` says what it has
-  // asked for, as in "a stack of more than 8 MiB". Limits that end the run are in limits.h.
+  // asked for, as in "more than 15 TiB of addresses". Limits that end the run are in limits.h.
   virtual void exceeds(const std::string& /*limit*/) {}
+  // Like exceeds(), but the program gets a fatal signal, and no error that it could handle.
+  virtual void crashes_at(const std::string& /*limit*/) {}
 
   bool watches_calls = false;
   bool watches_logs = false;

@@ -166,8 +166,8 @@ void send_signal(Kernel& kernel, Machine& machine, Process& process, const Signa
 void send_fault(Kernel& kernel, Machine& machine, Thread& thread, const Signal& signal) {
   Process& process = machine.processes.at(thread.pid);
   if (signal.number == SIGSEGV && is_room_for_stack(process, thread, signal.value))
-    kernel.observer().exceeds("a stack of more than " + std::to_string(Window::kStackSize >> 20) +
-                              " MiB");
+    kernel.observer().crashes_at("a stack of more than " +
+                                 std::to_string(Window::kStackSize >> 20) + " MiB");
   if ((thread.blocked & only(signal.number)) != 0 ||
       process.actions[signal.number].handler <= kIgnored)
     return crash(kernel, machine, thread, signal.number);

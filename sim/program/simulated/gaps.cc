@@ -48,6 +48,7 @@ std::vector<std::string> Gaps::lacking() const {
   for (const long call : limited_calls)
     if (is_refusal(call)) all.insert(name_of_call(call));
   all.insert(missing_paths.begin(), missing_paths.end());
+  all.insert(exceeded_limits.begin(), exceeded_limits.end());
   std::erase_if(all, is_probe);
   return {all.begin(), all.end()};
 }
@@ -83,6 +84,11 @@ void Gaps::add_to(reports::Observations& all) const {
 void GapCollector::misses_path(const std::string& path) {
   constexpr std::size_t kMostPaths = 100;
   if (gaps_.missing_paths.size() < kMostPaths) gaps_.missing_paths.insert(path);
+}
+
+void GapCollector::crashes_at(const std::string& limit) {
+  exceeds(limit);
+  gaps_.has_crashed_at_limit = true;
 }
 
 bool GapCollector::is_diagnostic(std::string_view bytes) const {

@@ -17,17 +17,17 @@ struct Gaps {
   std::set<std::string> missing_paths;  // of /proc and /sys, as the programs have spelled them
 
   std::set<std::string> exceeded_limits;  // see KernelObserver::exceeds()
+  bool has_crashed_at_limit = false;      // at one of those; then a failure has no verdict
   // Whether caveat() and add_to() present a probe, as for io_uring, as a possible cause of failure.
   // A server may give up without it, but a test rarely does.
   bool blames_probes = true;
 
   // See MachineFacts::caveat().
   std::string caveat() const;
-  // The sorted names of the calls, features and paths that the programs have asked for in vain,
-  // without those that runtimes probe for and then do without.
+  // The sorted names of the calls, features, paths and amounts that the programs have asked for in
+  // vain, without those that runtimes probe for and then do without.
   std::vector<std::string> lacking() const;
-  // "a program has asked for ..., which is beyond the simulator's limits". A failure of such a run
-  // may be the simulator's, so it has no verdict; a pass stands.
+  // "a program has asked for ..., which is beyond the simulator's limits".
   std::optional<std::string> limit_met() const;
   // The limited calls and missing paths, each as "what: how it differs".
   std::vector<std::string> limits() const;
@@ -44,6 +44,7 @@ class GapCollector : public KernelObserver {
   void misses(const std::string& call) override { gaps_.missing_calls.insert(call); }
   void misses_path(const std::string& path) override;
   void exceeds(const std::string& limit) override { gaps_.exceeded_limits.insert(limit); }
+  void crashes_at(const std::string& limit) override;
   bool is_diagnostic(std::string_view bytes) const override;
 
  protected:

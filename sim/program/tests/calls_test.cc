@@ -57,6 +57,19 @@ TEST_CASE("calls: the page is generated from the table") {
                 "stale: run QUORATE_WRITE_PAGES=1 meson test -C build sim/program/tests/calls");
 }
 
+// The programs of sim/linux/conformance also run on kernels that lack this call.
+TEST_CASE("calls: fchmodat2 changes the mode of a file, but not that of a link") {
+  Programs programs;
+  programs.compile_main(R"(const int file = creat("f", 0600);
+    symlink("f", "l");
+    printf("%ld ", syscall(452, AT_FDCWD, "l", 0700, 0) + access("f", X_OK));
+    printf("%ld ", syscall(452, file, "", 0600, AT_EMPTY_PATH) + access("f", X_OK));
+    syscall(452, AT_FDCWD, "l", 0700, AT_SYMLINK_NOFOLLOW), printf("%m; ");
+    syscall(452, AT_FDCWD, "f", 0700, 1), printf("%m");)");
+  CHECK(programs.run("$Q run -- ./node") == 0);
+  CHECK(programs.out == "0 -1 Operation not supported; Invalid argument");
+}
+
 TEST_CASE("calls: a sweep notes partial, refused and missing ones, and a violation does not") {
   Programs programs;
   programs.make_server(R"(

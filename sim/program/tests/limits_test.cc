@@ -84,7 +84,7 @@ TEST_CASE("limits: the warm-up and the run each have max_calls, which the messag
   CHECK(sweep(R"("max_calls": 5000)") == 0);
 }
 
-TEST_CASE("limits: a command that fails after it was denied what Linux gives has no verdict") {
+TEST_CASE("limits: a denial of what Linux gives is named, and only a crash by it has no verdict") {
   Programs programs;
   for (const auto& [body, limit] :
        {std::pair{"setrlimit(3, (long[]){1 << 26, -1}); for (int n = 0; n < 4000; ++n) "
@@ -99,8 +99,9 @@ TEST_CASE("limits: a command that fails after it was denied what Linux gives has
     const std::string takes = body;
     INFO(takes);
     programs.compile_main(takes);
-    CHECK(programs.run("$Q run -- ./node") == 4);
-    CHECK(programs.says(std::string(limit) + ", which is beyond the simulator's limits"));
+    const std::string named = limit;
+    CHECK(programs.run("$Q run -- ./node") == (named.starts_with("a stack") ? 4 : 1));
+    CHECK(programs.says(named));
   }
   programs.compile_main("mmap(0, 1L << 45, PROT_NONE, MAP_PRIVATE | MAP_ANON, -1, 0);");
   CHECK(programs.run("$Q run -- ./node") == 0);

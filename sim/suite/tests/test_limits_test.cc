@@ -33,15 +33,31 @@ TEST_CASE_FIXTURE(Sanitized, "limits: --gdb refuses a program that gdb can't see
   CHECK(says("which gdb can't see"));
 }
 
-TEST_CASE_FIXTURE(Suites, "limits: what the simulator lacks is no failure, and hides no flake") {
-  compile_main(R"(return open("/dev/ptmx", O_RDWR) < 0 && (argc == 1 || time(0) % 3 == 0);)");
-  CHECK(sweep("--seeds 9 -- ./node") == 4);
-  CHECK(says("what the simulator lacks (terminals), and then failed: exit code 1"));
-  CHECK(run(printed_command()) == 4);
-  CHECK(sweep("--seeds 9 -- ./node flaky") == 1);
-  CHECK(run(printed_command()) == 1);
-  CHECK(sweep("--seeds 1 -- sh -c 'cat /proc/vmstat'") == 4);
-  CHECK(sweep("--seeds 1 -- sh -c 'test -e /proc/vmstat; false'") == 1);
+TEST_CASE_FIXTURE(Suites, "limits: a failure counts after a refusal, which is named beside it") {
+  const auto failure_of = [this](const std::string& command) {
+    REQUIRE_MESSAGE(sweep("--seeds 3 --json -- " + command) == 1, command, err);
+    const nlohmann::json failure = nlohmann::json::parse(out).at("failures").at(0);
+    CHECK(failure.at("runs") == 3);
+    CHECK(failure.value("place", "").find("lacks") == std::string::npos);
+    return failure.at("first").at("violations").at(0).value("sentence", "");
+  };
+  compile_main(R"(return open("/dev/ptmx", O_RDWR) < 0;)");
+  CHECK(failure_of("./node").ends_with("asked for: terminals"));
+  CHECK(run("$Q run --test node -- ./node") == 1);
+  CHECK(says("asked for: terminals"));
+  // OpenJDK 25 tries random addresses until it gets one.
+  compile_main("mmap(0x7100L << 32, 1, 0, MAP_PRIVATE | MAP_ANON | MAP_FIXED, -1, 0); return 1;");
+  CHECK(failure_of("./node").ends_with("own addresses"));
+  CHECK(failure_of("cat /proc/vmstat").ends_with("asked for: /proc/vmstat"));
+  CHECK(failure_of("sh -c 'test -e /proc/vmstat; false'") == "exit code 1");
+  CHECK(failure_of("sh -ec 'mkdir d; echo 1 >d/a; sed -i s/1/2/ d/a; cp -a d e; install e/a b; "
+                   "cat b; false'") == "exit code 1: 2");
+}
+
+TEST_CASE_FIXTURE(Suites, "limits: a crash at the simulator's limit of the stack has no verdict") {
+  compile_main(R"(setrlimit(3, (long[]){1 << 26, -1});
+      for (int n = 0; n < 4000; ++n) memset(__builtin_alloca(4096), 1, 4096);)");
+  CHECK(sweep("--seeds 1 -- ./node") == 4);
 }
 
 TEST_CASE_FIXTURE(Suites,
