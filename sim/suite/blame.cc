@@ -82,6 +82,7 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
     one.anomaly =
         reports::hidden_place(one.test + ": " + secret_anomaly, one.test + ": " + one.anomaly);
     one.finding.role = one.test;
+    if (!one.finding.former_group.empty()) one.finding.former_group.insert(0, one.test + ": ");
     if (std::ranges::count(failures, one.anomaly, &FurtherFailure::anomaly) == 0)
       failures.push_back(std::move(one));
   };

@@ -1,11 +1,14 @@
 #include "sim/suite/declared_tests.h"
 
 #include <algorithm>
+#include <cstring>
+#include <iterator>
 #include <tuple>
 
 #include "core/base/bad_input.h"
 #include "sim/program/output/output_tail.h"
 #include "sim/suite/project_disk.h"
+#include "sim/suite/tool_report.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/system/temp_folder.h"
@@ -39,6 +42,10 @@ Invocation without_env(Invocation tool) {
   if (tool.words.size() > 1 && tool.words.front() == "env") tool.words.erase(tool.words.begin());
   tool.words = without_assignments(tool.words, tool.variables);
   return tool;
+}
+
+bool is_ctest(const Invocation& tool) {
+  return without_folder(without_env(tool).words.front()) == "ctest";
 }
 
 ToolResult ask_tool(Arguments words, const Arguments& options) {
@@ -89,13 +96,21 @@ CtestEntries entries_of_ctest(const Invocation& tool) {
   return entries;
 }
 
+// clang-format off
+constexpr std::string_view kKnownProperties[] = {
+    // run_without_ctest() applies these.
+    "ENVIRONMENT", "SKIP_REGULAR_EXPRESSION", "SKIP_RETURN_CODE", "TIMEOUT", "WORKING_DIRECTORY",
+    // These only describe a test, or say when it runs among others.
+    "COST", "DEF_SOURCE_LINE", "FIXTURES_SETUP", "LABELS", "PROCESSORS", "RESOURCE_LOCK",
+    "RUN_SERIAL"};
+// clang-format on
+
 // Such a test is left to CTest, within the simulator. That is exact, but slower.
-bool needs_ctest(const CtestEntry& entry) {
-  for (const char* const property :
-       {"DEPENDS", "ENVIRONMENT_MODIFICATION", "FAIL_REGULAR_EXPRESSION", "FIXTURES_REQUIRED",
-        "PASS_REGULAR_EXPRESSION", "REQUIRED_FILES", "RESOURCE_GROUPS", "TIMEOUT_AFTER_MATCH",
-        "WILL_FAIL"})
-    if (entry[property] != nullptr) return true;
+bool needs_ctest(const CtestEntry& entry, Arguments words) {
+  if (!take_option(words, "-preset").empty()) return true;  // the list lacks what a preset adds
+  for (const auto& [name, value] : members_of(&entry.properties))
+    if (std::ranges::count(kKnownProperties, name) == 0) return true;
+  if (string_of(entry["SKIP_RETURN_CODE"]) == "0") return true;
   return std::ranges::any_of(
       texts_in(entry["SKIP_REGULAR_EXPRESSION"]), [](const std::string& pattern) {
         return contains_any(pattern, {"^", "$", "\n"}) || !LinePattern(pattern).problem().empty();
@@ -121,11 +136,12 @@ void run_by_ctest(const std::string& name, const CtestEntries& entries, Invocati
   for (std::string& one : names) one = literal_pattern(one);
   for (const char* const option :
        {"-R", "-tests-regex", "-E", "-exclude-regex", "-L", "-label-regex", "-LE", "-label-exclude",
-        "-I", "-tests-information"})
+        "-I", "-tests-information", "-repeat", "-repeat-until-fail"})
     take_option(words, option);
   for (const char* const flag : {"-U", "--union", "--rerun-failed"}) std::erase(words, flag);
   words.insert(words.end(),
                {"-R", "^(" + join(names, "|") + ")$", "--output-on-failure", "--no-tests=error"});
+  std::ranges::copy(ctest_report_options(), std::back_inserter(words));
   test.declared->skip_patterns = {" - " + names.front() + R"( \(Skipped\)$)"};
 }
 
@@ -154,7 +170,8 @@ Built tests_of_ctest(const Invocation& tool) {
       throw BadInput("CTest can't find the program of the test " + reading::in_quotes(name) +
                      "; build it first");
     Invocation test = new_declared_test(tool, name);
-    needs_ctest(entry) ? run_by_ctest(name, entries, test) : run_without_ctest(entry, test);
+    needs_ctest(entry, tool.words) ? run_by_ctest(name, entries, test)
+                                   : run_without_ctest(entry, test);
     built.programs.push_back({"", std::move(test)});
   }
   if (const std::size_t disabled = entries.size() - built.programs.size(); disabled > 0)
@@ -170,19 +187,55 @@ constexpr const char* kMesonWrapper =
     R"sh(--wrapper=/bin/sh -c 'echo 1..1; echo ok; echo "# $(pwd -P)"' sh)sh";
 constexpr std::ptrdiff_t kWordsOfMesonWrapper = 4;
 
-std::vector<Arguments> commands_that_speak_tap(Arguments words) {
+JsonValue meson_info(Arguments words, const char* file) {
   fs::path build = take_option(words, "-C");
   for (const std::string& word : words)
     if (word.starts_with("-C")) build = word.substr(2);
-  std::vector<Arguments> commands;
-  const JsonValue listing = parse_listing(contents_of(build / "meson-info/intro-tests.json"));
-  for (const JsonValue& test : elements_of(&listing))
-    if (text_member(&test, "protocol") == "tap")
-      commands.push_back(texts_in(member_of(&test, "cmd")));
-  return commands;
+  return parse_listing(contents_of(build / "meson-info" / file));
 }
 
-Invocation test_in_meson_log(const JsonValue& entry, const Invocation& tool) {
+// Returns the test's entry in Meson's introspection, or null. Its name in the log has a prefix.
+const JsonValue* declaration_of(const Invocation& test, const JsonValue& declarations) {
+  const JsonValue* best = nullptr;
+  for (const JsonValue& one : elements_of(&declarations)) {
+    const std::string name = text_member(&one, "name");
+    if (!test.declared->name.ends_with(reports::printable(name)) ||
+        name.size() < text_member(best, "name").size())
+      continue;
+    const Arguments command = texts_in(member_of(&one, "cmd")), &words = test.words;
+    if (std::search(words.begin(), words.end(), command.begin(), command.end()) != words.end())
+      best = &one;
+  }
+  return best;
+}
+
+// Returns the argument that selects the test. Since Meson 1.2 that is a pattern.
+std::string meson_selector(const JsonValue& declaration, const Arguments& words) {
+  const JsonValue info = meson_info(words, "meson-info.json");
+  const std::string version = text_member(member_of(&info, "meson_version"), "full");
+  const bool is_pattern = ::strverscmp(version.c_str(), "1.2") >= 0;
+  std::string selector = ":";
+  for (const char c : text_member(&declaration, "name"))
+    selector += is_pattern && std::strchr("*?[", c) ? std::string{'[', c, ']'} : std::string{c};
+  return selector;
+}
+
+// Narrows the user's command to that test.
+void run_by_meson(const JsonValue& declaration, Invocation& test) {
+  Arguments& words = test.words;
+  take_option(words, "-slice");
+  remove_positionals(words, {"-C", "-j", "-k", "-t", "--exclude", "--logbase", "--max-lines",
+                             "--maxfail", "--no-suite", "--num-processes", "--repeat", "--setup",
+                             "--suite", "--test-args", "--timeout-multiplier"});
+  words.insert(words.begin() + 1, {"test", meson_selector(declaration, words)});
+  words.insert(words.end(),
+               {"--no-rebuild", "--repeat=1", "--timeout-multiplier=0", "--print-errorlogs"});
+  std::ranges::copy(meson_report_options(), std::back_inserter(words));
+  test.declared->skip_patterns = {"^Skipped: +[1-9]"};
+}
+
+Invocation test_in_meson_log(const JsonValue& entry, const JsonValue& declarations,
+                             const Invocation& tool) {
   constexpr int kSkipExitCode = 77;
   Invocation test = new_declared_test(tool, text_member(&entry, "name"));
   const Arguments wrapped = texts_in(member_of(&entry, "command"));
@@ -190,10 +243,22 @@ Invocation test_in_meson_log(const JsonValue& entry, const Invocation& tool) {
   if (std::ssize(wrapped) <= kWordsOfMesonWrapper || test.folder.empty())
     throw BadInput("Meson can't start the test " + reading::in_quotes(test.declared->name));
   test.words.assign(wrapped.begin() + kWordsOfMesonWrapper, wrapped.end());
+  const JsonValue* const declaration = declaration_of(test, declarations);
+  const std::string result = text_member(&entry, "result"),
+                    protocol = text_member(declaration, "protocol");
+  // Any other result of the wrapper comes from a keyword that is not known here.
+  const bool is_known = starts_with_any(result, {"OK", "UNEXPECTEDPASS"}) &&
+                        starts_with_any(protocol, {"exitcode", "gtest", "tap"});
+  if (!is_known && declaration != nullptr) {
+    test = new_declared_test(tool, test.declared->name);
+    run_by_meson(*declaration, test);
+    return test;
+  }
   for (const auto& [name, value] : members_of(member_of(&entry, "env")))
     if (name == "MALLOC_PERTURB_" || !is_unsteady_variable(name))
       test.variables[name] = string_of(&value);
-  test.declared->should_fail = text_member(&entry, "result") == "UNEXPECTEDPASS";
+  test.declared->should_fail = result == "UNEXPECTEDPASS";
+  test.declared->speaks_tap = protocol == "tap";
   test.declared->skip_exit_code = kSkipExitCode;
   return test;
 }
@@ -205,17 +270,16 @@ Built tests_of_meson(const Invocation& tool) {
   words.insert(words.begin(), "MALLOC_PERTURB_=165");  // or Meson would draw one at random
   const ToolResult result = ask_tool(words, {kMesonWrapper, "--repeat=1", "--timeout-multiplier=0",
                                              "--logbase", fs::path(logs.path()) / "log"});
-  Built built;
+  std::string entries;
   for (const fs::directory_entry& log : fs::directory_iterator(logs.path()))
-    if (log.path().extension() == ".json")
-      for (const std::string& line : split_lines(contents_of(log)))
-        built.programs.push_back({"", test_in_meson_log(parse_listing(line), tool)});
-  if (built.programs.empty() && !result.has_succeeded) refuse_listing(result);
-  for (const Arguments& command : commands_that_speak_tap(tool.words))
-    for (auto& [prefix, test] : built.programs)
-      if (std::search(test.words.begin(), test.words.end(), command.begin(), command.end()) !=
-          test.words.end())
-        test.declared->speaks_tap = true;
+    if (log.path().extension() == ".json") entries += contents_of(log);
+  if (entries.empty() && !result.has_succeeded) refuse_listing(result);
+  const bool has_benchmarks = std::ranges::count(words, "--benchmark") > 0;
+  const JsonValue declarations =
+      meson_info(words, has_benchmarks ? "intro-benchmarks.json" : "intro-tests.json");
+  Built built;
+  for (const std::string& line : split_lines(entries))
+    built.programs.push_back({"", test_in_meson_log(parse_listing(line), declarations, tool)});
   return built;
 }
 
@@ -235,9 +299,13 @@ bool declares_tests(const Arguments& words) {
          !has_any({"--wrap", "--gdb", "--list"});
 }
 
+Invocation without_building(Invocation tool) {
+  if (!is_ctest(tool)) tool.words.emplace_back("--no-rebuild");
+  return tool;
+}
+
 Built list_declared_tests(const Invocation& tool) {
-  const bool is_ctest = without_folder(without_env(tool).words.front()) == "ctest";
-  Built built = is_ctest ? tests_of_ctest(tool) : tests_of_meson(tool);
+  Built built = is_ctest(tool) ? tests_of_ctest(tool) : tests_of_meson(tool);
   if (built.programs.empty()) throw BadInput("the command selects no test");
   std::ranges::sort(built.programs, {}, [](const BuiltProgram& one) {
     const Invocation& test = one.invocation;

@@ -175,4 +175,17 @@ void diagnose_test(const NodeKind& kind, const Demands& demands, const Scenario&
   Diagnosis(kind, demands, scenario, story.seed, seen).add_to(story.violations.front());
 }
 
+bool always_fails(const NodeKind& kind, const Scenario& scenario) {
+  constexpr std::size_t kSeeds = 8;  // one in 256 tests that fail every other run fails with all
+  std::size_t failures = 0;
+  const auto order = [&](std::size_t seed) {
+    return RunOrder{scenario, seed, {.checks_repeats = false}};
+  };
+  run_all(kind, kSeeds, order, {}, [&](std::size_t, const RunResult& run) {
+    failures += run.has_failed() ? 1 : 0;
+    return run.has_failed();
+  });
+  return failures == kSeeds;
+}
+
 }  // namespace quorate::sim::program

@@ -11,4 +11,7 @@ namespace quorate::sim::program {
 void diagnose_test(const NodeKind& kind, const Demands& demands, const Scenario& scenario,
                    const Violated& seen, reports::ReplayResult& story);
 
+// Returns whether the test fails with each of its first few seeds.
+bool always_fails(const NodeKind& kind, const Scenario& scenario);
+
 }  // namespace quorate::sim::program

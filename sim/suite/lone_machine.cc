@@ -144,7 +144,7 @@ void LoneMachine::drain(int descriptor) {
   Pipe& pipe = *pipes_[descriptor];
   if (pipe.bytes.empty()) return;
   const std::string_view bytes = as_text(pipe.bytes.bytes());
-  hear(bytes);
+  hear(descriptor, bytes);
   std::uint64_t& told = exchanged_.output[descriptor];
   const std::size_t old = std::min(bytes.size(), told - drained_[descriptor]);
   if (!lone_.write(descriptor, bytes.substr(old))) status_ = SIGPIPE;

@@ -66,7 +66,7 @@ class LoneMachine : public LinkModel,
 
  private:
   // All of its output, in each attempt.
-  virtual void hear(std::string_view /*bytes*/) {}
+  virtual void hear(int /*descriptor*/, std::string_view /*bytes*/) {}
   KernelHooks hooks() {
     return {.links = this, .disks = this, .timing = this, .observer = this, .trace = this};
   }

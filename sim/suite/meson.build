@@ -5,7 +5,7 @@ subdir('tests')
 suite_sources = files(
   'blame.cc', 'build_tool.cc', 'declared_tests.cc', 'diagnosis.cc', 'invocation.cc',
   'lone_command.cc', 'lone_machine.cc', 'project_disk.cc', 'run_outcome.cc', 'test_cluster.cc',
-  'test_kind.cc', 'test_machine.cc', 'test_program.cc', 'test_timing.cc')
+  'test_kind.cc', 'test_machine.cc', 'test_program.cc', 'test_timing.cc', 'tool_report.cc')
 
 suite_dep = declare_dependency(dependencies: program_dep,
   link_with: static_library('suite', frameworks_sources, suite_sources,

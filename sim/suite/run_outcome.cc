@@ -65,7 +65,7 @@ RunOutcome outcome_of_tap(const Outputs& outputs) {
   using enum RunOutcome::Kind;
   std::optional<std::uint64_t> planned;
   std::uint64_t results = 0, skips = 0;
-  for (const std::string& line : outputs.lines) {
+  for (const std::string& line : split_lines(outputs.tap)) {
     if (line.starts_with("Bail out!")) return {failed, reading::shown(line, kLongestQuote)};
     if (line.starts_with("1..")) planned = std::strtoull(line.c_str() + 3, nullptr, 10);
     if (!starts_with_any(line + ' ', {"ok ", "not ok "})) continue;

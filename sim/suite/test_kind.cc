@@ -206,6 +206,18 @@ void TestKind::diagnose(const Scenario& scenario, const Violated& seen,
                         reports::ReplayResult& story) const {
   failed_seeds_.emplace(scenario.file, story.seed);
   diagnose_test(*this, options.demands, scenario, seen, story);
+  // Other commands have the scenario "(all together)" for this.
+  if (declares_tests(invocation_->words) && !options.is_whole && passes_as_typed_ != false &&
+      always_fails(*this, scenario) && passes_as_typed())
+    story.violations.front().sentence +=
+        "; but the command passes as it was typed, so this test may need another one: --whole "
+        "sweeps them together";
+}
+
+bool TestKind::passes_as_typed() const {
+  if (!passes_as_typed_)
+    passes_as_typed_ = TestProgram(without_building(*invocation_), "", options).passes_calmly();
+  return *passes_as_typed_;
 }
 
 }  // namespace quorate::sim::program

@@ -49,6 +49,8 @@ class TestKind final : public NodeKind {
   const Arguments& typed_words() const;
   // The options that change a run.
   Arguments run_options() const;
+  // Requires a command of CTest or Meson. The first call runs all its tests, in the simulator.
+  bool passes_as_typed() const;
 
   std::optional<Invocation> invocation_;
   std::deque<TestProgram> programs_;
@@ -57,6 +59,7 @@ class TestKind final : public NodeKind {
   std::shared_ptr<void> installed_files_;
   mutable RunTiming::WeightsByTest weights_;  // of this worker: each run has a new cluster
   mutable std::map<std::string, std::uint64_t> failed_seeds_;
+  mutable std::optional<bool> passes_as_typed_;
 };
 
 }  // namespace quorate::sim::program

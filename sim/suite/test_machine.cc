@@ -182,12 +182,20 @@ void TestMachine::draw_settings(const Speed& speed) {
   times_.wall_step = images_wall_step_.value_or(times_.wall_step);
 }
 
-void TestMachine::hear(std::string_view bytes) {
+void TestMachine::hear(int descriptor, std::string_view bytes) {
   constexpr std::size_t kKeptBytes = 4 << 20;
   machine().bytes_printed += bytes.size();
   machine().lines_printed += std::ranges::count(bytes, '\n');
   if (output_.size() > 2 * kKeptBytes) output_.erase(0, kKeptBytes);
   output_ += bytes;
+  if (descriptor == STDOUT_FILENO && invocation_.declared && invocation_.declared->speaks_tap) {
+    if (tap_.size() > 2 * kKeptBytes) tap_.erase(0, kKeptBytes);
+    tap_ += bytes;
+  }
+}
+
+void TestMachine::direct_child_ended(const Exit& exit) {
+  if (invocation_.declared) children_.emplace_back(exit).is_child = false;
 }
 
 std::string TestMachine::without_hidden_bytes(std::string text) const {
@@ -195,16 +203,16 @@ std::string TestMachine::without_hidden_bytes(std::string text) const {
   return text;
 }
 
-endings::Lines TestMachine::lines() const {
-  endings::Lines all = split_lines(without_hidden_bytes(output_));
+endings::Lines TestMachine::lines_of(const std::string& output) const {
+  endings::Lines all = split_lines(without_hidden_bytes(output));
   // The part of a value that a cut leaves could not be recognised later.
   for (std::string& line : all)
     if (line.size() > kLongestLine) line = invocation_.without_values(line).substr(0, kLongestLine);
   return all;
 }
 
-std::vector<std::string> TestMachine::excerpt_at(std::size_t line) const {
-  const endings::Lines all = lines();
+std::vector<std::string> TestMachine::excerpt_at(const endings::Lines& all,
+                                                 std::size_t line) const {
   std::vector<std::string> excerpt = endings::excerpt_of(endings::Output(all), line);
   for (std::string& text : excerpt) {
     text = invocation_.without_values(text);
@@ -215,7 +223,7 @@ std::vector<std::string> TestMachine::excerpt_at(std::size_t line) const {
 }
 
 Outputs TestMachine::outputs() const {
-  Outputs left{status().value_or(0), split_lines(output_)};
+  Outputs left{status().value_or(0), split_lines(output_), {}, reports::without_colours(tap_)};
   for (std::string& line : left.lines) line = reports::without_colours(line);
   const FileSystem& disk = machine().disk;
   const FileRef folder = find_path(disk, {}, kExchangeFolder, true).file;
@@ -244,23 +252,50 @@ std::vector<SeenFailure> TestMachine::failed_checks() const {
 
 std::vector<SeenFailure> TestMachine::failures(int usual_exit_code,
                                                FailureDetails& failure_details) const {
-  const endings::Lines all = lines();
+  const auto test = invocation_.declared ? failure_in_tool_report(outputs()) : std::nullopt;
+  if (!test) return failures_of(lines(), exit_, usual_exit_code, failure_details);
+  std::vector<SeenFailure> own = failures_under_tool(*test, failure_details);
+  FailureDetails unused;
+  const SeenFailure of_tool = failures_of(lines(), exit_, 0, unused).front();
+  if (!of_tool.is_check) own.front().finding.former_group = of_tool.secret_anomaly;
+  return own;
+}
+
+// The tool starts one process for each test, and any helpers of its own before those.
+std::vector<SeenFailure> TestMachine::failures_under_tool(const ToolFailure& test,
+                                                          FailureDetails& failure_details) const {
+  const endings::Lines all = lines_of(test.output);
+  if (!test.later_tests || *test.later_tests >= children_.size()) {
+    failure_details.output = excerpt_at(all, all.size());
+    return {{"not started", "its tool can't start it"}};
+  }
+  const Exit& exit = children_[children_.size() - 1 - *test.later_tests];
+  std::vector<SeenFailure> failures = failures_of(all, exit, 0, failure_details);
+  if (exit.status == 0)
+    failures.front().sentence += "; its tool expects another exit code or output";
+  if (exit.status == SIGKILL) failures.front().sentence += "; its tool does that at a timeout";
+  return failures;
+}
+
+std::vector<SeenFailure> TestMachine::failures_of(const endings::Lines& all, const Exit& exit,
+                                                  int usual_exit_code,
+                                                  FailureDetails& failure_details) const {
   const endings::Output output(all, invocation_.folder);
-  const endings::Termination end = termination_of(exit_);
+  const endings::Termination end = termination_of(exit);
   const endings::LastWords said = endings::last_words(output, end, endings::Speaker::test);
   std::vector<SeenFailure> failures = seen_in(said.failed_checks, invocation_);
   std::size_t line = all.size();
   const bool has_usual_code = usual_exit_code == 0 || end.exit_code == usual_exit_code;
-  if ((said.are_checks_all && has_usual_code) || (status() == 0 && !failures.empty())) {
+  if ((said.are_checks_all && has_usual_code) || (exit.status == 0 && !failures.empty())) {
     line = said.failed_checks.front().line;
   } else {
-    failures.insert(failures.begin(), failure_of_test(said, exit_, invocation_));
+    failures.insert(failures.begin(), failure_of_test(said, exit, invocation_));
     if (said.cause && said.is_certain) {
       line = said.cause->line;
       if (endings::goroutines_in(output).size() > 1) add_goroutines(all, failure_details);
     }
   }
-  failure_details.output = excerpt_at(line);
+  failure_details.output = excerpt_at(all, line);
   return failures;
 }
 
@@ -292,7 +327,8 @@ endings::Lines TestMachine::ask_for_stacks(const std::set<int>& pids) {
 // A JVM always has timers, so only its own dump tells whether it is deadlocked.
 bool TestMachine::examine_hang(FailureDetails& to) {
   const bool is_deadlocked = waits_forever();
-  to.output = excerpt_at(lines().size());
+  const endings::Lines all = lines();
+  to.output = excerpt_at(all, all.size());
   add_waits(kernel(), machine(), to);
   std::set<int> of_go, of_java;
   bool is_only_java = true;  // apart from the scripts that wait for it

@@ -7,6 +7,7 @@
 #include "sim/suite/invocation.h"
 #include "sim/suite/lone_machine.h"
 #include "sim/suite/test_options.h"
+#include "sim/suite/tool_report.h"
 
 namespace quorate::sim::program {
 
@@ -71,25 +72,34 @@ class TestMachine final : public LoneMachine {
   Duration loopback_delay() override { return times_.loopback; }
   Duration wall_step(Party /*machine*/) const override { return times_.wall_step; }
   void exited(Party party, const Exit& exit) override { LoneMachine::exited(party, exit_ = exit); }
+  void direct_child_ended(const Exit& exit) override;
 
   std::function<void(int, std::string_view)> on_output = [](int, std::string_view) {};
   std::string_view hidden_bytes;  // as in FrameworkTraits
 
  private:
-  void hear(std::string_view bytes) override;
+  void hear(int descriptor, std::string_view bytes) override;
   bool waits_forever();
   // Sends SIGQUIT, and returns what is printed then.
   endings::Lines ask_for_stacks(const std::set<int>& pids);
   std::string without_hidden_bytes(std::string text) const;
-  endings::Lines lines() const;
+  endings::Lines lines_of(const std::string& output) const;
+  endings::Lines lines() const { return lines_of(output_); }
   // Returns the lines around that one, as a report may show them.
-  std::vector<std::string> excerpt_at(std::size_t line) const;
+  std::vector<std::string> excerpt_at(const endings::Lines& all, std::size_t line) const;
+  // failures(), for one process with that output and end.
+  std::vector<SeenFailure> failures_of(const endings::Lines& all, const Exit& exit,
+                                       int usual_exit_code, FailureDetails& failure_details) const;
+  std::vector<SeenFailure> failures_under_tool(const ToolFailure& test,
+                                               FailureDetails& failure_details) const;
 
   const Invocation& invocation_;
   std::optional<Duration> images_wall_step_;
   MachineTimes times_;
   std::string output_;
+  std::string tap_;  // as in Outputs
   Exit exit_;
+  std::vector<Exit> children_;  // the direct ones of a declared test, in the order of their ends
 };
 
 }  // namespace quorate::sim::program

@@ -78,6 +78,8 @@ class TestProgram {
   const std::optional<std::string>& cover_profile() const { return cover_profile_; }
   // The whole command without holds, in a new process. `first`: a further argument.
   Outputs run_calmly_with(const std::string& first) const;
+  // Returns whether the whole command exits with 0 in such a run, without a further argument.
+  bool passes_calmly() const { return run_calmly(launch_).status == 0; }
 
  private:
   std::vector<ListedTest> list(const Launch& launch) const;

@@ -415,6 +415,9 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   }
   if (process.parent == Process::kInit && !process.is_main) note_orphan(machine, process);
   note_wrapped_server(machine, process);
+  if (const auto parent = machine.processes.find(process.parent);
+      parent != machine.processes.end() && parent->second.is_main)
+    observer().direct_child_ended(exit_of(process));
   tell_parent(machine, process);
   if (process.is_main)
     end_command(machine, process);

@@ -37,6 +37,8 @@ class KernelObserver {
   virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
   // Another process than a command's main one has crashed, or has exited with an error.
   virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
+  // A process that a command's main one has started itself has ended, in any way.
+  virtual void direct_child_ended(const Exit& /*exit*/) {}
   // Nothing listens where a program has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
   // Returns whether these bytes, which a server writes to a regular file, may explain its end. The

@@ -33,6 +33,7 @@ struct Outputs {
   int status = 0;  // as wait() gives it
   endings::Lines lines = {};
   std::map<std::string, std::string> files = {};  // as in Launch
+  std::string tap = {};  // its standard output alone, if it is declared to print TAP
 
   // Empty if there is none.
   std::string_view file(const std::string& name) const;

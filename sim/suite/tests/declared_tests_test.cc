@@ -54,6 +54,45 @@ TEST_CASE_FIXTURE(Declared, "ctest: the properties of a test hold" * Needs{"ctes
   CHECK(says("not swept: 1 disabled test"));
 }
 
+TEST_CASE_FIXTURE(Declared, "ctest: a preset holds, and a test that needs another is told so" *
+                                Needs{"ctest"}) {
+  write("CMakePresets.json", R"({"version": 3,
+      "configurePresets": [{"name": "ci", "binaryDir": "build"}],
+      "testPresets": [{"name": "ci", "configurePreset": "ci", "environment": {"MODE": "ci"}}]})");
+  configure_cmake("add_test(packs touch a)\nadd_test(unpacks rm a)\nadd_test(mode printenv MODE)");
+  CHECK(outcomes("--seeds 1 --sarif sarif -- ctest --preset ci") ==
+        "exit 1; mode passed; packs passed; unpacks failed");
+  CHECK(says("passes as it was typed"));
+  CHECK(text_of("sarif").find(R"("uri": "CMakeLists.txt")") != std::string::npos);
+  CHECK(outcomes("--seeds 1 -- ctest --test-dir build -R unpacks") == "exit 1; unpacks failed");
+  CHECK_FALSE(mentions("passes as it was typed"));
+}
+
+TEST_CASE_FIXTURE(Declared,
+                  "ctest: behind a fixture, a known failure hides no other" * Needs{"ctest"}) {
+  configure_cmake(R"(add_test(up true)
+    add_test(orders sh ../orders.sh)
+    add_test(down true)
+    set_tests_properties(up PROPERTIES FIXTURES_SETUP db)
+    set_tests_properties(orders PROPERTIES FIXTURES_REQUIRED db)
+    set_tests_properties(down PROPERTIES FIXTURES_CLEANUP db))");
+  run("mkdir kept");
+  write("kept/late.json", R"({"check": "always_passes", "scenario": "orders", "seed": 0,
+      "place": "orders: exit code 8: Errors while running CTest", "role": "orders",
+      "grouping": 4, "version": "0.6.0", "known": true})");
+  const auto sweep_script = [this](const std::string& script) {
+    write("orders.sh", script);
+    return sweep("--seeds 1 --json --failures kept -- ctest --test-dir build");
+  };
+  sweep_script("echo the report is late; exit 1");
+  CHECK(nlohmann::json::parse(out).at("failures").at(0).at("known") == true);
+  CHECK(nlohmann::json::parse(text_of("kept/late.json")).at("place") ==
+        "orders: exit code 1: the report is late");
+  REQUIRE(sweep_script("kill -SEGV $$") == 1);
+  const std::string place = nlohmann::json::parse(out).at("failures").at(0).at("place");
+  CHECK(place.starts_with("orders: Segmentation fault"));
+}
+
 TEST_CASE_FIXTURE(Declared, "ctest: tests that --for leaves out have not passed" * Needs{"ctest"}) {
   configure_cmake("foreach(n RANGE 99)\nadd_test(t${n} /bin/true)\nendforeach()");
   CHECK(sweep("--for 1ms -- ctest --test-dir build") == 4);
@@ -70,7 +109,7 @@ TEST_CASE_FIXTURE(Suites, "meson: it builds and selects, and its keywords hold" 
     test('place', sh, args: ['-c', 'test -f meson.build'], workdir: meson.current_source_dir())
     test('skips', sh, args: ['-c', 'exit 77'])
     test('tap_cut', sh, args: ['-c', 'echo 1..2; echo ok'], protocol: 'tap')
-    test('tap_right', sh, args: ['-c', 'echo 1..1; echo ok'], protocol: 'tap')
+    test('tap_right', sh, args: ['-c', 'echo 1..1; printf log >&2; echo ok'], protocol: 'tap')
     test('tap_wrong', sh, args: ['-c', 'echo not ok 1 sum'], protocol: 'tap'))");
   REQUIRE_MESSAGE(run("meson setup build") == 0, out);
   CHECK(outcomes("--seeds 1 -- meson test -C build") ==
@@ -78,6 +117,24 @@ TEST_CASE_FIXTURE(Suites, "meson: it builds and selects, and its keywords hold" 
         "77); tap_cut failed; tap_right passed; tap_wrong failed");
   CHECK(outcomes("--seeds 1 -- meson test place", "cd build;") == "exit 0; place passed");
   CHECK(sweep("-- meson test -C none") == 2);
+}
+
+TEST_CASE_FIXTURE(Suites, "meson: it runs a test with an unknown keyword itself" * Needs{"meson"}) {
+  // Before 1.11 the only such keyword is a protocol.
+  write("meson.build", R"(project('p')
+    sh = find_program('sh')
+    is_new = meson.version().version_compare('>=1.11')
+    more = is_new ? {'expected_exitcode': 2} : {'protocol': 'rust'}
+    test('right[1]', sh, args: ['-c', is_new ? 'exit 2' : 'echo test a ... ok'], kwargs: more)
+    test('wrong', sh, args: ['-c', 'echo test a ... FAILED'], kwargs: more))");
+  REQUIRE_MESSAGE(run("meson setup build") == 0, out);
+  const auto run_test = [this](const std::string& name) {
+    return run("$Q run --seed 0 --test \"$(meson test -C build --no-rebuild --list | grep " + name +
+               ")\" -- meson test -C build");
+  };
+  CHECK(run_test("right") == 0);
+  CHECK(run_test("wrong") == 1);
+  CHECK(says("the test fails: exit code 0"));
 }
 
 }  // namespace declared_tests_test
