@@ -14,6 +14,7 @@
 #include <iostream>
 #include <map>
 #include <random>
+#include <stdexcept>
 
 using namespace quorate;
 using namespace std::chrono_literals;
@@ -116,6 +117,7 @@ struct Ticker final : Replica {
     if (has("kills_itself")) std::raise(SIGKILL);
     if (has("is_killed_once") && ::unlink("kill_me") == 0) std::raise(SIGKILL);
     if (has("throws_int")) throw 7;
+    if (has("throws_noise")) throw std::runtime_error(std::getenv("NOISE"));
     if (has("sends_to_itself")) host.send(host.self(), "tick");
     if (host.self() != 1) return host.answer_elsewhere(id, 1);
     const bool is_read = command.starts_with("GET");

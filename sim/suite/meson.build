@@ -11,4 +11,5 @@ suite_dep = declare_dependency(dependencies: program_dep,
   link_with: static_library('suite', frameworks_sources, suite_sources,
     kwargs: linux_cold, dependencies: common_dep))
 
-test_runners += {'suite': {'tests': suite_tests, 'dependencies': suite_dep, 'runs': []}}
+test_runners += {'suite': {'tests': suite_tests, 'dependencies': suite_dep,
+                           'runs': example_programs}}

@@ -52,8 +52,12 @@ void set_finding(SeenFailure& failure, endings::Finding finding, const Invocatio
   finding.secret_message = finding.message;
   finding.message = invocation.without_values(finding.message);
   if (finding.source) {
-    const auto path = std::filesystem::path(invocation.folder) / finding.source->file;
-    if (std::error_code none; std::filesystem::exists(path, none)) finding.source->file = path;
+    const std::string file = finding.source->file;
+    const auto path = std::filesystem::path(invocation.folder) / file;
+    if (std::error_code none; std::filesystem::exists(path, none))
+      finding.source->file = path;
+    else if (contains_any(file, {":", "@"}) && invocation.without_values(file) != file)
+      finding.source.reset();  // it is an address, such as app:password@db.local:5432
   }
   failure.finding = std::move(finding);
 }

@@ -124,7 +124,8 @@ reports::ReplayResult summary_of(const NodeKind& kind, const Scenario& scenario,
                                  const RunResult& run, Plan& plan) {
   reports::ReplayResult result;
   result.scenario = scenario.file;
-  result.about = scenario.about;
+  // Up to 0.6.0 a shrunk scenario quoted its failure with any secrets.
+  result.about = kind.traits().secrets.hidden_in(scenario.about);
   result.seed = seed;
   result.mistake = kind.mistake();
   const Scenario& varied = draw_plan(scenario, seed, plan);

@@ -52,7 +52,7 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
   for (const Scenario& scenario : scenarios) {
     reports::SweptScenario& swept = result_.scenarios.emplace_back();
     swept.file = scenario.file;
-    swept.about = scenario.about;
+    swept.about = kind.traits().secrets.hidden_in(scenario.about);
     if (const std::string path = scenario_path(kind, scenario.file); !path.empty())
       swept.path = plain_path(path);
     swept.fingerprint = reports::fingerprint_of(write_scenario(kind.format(), scenario));

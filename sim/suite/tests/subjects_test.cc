@@ -157,6 +157,21 @@ TEST_CASE_FIXTURE(Subjects, "subjects: a file or an option of another subject is
   }
 }
 
+TEST_CASE_FIXTURE(Subjects, "subjects: a report names no file that does not exist") {
+  const auto location_of = [this](const std::string& arguments) -> std::string {
+    expect(1, "quorate test --seeds 1 --jobs 1 --junit out.xml --sarif out.sarif " + arguments);
+    const json all = json::parse(text_of("out.sarif"))["runs"][0]["results"][0]["locations"];
+    return all.empty() ? ""
+                       : all[0].at("physicalLocation").at("artifactLocation").value("uri", "?");
+  };
+  write("check.sh", "exit 1");
+  CHECK(location_of("-- false").empty());
+  CHECK_FALSE(has("out.xml", " file="));
+  CHECK(location_of("--failures kept -- false").starts_with("kept/"));
+  CHECK(location_of("-- sh check.sh") == "check.sh");
+  CHECK(has("out.xml", R"( file="check.sh")"));
+}
+
 TEST_CASE_FIXTURE(Subjects, "subjects: `why` gives a test new random choices") {
   compile_main("char byte; getentropy(&byte, 1); return byte & 1;");
   expect(1,
