@@ -5,6 +5,8 @@
 #include "reports/formats/json_parts.h"
 #include "reports/page/page_files.h"
 #include "reports/page/run_diagram.h"
+#include "sim/support/text/utf8.h"
+#include "sim/support/text/words.h"
 
 namespace quorate::reports {
 
@@ -17,8 +19,15 @@ using sim::reading::JsonValue;
 // Without <, so that no text can end its <script> or begin a comment in it.
 std::string json_for_script(const JsonValue& value) {
   std::string text;
-  for (const char c : json_in(sim::reading::JsonLayout::compact, value))
-    c == '<' ? void(text += "\\u003c") : text.push_back(c);
+  const std::string json = json_in(sim::reading::JsonLayout::compact, value);
+  for (std::string_view rest = json; !rest.empty();) {
+    const Rune rune = first_rune(rest);
+    if (rune.code == '<' || is_control(rune.code))  // JSON allows some that HTML forbids
+      text += "\\u" + hex16(rune.code).substr(12);
+    else
+      text += rest.substr(0, rune.bytes);
+    rest.remove_prefix(rune.bytes);
+  }
   return text;
 }
 
