@@ -11,8 +11,8 @@ struct Declared : Suites {
   }
 };
 
-TEST_CASE_FIXTURE(Declared,
-                  "ctest: a flake has its test and assertion, and replays" * Needs{"ctest"}) {
+TEST_CASE_FIXTURE(Declared, "ctest: a flake has its test and assertion, and replays" *
+                                Needs{"ctest"} * doctest::test_suite("smoke")) {
   write("coin.c", "#include <assert.h>\n#include <time.h>\nint main() { assert(time(0) % 2); }");
   compile("coin", "coin.c");
   configure_cmake("add_test(flip ${CMAKE_SOURCE_DIR}/coin)\nadd_test(fine true)");

@@ -1,7 +1,7 @@
 // Arbitrary bytes and secrets, from each kind of subject to each format of report.
-#include <random>
 #include <set>
 
+#include "sim/harness/world/choice.h"
 #include "sim/suite/tests/suites_fixture.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
@@ -44,11 +44,12 @@ struct ForeignText : Suites {
 
   // Writes the files `noise` and `pw`, and returns the letters of that password.
   std::string draw_inputs(unsigned seed) {
-    std::mt19937 random(seed);
+    std::uint64_t count = std::uint64_t{seed} << 32;
+    const auto draw = [&count] { return quorate::mix(++count); };
     std::string noise = "noise \xFF<&\"\x1b[2J", letters;
-    for (auto left = random() % 200; left > 0; --left) noise += static_cast<char>(random());
+    for (auto left = draw() % 200; left > 0; --left) noise += static_cast<char>(draw());
     std::erase(noise, '\n');
-    while (letters.size() < 10) letters += static_cast<char>('a' + random() % 26);
+    while (letters.size() < 10) letters += static_cast<char>('a' + draw() % 26);
     write("noise", noise);
     write("pw", letters + (seed % 2 == 0 ? "/7 <x>" : ""));
     run("rm -f five*; cp '" QUORATE_SOURCE_ROOT
