@@ -32,13 +32,6 @@ bool draws_large_values(const Scenario& scenario) {
 
 }  // namespace
 
-struct ProgramKind::Size {
-  Size(System of, Mechanics mechanics) : system(std::move(of)), testbed(system, mechanics) {}
-
-  System system;
-  Testbed testbed;
-};
-
 ProgramKind::ProgramKind(std::string program)
     : NodeKind(std::move(program),
                {.code = KindTraits::Code::loaded, .why_runs_may_differ = kWhyProgramsMayDiffer}),
@@ -235,6 +228,7 @@ void ProgramKind::fit(Scenario& scenario) const {
 
 void ProgramKind::pin(Scenario& scenario) const {
   extras_of(scenario).chosen = chosen_in(system_.choices, scenario, scenario.seed + scenario.salt);
+  if (system_.starts_early) scenario.cluster.warm_up = warm_up_for(scenario, scenario.seed);
 }
 
 std::vector<ScenarioChange> ProgramKind::simplifications() const {
@@ -242,6 +236,7 @@ std::vector<ScenarioChange> ProgramKind::simplifications() const {
   for (const auto& first : system_.chosen)
     changes.emplace_back(
         [first](Scenario& of) { extras_of(of).chosen[first.first] = first.second; });
+  if (system_.starts_early) changes.emplace_back([](Scenario& of) { of.cluster.warm_up = 0; });
   for (const auto key :
        {&NetworkSpec::lost_percent, &NetworkSpec::late_percent, &NetworkSpec::twice_percent})
     changes.emplace_back([key](Scenario& of) { of.network.*key = 0; });
@@ -253,15 +248,16 @@ std::unique_ptr<Cluster> ProgramKind::make_cluster() const { return make_cluster
 std::unique_ptr<Cluster> ProgramKind::make_cluster(RunRecorder* run_recorder) const {
   return std::make_unique<SimulatedCluster>(
       system_, options_,
-      [this](const RunContext& run) -> Testbed& {
+      [this](const RunContext& run) -> WarmUps& {
         const WorldSettings& world = run.plan->world;
         const TextsByName chosen = chosen_in(system_.choices, *run.scenario, world.seed);
-        std::unique_ptr<Size>& size = sizes_[{world.nodes, world.spares, chosen}];
-        if (!size)
-          size = std::make_unique<Size>(
+        const bool has_distinct_pids = run.scenario->cluster.has_distinct_pids;
+        auto& warm_ups = warm_ups_[{world.nodes, world.spares, chosen, has_distinct_pids}];
+        if (!warm_ups)
+          warm_ups = std::make_unique<WarmUps>(
               system_.resized(world.nodes - world.spares, world.spares, chosen),
-              Mechanics{options_.patches_calls, options_.shares_process});
-        return size->testbed;
+              Mechanics{options_.patches_calls, options_.shares_process}, has_distinct_pids);
+        return *warm_ups;
       },
       run_recorder);
 }

@@ -29,6 +29,7 @@ struct ProgramOptions {
 
 class RunRecorder;
 class ProgramFormat;
+class WarmUps;
 
 class ProgramKind final : public NodeKind {
  public:
@@ -64,8 +65,6 @@ class ProgramKind final : public NodeKind {
   std::span<const About> checks() const override { return checks_; }
 
  private:
-  struct Size;
-
   Scenario calm() const;
   // These two make runs, unless this command or the cache has their results.
   const ValueSizes& find_value_sizes() const;
@@ -90,9 +89,10 @@ class ProgramKind final : public NodeKind {
   mutable std::optional<ValueSizes> value_sizes_;  // once they have been tried out
   mutable std::optional<std::vector<Site>> sites_;
   mutable std::shared_ptr<const std::vector<Tour>> tours_;
-  // By nodes, spares and settings. Only in a worker.
-  mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName>, std::unique_ptr<Size>>
-      sizes_;
+  // By nodes, spares, settings, and whether pids are distinct. Only in a worker.
+  mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName, bool>,
+                   std::unique_ptr<WarmUps>>
+      warm_ups_;
 };
 
 }  // namespace quorate::sim::program

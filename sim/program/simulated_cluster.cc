@@ -25,9 +25,6 @@ constexpr int kSearchesPerNode = 8;
 
 // To parse, sum and copy this many bytes of a message costs a program about as much as one call.
 constexpr std::uint64_t kBytesPerCall = 256;
-// And so does compiling this many of a script. It is fitted to runs of Node.js, whose starts make
-// few calls for their time.
-constexpr std::uint64_t kInstalledBytesPerCall = 800;
 
 // Why a client is refused at that address. Empty if the cause is not known.
 std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
@@ -57,7 +54,10 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   simulated_.reset();
   searches_left_ = kSearchesPerNode * static_cast<int>(run().plan->world.nodes);
-  bed_ = &testbeds_(run());
+  const std::uint64_t seed = run().plan->world.seed - run().scenario->salt;
+  const WarmUps::Chosen chosen = warm_ups_(run()).choose(warm_up_for(*run().scenario, seed));
+  bed_ = &chosen.testbed;
+  remark_on_warm_up_ = chosen.remark;
   simulated_ = std::make_unique<SimulatedMachines>(*bed_, run(), events, run_recorder_,
                                                    options_.traces_calls);
   if (run_recorder_ != nullptr) {
@@ -162,10 +162,10 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
                          "is the same folder for both"}] = 1;
   if (simulated_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
+  if (!remark_on_warm_up_.empty())
+    to.observations[{Observation::Kind::remark, remark_on_warm_up_}] = 1;
   to.costs = program_costs();
-  const Kernel& kernel = simulated_->kernel();
-  to.work = kernel.calls + simulated_->observer().bytes_sent() / kBytesPerCall +
-            kernel.installed_bytes_read / kInstalledBytesPerCall;
+  to.work = work_in(simulated_->kernel()) + simulated_->observer().bytes_sent() / kBytesPerCall;
   add_sites(to);
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(simulated_->kernel());
   if (options_.files_to.empty() || run().scenario->file == kTrialOfValues || run().lists_sites)

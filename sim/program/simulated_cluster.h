@@ -7,19 +7,20 @@
 #include "sim/program/cluster/program_cluster.h"
 #include "sim/program/program_kind.h"
 #include "sim/program/simulated/simulated_machines.h"
+#include "sim/program/simulated/warm_ups.h"
 
 namespace quorate::sim::program {
 
 class SimulatedCluster final : public ProgramCluster {
  public:
-  using Testbeds = std::function<Testbed&(const RunContext&)>;  // for its nodes and settings
+  using FindWarmUps = std::function<WarmUps&(const RunContext&)>;  // for its nodes and settings
 
   // The options must outlive it, and so must `run_recorder`, which may be null.
-  SimulatedCluster(const System& system, const ProgramOptions& options, Testbeds testbeds,
+  SimulatedCluster(const System& system, const ProgramOptions& options, FindWarmUps warm_ups,
                    RunRecorder* run_recorder = nullptr)
       : ProgramCluster(system),
         options_(options),
-        testbeds_(std::move(testbeds)),
+        warm_ups_(std::move(warm_ups)),
         run_recorder_(run_recorder) {}
 
   // As the last run has left it.
@@ -47,9 +48,10 @@ class SimulatedCluster final : public ProgramCluster {
   void add_unused_parts_of_disks(std::vector<std::string>& to) const;
 
   const ProgramOptions& options_;
-  Testbeds testbeds_;
+  FindWarmUps warm_ups_;
   RunRecorder* run_recorder_;
   Testbed* bed_ = nullptr;
+  std::string remark_on_warm_up_;
   std::unique_ptr<SimulatedMachines> simulated_;
   std::map<std::uint64_t, Address> counting_loops_;  // that earlier attempts at this run have met
   mutable int searches_left_ = 0;                    // see holds()

@@ -51,7 +51,8 @@ Fields<Hold> hold_keys() {
       field("wait_us", &Hold::wait_us, whole(0, kLongestUs),
             "the hold happens at the first chance that comes at least this long after its fault "
             "has begun"),
-      field("thread", &Hold::thread, whole(0, INT32_MAX), "the id of the thread; 0 for any"),
+      field("thread", &Hold::thread, whole(0, INT32_MAX),
+            "the id that the thread would have on node-1; 0 for any"),
       field("call", &Hold::call, text(1, 40),
             "for `stall`: the system call after which the thread is held"),
       field("code", &Hold::code, text(1, 1000),

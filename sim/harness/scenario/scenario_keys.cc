@@ -38,6 +38,10 @@ Fields<NetworkSpec> network_keys() {
             {"the size of a TCP segment: a larger write arrives in pieces, and a fault lets some "
              "of the segments in flight through; 0: no segments, and any write may be short",
              kProcesses}),
+      field("unreachable_percent", &NetworkSpec::unreachable_percent, percent(),
+            {"percentage of the links between nodes on which TCP reports EHOSTUNREACH while the "
+             "other machine has no power; on the others it only times out",
+             kProcesses}),
       field("batch_us", &NetworkSpec::batch_us, whole(0, kLongestUs),
             {"messages arrive, and syncs end, at multiples of this time where their ranges allow "
              "it, so that a node that gathers (`gathers_percent`) learns of many things in one "
@@ -326,6 +330,12 @@ Fields<ClusterSpec> common_cluster_keys(std::int64_t most_nodes) {
             {"how many of the last nodes begin outside the cluster, and wait for the action `add`; "
              "it needs nodes that offer this action, and at least one node begins as a member",
              kActions}),
+      field("distinct_pids", &ClusterSpec::has_distinct_pids, of_kind(ShapeKind::flag),
+            {"whether each node begins with a different process id", kProcesses}),
+      field("warm_up", &ClusterSpec::warm_up, whole(0, kMostWarmUps - 1),
+            {"which warm-up the run continues; each has different random bytes, and without this "
+             "key the seed decides",
+             kProcesses}),
       field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
             "how long a write waits for its quorum before its client gets a timeout"),
   }};

@@ -53,6 +53,8 @@ struct FailureFile {
   bool had_strict_disk() const { return version == "0.2.0" && !build_ids.empty(); }
   // Before 0.6.0 their network had no segments.
   bool had_no_segments() const { return is_older_than("0.6.0") && !build_ids.empty(); }
+  // Before 0.7.0 they had one warm-up, the same pids on all nodes, and no EHOSTUNREACH.
+  bool had_uniform_machines() const { return is_older_than("0.7.0") && !build_ids.empty(); }
   // Release 0.4.0 gave the failures of tests names, but wrote no `grouping` for them.
   bool is_grouped_by_sentence() const {
     return grouping < kNamedGrouping && is_older_than("0.4.0");

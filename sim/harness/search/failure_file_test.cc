@@ -25,4 +25,16 @@ TEST_CASE("failure file: a run stays on the network of its release") {
     CHECK_MESSAGE(has_segments(version), version);
 }
 
+TEST_CASE("failure file: a run stays on the machines of its release") {
+  FailureFile file;
+  file.build_ids = {"server 1f"};
+  file.version = "0.6.0";
+  const Scenario old = with_hardware_of(file, Scenario());
+  CHECK(old.cluster.warm_up == 0);
+  CHECK_FALSE(old.cluster.has_distinct_pids);
+  CHECK(old.network.unreachable_percent == 0);
+  file.version = "0.7.0";
+  CHECK((with_hardware_of(file, Scenario()) == Scenario()));
+}
+
 }  // namespace quorate::sim::failure_file_test

@@ -106,6 +106,11 @@ std::vector<std::string> scenario_files_in(const NodeKind& kind, const std::stri
 Scenario with_hardware_of(const FailureFile& kept, Scenario scenario) {
   if (kept.had_strict_disk()) scenario.disk.is_strict = true;
   if (kept.had_no_segments()) scenario.network.segment_bytes = 0;
+  if (kept.had_uniform_machines()) {
+    scenario.cluster.warm_up = 0;
+    scenario.cluster.has_distinct_pids = false;
+    scenario.network.unreachable_percent = 0;
+  }
   return scenario;
 }
 

@@ -27,6 +27,7 @@ namespace quorate::sim {
 
 inline constexpr std::int64_t kMostEvents = 20'000'000;  // of one run
 inline constexpr std::int64_t kMostVariations = 64;      // one bit each
+inline constexpr std::int64_t kMostWarmUps = 4;  // each costs time and memory in each worker
 
 struct Range {
   std::int64_t min = 0;
@@ -51,6 +52,8 @@ struct ClusterSpec {
   std::int64_t write_timeout_ms = 300;
   OwnKeys own = {};
   Range spares{0, 0};
+  bool has_distinct_pids = true;
+  std::optional<std::int64_t> warm_up = {};  // nothing: the seed decides
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 };
 
@@ -66,6 +69,7 @@ struct NetworkSpec {
   std::int64_t stale_percent = 0;
   std::int64_t lost_percent = 0;
   std::int64_t segment_bytes = 1448;  // of TCP over Ethernet
+  std::int64_t unreachable_percent = 50;
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
 

@@ -123,6 +123,7 @@ enum class Purpose : std::uint64_t {
   fault_site,
   late_news,
   program_choice,
+  host_unreachable,
 };
 
 class Choice {

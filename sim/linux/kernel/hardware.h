@@ -27,6 +27,9 @@ class LinkModel {
   virtual std::vector<Duration> datagram_delays(Party from, Party to) { return {delay(from, to)}; }
   // Returns the time before which the link carries nothing.
   virtual Time blocked_until(Party /*from*/, Party /*to*/) const { return {}; }
+  // Returns whether `from` notices that `to` has no power, because its ARP requests get no answer.
+  // It does not while it has the address in its cache, or if a router drops the packets in silence.
+  virtual bool detects_dead_host(Party /*from*/, Party /*to*/) const { return false; }
   // How many bytes of a write arrive ahead of the rest. 0: all arrive together.
   virtual std::size_t split(Party /*from*/, Party /*to*/, std::size_t /*size*/) { return 0; }
   // The most bytes of a TCP segment, which arrives whole or not at all. 0: there is no limit.

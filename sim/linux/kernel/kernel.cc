@@ -470,7 +470,7 @@ void Kernel::kill_all(Machine& machine) {
   bury(machine);
   // Sockets that were passed through each other keep each other open.
   while (!machine.files.empty()) close_file(machine, machine.files.begin()->second);
-  machine.last_pid = kFirstPid - 1;
+  machine.last_pid = kFirstPid + machine.pid_offset - 1;
   machine.disk.drop_mirrors(std::min(now(), machine.busy_until));
 }
 

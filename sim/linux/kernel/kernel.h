@@ -73,6 +73,7 @@ struct Machine {
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // those for its processes
   int last_pid = 0;
+  int pid_offset = 0;                  // its process ids begin at Kernel::kFirstPid + pid_offset
   int starts = 0;                      // of its node
   bool has_written = false;            // to its disk, since the set-up
   bool has_data = false;               // it has written more than scratch files

@@ -219,6 +219,11 @@ class Network {
   bool is_unpowered(Party machine) const {
     return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;
   }
+  // Returns when a socket that has been sending in vain from `since` on learns that there is no
+  // route to its peer, or Time::never().
+  Time unreachable_at(const Socket& socket, Time since) const;
+  // Breaks the connection of such a socket, with EHOSTUNREACH or ETIMEDOUT.
+  void give_up(Socket& socket, Time since);
   void note(const Socket& socket, const char* what, bool is_reset = false) const;
   void note_part(Socket& reader, const Socket& writer, std::size_t count) const;
 

@@ -17,6 +17,8 @@ using State = Socket::State;
 // Linux's least retransmission timeout of 200 ms with the rounding of its timers, and the longest.
 constexpr Duration kFirstRetry = milliseconds(208), kLongestRetry = milliseconds(120'000);
 constexpr Duration kFirstRedial = milliseconds(1000);
+// Linux sends three ARP requests, and waits a second after each.
+constexpr Duration kArpTimeout = milliseconds(3000);
 
 // The first retransmission from `earliest` on, of a segment that was first sent at `sent_at`. The
 // pauses double, except for the second one of data, which follows a probe of the tail.
@@ -111,14 +113,17 @@ bool Network::hold(Socket& from) {
   if (blocked > now && !awaits_peer) deliver_prefix(from);
   note_if_torn(from, from.sent.front());
   from.held_since = std::min(from.held_since, awaits_peer ? from.unacknowledged_since : now);
-  const Time gives_up_at = from.held_since + from.patience();
+  const bool is_dial = from.sent.front().kind == Kind::dial;
+  // A missing route ends only a dial early. An open connection reports it when it times out.
+  const Time gives_up_at =
+      std::min(from.held_since + from.patience(),
+               is_dial ? unreachable_at(from, from.held_since) : Time::never());
   if (from.has_lost_power || now >= gives_up_at) {
-    break_off(from, ETIMEDOUT);
+    give_up(from, from.held_since);
     return true;
   }
   // The wait doubles, as that of a retransmission does.
   const Duration wait = std::clamp(now - from.held_since, milliseconds(200), milliseconds(3200));
-  const bool is_dial = from.sent.front().kind == Kind::dial;
   const Time again = blocked > now ? retransmission_of(from.held_since, blocked, is_dial)
                      : awaits_peer ? from.acknowledged_at
                                    : now + wait;
@@ -237,12 +242,26 @@ void Network::drop_sent(Socket& socket, std::size_t kept) const {
   socket.resumes_at = Time();
 }
 
+Time Network::unreachable_at(const Socket& socket, Time since) const {
+  const Party to = socket.remote_machine;
+  const bool is_detected = is_unpowered(to) && hooks_.links->detects_dead_host(socket.machine, to);
+  return is_detected ? since + kArpTimeout : Time::never();
+}
+
+void Network::give_up(Socket& socket, Time since) {
+  break_off(socket, agenda_->now >= unreachable_at(socket, since) ? EHOSTUNREACH : ETIMEDOUT);
+}
+
 void Network::break_off(Socket& socket, int error) {
   drop_sent(socket);
   if (socket.is_closed || socket.state == State::broken) return;
   if (error == ECONNREFUSED) hooks_.observer->refused(socket.machine, socket.remote);
-  const bool is_reset = error != ECONNREFUSED && error != ETIMEDOUT;
-  note(socket, is_reset ? "is reset" : error == ETIMEDOUT ? "times out" : "is refused", is_reset);
+  switch (error) {
+    case ECONNREFUSED: note(socket, "is refused"); break;
+    case ETIMEDOUT: note(socket, "times out"); break;
+    case EHOSTUNREACH: note(socket, "fails: no route to host"); break;
+    default: note(socket, "is reset", /*is_reset=*/true); break;
+  }
   socket.state = State::broken;
   socket.error = error;
   socket.is_read_shut = socket.is_write_shut = true;
@@ -276,7 +295,7 @@ void Network::probe(Socket& socket) {
     const int probes = socket.unanswered_probes++;
     if (timeout_ms > 0 ? probes > 0 && now >= socket.heard_at + milliseconds(timeout_ms)
                        : probes >= socket.tcp_option(TCP_KEEPCNT))
-      return break_off(socket, ETIMEDOUT);
+      return give_up(socket, socket.heard_at + idle);
     socket.keepalive_at = now + keepalive_option(socket, TCP_KEEPINTVL);
   } else {
     const Socket& peer = sockets_.at(socket.peer);

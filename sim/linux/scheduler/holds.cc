@@ -182,7 +182,7 @@ std::optional<Hold> Holder::take_listed(const std::function<bool(Holding::Listed
   auto& all = holding_.listed;
   for (auto one = all.begin(); one != all.end() && one->first <= now_; ++one) {
     auto& [hold, nth, is_named, times, points] = one->second;
-    if ((hold.thread != 0 && hold.thread != thread_.id) || !is_here(one->second)) continue;
+    if ((hold.thread != 0 && hold.thread != listed_id()) || !is_here(one->second)) continue;
     if (++times == 1) --kernel_.missed_holds;
     if (times == 1 && is_named) named_ = nth;
     return times < hold.count ? hold : all.extract(one).mapped().hold;
@@ -284,7 +284,7 @@ void Holder::set_listed_points(bool has_new_code) {
   for (auto& [from, listed] : holding_.listed) {
     if (from > now_) break;
     if (has_new_code) listed.points.erase(process_.memory);
-    if (listed.hold.thread != 0 && listed.hold.thread != thread_.id) continue;
+    if (listed.hold.thread != 0 && listed.hold.thread != listed_id()) continue;
     const auto [points, is_new] = listed.points.try_emplace(process_.memory);
     for (const Address point : points->second) space.toggle_switch_point(point, true);
     if (!is_new) continue;
@@ -368,7 +368,7 @@ void Holder::hold(Hold hold) {
   thread_.has_long_hold = short_hold && hold.for_us > short_hold->us() && !hold.is_whole;
   if (kernel_.trace().is_traced) tell(hold);
   hold.wait_us = (now_ - holding_.began_at).us();
-  hold.thread = thread_.id;
+  hold.thread = listed_id();
   hold.count = 1;
   ++holding_.made;
   if (holding_.long_hold) holding_.until = from;

@@ -43,6 +43,8 @@ class Holder {
   void hold(Hold hold);
 
  private:
+  // Returns the thread's id as in Hold::thread, which means the same on every node.
+  int listed_id() const { return thread_.id - machine_.pid_offset; }
   std::int64_t draw(std::int64_t bound);
   std::int64_t setting(std::uint64_t which, std::uint64_t bound) const;
   std::int64_t about(std::int64_t most_us) { return most_us - draw(most_us / 2 + 1); }

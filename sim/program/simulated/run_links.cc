@@ -109,6 +109,13 @@ Time RunLinks::blocked_until(Party from, Party to) const {
       std::max({until, time_of(cut_off_until_, from), time_of(cut_off_until_, to)}));
 }
 
+// Clients belong to the test, and so need not handle this error.
+bool RunLinks::detects_dead_host(Party from, Party to) const {
+  return !is_client(from) &&
+         world_.choice().percent(world_.settings().network.unreachable_percent,
+                                 Purpose::host_unreachable, whom_of_link(from, to), 0);
+}
+
 std::size_t RunLinks::segment_bytes() const {
   return static_cast<std::size_t>(world_.settings().network.segment_bytes);
 }

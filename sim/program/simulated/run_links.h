@@ -24,6 +24,7 @@ class RunLinks final : public LinkModel {
   Duration delay(Party from, Party to) override;
   std::vector<Duration> datagram_delays(Party from, Party to) override;
   Time blocked_until(Party from, Party to) const override;
+  bool detects_dead_host(Party from, Party to) const override;
   std::size_t split(Party from, Party to, std::size_t size) override;
   std::size_t segment_bytes() const override;
   std::size_t tear(Party from, Party to, std::size_t size, std::size_t in_flight) override;

@@ -16,6 +16,9 @@ namespace quorate::sim::program {
 
 namespace {
 
+// A prime, so that `getpid() % N` differs between the nodes, too.
+constexpr int kPidsBetweenNodes = 103;
+
 FileSystem disk_of(const System& system, Party machine) {
   const Container* const container = system.container_of(machine);
   if (container != nullptr) return fresh_disk(*container, system.files_of(machine));
@@ -114,9 +117,26 @@ void empty_memory(Kernel& kernel, Machine& machine, const Container& container) 
 
 }  // namespace
 
-Testbed::Testbed(const System& of, Mechanics mechanics)
-    : system(of), mechanics_(mechanics), client_disk_(disk_of(of, kFirstClient)) {
+std::uint64_t work_in(const Kernel& kernel) {
+  // To compile this many bytes of a script costs about as much as one call. It is fitted to runs of
+  // Node.js, whose starts make few calls for their time.
+  constexpr std::uint64_t kInstalledBytesPerCall = 800;
+  return kernel.calls + kernel.installed_bytes_read / kInstalledBytesPerCall;
+}
+
+Testbed::Testbed(const System& of, Mechanics mechanics, bool has_distinct_pids,
+                 std::uint64_t warm_up)
+    : system(of),
+      mechanics_(mechanics),
+      has_distinct_pids_(has_distinct_pids),
+      choice_(warm_up == 0 ? Choice() : Choice(warm_up)),
+      client_disk_(disk_of(of, kFirstClient)) {
   claim_processor();
+}
+
+std::uint64_t Testbed::prepare() {
+  if (!warm_) begin_run();
+  return work_;
 }
 
 Kernel Testbed::begin_run() {
@@ -132,7 +152,9 @@ Kernel Testbed::make_warm_kernel() {
     try {
       Kernel kernel;
       kernel.counting_loops = loops;
+      kernel.choice = choice_;
       set_up(kernel);
+      work_ = work_in(kernel);
       kernel.calls = kernel.installed_bytes_read = kernel.counted_passes = 0;
       for (auto& [party, machine] : kernel.machines) machine.computed_us = 0;
       return kernel;
@@ -156,6 +178,8 @@ void Testbed::set_up(Kernel& kernel) {
   for (Party node = 1; node <= count; ++node) {
     Machine& machine = kernel.add_machine(node, disk_of(system, node));
     machine.host_name = system.own_name_of(node);
+    if (has_distinct_pids_) machine.pid_offset = static_cast<int>(node - 1) * kPidsBetweenNodes;
+    machine.last_pid += machine.pid_offset;
     first_new_files_[node] = machine.disk.end();
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
       launcher_.start(kernel, machine, command_on(system, node, command), {});
@@ -182,7 +206,9 @@ void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCom
   Machine& machine = kernel.machines.at(node);
   const bool is_empty = std::ranges::all_of(
       machine.processes, [](const auto& entry) { return entry.second.status.has_value(); });
-  if (is_empty) machine.last_pid = Kernel::kFirstPid - 1 + machine.starts++ % 2 * kPidsApart;
+  if (is_empty)
+    machine.last_pid =
+        Kernel::kFirstPid + machine.pid_offset - 1 + machine.starts++ % 2 * kPidsApart;
   if (is_empty && system.container_of(node) != nullptr)
     empty_memory(kernel, machine, *system.container_of(node));
   int number = 0;

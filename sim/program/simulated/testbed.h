@@ -1,6 +1,6 @@
 // The machines of a system in one worker process: it sets them up once, and gives each run a copy.
 //
-// Set-up and warm-up are the same for every seed, and have no faults. A run's time 0 is their end.
+// Set-up and warm-up do not depend on a run's seed, and have no faults. Its time 0 is their end.
 #pragma once
 
 #include <optional>
@@ -12,11 +12,20 @@
 
 namespace quorate::sim::program {
 
+// Returns the work that programs have done in this kernel, apart from their messages.
+std::uint64_t work_in(const Kernel& kernel);
+
 // All functions throw CannotRun.
 class Testbed {
  public:
-  // The system must outlive it.
-  Testbed(const System& of, Mechanics mechanics);
+  // The system must outlive it. Each number of a `warm_up` gives the programs different random
+  // bytes before time 0.
+  Testbed(const System& of, Mechanics mechanics, bool has_distinct_pids = true,
+          std::uint64_t warm_up = 0);
+
+  // Makes the set-up and the warm-up, unless they have been made, and returns their work, as in
+  // Coverage. Requires that no kernel of a run exists.
+  std::uint64_t prepare();
 
   // The kernel at time 0, which needs Kernel::attach(). Its nodes run if the system starts early.
   // Requires that the kernel of the run before is gone.
@@ -46,6 +55,9 @@ class Testbed {
   Machine& fresh_client(Kernel& kernel, Party client) const;
 
   Mechanics mechanics_;
+  bool has_distinct_pids_;
+  Choice choice_;  // until time 0
+  std::uint64_t work_ = 0;
   FileSystem client_disk_;
   std::map<Party, FileSystem> blank_disks_;
   std::map<Party, InodeId> first_new_files_;

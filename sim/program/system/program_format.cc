@@ -63,9 +63,10 @@ const Words& ProgramFormat::keys_read() {
   // clang-format off
   static const Words kKeys{
       "cluster.nodes", "cluster.spares", "cluster.names", "cluster.write_timeout_ms",
+      "cluster.distinct_pids", "cluster.warm_up",
       "network.delay", "network.split_percent", "network.short_write_percent",
       "network.lost_percent", "network.late_percent", "network.twice_percent",
-      "network.segment_bytes",
+      "network.segment_bytes", "network.unreachable_percent",
       "disk.sync", "disk.page_sectors", "disk.strict",
       "clock.drift_ppm", "clock.skew_us", "clock.call_us",
       "workload.clients", "workload.keys", "workload.writes", "workload.value_bytes",

@@ -108,8 +108,8 @@ Fields<System> keys_of_nodes() {
             "[The limit](#time-limits) of all that must happen eventually, once the faults are "
             "over. By default it is 40 × `failover_ms`, but from 30 s to 600 s."),
       field("warm_up_ms", &System::warm_up_ms, whole(0, kLongestSystemMs),
-            "How long the nodes run after `init` before clients and faults begin. This warm-up is "
-            "the same for every seed, and the disks are synced at its end."),
+            "How long the nodes run after `init` before clients and faults begin. Many seeds share "
+            "one [warm-up](machine.md#warm-ups), and the disks are synced at its end."),
       field("date", &System::date, a_text(),
             "The day on which the machines start. Certificates must be valid on it.")};
 }

@@ -26,6 +26,7 @@ struct TwoMachines : LinkModel {
 
   Time blocked_until(Party from, Party /*to*/) const override { return silent_until.at(from); }
   std::size_t segment_bytes() const override { return segment; }
+  bool detects_dead_host(Party /*from*/, Party /*to*/) const override { return uses_arp; }
 
   Socket& listen() {
     Socket& socket = network.open(2, false, true);
@@ -79,6 +80,7 @@ struct TwoMachines : LinkModel {
   Network network;
   std::array<Time, 3> silent_until{};
   std::size_t segment = 0;
+  bool uses_arp = false;
   Socket* listener = nullptr;
 };
 
@@ -242,6 +244,30 @@ TEST_CASE_FIXTURE(TwoMachines, "network: bytes that can't get through time out")
   pass(10'000);
   CHECK(near.error == ETIMEDOUT);
   CHECK(far.in.empty());
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: there is no route to a machine without power") {
+  uses_arp = true;
+  const auto [patient, one] = connection();
+  const auto [hasty, other] = connection();
+  set(patient, IPPROTO_TCP, TCP_USER_TIMEOUT, 5000);
+  set(hasty, IPPROTO_TCP, TCP_USER_TIMEOUT, 1000);
+  network.lose_power(2);
+  network.send(patient, "x");
+  network.send(hasty, "x");
+  const Socket& dialer = dial();
+  pass(2999);
+  CHECK(hasty.error == ETIMEDOUT);
+  CHECK(dialer.error == 0);
+  pass(2);
+  CHECK(dialer.error == EHOSTUNREACH);
+  CHECK(patient.error == 0);
+  const Socket& later = dial();
+  pass(2000);
+  CHECK(patient.error == EHOSTUNREACH);
+  reboot_listener({&one, &other});
+  pass(2000);
+  CHECK(later.state == State::open);
 }
 
 TEST_CASE_FIXTURE(TwoMachines, "network: a handshake whose answer is lost is repeated") {

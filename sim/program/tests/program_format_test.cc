@@ -76,6 +76,10 @@ TEST_CASE("program format: each key that programs read changes the runs") {
     if (key == "cluster.spares" || key == "workload.stays_percent" ||
         key.ends_with("_leader_percent"))
       continue;
+    // These need several nodes, or a warm-up: see varied_machines_test.cc.
+    if (key == "cluster.distinct_pids" || key == "cluster.warm_up" ||
+        key == "network.unreachable_percent")
+      continue;
     // It needs a period: see aimed_faults_test.cc.
     if (key == "workload.burst") continue;
     // It needs a busy socket: see machines_test.cc.

@@ -1,0 +1,58 @@
+#include "sim/program/simulated/warm_ups.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/harness/world/cannot_run.h"
+#include "sim/program/system/choices.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Neighbouring seeds share a warm-up, so that the trials and a short sweep pay for only one.
+constexpr std::uint64_t kSeedsPerWarmUp = 4;
+// The limit on the work of all warm-ups for one size of the cluster. The tours get as much.
+constexpr std::uint64_t kWorkOfWarmUps = 100'000;
+
+}  // namespace
+
+std::int64_t warm_up_for(const Scenario& scenario, std::uint64_t seed) {
+  return scenario.cluster.warm_up.value_or(
+      static_cast<std::int64_t>(seed / kSeedsPerWarmUp % kMostWarmUps));
+}
+
+WarmUps::WarmUps(System system, Mechanics mechanics, bool has_distinct_pids)
+    : system_(std::move(system)), mechanics_(mechanics), has_distinct_pids_(has_distinct_pids) {}
+
+WarmUps::Chosen WarmUps::choose(std::uint64_t number) {
+  if (number > 0) number %= affordable_count();
+  if (number == 0) return {testbed(0), {}};
+  if (!failures_.contains(number)) {
+    try {
+      testbed(number).prepare();
+      return {testbed(number), {}};
+    } catch (const CannotRunAny&) {
+      throw;
+    } catch (const CannotRun& why) {
+      // An `init` may rely on the first leader, for example. That must not end the sweep.
+      const std::string cause = why.what();
+      failures_[number] = "the first warm-up was used, as one with different random bytes fails: " +
+                          cause.substr(0, cause.find('\n'));
+    }
+  }
+  return {testbed(0), failures_.at(number)};
+}
+
+Testbed& WarmUps::testbed(std::uint64_t number) {
+  return testbeds_.try_emplace(number, system_, mechanics_, has_distinct_pids_, number)
+      .first->second;
+}
+
+std::uint64_t WarmUps::affordable_count() {
+  if (!system_.starts_early) return 1;  // each run starts the nodes with its own random bytes
+  const std::uint64_t work = testbed(0).prepare() * combinations_of(system_.choices).size();
+  return std::clamp<std::uint64_t>(kWorkOfWarmUps / (work + 1), 1, kMostWarmUps);
+}
+
+}  // namespace quorate::sim::program

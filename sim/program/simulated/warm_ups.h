@@ -1,0 +1,45 @@
+// The warm-ups of one system in one worker process, which differ in their random bytes.
+//
+// A server seeds its generator as it starts. With a single warm-up, all runs would therefore have
+// the same first leader and the same election timeouts.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "sim/program/simulated/testbed.h"
+
+namespace quorate::sim::program {
+
+// Returns the number of the warm-up that a run asks for. `seed` is without the scenario's salt.
+std::int64_t warm_up_for(const Scenario& scenario, std::uint64_t seed);
+
+class WarmUps {
+ public:
+  struct Chosen {
+    Testbed& testbed;
+    std::string remark;  // not empty if a warm-up has failed, and warm-up 0 replaces it
+  };
+
+  WarmUps(System system, Mechanics mechanics, bool has_distinct_pids);
+  WarmUps(const WarmUps&) = delete;
+  WarmUps& operator=(const WarmUps&) = delete;
+
+  // Returns the testbed with that warm-up. A system whose warm-up is costly has fewer than
+  // kMostWarmUps, and `number` wraps around. The result does not depend on earlier calls.
+  // Requires that no kernel of a run exists. Throws CannotRun if warm-up 0 fails.
+  Chosen choose(std::uint64_t number);
+
+ private:
+  Testbed& testbed(std::uint64_t number);
+  std::uint64_t affordable_count();
+
+  System system_;
+  Mechanics mechanics_;
+  bool has_distinct_pids_;
+  std::map<std::uint64_t, Testbed> testbeds_;
+  std::map<std::uint64_t, std::string> failures_;  // the remarks on warm-ups that have failed
+};
+
+}  // namespace quorate::sim::program
