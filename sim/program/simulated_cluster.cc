@@ -129,7 +129,7 @@ void SimulatedCluster::add_sites(Coverage& to) const {
   if (run().lists_sites) to.sites = watcher.sites();
   for (const RandomFault& spec : run().scenario->random_faults.faults) {
     if (spec.site_percent == 0 || spec.chance_percent == 0) continue;
-    for (const Site* const site : sites_for(spec.fault, *run().scenario))
+    for (const Site* const site : sites_for(spec, *run().scenario))
       to.observations[{.kind = Observation::Kind::site,
                        .text = site->name,
                        .fault = std::string(row_of(spec.fault).word)}] =

@@ -236,7 +236,10 @@ const PlannedFault* Faults::fired(World& world, std::uint32_t what, Observer& ob
     lasts_until(world.now());
     return nullptr;
   }
-  if (fault.is_armed && is_for_any_caller(fault)) fault.node = world.triggers().actor_of(what);
+  if (fault.is_armed && is_for_any_caller(fault)) {
+    fault.node = world.triggers().actor_of(what);
+    if (row_of(fault.kind).takes("direction")) keep_ends_apart(world, fault);
+  }
   if (fault.awaits_event) {
     fault.awaits_event = false;
     if (fault.node == kWhoActed) {

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <iterator>
 
+#include "sim/harness/fault/random_actions.h"
 #include "sim/harness/fault/tour.h"
 #include "sim/harness/spec/action_names.h"
 
@@ -42,10 +44,20 @@ bool may_get(CallError error, const Site& site, const Offers& offers) {
                                  : site.can_get_enospc && offers.has_fault(FaultKind::disk_full);
 }
 
-NodeSet nodes_to_strike(FaultKind kind, const Site& site, const Scenario& scenario) {
+// Only upkeep suits whichever node reaches a site. The results point into `offers`.
+std::vector<std::string_view> upkeep_in(const RandomFault& spec, const Offers& offers) {
+  std::vector<std::string_view> names;
+  for (const std::string_view word : offered_names(spec, offers))
+    std::ranges::copy_if(actions_meant_by(word, offers), std::back_inserter(names), is_upkeep);
+  return names;
+}
+
+NodeSet nodes_to_strike(const RandomFault& spec, const Site& site, const Scenario& scenario) {
+  const FaultKind kind = spec.fault;
   NodeSet nodes = 0;
   for (const NodeId node : EachOf{site.suits(kind) ? site.nodes : 0}) {
     const Offers& offers = offers_of(scenario, node);
+    if (kind == FaultKind::action && upkeep_in(spec, offers).empty()) continue;
     if (offers.has_fault(kind) &&
         (kind != FaultKind::fail_call || may_get(CallError::eio, site, offers) ||
          may_get(CallError::enospc, site, offers)))
@@ -110,7 +122,7 @@ class SiteFaults::Drawer {
   NodeId any_of(NodeSet nodes) { return nth_of(nodes, below(count_of(nodes))); }
 
   bool may_lose_power(const Site& site) const {
-    for (const NodeId node : EachOf{nodes_to_strike(FaultKind::crash, site, scenario_)})
+    for (const NodeId node : EachOf{nodes_to_strike(spec_, site, scenario_)})
       if (!offers_of(scenario_, node).has_power_losses) return false;
     return true;
   }
@@ -125,7 +137,7 @@ class SiteFaults::Drawer {
   // ---- the site, and one of its visits
 
   const Site* draw_site() {
-    std::vector<const Site*> sites = sites_for(spec_.fault, scenario_);
+    std::vector<const Site*> sites = sites_for(spec_, scenario_);
     std::erase_if(sites, [this](const Site* one) { return usable_visits(*one).empty(); });
     if (sites.empty()) return nullptr;
     tears_ =
@@ -135,7 +147,7 @@ class SiteFaults::Drawer {
   }
 
   std::vector<SiteVisit> usable_visits(const Site& site) const {
-    const NodeSet nodes = nodes_to_strike(spec_.fault, site, scenario_);
+    const NodeSet nodes = nodes_to_strike(spec_, site, scenario_);
     const bool is_common = is_of_requests(site) || is_of_restarts(site);
     std::vector<SiteVisit> visits;
     for (const SiteVisit& visit : site.visits) {
@@ -309,6 +321,11 @@ class SiteFaults::Drawer {
       if (site.is_write && !fault.kills) fault.survives_percent = in(kPartOfWritePercent);
       return;
     }
+    if (fault.kind == FaultKind::action) {
+      const std::vector<std::string_view> names = upkeep_in(spec_, *offers_);
+      fault.action = names[below(names.size())];
+      return;
+    }
     fault.lasts = lasts;
     fault.by = microseconds(in(spec_.by_us));
     fault.torn = row_of(fault.kind).takes("torn") && below(2) == 0;
@@ -359,10 +376,10 @@ class SiteFaults::Drawer {
   std::string_view action_;    // that has led to the site, if any
 };
 
-std::vector<const Site*> sites_for(FaultKind kind, const Scenario& scenario) {
+std::vector<const Site*> sites_for(const RandomFault& spec, const Scenario& scenario) {
   std::vector<const Site*> sites;
   for (const Site& site : scenario.offers.sites)
-    if (nodes_to_strike(kind, site, scenario) != 0) sites.push_back(&site);
+    if (nodes_to_strike(spec, site, scenario) != 0) sites.push_back(&site);
   return sites;
 }
 

@@ -11,8 +11,8 @@
 
 namespace quorate::sim {
 
-// Those of the scenario that this kind of fault may strike, on some node.
-std::vector<const Site*> sites_for(FaultKind kind, const Scenario& scenario);
+// Returns the scenario's sites at which these faults can be injected, on some node.
+std::vector<const Site*> sites_for(const RandomFault& spec, const Scenario& scenario);
 
 // Whether some seed aims a fault at a site.
 bool aims_at_sites(const Scenario& scenario);

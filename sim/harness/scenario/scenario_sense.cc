@@ -145,6 +145,8 @@ void check_holds(const FaultEntry& fault, const Place& at) {
 void check_sides(const FaultEntry& fault, const Place& at, const NodeNames& nodes) {
   for (const auto& [key, is_given] : {std::pair{"peer", !fault.peer.empty()},
                                       {"group", fault.group > 1},
+                                      {"site", !fault.site.empty()},
+                                      {"nth", fault.nth > 1},
                                       {"direction", fault.direction != Direction::both}})
     if (is_given) at.key(key).report("goes with `node`, not with `sides`; leave it out");
   if (at.key("sides").has_errors()) return;
@@ -243,9 +245,12 @@ void check_visible_events(const Scenario& scenario, Features features, const Pla
 
 void check_procedures(const RandomFaultsSpec& spec, const Place& at) {
   for (const RandomFault& fault : spec.faults)
-    if (!fault.procedures.empty() && (!fault.after.empty() || fault.chained_percent > 0))
+    if (!fault.procedures.empty() &&
+        (!fault.after.empty() || fault.chained_percent > 0 || fault.site_percent > 0))
       at.key("action")
-          .key(fault.after.empty() ? "chained_percent" : "after")
+          .key(!fault.after.empty()     ? "after"
+               : fault.site_percent > 0 ? "site_percent"
+                                        : "chained_percent")
           .report("has no effect together with `procedures`; leave it out");
 }
 

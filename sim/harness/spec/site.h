@@ -46,6 +46,7 @@ struct Site {
   bool suits(FaultKind kind) const {
     if (kind == FaultKind::fail_call) return can_get_eio || can_get_enospc;
     if (kind == FaultKind::stall) return is_of_serving;
+    if (kind == FaultKind::action) return has_effect && is_of_serving;
     return has_effect && (!row_of(kind).needs_several_processes || has_company);
   }
   friend bool operator==(const Site&, const Site&) = default;

@@ -53,6 +53,31 @@ TEST_CASE_FIXTURE(Sites, "sites: a crash follows the nth call whose name begins 
   CHECK(says("no system call"));
 }
 
+TEST_CASE("sites: a pause and an action follow their call, too") {
+  Sites sites(R"(, "actions": {"tidy": "true"})");
+  for (const std::string fault : {R"("pause", "for_ms": 5)", R"("action", "name": "tidy")"}) {
+    CHECK(sites.trace(R"("site": "fsync index", "nth": 2, "fault": )" + fault) == 0);
+    CHECK(sites.count_before("has synced /data/log.1", "FAULT") == 10);
+    CHECK(sites.count_before("has synced /data/index", "FAULT") == 2);
+  }
+}
+
+TEST_CASE_FIXTURE(Followers, "sites: seeds draw them for pauses, partitions and upkeep") {
+  write_system("sound");
+  REQUIRE(run(R"(sed -i 's/"actions": {/&"tidy": "true", /' system.json)") == 0);
+  for (const std::string fault : {R"("pause": {"for_ms": 50,)", R"("partition": {"for_ms": 50,)",
+                                  R"("black_hole": {"for_ms": 50,)", R"("action": {)"}) {
+    write("s.json", R"({"about": "A test.", "workload": {"writes": 30}, "random_faults": {
+        "follows_tours": true, )" +
+                        fault + R"("chance_percent": 100, "site_percent": 100}}})");
+    REQUIRE_MESSAGE(run("$Q sweep s.json --system system.json --seeds 4 --jobs 1 --json") == 0,
+                    err);
+    const auto faults = nlohmann::json::parse(out).at("scenarios").at(0).at("aimed_at_sites");
+    CHECK(faults.at("drawn") == 4);
+    CHECK(faults.at("injected") >= 2);
+  }
+}
+
 TEST_CASE_FIXTURE(Sites, "sites: one call fails, with the error that was asked for") {
   trace(R"("fault": "fail_call", "site": "fsync index")");
   CHECK(says("node gets EIO for fsync() of index"));
