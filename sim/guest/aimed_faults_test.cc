@@ -158,7 +158,7 @@ TEST_CASE("aimed faults: drawn chains strike, and the load lasts as long as the 
   CHECK(Runner(kind).run(swarm, 7).digest == salted);
 }
 
-TEST_CASE("aimed faults: the final ones come last, and are of kinds that the scenario draws") {
+TEST_CASE("aimed faults: the final ones come last, whatever kinds the scenario draws") {
   const GuestKind kind(Testing::of<Chatter>(), "test");
   const auto final_targets = [&](const std::string& fault) {
     const Scenario swarm =
@@ -173,9 +173,21 @@ TEST_CASE("aimed faults: the final ones come last, and are of kinds that the sce
       if (entry.at_ms > 50) targets += entry.node + ' ';
     return targets;
   };
-  CHECK(final_targets("crash") == "node-1 node-2 node-3 leader leader ");
-  CHECK(final_targets("partition") == "leader leader ");
-  CHECK(final_targets("pause") == "");
+  for (const char* fault : {"crash", "partition", "pause"})
+    CHECK(final_targets(fault) == "node-1 node-2 node-3 leader leader ");
+}
+
+TEST_CASE("aimed faults: writes come between the final cuts and the restart, if that is offered") {
+  const GuestKind kind(Testing::of<Chatter>(), "test");
+  Scenario swarm = scenario_with(kind, R"("workload": {"writes": 11}, "random_faults": {
+      "spreads_load": true, "final_cut_percent": 100, "final_restart_percent": 100})");
+  const Scenario drawn = pinned(swarm, 1);
+  REQUIRE(drawn.faults.size() == 5);
+  const std::int64_t last_write_us = 10 * drawn.workload.period_us;
+  for (const FaultEntry& entry : drawn.faults)
+    CHECK(entry.fault == (entry.time_us() < last_write_us ? FaultKind::cut : FaultKind::crash));
+  swarm.offers.without[FaultKind::crash] = "it has no disk";
+  CHECK(pinned(swarm, 1).faults.size() == 2);
 }
 
 TEST_CASE("aimed faults: an event of one node can take the leader down") {

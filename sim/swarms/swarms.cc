@@ -83,16 +83,25 @@ JsonList& variations_of(JsonObject& swarm) {
   return std::get<JsonList>(found->value.held);
 }
 
+// A variation without a chance of its own gets the shape's keys that it lacks.
+void complete_from_shape(JsonObject& variation, const JsonObject& shape) {
+  if (find(variation, "chance_percent") != nullptr) return;
+  for (const JsonMember& member : shape)
+    if (find(variation, member.key) == nullptr) variation.push_back(member);
+}
+
 void add_shapes(JsonObject& swarm, const JsonList& shapes) {
   const auto name_of = [](const JsonValue& one) { return *find(*one.object(), "name")->text(); };
   const bool has_spares = find(*find(swarm, "cluster")->object(), "spares") != nullptr;
   JsonList& own = variations_of(swarm);
   // In front, so that its own variations override them.
   auto place = own.begin();
-  for (const JsonValue& shape : shapes)
-    if (std::ranges::count(own, name_of(shape), name_of) == 0 &&
-        !(has_spares && find(*shape.object(), "cluster") != nullptr))
+  for (const JsonValue& shape : shapes) {
+    if (const auto same = std::ranges::find(own, name_of(shape), name_of); same != own.end())
+      complete_from_shape(std::get<JsonObject>(same->held), *shape.object());
+    else if (!has_spares || find(*shape.object(), "cluster") == nullptr)
       place = own.insert(place, shape) + 1;
+  }
 }
 
 void make_costly(const SwarmRow& row, std::int64_t shares, const JsonList& shapes,

@@ -1,15 +1,17 @@
-// The restarts and failovers that follow all other random faults of a run.
+// The cuts, restarts and failovers that follow all other random faults of a run.
 //
 // A bug often leaves its damage where no client looks: on a disk whose node answers from memory, or
-// on a follower. A restart makes each node read its disk, and a failover lets a follower answer.
+// on a follower. A cut makes each node say again what it has, a restart makes it read its disk, and
+// a failover lets a follower answer.
 #pragma once
 
 #include "sim/harness/fault/plan.h"
 
 namespace quorate::sim {
 
-// Appends the faults for `final_restart_percent` and `final_failovers` to the plan. They begin
-// later than `after`, and are only of kinds that the scenario's `random_faults` can draw anyway.
-void draw_final_faults(const Scenario& scenario, const Choice& choice, Time after, Plan& plan);
+// Appends the faults for `final_cut_percent`, `final_restart_percent` and `final_failovers` to the
+// plan. They begin later than `after`, and are only of kinds that the nodes offer. Returns the time
+// until which they need writes, or time 0.
+Time draw_final_faults(const Scenario& scenario, const Choice& choice, Time after, Plan& plan);
 
 }  // namespace quorate::sim

@@ -184,9 +184,11 @@ const Scenario& draw_plan(const Scenario& given, std::uint64_t seed, Plan& plan)
                          sites, plan.faults);
   if (spec.provokes_events) provoke_events(plan);
   const bool has_load_of_tour = sites.follow_tour();
+  const Time load_until = end_of_load(spec, plan);
+  const Time final_load_until =
+      draw_final_faults(scenario, Choice(seed), expected_end_of_faults(plan), plan);
   if (spec.spreads_load && !has_load_of_tour)
-    spread_load(scenario.workload, end_of_load(spec, plan), plan);
-  draw_final_faults(scenario, Choice(seed), expected_end_of_faults(plan), plan);
+    spread_load(scenario.workload, std::max(load_until, final_load_until), plan);
   return scenario;
 }
 

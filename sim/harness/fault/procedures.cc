@@ -104,11 +104,7 @@ class ProcedureDrawer {
     add(action_at(receiver, name));
     if (one_in(4)) add(action_at(receiver, name));  // an impatient operator
     pass(1);
-    // What one node has spoiled may stay hidden while another one leads.
-    const bool is_for_all = offers_.has_fault(FaultKind::power_cut) && one_in(2);
-    add(is_for_all ? fault(FaultKind::power_cut, receiver, 1)
-                   : fault(FaultKind::crash, receiver, 0));
-    pass(kUntilMissed + 1);
+    restart(receiver);
   }
 
   void catch_up() {
@@ -131,6 +127,7 @@ class ProcedureDrawer {
     delay.by = lag;
     add(delay);
     pass(3);
+    if (!one_in(3)) restart(laggard);  // not always: it would free a laggard that is stuck
   }
 
   void long_learner() {
@@ -183,6 +180,14 @@ class ProcedureDrawer {
   }
 
   // ---- their parts
+
+  // Makes the node read its disk.
+  void restart(NodeId node) {
+    // What one node has spoiled may stay hidden while another one leads.
+    const bool is_for_all = offers_.has_fault(FaultKind::power_cut) && one_in(2);
+    add(is_for_all ? fault(FaultKind::power_cut, node, 1) : fault(FaultKind::crash, node, 0));
+    pass(kUntilMissed + 1);
+  }
 
   void prepare_for(std::string_view name) {
     if (name != "promote") return;

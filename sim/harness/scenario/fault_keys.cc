@@ -353,13 +353,17 @@ Fields<RandomFaultsSpec> random_fault_keys() {
              {"percentage of the faults that aim at one victim, the same node for the whole run, "
               "and wait for its events; so that node can fall far behind",
               kUsersCode}),
+       field("final_cut_percent", &RandomFaultsSpec::final_cut_percent, whole(0, 100),
+             {"percentage of seeds in which all connections between nodes break after the other "
+              "faults; with `spreads_load`, writes follow",
+              kUsersCode}),
        field("final_restart_percent", &RandomFaultsSpec::final_restart_percent, whole(0, 100),
              {"percentage of seeds in which every node is killed and restarted after the other "
-              "faults; it needs an entry `crash`",
+              "faults, if the nodes are tested with `crash`",
               kUsersCode}),
        field("final_failovers", &RandomFaultsSpec::final_failovers, range(0, 10),
-             {"how often the leader is taken away at the very end; it needs an entry `black_hole`, "
-              "`partition` or `crash`",
+             {"how often the leader is taken away at the very end, by `black_hole`, "
+              "`partition` or `crash`; a kind that has an entry here is preferred",
               kUsersCode}),
        field("provokes_events", &RandomFaultsSpec::provokes_events, of_kind(ShapeKind::flag),
              {"whether a fault that waits for the result of another fault, such as a `recovery`, "

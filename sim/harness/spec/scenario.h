@@ -293,6 +293,7 @@ struct RandomFaultsSpec {
   std::vector<Moment> chained_to = {};
   std::int64_t victim_percent = 0;
   bool spreads_load = false;
+  std::int64_t final_cut_percent = 0;
   std::int64_t final_restart_percent = 0;
   Range final_failovers{0, 0};
   bool provokes_events = false;

@@ -44,4 +44,19 @@ TEST_CASE_FIXTURE(Mirrors, "catch-ups: an outage outlasts a follower's retries")
   CHECK(says("eventually_every_node_serves"));
 }
 
+TEST_CASE_FIXTURE(Programs, "catch-ups: a spoiled file shows although no crash is drawn") {
+  compile_main(R"(if (access("spoiled", F_OK) == 0) abort(); for (;;) pause();)");
+  const auto sweep = [this](const std::string& keys, const std::string& arguments) {
+    write("system.json", R"({"run": "./node", )" + keys + ", " + kKnocks + '}');
+    return run("$Q sweep --system system.json --jobs 1 --no-shrink " + arguments);
+  };
+  const std::string from_start = R"("init": "sh -c 'sleep 1; touch spoiled'")";
+  for (const std::string swarm : {"partitions", "slow_links"})
+    CHECK_MESSAGE(sweep(from_start, swarm + " --seeds 40") == 1, out, err);
+  CHECK(sweep(from_start, "partitions --seeds 40 --without crash") == 0);
+  write("s.json", R"({"about": "A test.", "random_faults": {
+      "action": {"chance_percent": 100, "procedures": ["catch_up"]}}})");
+  CHECK(sweep(R"("actions": {"tidy": "touch spoiled"})", "s.json --seeds 5") == 1);
+}
+
 }  // namespace quorate::sim::program::catch_ups_test

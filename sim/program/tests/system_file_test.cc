@@ -157,7 +157,10 @@ TEST_CASE("system file: without crashes no swarm starts a node twice, and the sw
   CHECK(programs.says("`without` leaves out: crash, disk_full, fail_sync,"));
   CHECK(programs.says("clock_step"));
   CHECK(programs.out.find("power_cuts") == std::string::npos);
-  CHECK(programs.run("$Q sweep partitions all.json --seeds 40") == 0);
+  // Apart from its ending, a swarm of partitions crashes no node.
+  CHECK(programs.run("$Q scenarios partitions all.json | "
+                     R"(sed -E 's/(final_restart_percent": )[0-9]+/\10/' >partitions.json && )"
+                     "$Q sweep partitions.json all.json --seeds 40") == 0);
   CHECK(programs.run("$Q sweep mixed all.json --seeds 12 --without pause") == 1);
   CHECK(programs.says("--without pause"));
 
