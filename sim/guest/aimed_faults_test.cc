@@ -158,6 +158,18 @@ TEST_CASE("aimed faults: drawn chains strike, and the load lasts as long as the 
   CHECK(Runner(kind).run(swarm, 7).digest == salted);
 }
 
+TEST_CASE("aimed faults: clients that an outage has delayed stop soon after it") {
+  const GuestKind kind(Testing::of<Chatter>(), "test");
+  Scenario scenario = scenario_with(kind, R"("cluster": {"nodes": 1, "write_timeout_ms": 900},
+      "workload": {"writes": 50, "period_ms": 10, "overdue_writes": 5},
+      "faults": [{"fault": "pause", "node": "node-1", "at_ms": 95, "for_ms": 600}])");
+  const auto confirmed = [&] { return Runner(kind).run(scenario, 1).answers.ok; };
+  CHECK(confirmed() == 15);
+  SUBCASE("but not before their schedule ends") { scenario.faults[0].for_ms = 100; }
+  SUBCASE("and only on request") { scenario.workload.overdue_writes = 0; }
+  CHECK(confirmed() == 50);
+}
+
 TEST_CASE("aimed faults: the final ones come last, whatever kinds the scenario draws") {
   const GuestKind kind(Testing::of<Chatter>(), "test");
   const auto final_targets = [&](const std::string& fault) {

@@ -31,7 +31,7 @@ void Clients::begin(World& world, const ClientsSettings& settings,
   listeners_ = listeners;
   std::erase(listeners_, nullptr);
   clients_.resize(settings.clients);
-  done_ = writers_ = begun_ = 0;
+  done_ = writers_ = begun_ = overdue_writes_ = 0;
   has_written_ = has_read_ = false;
   const Choice& choice = world.choice();
   settings.workload->prepare(choice, settings);
@@ -423,10 +423,23 @@ void Clients::end(Client& client, Place& request, const Answer& answer) {
   if (settings_.manners.reads_after_loss && answer.outcome == Outcome::lost && request.is_write() &&
       draw_reads())
     client.script.add_read();
+  if (settings_.overdue_writes > 0 && answer.outcome == Outcome::ok && request.is_write())
+    limit_overdue_writes();
   const Duration rest = rest_after(client, request, answer.outcome);
   if (rest.us() == 0) return;
   ++client.resting;
   wake(client, rest);
+}
+
+// Called for each confirmed write. Clients fall behind in an outage, and the requests with which
+// they would catch up after the last fault test little.
+void Clients::limit_overdue_writes() {
+  if (settings_.period == Duration() || !draw_writes()) return;
+  const std::uint32_t last_burst = (settings_.writes - 1) / settings_.clients / settings_.burst;
+  const Time all_due_at(settings_.period.us() * last_burst);
+  overdue_writes_ = world_->now() < std::max(all_due_at, patient_from_) ? 0 : overdue_writes_ + 1;
+  if (overdue_writes_ != settings_.overdue_writes) return;
+  for (Client& client : clients_) client.script.cut_short();
 }
 
 Duration Clients::rest_after(Client& client, const Request& request, Outcome outcome) const {

@@ -136,6 +136,7 @@ class Clients {
   void hear(Client& client, Place& request, const RespReply& reply, NodeId by = {});
   bool renumber(Client& client, Place& request, std::string_view refusal) const;
   void end(Client& client, Place& request, const Answer& answer);
+  void limit_overdue_writes();
   Duration rest_after(Client& client, const Request& request, Outcome outcome) const;
 
   Duration try_lasts(const Client& client) const;
@@ -157,8 +158,9 @@ class Clients {
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;
   std::size_t done_ = 0;
-  std::size_t writers_ = 0;  // that are not done
-  std::uint32_t begun_ = 0;  // requests
+  std::size_t writers_ = 0;           // that are not done
+  std::uint32_t begun_ = 0;           // requests
+  std::uint32_t overdue_writes_ = 0;  // confirmed since the last fault
   bool has_written_ = false, has_read_ = false;
   Time patient_from_ = Time::never();
   Duration longest_try_;

@@ -22,6 +22,7 @@ struct ClientsSettings : workload::Demand {
   Duration period;             // ... in this time
   std::uint32_t pipeline = 1;
   Duration write_timeout;
+  std::uint32_t overdue_writes = 0;  // as in the scenario
 };
 
 class Script {
@@ -45,6 +46,8 @@ class Script {
   // Outside the script: a write or a read for that node alone.
   void take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read);
   void add_write(workload::Wish wish = workload::Wish::any);
+  // Drops the rest of the client's share.
+  void cut_short() { left_ = 0; }
   void add_read() { must_read_ = true; }
   bool has_added_read() const { return must_read_; }
   // The next request is for that node alone.

@@ -100,6 +100,7 @@ Scenario pinned(const Scenario& scenario, std::uint64_t seed) {
     workload.think_us = only(plan.think.us());
     workload.burst = only(plan.burst);
     workload.period_us = plan.period.us();
+    workload.overdue_writes = plan.overdue_writes;
   }
   result.faults.clear();
   for (const PlannedFault& fault : plan.faults) result.faults.push_back(entry_of(fault, topology));

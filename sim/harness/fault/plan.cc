@@ -114,6 +114,7 @@ const Scenario& draw_settings(const Scenario& given, std::uint64_t seed, Plan& p
   plan.think = microseconds(draw(workload.think_us, Purpose::plan_think));
   plan.burst = static_cast<std::uint32_t>(draw(workload.burst, Purpose::plan_burst));
   plan.period = microseconds(workload.period_us);
+  plan.overdue_writes = static_cast<std::uint32_t>(workload.overdue_writes);
   plan.pipeline = static_cast<std::uint32_t>(draw(workload.pipeline, Purpose::plan_pipeline));
   plan.faults.clear();
   for (std::uint32_t entry = 0; entry < scenario.faults.size(); ++entry) {

@@ -23,6 +23,7 @@ struct Plan {
   Duration think;
   std::uint32_t burst = 1;
   Duration period;
+  std::uint32_t overdue_writes = 0;  // as in the scenario
   std::uint32_t pipeline = 1;
   // The random faults begin within this time.
   std::int64_t fault_window_ms = 0;

@@ -51,6 +51,7 @@ void repeat_load(const Tour& tour, Time until, Plan& plan) {
   plan.burst = tour.burst;
   plan.think = tour.think;
   plan.period = tour.period;
+  plan.overdue_writes = 0;  // the site may need all of these writes
 }
 
 }  // namespace quorate::sim

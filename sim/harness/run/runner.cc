@@ -162,6 +162,7 @@ void Runner::begin_clients() {
   settings.think = plan_.think;
   settings.burst = plan_.burst;
   settings.period = plan_.period;
+  settings.overdue_writes = plan_.overdue_writes;
   settings.pipeline = plan_.pipeline;
   settings.write_timeout = milliseconds(scenario_->cluster.write_timeout_ms);
   cluster_->equip(settings);

@@ -248,6 +248,10 @@ Fields<WorkloadSpec> workload_keys() {
             {"how many writes each client makes in one `period_us`", kUsersCode}),
       field("period_us", &WorkloadSpec::period_us, whole(0, kLongestUs),
             {"a client begins its N-th burst no earlier than N * `period_us`", kUsersCode}),
+      field("overdue_writes", &WorkloadSpec::overdue_writes, whole(0, kMostWrites),
+            {"with `period_us`: once the last burst is due and the faults are over, the clients "
+             "stop after this many confirmed writes; 0: they make up for all that they have missed",
+             kUsersCode}),
       field("reads_percent", &WorkloadSpec::reads_percent, percent(),
             "percentage of reads among the requests"),
       field("deletes_percent", &WorkloadSpec::deletes_percent, percent(),

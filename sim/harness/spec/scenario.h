@@ -148,6 +148,7 @@ struct WorkloadSpec {
   Range burst{1, 1};
   std::int64_t period_us = 0;
   std::int64_t active_keys = 0;
+  std::int64_t overdue_writes = 0;
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 

@@ -73,7 +73,8 @@ const Words& ProgramFormat::keys_read() {
       "workload.think_us", "workload.reads_percent", "workload.cas_percent",
       "workload.asks_leader_percent", "workload.stays_percent",
       "workload.tests_old_leader_percent", "workload.first_key", "workload.active_keys",
-      "workload.deletes_percent", "workload.burst", "workload.period_us"};
+      "workload.deletes_percent", "workload.burst", "workload.period_us",
+      "workload.overdue_writes"};
   // clang-format on
   return kKeys;
 }
