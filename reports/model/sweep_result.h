@@ -254,6 +254,8 @@ struct SweepResult {
   std::optional<std::vector<std::string>> known_files;  // sorted, without their folder
   int grouping = 0;  // the rules that gave its failures their places
   std::vector<std::string> allowed_warnings, denied_warnings;  // their names, or "all"
+  // If the swarms have had few runs, the command that goes on with further seeds. It is not stored.
+  std::string longer_sweep;
 };
 
 // The first of these that applies.

@@ -54,6 +54,8 @@ class SweepScreen {
                                              : ", " + grouped(shards.included.size()) + " of " +
                                                    counted(shards.count, "shard")) +
                           " (--details prints the full report)");
+    if (summary_.verdict == SweepVerdict::passed && !sweep_.longer_sweep.empty())
+      rows.verbatim("few runs", "for rarer bugs: " + shown_command(sweep_.longer_sweep));
     rows.row("time", wall_time(sweep_.seconds));
     if (sweep_.runs > 0) rows.row("digest", hex16(sweep_.digest));
     return rows.text() + untested_text(sweep_, options_.screen_columns) +

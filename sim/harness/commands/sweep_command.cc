@@ -1,11 +1,13 @@
 // sweep [FILE...], and merge RESULTS...
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
 #include <filesystem>
 #include <functional>
 #include <optional>
 
 #include "reports/model/sweep_warnings.h"
+#include "reports/model/test_outcome.h"
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/commands/history_folder.h"
 #include "sim/harness/commands/page_file.h"
@@ -237,6 +239,35 @@ void add_time(reports::SweepResult& result, std::int64_t us) {
   if (!result.interrupted) result.seconds += static_cast<double>(us) / 1e6;
 }
 
+// Returns the command for SweepResult::longer_sweep, or an empty string. Only the runs of programs
+// are so costly that a default sweep has few.
+std::string longer_sweep(const sim::NodeKind& kind, const SweepRequest& request,
+                         const sim::SweepPlan& plan, const reports::SweepResult& result) {
+  // Rare bugs fail about one in a hundred runs of the swarm that suits them best.
+  constexpr std::uint64_t kEnoughRunsPerSwarm = 100;
+  // Finds grow with the logarithm of the time, so a slightly longer sweep would add little.
+  constexpr std::int64_t kTimesLonger = 4, kLeastMinutes = 30, kMinuteUs = 60'000'000;
+  std::uint64_t swarms = 0, runs = 0;
+  for (const reports::SweptScenario& scenario : result.scenarios) {
+    if (!scenario.is_swarm) continue;
+    ++swarms;
+    runs += scenario.runs;
+  }
+  if (kind.shares_process() || is_of_tests(result) || !request.shard.empty() ||
+      runs >= kEnoughRunsPerSwarm * swarms || result.last_seed == sim::kLastSeed)
+    return {};
+  const std::int64_t took_us = plan.lasts_us.value_or(std::llround(result.seconds * 1e6));
+  const std::int64_t minutes = std::max(took_us / kMinuteUs * kTimesLonger, kLeastMinutes);
+  std::vector<std::string> words{"sweep"};
+  words.insert(words.end(), request.scenarios.begin(), request.scenarios.end());
+  reports::ShellCommand command = sim::command_of(kind, words);
+  if (!request.report.failures.empty())
+    command = command.with({"--failures", request.report.failures});
+  return command.with({"--for", std::to_string(minutes) + 'm'})
+      .with({"--first-seed", std::to_string(result.last_seed + 1)})
+      .line();
+}
+
 void announce_shrinking(const sim::SweepOptions& options, const reports::SweepResult& result) {
   const std::optional<std::int64_t> us = sim::follow_up_us(options);
   if (us && !interrupted() && result.violations > reports::known_runs(result))
@@ -364,6 +395,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
   add_time(result, kept_us + sim::wall_us() - swept_us);
   end_progress();
+  result.longer_sweep = longer_sweep(tested.kind, request, options.plan, result);
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
   const bool has_pages =

@@ -67,6 +67,27 @@ TEST_CASE_FIXTURE(Screens, "screens: a refused bind is the cause, unless a later
   CHECK_FALSE(contains_any(out, {"refused_bind"}));
 }
 
+TEST_CASE_FIXTURE(Screens, "screens: a pass with few runs offers a sweep of the next seeds") {
+  write("store.c", std::string(kStore) + "int main(void) { serve(); }");
+  compile("store", "store.c");
+  write("system.json", R"({"run": "./store", "client": "resp://{address}:6379", "nodes": 1,
+                           "without": "crash"})");
+  write("s.json", R"({"about": "A test.", "reads_at_end": true,
+                      "random_faults": {"pause": {"chance_percent": 100, "for_ms": 1}}})");
+  for (const std::string enough : {"s.json --seeds 100", "calm --seeds 3"}) {
+    REQUIRE(run("$Q sweep --system system.json --jobs 1 " + enough) == 0);
+    CHECK_FALSE(contains_any(out, {"few runs"}));
+  }
+  REQUIRE(run("$Q sweep s.json --system system.json --jobs 1 --seeds 3") == 0);
+  std::string command = between(out, "for rarer bugs: ");
+  const std::string time = "--for 30m";
+  REQUIRE(says(time));
+  REQUIRE(run(command.replace(command.find(time), time.size(), "--seeds 1 --json")) == 0);
+  const nlohmann::json result = nlohmann::json::parse(out);
+  CHECK(result.at("first_seed") == 3);
+  CHECK(result.at("runs") == 1);
+}
+
 TEST_CASE_FIXTURE(Screens, "screens: a warning survives a merge, and can be allowed or denied") {
   write("store.c",
         std::string("#include <string.h>\n#define strcpy(to, from) memcpy(to, from, 50)\n") +
