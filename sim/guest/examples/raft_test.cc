@@ -35,6 +35,21 @@ TEST_CASE("raft: the sound replica passes, and its runs reach all of its feature
   CHECK(Raft().run("./raft sweep --seeds 150 --need-probes") == 0);
 }
 
+TEST_CASE("raft: the benchmark counts the same work in any number of jobs" * Needs{"python3"}) {
+  Raft raft;
+  const std::string benchmark = "'" QUORATE_SOURCE_ROOT
+                                "/sim/swarms/benchmark' library raft reads_unconfirmed "
+                                "refuses_compacted_previous --starts 2 ";
+  REQUIRE_MESSAGE(raft.run(benchmark + "--work 5e4 --out one.json") == 0, raft.err);
+  const nlohmann::json finds = nlohmann::json::parse(raft.text_of("one.json")).at("finds");
+  CHECK(finds.at("reads_unconfirmed").at(0) > 0);
+  CHECK(finds.at("reads_unconfirmed").at(0) != finds.at("reads_unconfirmed").at(1));
+  CHECK(finds.at("refuses_compacted_previous").dump() == "[null,null]");
+  CHECK(raft.run(benchmark + "--work 5e4 --jobs 2 --baseline one.json --out two.json") == 0);
+  CHECK(raft.text_of("two.json") == raft.text_of("one.json"));
+  CHECK(raft.run(benchmark + "--work 6e4 --baseline one.json") == 2);
+}
+
 TEST_CASE("raft: 19 of 20 bugs are found, each with its known seed") {
   Raft raft;
   if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) raft.write_seeds();
