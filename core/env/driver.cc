@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/env/info.h"
 #include "core/protocol/cluster_number.h"
+#include "core/protocol/founding.h"
 #include "core/wire/frame.h"
 
 namespace quorate {
@@ -245,24 +246,38 @@ bool Driver::take_hello(Env& env, Connection& connection, const Message& message
   const auto* hello = std::get_if<Hello>(&message.body);
   if (hello == nullptr || message.from.is_none()) return false;
   if (!is_welcome(connection, message.from, *hello)) {
-    // Who has dialed learns from our hello what is wrong. A new connection takes it, or it is lost.
-    if (!connection.peer.is_none()) return false;
-    scratch_.clear();
-    encode_frame(this->hello(), {}, scratch_);
-    [[maybe_unused]] const auto sent = env.sockets.write(connection.socket, scratch_);
+    turn_away(env, connection, config_.id);
     return false;
   }
-  if (Connection* before = connections_.of_peer(message.from)) drop(env, *before);
+  if (Connection* before = connections_.of_peer(message.from)) {
+    // An empty member of a new cluster that dials the wrong port must not displace ours. If it is
+    // ours, with a new disk, the old connection ends within peer_silence.
+    if (origin_of(hello->cluster) == 0 && origin_of(node_->hello().cluster) != 0) {
+      effects_.note(FactKind::place_taken, message.from, Lsn());
+      turn_away(env, connection, message.from);  // Every release refuses a hello in its own name.
+      return false;
+    }
+    drop(env, *before);
+  }
   forget_sends(message.from);  // decided in this turn, while it had no connection
   connections_.name(connection, message.from);
   tell(PeerConnected{message.from, message.generation, *hello});
   return true;
 }
 
+// Who has dialed learns from our hello what is wrong. A new connection takes it, or it is lost.
+void Driver::turn_away(Env& env, const Connection& connection, NodeId sender) {
+  if (!connection.peer.is_none()) return;
+  Message answer = hello();
+  answer.from = sender;
+  scratch_.clear();
+  encode_frame(answer, {}, scratch_);
+  [[maybe_unused]] const auto sent = env.sockets.write(connection.socket, scratch_);
+}
+
 bool Driver::is_welcome(const Connection& connection, NodeId from, const Hello& hello) {
-  const std::uint64_t ours = std::get<Hello>(this->hello().body).cluster;
-  if (!is_one_cluster(hello.cluster, ours) && rules_->checks_cluster()) {
-    effects_.note(FactKind::foreign_cluster, from, Lsn(), hello.cluster, ours);
+  if (node_->is_foreign(hello) && rules_->checks_cluster()) {
+    effects_.note(FactKind::foreign_cluster, from, Lsn(), hello.cluster, node_->hello().cluster);
     return false;
   }
   if (from.value() > config_.members) return false;
@@ -459,6 +474,10 @@ bool Driver::may_ask(const Connection& connection) const {
 // What it answers is in scratch_.
 Command Driver::understand(const Connection& connection, const RespArguments& arguments) {
   const Command command = read_command(arguments, connection.version, scratch_, connection.modes);
+  if (command.key == kIdentityKey && is_write(command.request) && config_.elects()) [[unlikely]] {
+    encode_error(scratch_, "ERR this key holds the cluster's identity, and is read-only");
+    return {};
+  }
   if (command.once.is_none() || config_.elects()) return command;
   encode_error(scratch_, "ERR ONCE needs the profile replicated_log");
   return {};

@@ -134,6 +134,7 @@ class Driver final : public Server {
   [[gnu::cold, gnu::noinline]] bool take_hello(Env& env, Connection& connection,
                                                const Message& message);
   Message hello() const;
+  void turn_away(Env& env, const Connection& connection, NodeId sender);
   bool is_welcome(const Connection& connection, NodeId from, const Hello& hello);
   [[gnu::cold, gnu::noinline]] void damaged_frame(Env& env, Connection& connection);
   Command understand(const Connection& connection, const RespArguments& arguments);

@@ -126,7 +126,11 @@ TEST_CASE("driver: a log with records, stays with the leader whose log began wit
   encode_record({Generation(1), Lsn(1), {}, 0, Op::set, "k", "v"}, record);
   follower.hears(SocketId(2), {NodeId(1), Generation(1), Ship{{}, {}, {}, {}, Lsn(1), 1}}, record);
   REQUIRE(follower.driver.node()->log().last() == Lsn(1));
-  CHECK((obeys(6) && !obeys(5) && obeys(0)));
+  CHECK((obeys(6) && !obeys(5)));
+  CHECK_FALSE(obeys(0));  // not in place of the leader that is connected
+  follower.at(SocketId(3)).is_broken = true;
+  follower.driver.readable(follower.env, SocketId(3));
+  CHECK(obeys(0));
   CHECK(origin_of(follower.driver.cluster()) == 6);
 }
 
@@ -159,6 +163,9 @@ TEST_CASE("driver: a leader that learns its log's origin from a follower, tells 
     const FrameScan said = scan_frame(as_bytes(leader.at(socket).out));
     REQUIRE(std::holds_alternative<Hello>(said.message.body));
     told = std::get<Hello>(said.message.body).cluster;
+    REQUIRE_FALSE(leader.at(socket).closed);
+    leader.at(socket).is_broken = true;
+    leader.driver.readable(leader.env, socket);
   }
   CHECK(told == known);
 }

@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "core/protocol/founding.h"
+
 namespace quorate {
 
 namespace {
@@ -131,6 +133,7 @@ std::string info_text(const Node& node) {
     line("profile", to_text(config.profile));
     line("election_rule", to_text(config.election));
     number("leader", node.leader().value());
+    if (!node.identity().is_none()) line("cluster_identity", identity_text(node.identity()));
   } else {
     line("quorum_rule", to_text(config.quorum));
   }
@@ -150,7 +153,7 @@ std::string info_text(const Node& node) {
     number("log_bytes", (wal.end() - wal.begin()).value());
   }
   text += "# Keyspace\r\n";
-  number("keys", log.state().size());
+  number("keys", log.state().size() - (elects && log.state().find(kIdentityKey) ? 1 : 0));
   if (elects) number("sessions", log.sessions().size());
   return text;
 }

@@ -10,7 +10,7 @@
 // The origin is drawn when the log of a fixed leader begins, and its followers take it over, as a
 // leader does from them whose log is empty or a copy of theirs. So a leader with the log of another
 // cluster is not obeyed: it would have them cut what they hold. 0 is of a log that has none (yet),
-// and fits with any.
+// and fits with any. With elections, the origin is a part of the identity (identity_guard.h).
 #pragma once
 
 #include <cstdint>

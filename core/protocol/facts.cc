@@ -2,6 +2,7 @@
 
 #include "core/protocol/cluster_number.h"
 #include "core/protocol/effects.h"
+#include "core/protocol/founding.h"
 #include "core/protocol/links.h"
 #include "core/protocol/rules.h"
 #include "core/wire/message.h"
@@ -83,6 +84,7 @@ std::string step_down_text(StepDown why) {
     case StepDown::no_majority: return "no majority answered in time";
     case StepDown::no_log: return "the most up-to-date log among its voters did not arrive in time";
     case StepDown::handed_over: return "its disk is full, and a majority has room";
+    case StepDown::failed_founding: return "another leader has founded the cluster";
     case StepDown::disk_full: return "its disk has no room for its first entry";
   }
   return "?";
@@ -113,8 +115,9 @@ std::string quorum_text(const Fact& fact, Profile profile) {
 std::string foreign_text(const Fact& fact) {
   const std::string other = difference(fact.a, fact.b);
   if (!other.empty()) return "its cluster file has " + other;
-  return "the two logs have different origins: one of the two data folders belongs to "
-         "another cluster, or is new because the old one was lost";
+  return "its data and this member's are from different clusters. Check `peers` in the cluster "
+         "files. If they are right, stop the member that has the wrong folder, move that folder "
+         "away, and start the member with --rejoin";
 }
 
 std::string doubt_text(TailLoss loss, Lsn last) {
@@ -168,6 +171,10 @@ std::string unknown_text(const Fact& fact, const std::string& peer) {
 std::string misplaced_text(const Fact& fact, Profile profile) {
   const NodeId dialed(static_cast<std::uint32_t>(fact.a));
   const std::string peer = node_name(fact.peer, profile);
+  if (!dialed.is_none() && fact.peer.value() == fact.b)
+    return "the member at the address of " + node_name(dialed, profile) + " is " + peer +
+           ", or is already connected to another " + peer +
+           ": check --id, and `peers` in the cluster files";
   if (!dialed.is_none())
     return peer + " answers at the address of " + node_name(dialed, profile) +
            ": check `peers` in the cluster files";
@@ -206,6 +213,11 @@ std::string narrate(const Fact& fact, Profile profile) {
              ", and another node asks for votes";
     case FactKind::unknown_format: return unknown_text(fact, peer);
     case FactKind::misplaced: return misplaced_text(fact, profile);
+    case FactKind::place_taken:
+      return "rejected a second " + peer +
+             " that lacks this cluster's data: check its --id, and `peers` in its cluster file";
+    case FactKind::identity_settled:
+      return "belongs to the cluster " + identity_text(ClusterIdentity(fact.a));
     case FactKind::peer_silent:
       return "has heard nothing from " + peer + " for " + std::to_string(fact.a / 1000) +
              " ms: closes the connection";

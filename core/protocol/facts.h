@@ -80,6 +80,8 @@ enum class FactKind : std::uint8_t {
   doubt_begun,         // lsn: last, a: TailLoss
   doubt_lasts,         // a: the peers that have not said hello, a bit each as in Links
   doubt_ended,         // a: DoubtEnd, b: TailLoss
+  identity_settled,    // a: ClusterIdentity
+  place_taken,         // peer: who it says it is; that member is connected already
   kind_count,          // not a fact: how many there are
 };
 
@@ -103,6 +105,7 @@ enum class StepDown : std::uint8_t {
   no_log,            // the best log could not be had in time
   disk_full,         // there is no room for the first entry of its generation
   handed_over,       // its disk is full, and a majority has room
+  failed_founding,   // a peer has settled on another identity than the one in its log
 };
 
 enum class DoubtEnd : std::uint8_t {

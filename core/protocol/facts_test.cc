@@ -39,7 +39,7 @@ TEST_CASE("facts: a member of another cluster, is told with both") {
         "rejected follower-2: its cluster file has cluster 7, not 1");
   const std::uint64_t origin = std::uint64_t{5} << kOriginAt;
   CHECK(narrate({FactKind::foreign_cluster, NodeId(3), Lsn(), origin + 1, origin * 2 + 1})
-            .starts_with("rejected follower-2: the two logs have different origins: "));
+            .starts_with("rejected follower-2: its data and this member's are from different"));
 }
 
 TEST_CASE("facts: who is not at its address, is told with what to look at") {

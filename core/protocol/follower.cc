@@ -3,16 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/protocol/cluster_number.h"
 #include "core/protocol/election.h"
 
 namespace quorate {
 
 Hello Follower::hello(const NodeState& node) {
   const Lsn durable = node.log.durable();
-  const std::uint64_t cluster = node.config.cluster;
-  return {node.has_origin() ? cluster : without_origin(cluster), durable,
-          node.log.wal().generation_at(durable),
+  return {node.cluster_in_hello(), durable, node.log.wal().generation_at(durable),
           durable < node.vouches_from || node.has_lost_records()};
 }
 

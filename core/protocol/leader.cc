@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/protocol/founding.h"
 
 namespace quorate {
 
@@ -110,7 +111,12 @@ void Leader::take_office(NodeState& node, Time now, Effects& out) {
   adoption_.reset();
   node.deadlines.clear(DeadlineName::election);
   generation_start_ = node.log.last();
-  const Lsn first = node.log.append(ClientId(), 0, Op::noop, {}, {});
+  const ClusterIdentity proposed =
+      node.config.has_identity()
+          ? draw_identity(node.config.identity_seed + node.log.generation().value(),
+                          node.log.last().is_none())
+          : ClusterIdentity();
+  const Lsn first = append_first_entry(node.log, proposed);
   out.note(FactKind::appended, NodeId(), first, node.log.generation().value());
   announce(node, now, out);
 }

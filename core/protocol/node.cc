@@ -58,7 +58,7 @@ void Node::start(Time now, Effects& out) {
 void Node::on(Time now, const PeerConnected& event, Effects& out) {
   state_.links.connected(event.peer, now, state_.deadlines);
   forwards_.gone(event.peer, out);  // by the connection before
-  learn_origin(event, out);
+  if (!state_.config.has_identity()) learn_origin(event, out);
   out.note(FactKind::peer_connected, event.peer, event.hello.last_lsn,
            event.hello.last_generation.value());
   if (state_.config.elects()) greet(now, event, out);
@@ -86,6 +86,9 @@ void Node::learn_origin(const PeerConnected& event, Effects& out) {
 void Node::on(Time now, const PeerGone& event, Effects& out) {
   if (state_.links.is_connected(event.peer)) out.note(FactKind::peer_gone, event.peer, Lsn());
   state_.links.gone(event.peer, now, state_.deadlines);
+  // A fixed leader that is still empty may have taken its origin from a follower's wrong folder.
+  if (state_.config.is_leader() && state_.links.connected_count() == 0)
+    state_.seeks_origin |= state_.doubt.lasts() && state_.log.wal().end().is_none();
   forwards_.gone(event.peer, out);
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->gone(state_, now, event.peer, out);
@@ -225,6 +228,7 @@ void Node::take_step(Time now, Effects& out) {
 // ---- generations and roles (profile replicated_log)
 
 void Node::start_elected(Time now, Effects& out) {
+  if (state_.config.has_identity()) identity_.start(state_, now, out);
   // Damage may have hidden generations that this node has voted in: it goes beyond all of them.
   if (state_.log.wal().is_damaged()) {
     const std::uint64_t hidden = found_.damaged_bytes.value() / record_format::kFixed;
@@ -299,6 +303,7 @@ bool Node::is_current(Time now, NodeId peer, Generation generation, Effects& out
 void Node::greet(Time now, const PeerConnected& event, Effects& out) {
   // Who was dialed answers the hello with its own.
   if (event.peer > state_.config.id) state_.send(event.peer, hello(), now, out);
+  if (state_.config.has_identity()) identity_.connected(state_, now, event.peer, out);
   if (event.generation > state_.log.generation()) enter(now, event.generation, out);
 }
 
@@ -321,8 +326,10 @@ void Node::hear(Time now, const PeerSaid& event, Effects& out) {
     out.hang_up(event.peer);
     return;
   }
+  if (state_.config.has_identity() && !identity_.admits(state_, event, out)) return;
   const bool is_ours = event.message.generation == state_.log.generation();
   if (!is_ours && !is_current(now, event.peer, event.message.generation, out)) return;
+  if (identity_.is_open()) drop_failed_founding(now, event.peer, out);
   const MessageBody& body = event.message.body;
   if (const auto* request = std::get_if<VoteRequest>(&body))
     return take_vote_request(now, event.peer, *request, out);
@@ -343,6 +350,18 @@ void Node::hear(Time now, const PeerSaid& event, Effects& out) {
   } else {
     std::get<Follower>(role_).message(state_, now, event, out);
   }
+}
+
+// Log matching would replace the record of a rival in the same cluster. But the record may be from
+// another cluster, and then it could match by its LSN and generation, or win an election.
+void Node::drop_failed_founding(Time now, NodeId peer, Effects& out) {
+  const Lsn founding = identity_.failed_founding(state_, peer);
+  if (founding.is_none()) return;
+  if (leads())
+    out.note(FactKind::stepped_down, NodeId(), state_.log.last(), state_.log.generation().value(),
+             static_cast<std::uint64_t>(StepDown::failed_founding));
+  become_follower(now, out);
+  state_.cut(founding.prev(), Lsn(), out);
 }
 
 void Node::take_vote_request(Time now, NodeId candidate, const VoteRequest& request, Effects& out) {

@@ -15,6 +15,7 @@
 #include "core/protocol/election.h"
 #include "core/protocol/follower.h"
 #include "core/protocol/forwards.h"
+#include "core/protocol/identity_guard.h"
 #include "core/protocol/leader.h"
 #include "core/protocol/node_state.h"
 #include "core/protocol/snapshots.h"
@@ -58,6 +59,9 @@ class Node {
   const ReplicatedLog& log() const { return state_.log; }
   const Doubt& doubt() const { return state_.doubt; }
   Hello hello() const { return Follower::hello(state_); }
+  // None with a fixed leader, and until the node knows that its founding record is committed.
+  ClusterIdentity identity() const { return identity_.settled(); }
+  bool is_foreign(const Hello& peer) const { return quorate::is_foreign(state_, peer.cluster); }
   bool leads() const { return std::holds_alternative<Leader>(role_); }
   bool stands() const { return std::holds_alternative<Candidate>(role_); }
   // Who leads, as far as this node knows; none: it doesn't.
@@ -99,6 +103,7 @@ class Node {
     const Generation before = state_.log.generation();
     on(now, happened, out);
     if (role_may_be_over()) change_role(now, out);
+    if (identity_.is_open()) identity_.try_to_settle(state_, now, out);
     if (had_forwards || !forwards_.empty()) {
       if (state_.log.generation() != before) forwards_.give_up(out);
       state_.deadlines.set(DeadlineName::forwarded, forwards_.deadline(state_));
@@ -121,6 +126,7 @@ class Node {
   void hear(Time now, const PeerSaid& event, Effects& out);
   [[gnu::noinline]] void take_vote_request(Time now, NodeId candidate, const VoteRequest& request,
                                            Effects& out);
+  [[gnu::cold, gnu::noinline]] void drop_failed_founding(Time now, NodeId peer, Effects& out);
   bool hears_leader(Time now) const;
   void beat(Time now, Effects& out);
   // A client's request that is another's to answer.
@@ -137,6 +143,7 @@ class Node {
   Time next_step_{std::numeric_limits<std::int64_t>::min()};  // of long work, at the earliest
   Voter voter_;
   Forwards forwards_;
+  IdentityGuard identity_;
 };
 
 }  // namespace quorate

@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "core/protocol/cluster_number.h"
 #include "core/protocol/config.h"
 #include "core/protocol/deadlines.h"
 #include "core/protocol/doubt.h"
@@ -47,6 +48,9 @@ struct NodeState {
 
   // Has its log begun, so that it stays with its origin?
   bool has_origin() const { return config.is_leader() ? !seeks_origin : log.has_begun(); }
+  std::uint64_t cluster_in_hello() const {
+    return has_origin() ? config.cluster : without_origin(config.cluster);
+  }
   // Whether it knows that it lacks records which it may have acknowledged.
   bool has_lost_records() const {
     return doubt.is_certain() || !log.wal().restore_until().is_none();

@@ -153,6 +153,9 @@ class Rules {
   virtual bool drops_orphaned_answer() const { return true; }
   // Is a peer of another cluster turned away? Yes.
   virtual bool checks_cluster() const { return true; }
+  // Is it turned away if only its log is from another cluster? Yes: equal LSNs and generations
+  // imply equal records only within one cluster (identity_guard.h).
+  virtual bool checks_identity() const { return true; }
   // Requests and the end of their connection arrive together: are they read? Yes.
   virtual bool reads_up_to_the_end() const { return true; }
   // How many requests count against max_waits? Those that wait. One that has timed out gives up

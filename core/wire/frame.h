@@ -10,7 +10,7 @@
 //   ship       prev_lsn:8 prev_generation:8 generation_start:8 high_water_mark:8 last_lsn:8
 //              records:4
 //   ack        lsn:8 status:1
-//   heartbeat  high_water_mark:8
+//   heartbeat  high_water_mark:8, or with elections identity:8
 //   fetch      prev_lsn:8 prev_generation:8
 //   give       prev_lsn:8 prev_generation:8 last_lsn:8 agrees:1 records:4
 //   vote_request  proposed:8 last_lsn:8 last_generation:8 is_pre:1

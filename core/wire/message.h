@@ -46,9 +46,19 @@ struct Ack {
   AckStatus status = AckStatus::success;
 };
 
-// Both ways: I am here. From a leader it carries the high-water mark.
+// Tells an elected cluster from all others (protocol/founding.h). 0 is none.
+using ClusterIdentity = Id<struct ClusterIdentityTag, std::uint64_t>;
+
+// Both ways: I am here. From a fixed leader it carries the high-water mark.
 struct Heartbeat {
   Lsn high_water_mark;
+
+  // With elections that field is 0, or announces the sender's identity. A release without
+  // identities ignores it, whereas it would hang up on a new kind of message.
+  static constexpr Heartbeat announcing(ClusterIdentity identity) {
+    return {Lsn(identity.value())};
+  }
+  constexpr ClusterIdentity identity() const { return ClusterIdentity(high_water_mark.value()); }
 };
 
 // A leader whose own log was damaged asks a follower for what comes after prev_lsn.

@@ -5,6 +5,7 @@
 #include "core/base/crc32.h"
 #include "core/log/wal.h"
 #include "core/protocol/config.h"
+#include "core/protocol/founding.h"
 #include "core/wire/message.h"
 #include "sim/harness/scenario/scenario_names.h"
 #include "sim/store/real/errors.h"
@@ -24,7 +25,7 @@ std::string shown(std::string_view text) {
 }
 
 std::string shown(const RecordView& record) {
-  if (record.op == Op::noop) return "its leader's first entry";
+  if (is_first_entry(record)) return "its leader's first entry";
   if (record.op == Op::del) return "del " + shown(record.key);
   if (record.op == Op::incr) return "incr " + shown(record.key) + " by " + shown(record.value);
   if (record.op == Op::append) return "append " + shown(record.value) + " to " + shown(record.key);

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "core/protocol/founding.h"
 #include "sim/store/real/demo.h"
 #include "sim/store/real/guarantees.h"
 #include "sim/support/text/words.h"
@@ -22,7 +23,7 @@ std::string entry_text(const Wal& log, Lsn lsn) {
   const RecordView record = log.record(lsn);
   const std::string text =
       lsn_text(lsn) + "  generation " + std::to_string(log.generation_at(lsn).value()) + "  ";
-  if (record.op == Op::noop) return text + "its leader's first entry";
+  if (is_first_entry(record)) return text + "its leader's first entry";
   return text + std::string(record.key) + " = " + std::string(record.value);
 }
 

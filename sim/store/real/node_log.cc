@@ -25,6 +25,8 @@ bool is_change_of_state(FactKind kind) {
     case FactKind::peer_silent:
     case FactKind::foreign_cluster:
     case FactKind::misplaced:
+    case FactKind::place_taken:
+    case FactKind::identity_settled:
     case FactKind::unknown_format:
     case FactKind::log_cut:
     case FactKind::state_rebuilt:
@@ -47,7 +49,9 @@ bool is_change_of_state(FactKind kind) {
 bool NodeLog::is_said(const Fact& fact) {
   if (fact.kind == FactKind::unknown_format) return !newer_peers_.insert(fact.peer).second;
   if (fact.kind == FactKind::peer_connected) turned_away_.erase(fact.peer);
-  if (fact.kind != FactKind::foreign_cluster && fact.kind != FactKind::misplaced) return false;
+  if (fact.kind != FactKind::foreign_cluster && fact.kind != FactKind::misplaced &&
+      fact.kind != FactKind::place_taken)
+    return false;
   const std::pair why(fact.kind, fact.a);
   const auto [known, is_new] = turned_away_.emplace(fact.peer, why);
   return !is_new && std::exchange(known->second, why) == why;
