@@ -1,6 +1,8 @@
 // Real members whose files were damaged while they were stopped.
 #include <doctest/doctest.h>
 
+#include <atomic>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 
@@ -181,6 +183,42 @@ TEST_CASE("damaged folder: a loss outlasts the timeout, until the operator accep
   for (const char* name : {"/durable", "/member"}) fs::remove(cluster.folder(1) + name);
   cluster.start(1);
   cluster.write_keys();
+}
+
+TEST_CASE("clean stop: the mark covers a write that was not synced yet, unless its sync fails") {
+  for (const int error : {0, EIO}) {
+    MemberCluster cluster(1);
+    MemberConfig config = cluster.config(1);
+    std::atomic<bool> is_held = false;
+    std::atomic<int> next_error = 0;
+    config.sync = [&](int /*fd*/) {
+      is_held.wait(true);
+      return next_error.exchange(0);  // As on Linux, only one sync reports an error.
+    };
+    std::optional<Member> member;
+    bool serves = false;
+    const auto hear = [&](const Fact& fact) {
+      serves |= fact.kind == FactKind::serving;
+      if (fact.kind != FactKind::appended) return;
+      if (fact.lsn == Lsn(1)) {
+        RawClient(cluster.port(1)).say("SET second v\r\n");
+        return;
+      }
+      next_error = error;
+      member->stop();
+      is_held = false;
+      is_held.notify_all();
+    };
+    member.emplace(config, MemberEars{hear, {}});
+    while (!serves) member->turn();
+    const ByteCount before(fs::file_size(cluster.log(1)));
+    is_held = true;
+    RawClient(cluster.port(1)).say("SET first v\r\n");
+    member->run();
+    member.reset();
+    const ByteCount synced = error == 0 ? ByteCount(fs::file_size(cluster.log(1))) : before;
+    CHECK(DurableMark(config.folder).read() == SyncMark{synced, TailLoss::none});
+  }
 }
 
 }  // namespace damaged_folder_test

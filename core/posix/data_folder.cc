@@ -61,11 +61,13 @@ void require_own(const std::string& folder, const Claim& claim, const NodeConfig
   if (without_origin(claim.cluster) != node.cluster)
     throw PosixError(what + " is of a cluster that has " + difference(claim.cluster, node.cluster) +
                      unless +
-                     ": a log stays with the cluster and the rules that it began with. To change "
-                     "them all the same, stop every member and remove its file `member`");
+                     ": a log stays with the cluster and the rules that it began with. Check the "
+                     "cluster file, and this member's `data` in it. To change the rules on "
+                     "purpose, see \"Changing the rules\" in the manual's store/cluster.md");
   if (claim.id != node.id)
     throw PosixError(what + " is that of " + node_name(claim.id, node.profile) + ", not of " +
-                     node_name(node.id, node.profile) + unless);
+                     node_name(node.id, node.profile) + unless +
+                     ": check --id, and `data` in the cluster file");
 }
 
 // Another than before, and not 0.
@@ -82,6 +84,10 @@ std::uint64_t drawn_origin(std::uint64_t before) {
 
 void note_member(const std::string& folder, NodeId id, std::uint64_t cluster) {
   if (!write_member_file(folder, id, cluster)) ::unlink((folder + "/member").c_str());
+}
+
+void require_own_folder(const std::string& folder, const NodeConfig& node) {
+  if (is_claimed(folder)) require_own(folder, read_claim(folder), node);
 }
 
 bool is_claimed(const std::string& folder) { return is_there(folder + "/member"); }

@@ -22,6 +22,10 @@ namespace quorate {
 // Requires that the caller has the folder locked, and that node.cluster is a cluster number.
 std::uint64_t claim_folder(const std::string& folder, const NodeConfig& node);
 
+// Makes claim_folder()'s checks of the file `member`, and needs no lock. Call it before the folder
+// is opened, so that another member's folder stays as it is.
+void require_own_folder(const std::string& folder, const NodeConfig& node);
+
 // Whether a member has ever started in the folder.
 bool is_claimed(const std::string& folder);
 // Whether that was one of a release which always keeps the file `durable`.

@@ -54,11 +54,8 @@ TEST_CASE("data folder: one that nobody had, is its first member's for good") {
   const Folder folder;
   CHECK(folder.refuses(node(2)) == "");
   CHECK(folder.refuses(node(2)) == "");
-  CHECK(folder.refuses(node(3)) == " is that of follower-1, not of follower-2");
-  CHECK(folder.refuses(node(2, 5)) ==
-        " is of a cluster that has 3 members, not 5: a log stays with the cluster and the rules "
-        "that it began with. To change them all the same, stop every member and remove its file "
-        "`member`");
+  CHECK(folder.refuses(node(3)).starts_with(" is that of follower-1, not of follower-2: check"));
+  CHECK(folder.refuses(node(2, 5)).starts_with(" is of a cluster that has 3 members, not 5: "));
   CHECK(folder.refuses(node(2)) == "");
 }
 

@@ -1,6 +1,7 @@
 #include "core/posix/file_disk.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -246,6 +247,19 @@ void FileDisk::start_sync() {
     due_ = true;
   else
     worker_->start();
+}
+
+void FileDisk::sync_tail() {
+  // Only the sync that is under way would report its error.
+  const auto await_sync = [this] {
+    if (take_left()) tell_ended(sync_here());
+    pollfd done{done_fd(), POLLIN, 0};
+    while (syncing_ && !take_done()) ::poll(&done, 1, -1);
+  };
+  await_sync();
+  if (broken_ || sync_covers_ == size_) return;
+  start_sync();
+  await_sync();
 }
 
 void FileDisk::update_mark() {

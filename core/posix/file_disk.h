@@ -76,6 +76,10 @@ class FileDisk final : public Disk {
   // Whether the sync succeeded, once; nothing while it is under way.
   std::optional<bool> take_done();
 
+  // For a clean stop: blocks until the whole file is synced, so that the mark is exact and the next
+  // start has no doubt. After a failure the mark stays where it is. No sync may be started later.
+  void sync_tail();
+
   // Writes down how far the last sync reached. Call it when the answers that waited have left.
   void update_mark();
   // The mark at the start. Nothing if its file was missing; if that was damaged, an unknown loss.

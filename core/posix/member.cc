@@ -1,12 +1,15 @@
 #include "core/posix/member.h"
 
+#include <sys/random.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <utility>
 
 #include "core/base/config/config.h"
 #include "core/posix/data_folder.h"
+#include "core/posix/member_file.h"
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
 #include "core/posix/process.h"
@@ -30,6 +33,7 @@ void check(const MemberConfig& config) {
     throw PosixError("a cluster of " + std::to_string(node.members) + " needs as many addresses, " +
                      "here are " + std::to_string(config.places.size()));
   if (config.folder.empty()) throw PosixError("a member needs a data folder");
+  require_own_folder(config.folder, node);
   if (!config.rejoins) require_kept_log(config.folder);
 }
 
@@ -65,12 +69,21 @@ PollLoopSettings settings_of(const MemberConfig& config, const MemberEars& ears)
   return settings;
 }
 
+// Clock and process id would not do: machines that boot from one image may share both.
+std::uint64_t draw_identity_seed() {
+  std::uint64_t seed = 0;
+  while (seed == 0)
+    if (::getrandom(&seed, sizeof(seed), 0) < 0 && errno != EINTR) throw_errno("getrandom");
+  return seed;
+}
+
 // With a number that members share only if they agree, and a seed that no two nodes share, nor two
-// lives of one: else they would stand for election at the same moments, again and again. The only
-// draw of the real world.
+// lives of one: else they would stand for election at the same moments, again and again.
 MemberConfig completed(MemberConfig config) {
   config.node.cluster = cluster_number(config.node);
-  if (!config.node.elects() || config.node.election_seed != 0) return config;
+  if (!config.node.elects()) return config;
+  if (config.node.identity_seed == 0) config.node.identity_seed = draw_identity_seed();
+  if (config.node.election_seed != 0) return config;
   const std::int64_t now = moment().us();
   const auto process = static_cast<std::uint64_t>(::getpid());
   config.node.election_seed = (process << 40) ^ (std::uint64_t{config.node.id.value()} << 56) ^
@@ -148,7 +161,10 @@ bool Member::turn(Time until) {
   }
   const Happenings& more = loop_.finished_at_once();
   if (!more.empty()) tell(more, false);
-  return !halted() && !loop_.is_stopped();
+  if (halted()) return false;
+  if (!loop_.is_stopped()) return true;
+  loop_.disk().sync_tail();
+  return false;
 }
 
 void Member::tell(const Happenings& happenings, bool look_at_clock) {
@@ -165,8 +181,12 @@ void Member::tell(const Happenings& happenings, bool look_at_clock) {
 }
 
 void Member::report() {
-  if (driver_.cluster() != std::exchange(cluster_, driver_.cluster()))
-    note_member(config_.folder, config_.node.id, cluster_);
+  if (driver_.cluster() != std::exchange(cluster_, driver_.cluster())) {
+    if (config_.node.elects())  // A failure does no harm, since the log has the identity.
+      write_member_file(config_.folder, config_.node.id, cluster_);
+    else
+      note_member(config_.folder, config_.node.id, cluster_);
+  }
   loop_.disk().note_loss(driver_.tail_loss());
   for (const Fact& fact : driver_.facts()) {
     if (const std::string notice = notice_of(fact); !notice.empty() && ears_.notice)
@@ -189,9 +209,13 @@ std::string Member::notice_of(const Fact& fact) const {
   const char* const state = is_lost && !mark_.offset.is_none()
                                 ? " is damaged: its end was synced, and is broken or gone"
                                 : " may lack confirmed writes";
+  const char* const if_new = driver_.node()->log().has_begun()
+                                 ? ""
+                                 : ". To begin a new cluster instead, stop all members, move their "
+                                   "folders away, and start them without --rejoin";
   return "the log " + file("log") + state +
          ". Start all other members to repair it. If their data is lost, too, see \"Repairing a "
-         "member\" in the manual's store/cluster.md";
+         "member\" in the manual's store/cluster.md" + if_new;
 }
 
 std::string Member::why_halted() const {

@@ -30,8 +30,7 @@ struct MemberConfig {
     std::string listen_peers = {};
     std::string listen_clients = {};
   };
-  NodeConfig node;  // which one it is, and what the cluster agrees on; an election_seed of
-                    // 0 is replaced by one that is drawn from clock and process
+  NodeConfig node;  // which one it is, and what the cluster agrees on; a seed of 0 is drawn
   std::vector<Place> places;  // where each member is found: node n at n - 1
   std::string folder;         // its log lies here; must exist, and is its alone
   bool synced = true;         // false: an OK outlives no power cut (file_disk.h)
@@ -69,7 +68,7 @@ class Member {
     while (turn()) {
     }
   }
-  // Ends run(). From any thread.
+  // Ends run(), which first syncs the log. From any thread.
   void stop() noexcept { loop_.stop(); }
   // The same for a signal handler: stop_on_signals(member.stop_fd()), see process.h.
   int stop_fd() const { return loop_.stop_fd(); }

@@ -39,6 +39,7 @@ TEST_CASE("released: the data folders of earlier releases open, and take further
   std::string commit;
   SUBCASE("format 1") { commit = "9fb4745"; }
   SUBCASE("format 2") { commit = "e8e1cd2"; }
+  SUBCASE("format 3") { commit = "0f543a6"; }
   for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
     const auto released = std::filesystem::path(QUORATE_SOURCE_ROOT) / "core/posix/released" /
                           commit / to_text(profile);
@@ -53,6 +54,9 @@ TEST_CASE("released: the data folders of earlier releases open, and take further
     }
     RawClient client(cluster.port(1));
     CHECK(served(client, {"SET", "later", "v"}) == "+OK");
+    if (profile == Profile::replicated_log)
+      for (const std::uint32_t n : {1U, 2U, 3U})
+        CHECK(cluster.decides(n, FactKind::identity_settled));
     // Its session knows this request.
     if (profile == Profile::replicated_log && commit == "e8e1cd2")
       CHECK(served(client, {"ONCE", "1766600000", "1", "INCR", "once-count"}) == ":1");
@@ -63,6 +67,6 @@ TEST_CASE("released: the data folders of earlier releases open, and take further
     for (std::string key, value; std::getline(expected, key, ' ') && std::getline(expected, value);
          ++keys)
       CHECK_MESSAGE(served(client, {"GET", key}) == value, key);
-    CHECK(keys >= 10);
+    CHECK(keys >= (commit == "0f543a6" ? 7 : 10));
   }
 }

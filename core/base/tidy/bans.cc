@@ -67,6 +67,8 @@ const std::vector<Ban>& bans() {
                            "sim/harness/search/tally.cc",
                            "sim/support/json/",
                            "sim/support/text/words"};
+  Paths real_chance = replaced;
+  real_chance.emplace_back("core/posix/member.cc");  // draws the identity of a real cluster
   const Paths real_threads{"core/posix/",     "sim/cli/",       "sim/harness/commands/cli.cc",
                            "sim/store/real/", replaced.front(), "sim/guest/habits_fixture"};
   // clang-format off
@@ -78,7 +80,7 @@ const std::vector<Ban>& bans() {
       {When::always, {"random_device", "mt19937", "mt19937_64", "minstd_rand", "minstd_rand0",
                       "default_random_engine", "srand", "drand48", "getrandom", "getentropy",
                       "arc4random"},
-       kRandom, replaced},
+       kRandom, real_chance},
       {When::called, {"rand", "random"}, kRandom, replaced},
       {When::in_std, {"shuffle", "sample", "_distribution", "generate_canonical"}, kRandom, {}},
       {When::always, {"float", "double"}, kUnits, real_figures},
