@@ -47,6 +47,14 @@ Field<ClusterSpec> hides_damage_key() {
        kAnyLeader});
 }
 
+// Off by default, since scenario files pin the digests of runs without an identity.
+Field<ClusterSpec> has_identity_key() {
+  return own("has_identity", &StoreKeys::has_identity, of_kind(ShapeKind::flag),
+             {"whether the first leader gives the cluster an identity, as in every real cluster; "
+              "`foreign_folder` needs it",
+              kElectedLeader});
+}
+
 Fields<ClusterSpec> cluster_keys() {
   const Fields<ClusterSpec> common = common_cluster_keys();
   return {{
@@ -95,6 +103,7 @@ Fields<ClusterSpec> cluster_keys() {
            kAnyLeader}),
       doubt_timeout_key(),
       hides_damage_key(),
+      has_identity_key(),
       own("ship_bytes", &StoreKeys::ship_bytes, range(1, kMostShipBytes),
           {"the most bytes of records in a frame, unless one record is larger; eight times as "
            "much may be in flight to a node",

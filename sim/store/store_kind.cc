@@ -132,6 +132,7 @@ std::vector<ScenarioChange> StoreKind::simplifications() const {
           back_to_default(&StoreKeys::election_timeout_ms),
           back_to_default(&StoreKeys::peer_silence_ms),
           back_to_default(&StoreKeys::ship_bytes),
+          back_to_default(&StoreKeys::has_identity),
           [](Scenario& of) {  // Hidden damage without the wait would be a failure of its own.
             store_keys(of).hides_damage = false;
             store_keys(of).doubt_timeout_ms = StoreKeys().doubt_timeout_ms;

@@ -145,6 +145,10 @@ class FaultAdvisor {
       case one_process:
         return {"one_process", node() + " had only one process",
                 R"(To kill that process, use "fault": "crash", "kills": true.)"};
+      case no_identity:
+        return {"no_identity",
+                "beside a foreign folder, each other node must have its cluster's identity on disk",
+                R"(Set "has_identity": true, wait for a write, and damage no other node.)"};
       case over_budget:
         return {"over_budget", "it would have left no majority of intact nodes",
                 "Damage fewer nodes, or enlarge the cluster."};

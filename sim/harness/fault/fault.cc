@@ -437,6 +437,7 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
     case FaultKind::fail_read: world.disk(fault.node).fails_next_read = true; break;
     case FaultKind::fail_write: world.disk(fault.node).fails_next_write = true; break;
     case FaultKind::wipe_disk:
+    case FaultKind::foreign_folder:
     case FaultKind::damage_disk: damages_.push_back(index); break;
     case FaultKind::wake_up:
       world.set_alarm(world.now() + fault.by, alarm_of(index, kRepeat));
@@ -717,12 +718,14 @@ bool Faults::keeps_cache(NodeId node) const {
 }
 
 void Faults::damage_at_start(World& world, Tracked& damage, Observer& observer) {
+  damage.no_effect = of_format_->obstacle_to(world, damage);
+  if (damage.no_effect != NoEffect::none) return;
   if (!pay_for(world, damage)) {
     damage.no_effect = NoEffect::over_budget;
     return;
   }
-  const bool wipes = damage.kind == FaultKind::wipe_disk;
-  damage.no_effect = wipes ? NoEffect::none : NoEffect::nothing_stored;
+  if (damage.kind == FaultKind::damage_disk) damage.no_effect = NoEffect::nothing_stored;
+  if (damage.lasts > Duration()) lasts_until(world.now() + damage.lasts);
   if (damage.entry)
     world.effects().await(damage.index, {damage.kind, damage.node.value()}, world.now());
   of_format_->strike(world, damage, damage.index, observer);

@@ -88,7 +88,7 @@ std::uint64_t noise_of(const World& world, const PlannedFault& fault);
 std::string describe(const PlannedFault& fault, const Topology& topology, bool names_leader = true);
 
 // The faults that depend on what a kind of node stores or sends: inject_ack, damage_disk,
-// wipe_disk, and those that aim at a record.
+// wipe_disk, foreign_folder, and those that aim at a record.
 class FormatFaults {
  public:
   enum class Cost : std::uint8_t {
@@ -105,6 +105,10 @@ class FormatFaults {
                            std::vector<After>& /*to*/) const {}
   // Of damage_disk, wipe_disk, fail_read or fail_write.
   virtual Cost cost_of(FaultKind /*damage*/) const { return Cost::none; }
+  // Returns why a fault that shows at a start must be left out of the start that is due now.
+  virtual NoEffect obstacle_to(const World& /*world*/, const PlannedFault& /*fault*/) const {
+    return NoEffect::none;
+  }
   // `index` is its place in the plan. A fault that shows at a start strikes just before that.
   virtual void strike(World& world, const PlannedFault& fault, std::uint32_t index,
                       Observer& observer) = 0;

@@ -65,6 +65,7 @@ NoEffect await_effect(World& world, const PlannedFault& fault) {
     case fail_read: return at_node(no_read);
     case fail_call: return if_up(no_call);
     case damage_disk:
+    case foreign_folder:
     case wipe_disk: return no_restart;
 
     case stall:

@@ -18,6 +18,7 @@ enum class NoEffect {
   no_subject,
   one_process,
   over_budget,
+  no_identity,
   // It found nothing to act on.
   node_down,
   not_running,

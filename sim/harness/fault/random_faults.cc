@@ -215,6 +215,7 @@ class Drawer {
         break;
       case FaultKind::damage_disk:
       case FaultKind::wipe_disk:
+      case FaultKind::foreign_folder:
       case FaultKind::fail_read: return with_restart(fault, nth, to);
       case FaultKind::action: return draw_action(fault, spec_, offers_, choice_, nth, to);
       case FaultKind::drop:
@@ -387,8 +388,11 @@ class Drawer {
     PlannedFault down = fault;
     down.kind = FaultKind::crash;
     down.kills = true;
-    down.restart_after = fault.lasts;
-    down.lasts = fault.lasts = Duration();
+    down.lasts = Duration();
+    // `for_ms` is the downtime, unless the fault has a duration of its own.
+    down.restart_after = row_of(fault.kind).needs("for_ms")
+                             ? milliseconds(1)
+                             : std::exchange(fault.lasts, Duration());
     fault.among_last = choice_.in(spec_.among_last, Purpose::fault_detail, whom_, nth);
     // One kind in each run, or the repair of coarse damage would hide a flipped bit.
     constexpr std::array kDamages{Damage::bit, Damage::bit, Damage::zeros, Damage::tail};

@@ -222,7 +222,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.needs("for_ms"))
     table.add(field("for_ms", &RandomFault::for_ms, range(1, kLongestMs),
                     {"how long each lasts", Need::required}));
-  if (kind.takes("restart_after_ms") || kind.shows_at_start)
+  else if (kind.takes("restart_after_ms") || kind.shows_at_start)
     table.add(field("for_ms", &RandomFault::for_ms, range(0, kLongestMs),
                     "for a fault after which the node restarts: how long it stays down"));
   if (kind.needs("by_us"))

@@ -53,6 +53,7 @@ enum class FaultKind {
   kill_process,
   late_news,
   congestion,
+  foreign_folder,
 };
 
 struct FaultRow {
@@ -395,6 +396,14 @@ inline constexpr auto kFaultRows = std::to_array<FaultRow>({
      .trace = "for {for}, {node} hears its peers ever later, up to {by}; then they hear it as late",
      .not_real = "the store's relay has only fixed delays",
      .features = kUsersCode},
+    {.kind = FaultKind::foreign_folder,
+     .word = "foreign_folder",
+     .about = "at its next start a node runs for a while on the data folder of another cluster",
+     .required = {"for_ms"},
+     .trace = "at its next start {node} will run for {for} on the folder of another cluster",
+     .not_real = "only the simulator replaces a disk",
+     .features = kRecords | kElectedLeader,
+     .shows_at_start = true},
 });
 
 inline constexpr int kFaultKinds = static_cast<int>(kFaultRows.size());
@@ -408,7 +417,7 @@ constexpr bool needs_others(FaultKind kind) {
   return (row_of(kind).takes("peer") && kind != FaultKind::power_cut) || kind == FaultKind::churn ||
          kind == FaultKind::seesaw || kind == FaultKind::freeze || kind == FaultKind::damage_disk ||
          kind == FaultKind::wipe_disk || kind == FaultKind::late_news ||
-         kind == FaultKind::congestion;
+         kind == FaultKind::congestion || kind == FaultKind::foreign_folder;
 }
 
 // Whether it has no effect on a node that stores nothing.

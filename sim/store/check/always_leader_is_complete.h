@@ -1,6 +1,7 @@
 // Looks at the log before the first entry of each generation.
 #pragma once
 
+#include "core/protocol/founding.h"
 #include "sim/store/check/store_check.h"
 
 namespace quorate::sim {
@@ -11,7 +12,8 @@ struct AlwaysLeaderIsComplete : Guarantee {
 
   void on(const event::Appended& appended) const {
     const auto& [node, added, writing] = appended;
-    if (added.op != Op::noop || added.record->generation != log(node).generation()) return;
+    const bool is_first = added.op == Op::noop || added.key() == kIdentityKey;
+    if (!is_first || added.record->generation != log(node).generation()) return;
     const Lsn owed = ledger().committed_before(added.record->generation);
     if (!ledger().all_in(log(node), owed))
       violate("{} leads {}, but its log lacks records that were committed up to {}", node,

@@ -191,6 +191,8 @@ void StoreChecker::started(NodeId node) {
 // ---- what nodes say and decide
 
 [[gnu::flatten]] void StoreChecker::said(NodeId node, NodeId peer, const TappedFrame& frame) {
+  if (evidence_.servers->is_foreign(node)) [[unlikely]]
+    return tell(event::ForeignerSaid{node, peer, frame.kind});
   // Nearly all frames are of these kinds, and a constant spares each check its own comparisons.
   using enum TappedKind;
   if (frame.kind == ack) {

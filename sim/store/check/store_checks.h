@@ -38,6 +38,7 @@
 #include "sim/store/check/always_reads_confirmed.h"
 #include "sim/store/check/always_recovery_is_honest.h"
 #include "sim/store/check/always_refusal_has_cause.h"
+#include "sim/store/check/always_refuses_foreign_log.h"
 #include "sim/store/check/always_snapshot_is_true.h"
 #include "sim/store/check/always_takes_its_share.h"
 #include "sim/store/check/always_takes_part.h"
@@ -85,6 +86,7 @@ using StoreChecks = std::tuple<
     AlwaysBuffersBounded,
     AlwaysHearsSoundPeers,
     AlwaysHandlesStrangers,
+    AlwaysRefusesForeignLog,
     AlwaysActsForCause,
     AlwaysTakesItsShare,
     AlwaysTakesPart,

@@ -34,6 +34,7 @@ constexpr Clause kClauses[] = {
     {"S28", "a read is confirmed"},
     {"S29", "space and time are given back"},
     {"S30", "a lost tail is doubted"},
+    {"S31", "clusters stay apart"},
     {"L1", "the cluster recovers"},
     {"L2", "requests succeed again"},
     {"L3", "a healthy majority commits"},

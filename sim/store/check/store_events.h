@@ -67,6 +67,11 @@ struct Said {
   bool stands() const { return is(TappedKind::vote_request) && !frame.is_pre; }
   bool votes() const { return is(TappedKind::vote) && frame.granted && !frame.is_pre; }
 };
+struct ForeignerSaid {  // In place of Said, if the node runs on another cluster's folder.
+  NodeId node;
+  NodeId peer;
+  TappedKind kind;
+};
 struct Corrupted {  // a frame, on its way
   NodeId node;
   NodeId peer;

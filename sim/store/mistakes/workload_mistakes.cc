@@ -19,6 +19,8 @@ const Mistake kWorkloadMistakes[] = {
      "httpbeast PR #35, swoole-src #88", QUORATE_WRONG(drops_orphaned_answer, (), false)},
     {"trusts_any_cluster", "takes a node of another cluster for its peer",
      "openziti/fabric #576, cockroach #37907", QUORATE_WRONG(checks_cluster, (), false)},
+    {"trusts_foreign_log", "takes a node with another cluster's data folder for its peer",
+     "quorate 0.6.0", QUORATE_WRONG(checks_identity, (), false), Profile::replicated_log},
     {"timed_out_writes_keep_their_places",
      "counts writes that have timed out against the limit of waiting requests",
      "the family of OmniRoute PR #11547",

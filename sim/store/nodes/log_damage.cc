@@ -20,14 +20,18 @@ std::size_t spared_bytes(const StoreServers& servers) {
 // Returns where the last record ends that is durable and intact. The node's own mark, if it is up
 // to date, says no more than that.
 ByteCount intact_end(const SimDisk& disk) {
-  Bytes durable = disk.read();
-  durable.resize((std::max(disk.durable, disk.begin()) - disk.begin()).value());
   WalRecovery found;
-  Wal::recover(std::move(durable), found, disk.begin(), disk.known_durable);
+  recover_durable(disk, found);
   return found.intact_end;
 }
 
 }  // namespace
+
+Wal recover_durable(const SimDisk& disk, WalRecovery& found) {
+  Bytes durable = disk.read();
+  durable.resize((std::max(disk.durable, disk.begin()) - disk.begin()).value());
+  return Wal::recover(std::move(durable), found, disk.begin(), disk.known_durable);
+}
 
 bool LogDamage::inject(World& world, const PlannedFault& fault, std::uint32_t index,
                        Observer& observer) {

@@ -8,6 +8,9 @@
 
 namespace quorate::sim {
 
+// Returns the log that recovery would find if the disk lost all that is not synced.
+Wal recover_durable(const SimDisk& disk, WalRecovery& found);
+
 class LogDamage {
  public:
   // `servers` must outlive it.

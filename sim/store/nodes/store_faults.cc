@@ -43,11 +43,30 @@ std::optional<ArmedMoment> StoreFaults::moment_for(const PlannedFault& fault) co
   return ArmedMoment{fault.peer, Moment::ship, tap_frame(ack).lsn};
 }
 
+// A node that does not know its cluster's identity can't tell a foreign folder from a member's. So
+// no node may lack the identity, or lose it, while another one runs on such a folder.
+NoEffect StoreFaults::obstacle_to(const World& world, const PlannedFault& fault) const {
+  for (const NodeId other : EachOf{world.nodes() & ~bit(fault.node)}) {
+    if (servers_.is_foreign(other) && world.is_up(other)) return NoEffect::no_identity;
+    if (fault.kind == FaultKind::foreign_folder &&
+        durable_identity(world.disk(other), servers_.config()).is_none())
+      return NoEffect::no_identity;
+  }
+  const bool is_alone = fault.kind == FaultKind::foreign_folder && world.node_count() == 1;
+  return is_alone ? NoEffect::no_link : NoEffect::none;
+}
+
 void StoreFaults::strike(World& world, const PlannedFault& fault, std::uint32_t index,
                          Observer& observer) {
   if (fault.kind == FaultKind::damage_disk || fault.kind == FaultKind::wipe_disk) {
     if (damage_.inject(world, fault, index, observer)) world.note({fault.kind, fault.node.value()});
     return;
+  }
+  if (fault.kind == FaultKind::foreign_folder) {
+    const NodeId other = first_of(world.nodes() & ~bit(fault.node));
+    const ClusterIdentity ours = durable_identity(world.disk(other), servers_.config());
+    servers_.start_next_on(fault.node, {foreign_log(ours, noise_of(world, fault)), fault.lasts});
+    return world.note({fault.kind, fault.node.value()});
   }
   if (fault.ack == InjectedAck::foreign) servers_.observer().forged(fault.node);
   inject_ack(world, fault);

@@ -1,4 +1,4 @@
-// The faults that know the store's formats: a forged ack, and damage to a log.
+// The faults that know the store's formats: a forged ack, damage to a log, and a foreign folder.
 #pragma once
 
 #include <vector>
@@ -21,6 +21,7 @@ class StoreFaults final : public FormatFaults {
     const bool loses_data = kind == FaultKind::damage_disk || kind == FaultKind::wipe_disk;
     return loses_data && servers_.hides_damage() ? Cost::vote : Cost::none;
   }
+  NoEffect obstacle_to(const World& world, const PlannedFault& fault) const override;
   std::optional<ArmedMoment> moment_for(const PlannedFault& fault) const override;
   void add_moments(const World& world, NodeId node, std::vector<After>& to) const override;
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,

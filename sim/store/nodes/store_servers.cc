@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <typeinfo>
 #include <utility>
 
 #include "core/log/record_codec.h"
@@ -79,7 +80,8 @@ void StoreServers::reset(const StoreSettings& settings, const Rules& rules, Stor
   common_ = settings.node;
   base_ = settings.base;
   hides_damage_ = settings.hides_damage;
-  marked_ = 0;
+  marked_ = foreign_ = 0;
+  next_folders_.clear();
   nodes_.assign(world.nodes, {common_});
   const Choice choice(world.seed);
   for (std::uint32_t n = 0; n < world.nodes; ++n) {
@@ -94,6 +96,11 @@ void StoreServers::reset(const StoreSettings& settings, const Rules& rules, Stor
 
 HeldServer StoreServers::make(const ServerSettings& settings) {
   Member& member = nodes_[settings.id.value() - 1];
+  foreign_ &= ~bit(settings.id);
+  if (auto folder = next_folders_.extract(settings.id)) {
+    foreign_ |= bit(settings.id);
+    return std::make_unique<ForeignMember>(member.config, *rules_, std::move(folder.mapped()));
+  }
   std::optional<SyncMark> mark;
   if (std::exchange(member.has_started, true))
     mark = member.mark;
@@ -114,16 +121,21 @@ void StoreServers::update_mark(NodeId node, const Driver& driver) {
 
 // ---- turns
 
+// A ForeignMember takes each event in a turn of its own.
 void StoreServers::begin_gathering(Server& server, Env& env) {
-  static_cast<Driver&>(server).begin(env);
+  if (typeid(server) == typeid(Driver)) static_cast<Driver&>(server).begin(env);
 }
 
 void StoreServers::end_gathering(Server& server, Env& env) {
-  static_cast<Driver&>(server).end(env);
+  if (typeid(server) == typeid(Driver)) static_cast<Driver&>(server).end(env);
 }
 
 Tap::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
                                     Observer& /*observer*/) {
+  if (is_foreign(node)) [[unlikely]] {
+    said_.clear();
+    return {server.halted(), server.next_deadline()};
+  }
   const Driver& driver = static_cast<Driver&>(server);
   const bool is_cut_short = world.is_cut_short(node);
   if (is_cut_short) forget_undone(driver.facts(), nodes_[node.value() - 1].facts_done);
@@ -138,7 +150,13 @@ Tap::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
   return {driver.halted(), driver.next_deadline()};
 }
 
+const Facts& StoreServers::decided(const World& world, NodeId node) const {
+  if (is_foreign(node)) return static_cast<const ForeignMember*>(world.server(node))->facts();
+  return world.is_cut_short(node) ? done_ : driver_of(world, node)->facts();
+}
+
 void StoreServers::cut_short(const World& world, NodeId node) {
+  if (is_foreign(node)) return;
   nodes_[node.value() - 1].facts_done = driver_of(world, node)->facts().size();
 }
 

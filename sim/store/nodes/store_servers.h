@@ -6,10 +6,13 @@
 
 #include <array>
 #include <cstring>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "core/env/driver.h"
 #include "sim/harness/world/world.h"
+#include "sim/store/nodes/foreign_member.h"
 #include "sim/store/nodes/store_settings.h"
 #include "sim/store/nodes/wire_tap.h"
 
@@ -29,17 +32,6 @@ class StoreObserver {
   // A turn is over.
   virtual void decided(NodeId /*node*/, const Facts& /*facts*/) {}
 };
-
-// Null while the node is down. Requires a world of StoreServers.
-inline const Driver* driver_of(const World& world, NodeId node) {
-  return static_cast<const Driver*>(world.server(node));
-}
-
-// Null while it is down or reads its log.
-inline const Node* running_node(const World& world, NodeId node) {
-  const Driver* const driver = driver_of(world, node);
-  return driver == nullptr ? nullptr : driver->node();
-}
 
 class StoreServers final : public Servers, public Tap {
  public:
@@ -82,9 +74,12 @@ class StoreServers final : public Servers, public Tap {
   }
   // What a node that is up has decided in its last turn. If that turn was cut short, only what had
   // been done by then.
-  const Facts& decided(const World& world, NodeId node) const {
-    return world.is_cut_short(node) ? done_ : driver_of(world, node)->facts();
-  }
+  const Facts& decided(const World& world, NodeId node) const;
+  // The node's next process runs on that folder.
+  void start_next_on(NodeId node, ForeignFolder folder) { next_folders_[node] = std::move(folder); }
+  // Whether the node's present or last process is a ForeignMember. To the checks, such a node is
+  // one that has not read its log yet.
+  bool is_foreign(NodeId node) const { return contains(foreign_, node); }
 
   HeldServer make(const ServerSettings& settings) override;
   Tap& tap() override { return *this; }
@@ -137,9 +132,23 @@ class StoreServers final : public Servers, public Tap {
   Lsn base_;
   bool hides_damage_ = false;
   NodeSet marked_ = 0;  // their marks are not the default
+  NodeSet foreign_ = 0;
+  std::map<NodeId, ForeignFolder> next_folders_;
   std::vector<Member> nodes_;
   std::vector<Said> said_;
   Facts done_;  // of the turn that was cut short last
 };
+
+// Null while the node is down or runs on a foreign folder. Requires a world of StoreServers.
+inline const Driver* driver_of(const World& world, NodeId node) {
+  if (static_cast<const StoreServers&>(world.servers()).is_foreign(node)) return nullptr;
+  return static_cast<const Driver*>(world.server(node));
+}
+
+// Null while it is down or reads its log.
+inline const Node* running_node(const World& world, NodeId node) {
+  const Driver* const driver = driver_of(world, node);
+  return driver == nullptr ? nullptr : driver->node();
+}
 
 }  // namespace quorate::sim

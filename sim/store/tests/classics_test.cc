@@ -99,6 +99,7 @@ const Caught kCaught[] = {
     {"voter_loses_its_tail_unnoticed", "votes_without_doubt", kComplete},
     {"voter_loses_its_tail_unnoticed", "counts_doubtful_vote", kComplete},
     {"voter_with_an_empty_disk", "empty_node_votes", kComplete},
+    {"folder_of_another_cluster", "trusts_foreign_log", "always_refuses_foreign_log"},
     {"empty_disk_meets_a_deposed_leader", "backs_leader_with_lost_tail", "always_committed_stays"},
     {"vote_hidden_by_damage", "votes_twice", kOneVote},
     {"vote_owed_on_a_full_disk", "votes_before_durable", kOneVote},
