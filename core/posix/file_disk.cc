@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/posix/log_file.h"
+#include "core/posix/log_reader.h"
 
 namespace quorate {
 
@@ -87,7 +87,6 @@ void FileDisk::open_log() {
   if (::fstat(log_.get(), &status) != 0) throw_errno("the log " + name);
   if (!S_ISREG(status.st_mode)) throw PosixError("the log " + name + " is no regular file");
   size_ = ByteCount(static_cast<std::uint64_t>(status.st_size));
-  begin_ = begin_of_data(log_.get());
   open_mark();
   // At every start, not only when the file is new: whoever made it may have died before this.
   if (settings_.synced && ::fsync(folder_.get()) != 0)
@@ -97,17 +96,9 @@ void FileDisk::open_log() {
 void FileDisk::open_mark() {
   const std::optional<SyncMark> stored = mark_.read();
   if (mark_.exists()) found_mark_ = stored.value_or(SyncMark{ByteCount(), TailLoss::unknown});
-  known_durable_ = stored ? std::min(stored->offset, size_) : size_;
-  // The mark lies beyond all that was dropped. If it doesn't, either the very first pages never
-  // arrived, or this is not the log that it was kept for: a copy of another member's, say.
-  if (known_durable_ <= begin_ && known_durable_ < size_) {
-    WalRecovery found;
-    if (known_durable_.is_none() &&
-        read_log_file(settings_.folder + "/log").recover(found).snapshot().is_none())
-      begin_ = ByteCount();
-    else
-      known_durable_ = size_;
-  }
+  const RecoveryBounds bounds = LogReader(settings_.folder + "/log").bounds(stored);
+  begin_ = bounds.begin;
+  known_durable_ = bounds.known_durable;
   if (!settings_.synced) return mark_.remove();
   if (stored) mark_.set_loss(stored->loss);
   lacks_mark_ = !stored && !size_.is_none();
