@@ -8,8 +8,6 @@
 
 namespace quorate {
 
-namespace {
-
 std::optional<DecodedState> decoded_snapshot(const Wal& wal, StateDecoder decoder) {
   for (std::uint64_t at = 0; at < wal.snapshot().size;) {
     const ByteSpan piece = wal.snapshot_bytes(at);
@@ -19,11 +17,9 @@ std::optional<DecodedState> decoded_snapshot(const Wal& wal, StateDecoder decode
   return std::move(decoder).finish();
 }
 
-}  // namespace
-
 bool ReplicatedLog::can_read(const Wal& wal, std::size_t max_sessions) {
   if (wal.snapshot().is_none()) return true;
-  const std::optional<DecodedState> state = decoded_snapshot(wal, StateDecoder(false));
+  const std::optional<DecodedState> state = decoded_snapshot(wal, StateDecoder(""));
   return state && state->sessions.size() <= max_sessions;
 }
 

@@ -16,6 +16,9 @@
 
 namespace quorate {
 
+// Returns the state in the log's snapshot; nothing if there is none that this release can read.
+std::optional<DecodedState> decoded_snapshot(const Wal& wal, StateDecoder decoder);
+
 class ReplicatedLog {
  public:
   ReplicatedLog() = default;

@@ -82,7 +82,7 @@ void StateDecoder::take_entries() {
   while (const std::optional<EncodedEntry> entry = read_entry(pending_.bytes())) {
     sound_ = sound_ && entry->value.size() <= record_format::kMaxValue &&
              (!last_key_ || *last_key_ < entry->key);
-    if (keeps_keys_) state_.kv.set(entry->key, entry->value);
+    if (!only_key_ || entry->key == *only_key_) state_.kv.set(entry->key, entry->value);
     last_key_ = entry->key;
     pending_.consume(entry->size());
   }

@@ -53,8 +53,9 @@ struct DecodedState {
 // Decodes a state that comes in pieces, which may be cut anywhere.
 class StateDecoder {
  public:
-  // Without `keeps_keys` it only checks them, and the state that it yields has none.
-  explicit StateDecoder(bool keeps_keys = true) : keeps_keys_(keeps_keys) {}
+  StateDecoder() = default;
+  // Checks all keys, but keeps only this one, which must outlive the decoder.
+  explicit StateDecoder(std::string_view only_key) : only_key_(only_key) {}
 
   void add(ByteSpan piece);
   // The state, as decode_state() of all pieces would return it.
@@ -69,7 +70,7 @@ class StateDecoder {
   Buffer pending_;
   std::optional<std::uint64_t> sessions_left_;  // nothing: their number has not come yet
   std::optional<std::string> last_key_;
-  bool keeps_keys_;
+  std::optional<std::string_view> only_key_;
   bool sound_ = true;
 };
 

@@ -11,6 +11,7 @@
 #include "core/base/mix.h"
 #include "core/log/newer_fixture.h"
 #include "core/posix/cluster_fixture.h"
+#include "core/protocol/founding.h"
 #include "sim/harness/commands/shell_fixture.h"
 #include "sim/store/real/folder_check.h"
 
@@ -190,6 +191,19 @@ TEST_CASE_FIXTURE(DataFolder, "check folder: its memory does not grow with the r
   while (wal.last_lsn() < Lsn(300'000)) add(Op::noop, "", "");  // An index would take 19 MB.
   store();
   CHECK(run("ulimit -d 8192; $Q check d") == 0);
+}
+
+TEST_CASE_FIXTURE(DataFolder, "check folder: it finds the identity in the log, and in a snapshot") {
+  const Snapshotter member;
+  RawClient client(member.port(1));
+  REQUIRE(client.ask_until_served({"GET", kIdentityKey}) == "$16");
+  const std::string identity = client.line();
+  for (const int writes : {0, 100}) {
+    member.write(writes);
+    check(member.config(1).folder);
+    CHECK(json["contents"]["snapshot"].is_null() == (writes == 0));
+    CHECK(json["contents"]["identity"] == identity);
+  }
 }
 
 TEST_CASE("check folder: a running member that drops its log's head is not damaged") {

@@ -8,7 +8,9 @@
 #include "core/posix/log_reader.h"
 #include "core/posix/posix_error.h"
 #include "core/posix/small_file.h"
+#include "core/protocol/cluster_number.h"
 #include "core/protocol/config.h"
+#include "core/protocol/founding.h"
 #include "core/protocol/replicated_log.h"
 #include "sim/support/text/words.h"
 
@@ -17,6 +19,23 @@ namespace quorate::cli {
 namespace {
 
 std::string at_byte(ByteCount offset) { return "at byte " + std::to_string(offset.value()); }
+
+// `wal` is the outline of the file from `begin` on. Its bytes can't be read afterwards.
+ClusterIdentity identity_in(const Wal& wal, LogReader& file, ByteCount begin) {
+  if (const auto state = decoded_snapshot(wal, StateDecoder(kIdentityKey)))
+    if (const std::string* const value = state->kv.find(kIdentityKey))
+      return parse_identity(*value);
+  ClusterIdentity identity;
+  walk_log(file.mirror(begin), [&](const LogPiece& piece) {
+    const RecordView& record = piece.record;
+    if (piece.kind != LogPiece::Kind::record) return true;
+    if (is_founding(record) && record.lsn <= wal.last_lsn() &&
+        wal.generation_at(record.lsn) == record.generation)
+      identity = parse_identity(record.value);
+    return true;  // A later record may have replaced this one.
+  });
+  return identity;
+}
 
 // One pass over a folder.
 class FolderReading {
@@ -104,6 +123,8 @@ class FolderReading {
     check_.contents = {wal.base(),       wal.last_lsn(),  wal.snapshot(),
                        wal.generation(), wal.voted_for(), wal.restore_until()};
     judge_log(found, wal);
+    if (!check_.owner || rules_of(check_.owner->cluster).elects())
+      check_.contents->identity = identity_in(wal, log, bounds.begin);
     if (found.corrupt()) find_gaps(log.mirror(bounds.begin), found.damaged_at);
   }
 

@@ -9,6 +9,7 @@
 #include "core/log/snapshot_format.h"
 #include "core/log/tail_loss.h"
 #include "core/posix/member_file.h"
+#include "core/wire/message.h"
 
 namespace quorate::cli {
 
@@ -29,7 +30,8 @@ struct LogContents {
   SnapshotId snapshot;
   Generation generation;
   NodeId voted_for;
-  Lsn restore_until;  // None, unless damage has cost records up to this LSN.
+  Lsn restore_until;              // None, unless damage has cost records up to this LSN.
+  ClusterIdentity identity = {};  // That of its founding record, which may not be committed.
 };
 
 struct FolderCheck {

@@ -5,6 +5,7 @@
 
 #include "core/protocol/cluster_number.h"
 #include "core/protocol/facts.h"
+#include "core/protocol/founding.h"
 #include "reports/text/screen.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/utf8.h"
@@ -114,12 +115,14 @@ JsonValue contents_json(const LogContents& log) {
   const JsonValue snapshot = JsonObject{{"lsn", log.snapshot.lsn.value()},
                                         {"generation", log.snapshot.generation.value()},
                                         {"bytes", log.snapshot.size}};
-  return JsonObject{{"first_lsn", log.last > log.base ? log.base.next().value() : JsonValue()},
-                    {"last_lsn", log.last.value()},
-                    {"snapshot", log.snapshot.is_none() ? JsonValue() : snapshot},
-                    {"generation", log.generation.value()},
-                    {"voted_for", unless_none(log.voted_for)},
-                    {"lost_up_to_lsn", unless_none(log.restore_until)}};
+  return JsonObject{
+      {"first_lsn", log.last > log.base ? log.base.next().value() : JsonValue()},
+      {"last_lsn", log.last.value()},
+      {"snapshot", log.snapshot.is_none() ? JsonValue() : snapshot},
+      {"generation", log.generation.value()},
+      {"voted_for", unless_none(log.voted_for)},
+      {"identity", log.identity.is_none() ? JsonValue() : identity_text(log.identity)},
+      {"lost_up_to_lsn", unless_none(log.restore_until)}};
 }
 
 JsonObject summary_json(const FolderCheck& check) {
@@ -154,6 +157,7 @@ void add_owner(reports::Screen& screen, const Claim& owner) {
 
 void add_contents(reports::Screen& screen, const LogContents& log) {
   const std::string vote = ", voted for " + node_name(log.voted_for, Profile::replicated_log);
+  if (!log.identity.is_none()) screen.verbatim("  identity", identity_text(log.identity));
   screen.verbatim("  generation", digits(log.generation) + (log.voted_for.is_none() ? "" : vote));
   if (!log.snapshot.is_none())
     screen.verbatim("  snapshot", "up to LSN " + digits(log.snapshot.lsn) + ", " +
