@@ -58,6 +58,9 @@ Claim read_claim(const std::string& folder) {
 void require_own(const std::string& folder, const Claim& claim, const NodeConfig& node) {
   const std::string what = "the data folder " + folder;
   const std::string unless = claim.has_crc ? "" : " (or its file `member` is damaged)";
+  if (claim.cluster == kServedCluster)
+    throw PosixError(what + " is that of a program that calls serve()" + unless +
+                     ": check `data` in the cluster file");
   if (without_origin(claim.cluster) != node.cluster)
     throw PosixError(what + " is of a cluster that has " + difference(claim.cluster, node.cluster) +
                      unless +

@@ -133,6 +133,8 @@ TEST_CASE("foreign folder: a member that refuses another member's folder leaves 
   REQUIRE(write_member_file(config.folder, NodeId(2), cluster_number(config.node)));
   config.rejoins = true;
   CHECK_THROWS_WITH_AS(Member{config}, doctest::Contains("check --id"), PosixError);
+  REQUIRE(write_member_file(config.folder, NodeId(1), kServedCluster));
+  CHECK_THROWS_WITH_AS(Member{config}, doctest::Contains("calls serve()"), PosixError);
   CHECK(std::distance(fs::directory_iterator(config.folder), fs::directory_iterator()) == 1);
 }
 
