@@ -1,8 +1,8 @@
 // A list that grows in place, however long it gets.
 //
-// A list that has no more room is moved as a whole to where there is twice as much. A node stands
-// still meanwhile, and with hundreds of megabytes that is longer than its peers wait. So a long
-// list gets much room at once: address space, which costs no memory until it is used.
+// A vector that outgrows its capacity is copied to a buffer of twice the size. With hundreds of
+// megabytes, the copy blocks a node for longer than its peers' timeouts. So a long list reserves a
+// large capacity at once. That takes only address space, and no memory until it is used.
 #pragma once
 
 #ifdef __linux__
@@ -24,20 +24,20 @@ template <class Item>
 [[gnu::cold, gnu::noinline]] void lengthen(std::vector<Item>& list, std::size_t items) {
   constexpr std::size_t kGiB = std::size_t{1} << 30;
 #ifdef __GLIBC__
-  // With MALLOC_PERTURB_, as `meson test` sets it, malloc would write to all of it, and so use it.
+  // With MALLOC_PERTURB_, which `meson test` sets, malloc would fill the whole reservation.
   mallopt(M_PERTURB, 0);
 #endif
-  // A sanitizer keeps books on each byte, used or not.
+  // A sanitizer tracks every allocated byte, used or not, so reserve less under one.
   for (std::size_t ahead = kInstrumented ? kGiB : 1024 * kGiB; ahead >= kGiB; ahead /= 2) {
     try {
       return list.reserve(items + ahead / sizeof(Item));
     } catch (const std::bad_alloc&) {
-      // More than the system promises to anybody. If it promises hardly any, the list is moved.
+      // The system refuses that much, so try half. If all tries fail, the list grows by copying.
     }
   }
 }
 
-// Call it before adding `more` items.
+// Reserves address space if `list` is about to become long. Call it before adding `more` items.
 template <class Item>
 void make_long_room(std::vector<Item>& list, std::size_t more) {
   const std::size_t items = list.size() + more;

@@ -1,7 +1,7 @@
 // The operations that a client can ask for, with their words and properties, in one table.
 //
-// Scenarios, clients, histories and the store all use this enumeration. Its numbers are stored and
-// sent nowhere; the store's byte for each operation is in core/log/record_format.h.
+// Scenarios, clients, histories and the store all use this enumeration. Its numbers are never
+// stored or sent; the store's byte for each operation is in core/log/record_format.h.
 #pragma once
 
 #include <array>
@@ -16,17 +16,17 @@ enum class OperationKind : std::uint8_t { get, set, del, cas, incr, append };
 struct OperationRow {
   enum class Effect : std::uint8_t {
     reads,
-    writes,   // a value that the request gives, or none
+    writes,   // writes the request's value, or deletes the key
     updates,  // writes a value that it computes from the old one
   };
   enum class Argument : std::uint8_t { none, value, amount };  // the request's last word
-  enum class Reply : std::uint8_t { value, ok, count };        // unless it is an error
+  enum class Reply : std::uint8_t { value, ok, count };        // the type of a successful reply
 
   OperationKind kind;
   std::string_view word;          // in scenarios and messages
   std::string_view verb;          // in RESP; SETNX and INCR are short forms of CAS and INCRBY
   OperationKind recorded_as;      // in a history, where a delete is a write of null
-  std::string_view history_word;  // its "f" there
+  std::string_view history_word;  // the value of "f" in a history
   Effect effect;
   Argument argument;
   Reply reply;
@@ -53,7 +53,7 @@ constexpr const OperationRow& row_of(OperationKind kind) {
   return kOperations[static_cast<std::size_t>(kind)];
 }
 
-// "?" for a number that is no operation.
+// Returns the operation's word, or "?" if `kind` is out of range.
 constexpr std::string_view to_text(OperationKind kind) {
   return static_cast<std::size_t>(kind) < kOperations.size() ? row_of(kind).word : "?";
 }
