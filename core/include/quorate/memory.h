@@ -1,10 +1,10 @@
-// What a process held is gone when it ends, whatever a C library still meant to do with it.
+// A heap for a C library under test, which is freed as a whole when the simulated process ends.
 //
-// A killed replica must not be closed tidily: that would run code that no killed process runs. But
-// what its library has taken from the heap has to go. Such a library mostly takes allocation
-// functions of your own: hand it these, call use() at the start of each call, and leave the rest to
-// the destructor. To find leaks, close the library in Replica::on_orderly_exit(), and then call
-// expect_empty().
+// A killed replica must not close its library, since a killed process runs no such code. But the
+// library's memory still has to be freed. Most such libraries accept custom allocation functions.
+// Pass those of Memory, and call use() at the start of each call of the replica; the destructor
+// frees all remaining blocks. To find leaks, close the library in Replica::on_orderly_exit(), and
+// then call expect_empty().
 #pragma once
 
 #include <algorithm>
@@ -27,13 +27,14 @@ class Memory {
     while (blocks_.next != nullptr) release(blocks_.next);
   }
 
-  // From now on the functions below take from this one. `call` is a literal that names a leak.
+  // Makes this object the owner of all blocks that are allocated from now on. `call` must be a
+  // string literal. The report of a leak gives it as the place of the allocation.
   void use(const char* call = __builtin_FUNCTION()) {
     current_ = this;
     blocks_.call = call;
   }
 
-  // What is still allocated is a leak, and a violation.
+  // Reports a leak to `test`, as a violation, if any block is still allocated.
   void expect_empty(TestHooks& test) const {
     std::size_t count = 0, bytes = 0;
     const Block* oldest = nullptr;
@@ -77,7 +78,7 @@ class Memory {
   }
 
  private:
-  struct alignas(std::max_align_t) Block {  // before what it holds
+  struct alignas(std::max_align_t) Block {  // the header that precedes each allocation
     Block* before;
     Block* next;
     std::size_t size;

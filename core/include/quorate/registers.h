@@ -1,6 +1,6 @@
-// The state machine for what a test's clients ask: SET key value, GET key, DEL key, and CAS key old
-// new. For those who test a log, and have none of their own. A command behind `ONCE client serial`
-// takes effect once, and its copies get the first answer.
+// A state machine for the requests of a test's clients: SET key value, GET key, DEL key, and CAS
+// key old new. Use it to test a log that has no state machine of its own. A command with the prefix
+// `ONCE client serial` takes effect once, and its retries get the first answer.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace quorate {
 
 class Registers {
  public:
-  // What a command has come to, for whoever answers later.
+  // The result of a command, which the caller can send to the client later.
   struct Answer {
     enum class Kind : std::uint8_t { ok, value, count, not_understood, unknown };
     Kind kind = Kind::ok;
@@ -25,15 +25,16 @@ class Registers {
     std::string bytes() const;  // for a Server to write to its client
   };
 
-  // Carries out one command.
+  // Applies one command and returns its result.
   Answer apply(std::string_view command);
-  // The same as the index-th command of the log (1, 2, ...): tells the test, and answers `asker`.
+  // Applies `command` as entry `index` of the log (1, 2, ...), reports it with Host::applied(), and
+  // answers `asker`.
   void apply(Host& host, std::uint64_t index, std::string_view command,
              const RequestId& asker = {});
-  // Answers a GET, and changes nothing. Another command is not understood.
+  // Answers a GET without changing the state. Any other command gets answer_not_understood().
   void read(Host& host, std::string_view command, const RequestId& asker) const;
 
-  // All of it as one text, and back: for snapshots.
+  // For snapshots: save() serializes the values and sessions, and load() restores them.
   std::string save() const;
   void load(std::string_view saved);
 

@@ -10,8 +10,8 @@ namespace quorate::resp {
 
 enum class Scan { whole, incomplete, malformed };
 
-// Moves the first request out of the bytes that a client has sent, as one line: `SET k0 v1`.
-// Changes nothing unless it is whole.
+// Removes the first request from `received`, the bytes that a client has sent, and stores it in
+// `request` as one line: `SET k0 v1`. Changes nothing unless the result is Scan::whole.
 Scan take_request(std::string& received, std::string& request);
 
 // The bytes of an answer. They mean the same as Host's answer_ok(), answer_value() and so on.

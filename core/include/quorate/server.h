@@ -1,11 +1,13 @@
-// Your replication code as bytes: its own frames on sockets, its own format in a file.
+// The interface for replication code that writes its own frames to sockets, and its own format to a
+// file.
 //
-// For code whose framing and recovery should meet short writes, flipped bits and torn pages.
-// quorate/replica.h does all that for you, and is the easier way to test a protocol.
+// Use it to test your framing and recovery against short writes, flipped bits and torn pages.
+// quorate/replica.h does the framing and recovery for you, and is the easier way to test a
+// protocol.
 //
-// A Server does no I/O but through its Env. Each call is one turn. Nothing else may reach it: no
-// other clock, socket, file, thread or source of chance. Then a run repeats, to the last byte.
-// Unlike a Replica's messages, what it writes leaves at once, whether its disk has synced or not.
+// A Server does all I/O through its Env. Each call is one turn. It must use no other clock, socket,
+// file, thread or source of randomness, so that a run repeats exactly. Unlike a Replica's messages,
+// bytes written to a socket leave at once, whether or not the disk has synced.
 //
 // Clients speak RESP2, as those of Redis do (quorate/resp.h).
 #pragma once
@@ -21,7 +23,8 @@ namespace quorate {
 
 class Server : public Inspectable {
  public:
-  // A process has begun. Its file has what an earlier one left, which need not be durable yet.
+  // Called when the process starts. The file has what earlier processes wrote, which need not be
+  // durable yet.
   virtual void start(Env& env) = 0;
   // Another node or a client has connected.
   virtual void accepted_peer(Env& env, SocketId socket) = 0;
@@ -30,7 +33,8 @@ class Server : public Inspectable {
   virtual void dialed(Env& env, SocketId socket, bool established) = 0;
   virtual void readable(Env& env, SocketId socket) = 0;
   virtual void writable(Env& env, SocketId socket) = 0;
-  // The outcome of Disk::start_sync(). After a failure later syncs lie, as on Linux: halt.
+  // The outcome of Disk::start_sync(). After a failure the server should halt: as on Linux, later
+  // syncs can succeed although data was lost.
   virtual void synced(Env& env, bool succeeded) = 0;
   // next_deadline() has come.
   virtual void time_passed(Env& /*env*/) {}
@@ -39,7 +43,7 @@ class Server : public Inspectable {
   // An operator asks for one of Testing::actions.
   virtual void on_action(Env& /*env*/, const Action& /*action*/) {}
 
-  // These two are asked after each turn.
+  // next_deadline() and halted() are called after each turn.
   virtual Time next_deadline() const { return Time::never(); }
   // True ends the process. The simulator starts a new one after a while.
   virtual bool halted() const { return false; }
@@ -49,7 +53,7 @@ class Server : public Inspectable {
 struct ServerSettings {
   NodeId id;
   std::uint32_t members = 0;  // their ids are 1 to `members`
-  std::uint64_t seed = 0;     // for its random numbers: another one for each node and each start
+  std::uint64_t seed = 0;     // for random numbers; differs for each node and each start
   TestHooks* test = nullptr;  // set by test_main(), sweep() and serve(); outlives the server
   // Nodes 1 to `founders` form the first configuration; the others wait to be added.
   std::uint32_t founders = members;

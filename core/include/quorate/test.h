@@ -2,8 +2,9 @@
 //
 //   int main(int argc, char** argv) { return quorate::test_main<MyReplica>(argc, argv); }
 //
-// makes a program that plays thousands of runs, each with other delays, crashes and partitions, and
-// shows, repeats and shrinks what fails (--help). In a test of GoogleTest, Catch2 or doctest:
+// makes a program that simulates thousands of runs, each with different delays, crashes and
+// partitions, and shows, replays and shrinks the failures (--help). In a test of GoogleTest, Catch2
+// or doctest:
 //
 //   EXPECT_EQ(quorate::sweep<MyReplica>({.seeds = 1000}), "");
 #pragma once
@@ -25,14 +26,14 @@ class Server;  // quorate/server.h
 struct ServerSettings;
 
 struct Testing {
-  // A new process of a node begins.
+  // Creates the replica, each time that a node starts.
   std::function<std::unique_ptr<Replica>()> make = {};
-  // Looked at after each turn of a node: what is broken, or "". A node that is down is null.
-  // Each replica's Host::now() shows that node's own time meanwhile.
+  // Called with all replicas after each turn of a node. Returns a description of the violation, or
+  // "". A node that is down is null. During the call, each Host::now() returns its own node's time.
   std::function<std::string(std::span<const Replica* const>)> invariant = {};
-  // What the clients ask; null: registers ...
+  // The clients' requests. Null selects registers.
   std::shared_ptr<const Workload> workload = {};
-  // ... with SET and GET, and these two unless your replicas don't have them.
+  // With registers, clients send SET and GET. Clear these if your replicas lack DEL or CAS.
   bool has_del = true;
   bool has_cas = true;
   // Your nodes' clocks run this many times as fast as the simulation's, in every scenario.
@@ -42,28 +43,30 @@ struct Testing {
   std::function<std::string(std::span<const Server* const>)> server_invariant = {};
   // The situations that your nodes report by reached(). A sweep names those that no run met.
   std::vector<std::string> probes = {};
-  // False: a majority of all nodes may not be enough, as when only some of them vote. No fault then
-  // leaves a node down for good, as with `restart_all_after_ms` in a scenario.
+  // Set it to false if a majority of all nodes may not be enough, as when only some of them vote.
+  // No fault then leaves a node down permanently, as with `restart_all_after_ms` in a scenario.
   bool any_majority_suffices = true;
   // What on_action() understands: "add", "promote", "remove", "transfer", "snapshot" (see Action),
   // and names of your own.
   std::vector<std::string> actions = {};
-  // Clients send each write as `ONCE client serial SET k v` (see split_once() in quorate/words.h),
-  // and repeat it until they know its outcome. It must take effect once. Registers sees to that.
+  // If true, clients send each write as `ONCE client serial SET k v` (see split_once() in
+  // quorate/words.h), and repeat it until they know its outcome. The write must take effect only
+  // once, which the class Registers ensures.
   bool has_sessions = false;
-  // Durable records of a Replica may be damaged, on one node of a run: see start_damaged().
+  // If true, a Replica's durable records may be damaged, on one node of a run: see start_damaged().
   bool survives_damage = false;
   // How long your nodes wait, at least, before they replace a silent leader. Scenarios with a
   // `time_scale_ms` are stretched to it. Zero: it is measured.
   std::chrono::milliseconds election_timeout = {};
 
-  // A bug that your code has only when asked to. With some of these the test program has the option
-  // `--mistake NAME`, and the command `mistakes --find`, which shows how soon a sweep finds each.
+  // A bug that your code has only when it is switched on. If `mistakes` is not empty, the test
+  // program has the option `--mistake NAME`, and the command `mistakes --find`, which shows how
+  // soon a sweep finds each.
   struct Mistake {
     std::string name;
     std::string about;                        // what goes wrong, in a sentence
     std::function<void(Testing&)> switch_on;  // changes a copy of this Testing, such as its `make`
-    std::string source = {};                  // where it was reported
+    std::string source = {};                  // where the bug was reported
   };
   std::vector<Mistake> mistakes = {};
 
@@ -83,13 +86,13 @@ struct Testing {
 };
 
 struct Sweep {
-  std::uint64_t first = 0;     // the first seed ...
-  std::uint64_t seeds = 1000;  // ... of this many, for each scenario
+  std::uint64_t first = 0;     // the first seed
+  std::uint64_t seeds = 1000;  // the number of seeds for each scenario
   std::string scenario = {};   // a file, or the name of a built-in one; empty: the default ones
   unsigned jobs = 0;           // processes; 0: one per core
 };
 
-// Returns what broke and how to see it again, or "".
+// Runs a sweep. Returns a report of what failed and how to replay it, or "" if nothing failed.
 std::string sweep(const Testing& testing, const Sweep& options = {});
 template <class MyNode>
 std::string sweep(const Sweep& options = {}) {

@@ -25,7 +25,7 @@ class Id {
   constexpr Rep value() const { return number_; }
   constexpr bool is_none() const { return number_ == 0; }
 
-  // The neighbours. prev() requires a value above zero.
+  // Return the adjacent ids. prev() requires a value above zero.
   constexpr Id next() const { return Id(static_cast<Rep>(number_ + 1)); }
   constexpr Id prev() const { return Id(static_cast<Rep>(number_ - 1)); }
 
@@ -37,7 +37,7 @@ class Id {
 
 // A member of the cluster: 1, 2, ...
 using NodeId = Id<struct NodeIdTag, std::uint32_t>;
-// A place in a file or a count of its bytes.
+// An offset in a file, or a number of bytes.
 using ByteCount = Id<struct ByteCountTag, std::uint64_t>;
 
 constexpr ByteCount operator+(ByteCount a, ByteCount b) { return ByteCount(a.value() + b.value()); }
@@ -66,7 +66,7 @@ class Time {
   constexpr Time() = default;
   constexpr explicit Time(std::int64_t microseconds) : us_(microseconds) {}
   constexpr std::int64_t us() const { return us_; }
-  // Later than every other Time: the deadline of what has none.
+  // Returns a Time later than every other, which stands for "no deadline".
   static constexpr Time never() { return Time(std::numeric_limits<std::int64_t>::max()); }
   friend constexpr auto operator<=>(Time, Time) = default;
 

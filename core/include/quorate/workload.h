@@ -1,4 +1,5 @@
-// What the clients of a test ask, and what a sound cluster may answer: for operations of your own.
+// A workload with operations of your own: the clients' requests, and the answers that a correct
+// cluster may give.
 //
 // Without a workload clients ask for registers: SET, GET, DEL and CAS.
 #pragma once
@@ -12,30 +13,31 @@ namespace quorate {
 
 class Workload {
  public:
-  // Another number at each call, drawn from the run's seed.
+  // Returns a new random number at each call, drawn from the run's seed.
   using Dice = std::function<std::uint64_t()>;
 
   virtual ~Workload() = default;
 
-  // What the client asks next; its requests are numbered 0, 1, ... Nothing else may decide it.
+  // Returns request `number` (0, 1, ...) of `client`. The result must depend only on the arguments.
   virtual std::string ask(const Dice& dice, std::uint32_t client, std::uint64_t number) const = 0;
 
-  // A sequential model of what the replicas keep. The simulator looks for one order of all
-  // requests, in keeping with their times, in which the model allows each answer.
-  // Replicas that hand applied() the requests as they came spare it most of the search.
+  // The functions below are a sequential model of the replicated state. The simulator searches for
+  // an order of all requests, consistent with their times, in which the model allows each answer.
+  // The search is much shorter if the replicas pass the requests to applied() unchanged.
 
-  // Requests that concern different objects are judged apart, which is quicker by far.
+  // Returns the object that `request` concerns. Each object is checked separately, which is much
+  // faster.
   virtual std::string object(const std::string& /*request*/) const { return {}; }
   // The state of an object before all requests.
   virtual std::string begins() const { return {}; }
-  // May that be the answer in this state? Then `state` becomes the one after the request. An answer
-  // is "OK", the value, "" for no value, or a number. Null: nobody knows what became of it, and it
-  // has happened at this moment.
+  // Returns whether `request` may get `answer` in `state`, and if so, updates `state`. An answer is
+  // "OK", the value, "" for no value, or a number. If `answer` is null, the client never learned
+  // the outcome: assume that the request takes effect now.
   virtual bool allows(std::string& state, const std::string& request,
                       const std::string* answer) const = 0;
-  // May that still become the answer, once other requests have been carried out? "Yes" is never
-  // wrong. "No", where it is known (a counter never goes down), makes long histories quick to
-  // judge.
+  // Returns whether `request` could still get `answer` after other requests have changed `state`.
+  // True is always safe. Returning false where that is certain (a counter never goes down) speeds
+  // up the check of long histories.
   virtual bool may_answer_later(const std::string& /*state*/, const std::string& /*request*/,
                                 const std::string& /*answer*/) const {
     return true;
