@@ -22,7 +22,7 @@ class LogMirror {
  public:
   LogMirror() = default;
   LogMirror(ByteCount begin, Bytes bytes) : tail_{begin, std::move(bytes)}, begin_(begin) {}
-  // That part of `file`, which must outlive the mirror.
+  // Mirrors the range [begin, end) of `file`, which must outlive the mirror.
   LogMirror(StoredLog& file, ByteCount begin, ByteCount end);
 
   // Null if all bytes are in memory.
@@ -32,10 +32,10 @@ class LogMirror {
   ByteCount tail_begin() const { return tail_.begin; }
   // For appending.
   Bytes& tail() { return tail_.bytes; }
-  // From `offset` to the end of its segment. Requires that it was not released, and <= end().
+  // Returns the bytes from `offset` to the end of its segment. Requires begin() <= offset <= end().
   ByteSpan from(ByteCount offset) const { return records(offset, 0); }
-  // The same where sound records are known to be. If they come from the file, those that begin in
-  // the first `size` bytes are checked again (StoredLog::fail).
+  // Like from(), for an offset at which intact records are known to begin. If they come from the
+  // file, those that begin in the first `size` bytes are verified again (see StoredLog::fail).
   ByteSpan records(ByteCount offset, std::size_t size) const {
     return offset >= tail_.begin ? tail_.from(offset) : sealed_records(offset, size);
   }
@@ -47,7 +47,7 @@ class LogMirror {
   void truncate(ByteCount to);
   // Frees the bytes before `offset`, except those in a sealed segment that reaches beyond it.
   void release(ByteCount offset);
-  // All bytes from `offset` on, in one segment. Requires that the file has them.
+  // Returns a mirror with all bytes from `offset` on in one segment. The file must have them.
   LogMirror join(ByteCount offset) &&;
 
  private:
@@ -66,9 +66,9 @@ class LogMirror {
 
   Segment tail_;
   std::vector<Segment> sealed_;  // oldest first
-  ByteCount begin_;              // all before is released
+  ByteCount begin_;              // bytes before this offset are released
   StoredLog* file_ = nullptr;
-  ByteCount stored_end_;  // all before is read from the file
+  ByteCount stored_end_;  // bytes before this offset are read from the file
 };
 
 }  // namespace quorate

@@ -20,7 +20,7 @@ inline Bytes newer_record(std::uint64_t lsn, Op op = kNewerOp) {
   return encoded({Generation(1), Lsn(lsn), {}, 0, op, "k", "v"});
 }
 
-// Only its CRC and its length are where they are today.
+// Returns a record that shares only the CRC and length fields with the current layout.
 inline Bytes record_of_newer_layout(std::string_view body) {
   using namespace record_format;
   Bytes bytes(kPrefix);

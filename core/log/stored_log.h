@@ -13,11 +13,11 @@ class StoredLog {
  public:
   virtual ~StoredLog() = default;
 
-  // Makes that part of the file the view, which invalidates earlier spans. Requires that the file
-  // has these bytes. Throws if it can't be done.
+  // Sets the view to the range [begin, end) of the file, which invalidates earlier spans. Requires
+  // that the file has these bytes. Throws on failure.
   virtual void cover(ByteCount begin, ByteCount end) = 0;
-  // From `offset` to the end of the view. A caller that reads on for more than a record or a frame
-  // asks again, so that the memory of what it has passed can be freed.
+  // Returns the bytes from `offset` to the end of the view. Call it again after each record or
+  // frame, so that the memory of the bytes already read can be freed.
   virtual ByteSpan from(ByteCount offset) = 0;
   // Throws: the record at `offset` is no longer what was written.
   [[noreturn]] virtual void fail(ByteCount offset) const = 0;
