@@ -15,7 +15,7 @@ namespace quorate {
 
 class MappedLog final : public StoredLog {
  public:
-  // Some file systems can't map files.
+  // Returns whether `fd` can be mapped. Some file systems can't map files.
   static bool is_possible(int fd);
 
   // `fd` must stay open. `path` is for messages.
@@ -36,9 +36,9 @@ class MappedLog final : public StoredLog {
 
   int fd_;
   std::string path_;
-  ByteCount begin_;  // of the mapping, in the file
+  ByteCount begin_;  // the file offset at which the mapping begins
   std::span<Byte> mapping_;
-  std::size_t window_ = 0;  // where the part that was read last begins, in the mapping
+  std::size_t window_ = 0;  // the offset in the mapping of the window that was read last
 };
 
 }  // namespace quorate

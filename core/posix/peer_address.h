@@ -1,10 +1,9 @@
 // A peer's address as the cluster file has it, and what that currently resolves to.
 //
-// A name can stand for several addresses, and for others tomorrow: a member that is started anew
-// may come back on another machine. So the name is looked up again whenever a connection to the
-// peer has failed or is over, by a thread of its own, since that can take many seconds; who dials
-// meanwhile takes what is known. Where a lookup fails, what was known stays.
-// One thread, but for the lookup.
+// A host name can resolve to several addresses, and these can change, since a member may restart on
+// another machine. So the name is looked up again whenever a connection to the peer fails or ends.
+// A lookup can take many seconds, so it runs on its own thread. The known addresses stay in use
+// meanwhile, and also if the lookup fails. Only one thread may call this class.
 #pragma once
 
 #include <cstddef>
@@ -19,21 +18,20 @@ namespace quorate {
 
 class PeerAddress {
  public:
-  // Throws a PosixError where there is no address.
+  // Resolves `text`. Throws PosixError if it finds no address.
   using LookUp = std::function<std::vector<Address>(const std::string& text)>;
 
-  // Begins a lookup where the text has a name in it. Throws PosixError for what is no address at
-  // all. `look_up` is called by other threads, and may be under way when this object is gone.
+  // Starts a lookup if `text` has a host name. Throws PosixError if `text` is malformed. `look_up`
+  // is called on other threads, and may still be running after this object is destroyed.
   explicit PeerAddress(std::string text, LookUp look_up = quorate::look_up);
 
-  // How many there are to try. Takes over what a lookup has found.
+  // Adopts the result of a finished lookup, if any. Returns the number of known addresses.
   std::size_t refresh();
-  // The one whose turn it is. Requires that refresh() was not 0.
+  // Returns the address to try. Requires that refresh() has returned more than 0.
   const Address& current() const { return known_[turn_ % known_.size()]; }
-  // That one does not answer: it's the next one's turn.
+  // Moves on to the next address. Call it when current() does not answer.
   void pass_on() { ++turn_; }
-  // It may be elsewhere now. Where it has no name, or a lookup is under way, there is nothing to
-  // do.
+  // Starts a new lookup, unless the address is numeric or a lookup is already running.
   void look_again();
 
  private:
@@ -43,7 +41,7 @@ class PeerAddress {
   LookUp look_up_;
   std::vector<Address> known_;
   std::size_t turn_ = 0;
-  std::shared_ptr<Lookup> lookup_;  // null: it has no name
+  std::shared_ptr<Lookup> lookup_;  // null if the address is numeric
 };
 
 }  // namespace quorate
