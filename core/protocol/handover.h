@@ -1,4 +1,4 @@
-// When an elected leader whose disk is full makes way for another.
+// Decides when an elected leader whose disk is full steps down.
 //
 // Votes and a leader's first entry need room, too, and disks with the same log tend to fill up
 // together. A leader that just stepped down could leave a cluster that elects nobody and serves no
@@ -15,7 +15,8 @@ namespace quorate {
 
 class Handover {
  public:
-  // The disk has refused writes of that size. Asks all followers, once per election timeout.
+  // Called when the disk has refused writes of `refused` bytes. Asks the connected followers
+  // whether they have room, at most once per election timeout.
   void ask(NodeState& node, Time now, ByteCount refused, Effects& out) {
     constexpr ByteCount kForElection(4096);
     if (asked_ && now < *asked_ + node.config.election_timeout) return;
@@ -25,7 +26,7 @@ class Handover {
     for (std::uint32_t n = 1; n <= node.config.members; ++n)
       if (node.links.is_connected(NodeId(n))) node.send(NodeId(n), AskRoom{bytes_}, now, out);
   }
-  // Returns whether it is time to step down.
+  // Records a follower's answer. Returns whether the leader should step down.
   bool answered(const NodeState& node, NodeId follower, const HasRoom& answer) {
     if (asked_ && answer.bytes >= bytes_) with_room_ |= Links::bit(follower);
     return std::popcount(with_room_) >= node.config.majority();
@@ -34,7 +35,7 @@ class Handover {
  private:
   std::optional<Time> asked_;
   ByteCount bytes_;
-  std::uint32_t with_room_ = 0;  // a bit each, as in Links
+  std::uint32_t with_room_ = 0;  // a bit for each follower, as in Links
 };
 
 }  // namespace quorate

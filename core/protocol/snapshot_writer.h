@@ -17,7 +17,7 @@
 
 namespace quorate {
 
-// What handling one entry counts for in the budget of a step, besides its bytes.
+// The fixed cost of one entry in the budget of a step, in addition to the entry's bytes.
 inline constexpr std::size_t kEntryCostBytes = 128;
 
 class SnapshotWriter {
@@ -25,14 +25,14 @@ class SnapshotWriter {
   // Begins a walk over the machine's keys. `lsn` and `generation` are those of its last record.
   SnapshotWriter(StateMachine& machine, Lsn lsn, Generation generation);
 
-  // Handles about `step_bytes` of the state. Returns whether all chunks are in the log, which
-  // lacks only the note then. Chunks of the step before that the disk refused are appended again;
-  // nobody else may append chunks meanwhile.
+  // Processes about `step_bytes` of the state. Returns true once all chunks are in the log, so that
+  // only the snapshot's note is missing. If the disk refused chunks of the previous step, they are
+  // appended again. No other code may append chunks between steps.
   bool step(Kv& kv, Wal& wal, ByteCount step_bytes, ByteCount chunk_bytes);
 
   // Size and CRC are final once chunks are written.
   const SnapshotId& id() const { return id_; }
-  // Where its last chunk ends in the file; none before the first, and after refused().
+  // Returns the file offset after the last chunk; none before the first chunk and after refused().
   ByteCount written_to() const { return written_to_; }
   // The disk has refused the chunks of the last step.
   void refused() { written_to_ = ByteCount(); }
@@ -63,9 +63,9 @@ class SnapshotWriter {
   Pass pass_ = Pass::copy;
   Bytes sessions_;
   std::vector<Bytes> runs_;
-  std::vector<Cursor> heap_;  // of the runs that have entries left, least key on top
+  std::vector<Cursor> heap_;  // a cursor for each unfinished run, least key on top
   Bytes piece_;
-  std::uint64_t piece_at_ = 0;  // in the snapshot
+  std::uint64_t piece_at_ = 0;  // the offset of `piece_` in the snapshot
   ByteCount written_to_;
 };
 

@@ -1,4 +1,4 @@
-// When a follower gives up on a leader that it still hears.
+// Decides when a follower gives up on a leader that still sends heartbeats.
 //
 // A leader whose disk hangs or is full, and that reaches only a bare majority, commits nothing. Its
 // heartbeats keep those followers from voting, although they and the nodes that it can't reach
@@ -14,9 +14,10 @@ namespace quorate {
 
 class StallWatch {
  public:
-  // The leader's disk has refused a write ...
+  // Called when the leader asks for room, because its disk has refused a write.
   void asked_for_room(const NodeState& node) { asked_at_ = node.log.last(); }
-  // ... for which ours has room. That is known only when the turn ends, maybe many messages later.
+  // Called if this node's disk has room for that write. This is known only when the turn ends,
+  // which may be many messages after asked_for_room().
   void leader_is_full() { full_at_ = asked_at_; }
 
   // Called for each pre-vote. Returns whether the leader has shipped nothing since its disk was
@@ -34,8 +35,8 @@ class StallWatch {
 
  private:
   std::optional<Lsn> asked_at_, full_at_;
-  std::optional<Lsn> mark_;  // the high-water mark that has stood still ...
-  Time since_;               // ... since then, at least
+  std::optional<Lsn> mark_;  // the high-water mark that has not advanced
+  Time since_;               // when `mark_` was first seen
 };
 
 }  // namespace quorate
