@@ -1,5 +1,5 @@
-// How much faster than the simulation's clock that of a node under test runs. It fits the node's
-// timeouts, whatever they are, to the durations of a scenario.
+// The speed of a node's clock relative to the simulation's clock. It fits the node's timeouts,
+// whatever they are, to the durations of a scenario.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace quorate {
 struct ClockSpeed {
   static constexpr std::int64_t kSame = 64;
 
-  std::int64_t parts = kSame;  // of kSame; at least 1
+  std::int64_t parts = kSame;  // the speed is parts / kSame; at least 1
 
   std::int64_t for_node(std::int64_t us) const { return us * parts / kSame; }
   // The least time of the simulation in which `us` > 0 pass for the node.

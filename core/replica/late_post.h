@@ -1,6 +1,6 @@
-// Messages that come late or twice, as over UDP, or over several connections: for simulations.
+// Delays and duplicates a simulated node's incoming messages, as UDP or several connections can.
 //
-// It belongs to a node and outlives its processes: a late message may reach the next one.
+// A LatePost belongs to a node and outlives its processes, so a message may arrive after a restart.
 #pragma once
 
 #include <quorate/units.h>
@@ -22,9 +22,9 @@ class LatePost {
     std::string text;
   };
 
-  std::uint32_t late_percent = 0;   // these come only later ...
-  std::uint32_t twice_percent = 0;  // ... and these at once and once more
-  std::uint32_t stale_percent = 0;  // these come once more after release_stale()
+  std::uint32_t late_percent = 0;   // the share of messages that are delayed
+  std::uint32_t twice_percent = 0;  // the share delivered at once, and again later
+  std::uint32_t stale_percent = 0;  // the share delivered again after release_stale()
   Duration latest = milliseconds(300);
   std::uint64_t seed = 0;
 
@@ -44,19 +44,20 @@ class LatePost {
     return lot >= late_percent;
   }
 
-  // `at` is on the node's own clock, like all times here.
+  // Schedules `message` for the time `at`. All times in this class are on the node's own clock.
   void post_at(Time at, Message&& message) {
     waiting_.try_emplace({at, ++posted_}, std::move(message));
   }
 
-  // The node begins a term or a life. An answer from an earlier one can do harm only in the first
-  // moments of it, which a delay of random length rarely hits.
+  // Schedules the saved duplicates. Called when the node starts, or begins to lead a term. An
+  // answer from an earlier process or term is harmful only in the moments after that, which a
+  // random delay rarely hits.
   void release_stale(Time now) {
     for (Message& message : stale_) post(now, milliseconds(50), std::move(message));
     stale_.clear();
   }
 
-  // Takes out the oldest of those that are due. False: there is none.
+  // Moves the oldest message that is due into `due`. Returns false if none is due.
   bool take_due(Time now, Message& due) {
     while (!waiting_.empty() && waiting_.begin()->first.first <= now) {
       auto next = waiting_.extract(waiting_.begin());
@@ -72,14 +73,15 @@ class LatePost {
     return mix(seed + ++drawn_ * 0x9E3779B97F4A7C15u) % bound;
   }
 
-  // Mostly soon, now and then much later.
+  // Schedules `message` after a random delay of at most `longest`. Most delays are short.
   void post(Time now, Duration longest, Message&& message) {
     const std::uint64_t most = static_cast<std::uint64_t>(longest.us()) >> draw(10);
     const auto delay = static_cast<std::int64_t>(draw(most + 1));
     post_at(now + microseconds(delay), std::move(message));
   }
 
-  // Newer messages push older ones out, and so are likelier to be among them.
+  // Saves a duplicate for release_stale(). When the list is full, it replaces a random entry, so
+  // recent messages are likelier to be in the list.
   void keep(std::uint32_t from, std::string_view text) {
     constexpr std::size_t kMostKept = 16;
     Message& place = stale_.size() < kMostKept ? stale_.emplace_back() : stale_[draw(kMostKept)];
@@ -89,7 +91,7 @@ class LatePost {
 
   std::uint64_t drawn_ = 0;
   std::uint64_t posted_ = 0;
-  // A storm puts very many here.
+  // The key is the due time and a serial number. A storm of messages makes this map very large.
   std::map<std::pair<Time, std::uint64_t>, Message> waiting_;
   std::map<std::uint64_t, Message> due_;
   std::vector<Message> stale_;

@@ -1,7 +1,7 @@
 // Keeps the requests of a connection from taking effect in a mode that its replica has refused.
 //
-// A client of Redis sends MULTI or SELECT, and sends on without waiting for the answer. If it is an
-// error, the client reports that the requests after it have failed, so they must not happen.
+// A Redis client may send MULTI or SELECT, and further requests without waiting for the answer. If
+// the answer is an error, the client reports those requests as failed, so they must have no effect.
 #pragma once
 
 #include <algorithm>
@@ -17,8 +17,8 @@ class ModeGuard {
   // Whether the next request has to wait, since it depends on an answer that is not there yet.
   bool waits() const { return opening_ != Mode::none; }
 
-  // The bytes with which the next request is answered here; empty: it goes to the replica.
-  // Requires !waits().
+  // Returns the guard's own answer to the request `words`, or "" if the request should go to the
+  // replica. Requires !waits().
   std::string_view refusal(const RespArguments& words) {
     if (is_in_transaction_) {
       is_in_transaction_ = !is(words[0], "EXEC") && !is(words[0], "DISCARD");
@@ -38,7 +38,7 @@ class ModeGuard {
     return {};
   }
 
-  // The request that it waits for has got this answer.
+  // Records the answer to the MULTI or SELECT for which the guard waits.
   void answered(std::string_view bytes) {
     const bool is_refused = bytes.starts_with('-');
     is_in_transaction_ = is_refused && opening_ == Mode::transaction;
@@ -46,7 +46,7 @@ class ModeGuard {
     opening_ = Mode::none;
   }
 
-  // Whether a word is that verb, which is in capitals, in either case.
+  // Returns whether `word` equals `verb`, ignoring case. `verb` must be in capitals.
   static bool is(std::string_view word, std::string_view verb) {
     return std::ranges::equal(word, verb, [](char given, char capital) {
       return given == capital || (given >= 'a' && given - 'a' + 'A' == capital);
@@ -57,7 +57,8 @@ class ModeGuard {
   enum class Mode : std::uint8_t { none, transaction, database };
 
   Mode opening_ = Mode::none;
-  bool is_in_transaction_ = false;  // both: refused ones
+  // These two are true after the replica has refused a MULTI or a SELECT, respectively.
+  bool is_in_transaction_ = false;
   bool is_in_other_database_ = false;
 };
 

@@ -12,7 +12,7 @@
 
 namespace quorate {
 
-// Not a std::deque, which allocates for each new connection, and is copied rather than moved.
+// Uses a vector, since a std::deque allocates for each new connection, and is copied, not moved.
 class OpenRequests {
  public:
   // Returns the number of a new request; the first is 1.
@@ -22,13 +22,14 @@ class OpenRequests {
   }
   std::uint64_t last() const { return forgotten_ + requests_.size(); }
 
-  // The replica has answered that request. False: it had done so before, or there is none such.
+  // Marks request `number` as answered. Returns false if it was already answered or does not exist.
   bool answer(std::uint64_t number) {
     return number > forgotten_ + first_ && number <= last() &&
            !std::exchange(requests_[number - forgotten_ - 1].is_answered, true);
   }
 
-  // The answer to an open request may leave. Appends all answers whose turn it is now.
+  // Releases the answer to request `number`. Appends to `to` all released answers that no longer
+  // wait for an earlier one.
   void leave(std::uint64_t number, std::string_view answer, Buffer& to) {
     if (const std::size_t nth = number - forgotten_ - 1; nth != first_) {
       requests_[nth].answer = answer;
@@ -50,12 +51,12 @@ class OpenRequests {
  private:
   struct Request {
     bool is_answered = false;
-    std::string answer;  // once it may leave, but for those before it
+    std::string answer;  // set while a released answer waits for earlier ones
   };
 
-  std::vector<Request> requests_;  // those before `first_` are over
+  std::vector<Request> requests_;  // those before `first_` are finished
   std::size_t first_ = 0;
-  std::uint64_t forgotten_ = 0;  // requests before all of these
+  std::uint64_t forgotten_ = 0;  // the number of requests erased from the front of `requests_`
 };
 
 }  // namespace quorate

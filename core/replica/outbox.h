@@ -1,4 +1,4 @@
-// What a replica has said and what waits for its disk: messages, answers and applied commands.
+// A replica's output that waits for its disk: messages, answers and reports of applied commands.
 #pragma once
 
 #include <quorate/replica.h>
@@ -18,11 +18,11 @@ class Outbox {
   struct Entry {
     enum class Kind : std::uint8_t { message, answer, applied };
     Kind kind = Kind::message;
-    std::uint64_t number = 0;  // whom a message is for; the index of a command
+    std::uint64_t number = 0;  // a message's recipient, or an applied command's index
     RequestId asked = {};
-    std::uint64_t after = 0;  // it may leave when the log is durable up to there
-    bool is_lost = false;     // it has waited for appends that have failed
-    std::size_t size = 0;     // of its text
+    std::uint64_t after = 0;  // the entry may leave once the log is durable up to this offset
+    bool is_lost = false;     // the entry has waited for appends that failed
+    std::size_t size = 0;     // the length of the entry's text
   };
 
   void push(Entry entry, std::string_view text) {

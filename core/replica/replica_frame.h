@@ -3,8 +3,8 @@
 //     size:4  kind:4  place:8  crc32 of those:4  crc32 of the body:4  body
 //
 // The head has a CRC of its own: with a damaged size, the reader would wait for bytes that nobody
-// sends. `place` is where a record begins in its file, so that a log within a record's text is
-// never taken for one; of a message it is 0.
+// sends. `place` is a record's offset in its file, so that frames inside a record's body are never
+// mistaken for records. For a message, `place` is 0.
 #pragma once
 
 #include "core/base/buffer.h"
@@ -13,10 +13,10 @@
 namespace quorate {
 
 enum class ReplicaFrameKind : std::uint32_t {
-  hello = 1,    // a connection's first: the sender's number
+  hello = 1,    // the first frame of a connection, with the sender's number
   message = 2,  //
   record = 3,   //
-  log = 4,      // the whole log anew: frames of records, each with the place 0
+  log = 4,      // replaces the whole log; the body is frames of records, each with the place 0
 };
 
 struct ReplicaFrame {
@@ -25,7 +25,7 @@ struct ReplicaFrame {
 
   ReplicaFrameKind kind = ReplicaFrameKind::message;
   ByteSpan body;
-  std::size_t size = 0;  // with its head
+  std::size_t size = 0;  // head and body together
 };
 
 void append_replica_frame(Bytes& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body);
@@ -37,7 +37,8 @@ inline std::uint64_t place_of_replica_frame(ByteSpan frame) {
 }
 
 enum class ReplicaFrameScan { whole, incomplete, damaged };
-// Looks for a frame of that place at the beginning of `from`. What it finds is a view into it.
+// Parses the frame at the start of `from`, which counts as damaged unless it has the given `place`.
+// `found.body` points into `from`.
 ReplicaFrameScan scan_replica_frame(ByteSpan from, std::uint64_t place, ReplicaFrame& found);
 
 }  // namespace quorate

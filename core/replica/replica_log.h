@@ -1,8 +1,7 @@
-// A replica's log in its file: records one after the other, and now and then all of them anew.
+// A replica's log file: a sequence of records, and of frames that replace the whole log.
 //
-// What is appended is durable when a sync that began afterwards has succeeded. One sync is under
-// way at a time. A crash leaves a beginning of the file, whose end may be torn: what is no whole
-// record there is cut off at the next start.
+// An append is durable once a sync that began after it has succeeded. One sync runs at a time. A
+// crash leaves a prefix of the file, whose end may be torn. The next start truncates the torn part.
 #pragma once
 
 #include <quorate/env.h>
@@ -22,8 +21,8 @@ class ReplicaLog {
  public:
   using Records = std::vector<std::optional<std::string>>;
 
-  // Reads what an earlier life has left. False: the disk has failed. Damage in what was durable
-  // becomes a gap, and stays in the file: to truncate there would take back votes and acks.
+  // Reads the file into `records`. Returns false if the disk fails. Damage in the durable part
+  // becomes a gap (nullopt) and stays in the file, since truncating would take back votes and acks.
   bool open(Disk& disk, Records& records);
   // Where the first gap of open() begins.
   std::optional<std::uint64_t> damaged_at() const { return damaged_at_; }
@@ -34,15 +33,16 @@ class ReplicaLog {
 
   // Begins a sync if anything is not durable and none is under way.
   void sync(Disk& disk);
-  // One has ended well. Returns whether more is durable than before.
+  // Called when a sync has succeeded. Returns whether more is durable than before.
   bool synced(Disk& disk);
-  // One has failed: gives up all that is not durable. False: the log can't be used any more.
+  // Called when a sync has failed. Discards everything that is not durable. Returns false if the
+  // log can't be used any more.
   bool sync_failed();
 
-  // In bytes, over all its life.
+  // Return the file offsets up to which the log is written, and durable.
   std::uint64_t written() const { return written_; }
   std::uint64_t durable() const { return durable_; }
-  // Appends of this life that are durable, and all of them.
+  // Return how many appends since open() are durable, and how many there are in all.
   std::uint64_t durable_appends() const { return durable_appends_; }
   std::uint64_t appends() const { return appends_; }
 
@@ -52,13 +52,15 @@ class ReplicaLog {
 
   std::uint64_t written_ = 0, durable_ = 0, sync_covers_ = 0;
   std::uint64_t appends_ = 0, durable_appends_ = 0, sync_covers_appends_ = 0;
-  std::uint64_t begins_ = 0;   // the newest whole log: what is before it is not needed ...
-  std::uint64_t dropped_ = 0;  // ... and given back up to there
+  std::uint64_t begins_ = 0;   // the offset of the last replace(); earlier bytes are obsolete
+  std::uint64_t dropped_ = 0;  // the disk space before this offset has been freed
   std::optional<std::uint64_t> damaged_at_;
-  Buffer frame_;           // only for its storage
+  Buffer frame_;           // scratch space
   bool has_tail_ = false;  // torn bytes follow `written_`
   bool syncing_ = false;
-  bool may_fail_ = false;  // what earlier lives have left is durable, and the last sync succeeded
+  // Whether the log can survive a failed sync: the records of earlier processes are durable, and
+  // the last sync succeeded.
+  bool may_fail_ = false;
 };
 
 }  // namespace quorate

@@ -1,8 +1,9 @@
-// A server made of a Replica: connections, frames, and the order of disk and network.
+// Adapts a Replica to the Server interface. It manages connections and frames, and delays messages
+// until the log is durable.
 //
 // Each node dials all others, and sends by the connections that it has dialed. Clients speak RESP2,
-// so redis-cli is one. When the disk refuses an append or fails a sync, nothing that waited for it
-// leaves, and the process ends unless the replica goes on (Replica::on_disk_error).
+// so redis-cli works. When the disk refuses an append or fails a sync, nothing that waited for it
+// leaves, and the process ends unless the replica chooses to continue (Replica::on_disk_error).
 #pragma once
 
 #include <cstdint>
@@ -30,7 +31,7 @@ namespace quorate {
 
 class ReplicaServer final : public Server, private Host {
  public:
-  // `witness` and `late_post` may be null, and must outlive it.
+  // `witness` and `late_post` may be null, and must outlive this object.
   ReplicaServer(std::unique_ptr<Replica> replica, const ServerSettings& settings, Witness* witness,
                 LatePost* late_post)
       : replica_(std::move(replica)),
@@ -69,7 +70,7 @@ class ReplicaServer final : public Server, private Host {
     SocketId socket;
     Kind kind = Kind::none;
     bool is_up = false;
-    std::uint32_t peer = 0;  // 0: it has not said hello
+    std::uint32_t peer = 0;  // 0 until the peer's hello has arrived
     OpenRequests requests;
     ModeGuard modes;
     Buffer in, out;
@@ -114,7 +115,7 @@ class ReplicaServer final : public Server, private Host {
   bool may_send(Node to, std::size_t size);
   void transmit(Node to, Text message);
 
-  // A call of the replica: what it says meanwhile leaves when what it appends is durable.
+  // Calls the replica. Its messages and answers wait until the call's appends are durable.
   template <class Call>
   void call(const char* name, std::uint32_t from, std::string_view text, Call call);
   void start_damaged(const ReplicaLog::Records& records);
@@ -148,23 +149,23 @@ class ReplicaServer final : public Server, private Host {
   LatePost* late_post_;
   ClockSpeed speed_;
   Env* env_ = nullptr;  // dangles between turns
-  Time now_;            // of the last call
+  Time now_;            // the time of the last call
   ReplicaLog log_;
   std::vector<Line> lines_;              // by slot
   std::vector<std::uint32_t> to_peers_;  // by node: slot + 1 of the connection that was dialed
   std::vector<Time> dial_at_;            // by node
-  Time next_dial_;                       // the earliest of those that have no connection
+  Time next_dial_;                       // the earliest `dial_at_` of the unconnected peers
   Outbox outbox_;
   std::vector<SocketId> resumed_;  // clients whose next requests need not wait any longer
-  std::string request_;            // only for its storage
+  std::string request_;            // scratch space
   Time wake_at_ = Time::never();
   std::uint64_t drawn_ = 0;
   std::uint64_t drawn_between_calls_ = 0;
-  std::uint64_t leads_ = 0;  // after the last call
+  std::uint64_t leads_ = 0;  // Replica::leads() after the last call
   bool is_in_call_ = false;
   bool is_ending_ = false;
-  std::uint64_t refused_appends_ = 0;  // of the call under way
-  int failures_in_call_ = 0;           // calls of on_disk_error() that have caused each other
+  std::uint64_t refused_appends_ = 0;  // in the current call
+  int failures_in_call_ = 0;           // the depth of nested calls of on_disk_error()
   bool stops_ = false;
   bool halted_ = false;
 };

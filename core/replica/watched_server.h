@@ -1,6 +1,5 @@
-// A user's Server under test. It stands between that server and the world, shows each call to a
-// witness, and turns a misuse of the Env into a finding with a name: the simulated Env itself
-// trusts its caller.
+// Wraps a user's Server under test. It reports each call to a Witness, and turns a misuse of the
+// Env into a named violation. The simulated Env itself trusts its caller.
 #pragma once
 
 #include <quorate/server.h>
@@ -21,7 +20,7 @@ class WatchedServer final : public Server,
                             private Sockets,
                             private Disk {
  public:
-  // `witness` must outlive it.
+  // `witness` must outlive this object.
   WatchedServer(const ServerMaker& make, const ServerSettings& settings, Witness& witness);
   ~WatchedServer() override;
   WatchedServer(const WatchedServer&) = delete;
@@ -47,13 +46,13 @@ class WatchedServer final : public Server,
   struct Applied {
     std::uint64_t index = 0;
     std::string command;
-    std::uint64_t appends = 0;  // it counts when these are durable
+    std::uint64_t appends = 0;  // the command is reported once this many appends are durable
   };
 
   template <class... Arguments>
   void turn(const char* name, void (Server::*call)(Env&, Arguments...), Env& env,
             Arguments... arguments);
-  // Returns `holds`; if not, the run is over.
+  // Returns `holds`. If it is false, reports `misuse`, which ends the run.
   bool require(bool holds, const char* misuse);
 
   // ---- TestHooks
@@ -91,20 +90,21 @@ class WatchedServer final : public Server,
 
   ServerSettings settings_;
   Witness& witness_;
-  Env* env_ = nullptr;  // during a turn
+  Env* env_ = nullptr;  // null between turns
   Env checked_{*this, *this, *this};
-  Time now_;  // of the last turn
-  // What the server said at the end of its last turn, when the system's clock was still its own.
+  Time now_;  // the time of the last turn
+  // The server's answers at the end of its last turn. They are cached, because the system's clock
+  // shows this node's time only during a turn.
   Time deadline_ = Time::never();
   std::uint64_t leads_ = 0;
   bool halted_ = false;
   std::set<SocketId> open_;
-  std::set<SocketId> unconnected_;  // of those
+  std::set<SocketId> unconnected_;  // open sockets whose dial has not succeeded
   std::deque<Applied> applied_;
   ByteCount dropped_;
   std::uint64_t appends_ = 0;
-  std::uint64_t sync_covers_ = 0;  // appends
-  std::uint64_t durable_ = 0;      // appends
+  std::uint64_t sync_covers_ = 0;  // the number of appends that the current sync covers
+  std::uint64_t durable_ = 0;      // the number of durable appends
   bool is_syncing_ = false;
   bool is_ending_ = false;
   std::unique_ptr<Server> server_;

@@ -1,7 +1,7 @@
-// What a replica's server tells a test: what the replica says of itself, and the calls that it
-// gets.
+// The interface through which a test observes a replica: the calls that the replica gets, and the
+// reports that it makes.
 //
-// On real sockets nobody listens.
+// On real sockets no test is observing.
 #pragma once
 
 #include <cxxabi.h>
@@ -24,8 +24,8 @@ class Witness {
  public:
   virtual ~Witness() = default;
 
-  // A call of that node's replica begins: its name, who has sent the text that it is about (0:
-  // nobody), and that text.
+  // Called before each call of the replica of `node`. `call` is the function's name, `text` its
+  // message or request, and `from` the node that sent it, or 0.
   virtual void call_begins(NodeId node, const char* call, std::uint32_t from,
                            std::string_view text) = 0;
   virtual void call_ends(NodeId node) = 0;
@@ -36,33 +36,35 @@ class Witness {
   virtual void replaced_log() {}
   // The index-th command was carried out, and all that was appended before is durable.
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
-  // False: nobody reads what is noted.
+  // Returns whether the lines passed to noted() are used. If not, callers need not format them.
   virtual bool is_recorded() const { return true; }
   virtual void noted(NodeId node, std::string_view line) = 0;
   virtual void reached(std::string_view situation) = 0;
   virtual bool sometimes(NodeId /*node*/, std::string_view /*name*/) { return false; }
-  // A message is about to be sent. True: the witness has taken it.
+  // Called before a message is sent. If it returns true, the witness has taken over the message,
+  // and the caller does not send it.
   virtual bool diverts(NodeId /*from*/, NodeId /*to*/, std::string_view /*message*/) {
     return false;
   }
-  // A message has arrived. Returns why it is not to be delivered, as in "is lost"; null: it is.
+  // Called when a message arrives. Returns null to deliver it, or else a reason, such as "is lost".
   virtual const char* withholds(NodeId /*from*/, NodeId /*to*/, std::string_view /*message*/) {
     return nullptr;
   }
-  // The replica's own assertion, or its Host used as nobody may: the run is over.
+  // Reports a failed assertion of the replica, or a misuse of its Host. This ends the run.
   virtual void broken(NodeId node, std::string_view why) = 0;
   // The call under way has thrown an exception.
   virtual void threw(NodeId node, std::string_view what) = 0;
 
   virtual ClockSpeed clock_speed() const { return {}; }
-  // Is added to the seed of Host::random(), for a run that goes on with different dice.
+  // Returns an offset for the seed of Host::random(), so that a run can continue with different
+  // random numbers.
   virtual std::uint64_t other_dice() const { return 0; }
-  // What that node's clock shows between its calls. `last` is what it showed in the last one.
+  // Returns the time on the clock of `node` between its calls. `last` is the time of its last call.
   virtual Time clock_of(NodeId /*node*/, Time last) { return last; }
-  // Since 1970, at the node's own speed.
+  // Returns the time since 1970 on the clock of `node`, which runs at the node's own speed.
   virtual Duration wall_clock_of(NodeId /*node*/) { return {}; }
 
-  // Makes one call of the code under test. False: it has thrown, which is a finding like others.
+  // Makes one call of the code under test. If it throws, reports that by threw() and returns false.
   template <class Call>
   bool watch(NodeId node, const char* name, std::uint32_t from, std::string_view text,
              const Call& call) {
