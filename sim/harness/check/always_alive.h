@@ -25,8 +25,9 @@ class AlwaysAlive : public Check {
     asked_bytes_ += began.request.key.size() + began.request.value.size();
   }
 
-  // A backlog or a snapshot fills the sockets in one direction, and ends. Programs have sockets of
-  // their own, and never get here.
+  // Detects a storm of messages, which keeps the sockets full in both directions. A backlog or a
+  // snapshot fills only one direction, and ends. Programs have their own sockets, and never get
+  // here.
   void on(const event::WroteToPeer& wrote) {
     std::uint64_t& flood = floods_[wrote.from][wrote.to];
     flood =
@@ -38,7 +39,8 @@ class AlwaysAlive : public Check {
           wrote.from, wrote.to, flood >> 20);
   }
 
-  // Each restart counts as a fault, so the checks of liveness would wait for ever.
+  // Detects a node that keeps stopping itself. Each restart counts as a fault, so the checks of
+  // liveness would wait for ever.
   void on(const event::NodeDown& down) {
     if (!down.has_halted || now() < world().disk(down.node).full_until) return;
     std::uint64_t& halts = halts_[down.node];
@@ -50,7 +52,7 @@ class AlwaysAlive : public Check {
   static constexpr std::uint64_t kMostTimers = 10'000;
   static constexpr std::uint64_t kTimersPerRequest = 10;
   static constexpr std::uint64_t kMostFlood = 8 << 20;  // bytes
-  static constexpr std::uint64_t kCopies = 16;          // of what clients have asked to store
+  static constexpr std::uint64_t kCopies = 16;  // further bytes allowed per byte of requests
   static constexpr std::uint64_t kMostHalts = 1000;
   static constexpr Duration kRecently = milliseconds(100);
 

@@ -1,4 +1,4 @@
-// The assertions of a node's author. The Cluster that calls them reports it.
+// The check for the user's own assertions. The Cluster that calls them reports its violations.
 #pragma once
 
 #include "sim/harness/check/check.h"

@@ -1,4 +1,4 @@
-// Takes two runs: sim/harness/run/repeats.h compares them, and reports it.
+// The check that a run is deterministic. It needs two runs, so sim/harness/run/repeats.h makes it.
 #pragma once
 
 #include "sim/harness/check/check.h"

@@ -36,8 +36,8 @@ class AlwaysUnderstood : public Check {
       case OperationKind::set: return "a SET is answered by answer_ok()";
       case OperationKind::cas: return "a CAS is answered by answer_count()";
       case OperationKind::incr:
-      case OperationKind::append:      // their clients send neither
-      case OperationKind::del: break;  // some can't tell whether there was something
+      case OperationKind::append:      // the clients of these nodes send neither
+      case OperationKind::del: break;  // some nodes can't tell whether the key existed
     }
     return reply.kind == RespKind::simple ? "" : "a DEL is answered by answer_count()";
   }

@@ -1,4 +1,5 @@
-// What a run has looked at, and what it has not: so that a sweep is never green for nothing.
+// What a run has checked and what it has not, so that a sweep can't pass without having tested
+// anything.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ using reports::Observations;
 
 // What has become of the drill of a run (sim/docs/drills.md).
 enum class DrillFate : std::uint8_t {
-  pending,  // or the run has none
+  pending,  // not injected yet, or the run has no drill
   struck,
   struck_scratch,  // a loss of data, on machines that had written only scratch files
   no_data,         // its machines have written nothing that they could lose
@@ -35,16 +36,16 @@ struct Coverage {
   std::map<std::string, std::uint64_t> reached;  // the probes that nodes name themselves
   std::map<std::string, Requests> requests;      // by their first word
   Observations observations;
-  // The runner voids it if the run does not come to its end.
+  // The runner zeroes the counts if the run does not reach its end.
   reports::EvidenceByPromise evidence;
-  std::string settings;  // that the seed has drawn, in words. Only the runner reads it.
-  // A sentence each. A sweep reports those that all its runs have in common.
+  std::string settings;  // the settings that the seed has drawn, in words; only for the runner
+  // One sentence for each thing that was not checked. A sweep reports those common to all its runs.
   std::vector<std::string> not_looked_at;
   std::vector<std::string> excused_errors;  // the kinds of end, other than a success
   // "ID PATH" for each program and library. Filled only for programs, and on request.
   std::vector<std::string> build_ids;
   ProgramCosts costs;
-  // What the run has cost besides its events, in their unit. It is the same on every machine.
+  // The run's cost besides its events, expressed in events. It is the same on every machine.
   std::uint64_t work = 0;
   std::optional<std::string> skip_reason;  // set if the run has skipped its test; may be empty
   DrillFate drill = DrillFate::pending;

@@ -6,8 +6,8 @@
 // After the final writes (final_writes.h) only the keys of those are read again, which shows a
 // replica that has caught up once and then stopped following.
 //
-// Where that is asked for, a missing write has `recover_within_ms` to appear. So have replicas to
-// agree. After that the reads go into overtime (overtime.h).
+// With `waits_for_writes`, a missing write has `recover_within_ms` to appear. Replicas have as long
+// to agree. After that the reads go into overtime (overtime.h).
 #pragma once
 
 #include <map>
@@ -24,9 +24,9 @@ namespace quorate::sim {
 
 struct FinalReadsSettings {
   bool are_wanted = false;
-  bool must_be_answered = false;   // otherwise they end where no node answers
-  bool need_no_majority = false;   // otherwise there are none if the cluster can't recover
-  bool every_node_serves = false;  // the promises
+  bool must_be_answered = false;   // false: the reads just end if no node answers
+  bool need_no_majority = false;   // false: the reads are skipped if the cluster can't recover
+  bool every_node_serves = false;  // this and the next are the promises of the same names
   bool replicas_agree = false;
   Duration failover = {};
   bool waits_for_writes = false;  // otherwise each node gets only a few tries
@@ -43,15 +43,16 @@ class FinalReads : public Check {
   static constexpr About kInTime{"eventually_readable", "", kAnyLeader,
                                  "each confirmed write shows within `recover_within_ms`"};
 
-  // After the last fault. A deposed leader may serve that long, with what the others have lost.
+  // The reads wait this many failovers after the last fault. A deposed leader may serve that long,
+  // with data that the others have lost.
   static constexpr std::int64_t kQuietFailovers = 6;
-  // Where reads need not be answered.
+  // The limit if the reads need not be answered.
   static constexpr std::uint32_t kTriesPerNode = 8;
 
   FinalReads() = default;
   explicit FinalReads(const FinalReadsSettings& settings) : settings_(settings) {}
 
-  // Then no other check is to ask for anything.
+  // While this is true, no other check may ask for a request.
   bool are_under_way(const event::Settling& settling) const {
     return !tasks_.empty() && settling.faults_over_at == faults_over_at_;
   }
@@ -90,27 +91,29 @@ class FinalReads : public Check {
   std::string hint_on_silent_nodes() const;
 
   FinalReadsSettings settings_;
-  Time faults_over_at_ = Time::never();  // when they were planned; never: they are to be planned
+  // The end of the faults for which the reads were planned; never() if they must be planned again.
+  Time faults_over_at_ = Time::never();
   Duration within_;
   Time began_at_;
   bool had_faults_ = false;
   std::optional<workload::Finding> overdue_;  // what was missing at the limit
-  std::optional<Violated> disagreement_;      // the latest one after the limit
-  Time agreed_at_;                            // when that one ended
+  std::optional<Violated> disagreement_;      // the latest disagreement after the limit
+  Time agreed_at_;                            // when that disagreement ended
   std::optional<Overtime> overtime_;
   bool has_given_up_ = false;
-  std::set<std::string> probed_keys_;  // since they were planned; a line of text has an empty key
+  // The keys of the final writes since the reads were planned. A TextWorkload's key is empty.
+  std::set<std::string> probed_keys_;
   Time settled_at_;            // an earlier read that fails, or misses a write, is repeated then
   std::vector<NodeId> nodes_;  // the voters that are not gone
   NodeSet excused_ = 0;
-  NodeSet have_served_ = 0;  // any request of the run
+  NodeSet have_served_ = 0;  // the nodes that have served any request of the run
   bool must_be_answered_ = false;
   std::vector<Task> tasks_;                                       // the present one is the last
   std::map<std::string, std::map<NodeId, std::string>> samples_;  // answers, by key and node
   event::FinalRead next_;
-  std::uint64_t answers_of_each_ = 0, comparisons_ = 0;  // since they were planned
-  // Of the present task:
-  bool is_late_ = false;  // `disagreement_` is about it
+  std::uint64_t answers_of_each_ = 0, comparisons_ = 0;  // counted since the reads were planned
+  // The state of the current task.
+  bool is_late_ = false;  // `disagreement_` is about this task
   std::size_t node_ = 0;
   Time overdue_at_;
   std::uint32_t failures_ = 0;

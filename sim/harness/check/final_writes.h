@@ -19,10 +19,10 @@
 namespace quorate::sim {
 
 struct FinalWritesSettings {
-  // Returns the nodes that clients may ask, and that have no excuse. Null: there are no such
-  // writes.
+  // Returns the nodes that clients may ask, and that have no excuse. If it is null, no final writes
+  // are made.
   std::function<NodeSet()> healthy_nodes = {};
-  // Then a stuck node is a violation, not a warning, and at least one write is made.
+  // If true, a stuck node is a violation, not a warning, and at least one write is made.
   bool every_node_serves = false;
   Duration failover = {};
 };
@@ -49,22 +49,22 @@ class FinalWrites : public Check {
   void report(NodeId node);
 
   FinalWritesSettings settings_;
-  NodeSet writers_ = 0;       // have confirmed a write themselves, not by a redirect
+  NodeSet writers_ = 0;       // the nodes that have confirmed a write without a redirect
   PerNode<Time> wrote_at_{};  // when the last such write began
   NodeSet took_turns_ = 0;
   bool has_stuck_node_ = false;
 
-  Time faults_over_at_ = Time::never();  // when they were planned
+  Time faults_over_at_ = Time::never();  // the end of the faults that the writes follow
   Time began_at_;
   Duration within_;
   NodeSet nodes_ = 0;
-  NodeSet awaited_ = 0;  // have yet to take a write
+  NodeSet awaited_ = 0;  // the nodes that have yet to take a write
 
   // The present round.
   Time round_at_;
   NodeSet asked_ = 0;
   NodeSet confirmed_ = 0;
-  PerNode<std::uint32_t> probes_{};  // the number of each request
+  PerNode<std::uint32_t> probes_{};  // the Request::number of each node's last write
   NodeId next_;                      // none: the writes are over
 };
 

@@ -1,5 +1,5 @@
 // The time for which a check keeps looking after its limit has passed. The run has failed by then,
-// but what is only late needs another remedy than what never comes.
+// but a result that is merely late needs a different fix from one that never comes.
 #pragma once
 
 #include <algorithm>

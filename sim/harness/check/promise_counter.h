@@ -13,14 +13,15 @@ namespace quorate::sim {
 
 class PromiseCounter {
  public:
-  // `named`: the promises that the user has made. The workload's count even if they are not named.
+  // `named` are the promises that the user has made. The workload's own promises are always
+  // counted.
   PromiseCounter(const Evidence& evidence, workload::Promises named);
 
   // Adds evidence for reads and for each of these kinds, named as in "linearizable (cas)".
   void tell_apart(const std::vector<WriteKind>& others);
-  // After the workload has heard of it.
+  // Call it after the workload has seen the same answer.
   void on(const event::RequestEnded& ended);
-  // Without `is_decided` the workload's checker has given up.
+  // Adds the counts to `to`. `is_decided` is false if the workload's checker has given up.
   void add_to(reports::EvidenceByPromise& to, bool is_decided) const;
 
  private:
@@ -40,7 +41,7 @@ class PromiseCounter {
   // Each answer as the time at which its request began.
   std::vector<std::pair<workload::Promise, std::vector<Time>>> by_promise_;
   std::vector<Time> of_any_promise_;
-  std::vector<Time> writes_;  // that are of none of `kinds_`
+  std::vector<Time> writes_;  // the writes that are not among `kinds_`
   std::vector<Kind> kinds_;
 };
 
