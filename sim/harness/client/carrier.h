@@ -1,4 +1,5 @@
-// Takes the clients' requests to nodes that the world's pipes don't reach, one at a time for each.
+// Delivers clients' requests to nodes that the world's pipes don't reach. Each client has at most
+// one request open.
 #pragma once
 
 #include <cstdint>
@@ -12,14 +13,17 @@ class Carrier {
  public:
   virtual ~Carrier() = default;
 
-  // One try, at Request::node. The request stays until it is answered, or its client hangs up.
+  // Sends one try to Request::node. `request` stays valid until it is answered or its client hangs
+  // up.
   virtual void send(const Request& request) = 0;
-  // That client begins anew. Returns whether its open try, if it has one, may have left.
+  // Resets `client`, abandoning its open try if it has one. Returns whether that try may already
+  // have been sent.
   virtual bool hang_up(std::uint32_t client) = 0;
-  // The end of its last pause, in which its own timeout has not run.
+  // Returns when the client's last pause ends. The client's timeout does not run during a pause.
   virtual Time paused_until(std::uint32_t client) const = 0;
 
-  // The clients set it. Outcome::error: the try has not happened, and never will.
+  // Set by Clients, and called with the answer to each try. Outcome::error means that the try has
+  // had no effect, and never will.
   std::function<void(std::uint32_t client, const Answer&)> answered;
 };
 

@@ -10,35 +10,41 @@
 namespace quorate::sim {
 
 enum class Retry : std::uint8_t {
-  never,         // each request is sent once, and ends with whatever comes of that
-  if_harmless,   // reads, and writes that surely have not happened
-  with_session,  // all: a write carries (session, sequence) in each try, and takes effect once
+  never,         // each request is sent only once
+  if_harmless,   // reads are retried, and writes that certainly had no effect
+  with_session,  // all requests are retried; (session, sequence) makes a write take effect once
 };
 
 struct Manners {
   Retry retry = Retry::never;
-  NodeId only_node = {};                      // none: any node may be asked
-  Duration patience = milliseconds(3000);     // for a request, beyond the write timeout
-  Duration pause = milliseconds(20);          // before it dials again, doubled each time ...
-  Duration longest_pause = pause;             // ... up to this, until a request succeeds
-  Duration after_failure = {};                // the least rest after a request that has failed
-  Duration between_looks = milliseconds(30);  // and that of a reader beside writers
-  Duration between_tests = milliseconds(2);   // and of the client that tests old leaders
-  Duration idle = {};  // now and then some clients rest on their connection, up to four times this
-  bool awaits_start = false;  // what fails before the first confirmed write is not counted
-  // Nodes need not keep a deadline: the client ends a try itself, after the write timeout.
+  NodeId only_node = {};  // none: any node may be asked
+  // A client gives up on a request after the write timeout plus this time.
+  Duration patience = milliseconds(3000);
+  // The wait before a client dials again. It doubles each time, up to `longest_pause`, until a
+  // request succeeds.
+  Duration pause = milliseconds(20);
+  Duration longest_pause = pause;
+  Duration after_failure = {};                // the minimum wait after a failed request
+  Duration between_looks = milliseconds(30);  // the minimum wait of a reader beside writers
+  Duration between_tests = milliseconds(2);   // the wait between two tests of an old leader
+  // Some clients occasionally idle on their connection, for up to 4 * `idle`.
+  Duration idle = {};
+  // Early writes that fail before any is confirmed do not count towards a client's share.
+  bool awaits_start = false;
+  // The client ends a try itself after the write timeout. For nodes that keep no deadline.
   bool times_tries = false;
-  bool has_hasty = false;  // some clients do so after a quarter of it
-  // Nor need they be that quick: once the faults are over, each such end doubles the timeout.
+  bool has_hasty = false;  // some clients time out after a quarter of the write timeout
+  // After the end of the faults, each try that times out doubles the timeout. For slow nodes.
   bool grows_patient = false;
-  bool follows_hints = false;  // "NOTLEADER ask node 2"
+  bool follows_hints = false;  // the client follows answers such as "NOTLEADER ask node 2"
   // Where there are reads, every third client only reads. It never waits for a write, so it stays
   // with a leader that has lost its majority and is the first at a new one.
   bool has_readers = false;
   // After a write without an answer the client reads: another write would hide what a crash has
   // lost.
   bool reads_after_loss = false;
-  bool has_session_per_place = false;  // of its pipeline, so that a session has one write open
+  // Each slot of a client's pipeline has its own session, so that a session has one write open.
+  bool has_session_per_place = false;
 };
 
 }  // namespace quorate::sim
