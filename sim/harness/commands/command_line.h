@@ -69,7 +69,7 @@ struct Option {
     needed.push_back(other);
     return *this;
   }
-  // It is enough to say so on one of two options.
+  // Exclusion is mutual, so it is enough to call this on one of two options.
   template <class... Names>
   Option& excludes(const Names&... others) {
     (excluded.emplace_back(others), ...);
@@ -106,7 +106,7 @@ struct Command {
 
   // Sets the heading of the options that are added next. A heading may be used again.
   void group(const std::string& heading) { open_group = heading; }
-  // `option` is its name, which a space and the name of its value may follow.
+  // Adds an option. `option` is its name, or its name and that of its value, as in "--page FILE".
   Option& add(const std::string& option, Option::Target target, const std::string& option_help);
 };
 

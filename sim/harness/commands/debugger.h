@@ -11,8 +11,8 @@
 
 namespace quorate::cli {
 
-// `event`: 0 is the one at which the violation's story opens. Returns only under gdb, with the exit
-// code. Throws BadInput.
+// Runs under gdb up to the turn of `event`; 0 means the event at which the violation's story opens.
+// Returns only in the process under gdb, with the exit code. Throws BadInput.
 int debug(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uint64_t seed,
           std::uint64_t event, bool goes_on);
 

@@ -15,17 +15,17 @@ namespace quorate::sim {
 
 class FailureFolder {
  public:
-  // Reads its *.json, in any case; a folder that does not exist is empty. Throws BadInput and
-  // ScenarioError.
+  // Reads the folder's *.json files, ignoring the extension's case. A missing folder counts as
+  // empty. Throws BadInput and ScenarioError.
   explicit FailureFolder(std::string path);
 
-  // As they were before this sweep.
+  // Returns the files as they were before this sweep.
   const FailureFiles& files() const { return files_; }
 
-  // Writes the failures that are new and adds them to `result.kept`; marks the fixed ones; renews
-  // a file whose run passes although its failure was met again. May be called again with a later
-  // result of the same sweep. The folder must exist. False: a file could not be written, and that
-  // has been said.
+  // Writes the failures that are new and adds them to `result.kept`; marks the fixed ones; renews a
+  // file whose run passes although its failure was met again. May be called again with a later
+  // result of the same sweep. The folder must exist. If a file can't be written, prints an error
+  // and returns false.
   bool record(reports::SweepResult& result);
 
  private:

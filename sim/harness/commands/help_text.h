@@ -15,7 +15,7 @@ inline constexpr const char* kHelpOptionHelp = "print this help";
 // needs, and `value_name` is set if a value follows the option's name.
 std::vector<Option> shown_options(const Command& command);
 
-// "replay [OPTIONS] FILE"
+// Returns a line such as "replay [OPTIONS] FILE".
 std::string usage_of(const Command& command);
 
 std::string help_of(const Program& program);

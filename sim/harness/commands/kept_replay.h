@@ -1,6 +1,6 @@
 // The run that a command makes when it is given a kept failure.
 //
-// On another machine, or with another build, the kept seed may be another run, which passes
+// On another machine, or with another build, the kept seed may give a different run, which passes
 // although the bug is still there. Then a similar run that has the failure takes its place.
 #pragma once
 
@@ -12,12 +12,12 @@ namespace quorate::cli {
 class KeptReplay {
  public:
   // `given.file` may name any scenario. Only a kept failure with its own seed is tried and
-  // searched. Prints a notice if its run is another one, and fails.
+  // searched. Prints a notice if it arrives at a failing run that differs from the kept one.
   KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given, std::uint64_t given_seed);
 
   // Adds what was found, and corrects the commands that repeat the run.
   void add_to(reports::ReplayResult& result) const;
-  // That the run passes, and what that is worth. Empty: it is the kept run, or it fails.
+  // Returns a warning if the run passes but is not the kept run, and otherwise "".
   std::string caveat() const;
 
   sim::Scenario scenario;

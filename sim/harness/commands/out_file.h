@@ -16,19 +16,18 @@ namespace quorate::cli {
 
 class OutFile {
  public:
-  // `path` may be "-", standard output. `others` are the files that the command reads, or writes,
-  // too. `option` is who asked for this one ("--junit"). Throws BadInput.
+  // `path` may be "-" for standard output. It must not be among `others`, the other files that the
+  // command reads or writes. `option`, such as "--junit", is for messages. Throws BadInput.
   OutFile(const std::string& option, const std::string& path,
           const std::vector<std::string>& others = {});
 
-  // Then the command's own report has to go elsewhere.
+  // If this is true, the command's own report has to go elsewhere.
   bool is_standard_output() const { return path_ == "-"; }
-  // A pipe or a device: what it has been given can't be replaced.
+  // Returns whether the file is a pipe or a device, whose contents can't be replaced later.
   bool is_stream() const;
 
   std::ostream& text() { return text_; }
-  // Writes the text, and begins a new one. False: it could not be written whole, and that has been
-  // said.
+  // Writes text() to the file, and clears it. On failure, prints an error and returns false.
   bool close();
 
  private:
@@ -37,14 +36,14 @@ class OutFile {
   std::ostringstream text_;
 };
 
-// Removes what an earlier command has written there, if it has `mark` near its beginning. So a
-// mistyped option costs no other file, and no stream is touched. Throws BadInput.
+// Removes an earlier command's output at `path`, but only if it is a regular file with `mark` near
+// its beginning. So a mistyped option destroys no other file. Throws BadInput.
 void remove_old_file(const std::string& option, const std::string& path, std::string_view mark);
 
 // For --picture. Throws BadInput if the name promises another format: no program would open it.
 void check_is_svg(const std::string& path);
 
-// Writes a file in the same way, at once. False: it could not be written, and that has been said.
+// Writes a file at once, in the same way as OutFile. On failure, prints an error and returns false.
 bool write_file(const std::string& option, const std::string& path, const std::string& text);
 
 // Makes the folder where there is none. Throws BadInput unless files can be written into it.

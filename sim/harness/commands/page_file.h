@@ -12,21 +12,22 @@
 
 namespace quorate::cli {
 
-// For --page. Nothing if the path is empty. Throws BadInput.
+// Returns the file for --page, or nothing if `path` is empty. Throws BadInput.
 std::optional<OutFile> page_file(const std::string& path, const std::vector<std::string>& others);
-// False: it could not be written, and that has been said.
+// Writes `page` as HTML. On failure, prints an error and returns false.
 bool write_page(OutFile& file, reports::Page page);
 
 // Adds `why` to a result with a violation, and shows its progress as SweepProgress does.
 void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
                 const sim::Scenario& scenario, bool is_reticent, sim::WhyOptions options);
-// The same for the page of another command than `why`, which waits only for the needed faults.
+// A quicker version, for the pages of commands other than `why`. Unless the kind is trusted, it
+// finds only the needed faults.
 void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
                 const sim::Scenario& scenario, bool is_reticent);
 
-// For --pages: writes CHECK-PLACE.html for each failure, new or kept, and tells the result. The
-// folder must be there; empty: no pages are wanted. After an interrupt, prints the commands that
-// write the missing pages. False as above.
+// For --pages: writes CHECK-PLACE.html for each failure, new or kept, and records the paths in
+// `result`. `folder` must exist, or be "" for no pages. After an interrupt, prints the commands
+// that write the missing pages. If a write fails, prints an error and returns false.
 bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::SweepResult& result,
                  bool is_reticent);
 

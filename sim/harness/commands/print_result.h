@@ -20,7 +20,8 @@ enum class Report {
   text_on_standard_error,  // since a file that was asked for goes to standard output
 };
 
-// Throws BadInput where the JSON and such a file would be mixed.
+// Chooses the form of the report. Throws BadInput if both the JSON and a requested file would go to
+// standard output.
 inline Report report_as(bool as_json, bool is_output_taken) {
   if (as_json && is_output_taken)
     throw BadInput("--json: standard output has another file already: name that one instead of -");
@@ -42,7 +43,7 @@ inline bool default_details() {
 inline constexpr const char* kDetailsHelp = "print the full report, in place of one screen";
 
 inline reports::TextOptions text_options(int descriptor, bool details) {
-  constexpr std::size_t kFewestColumns = 60;  // in which a row of a story can be read
+  constexpr std::size_t kFewestColumns = 60;  // the narrowest screen for a readable story
   reports::TextOptions options{has_colours(descriptor), text_columns(descriptor), details};
   if (::isatty(descriptor) == 1)
     options.screen_columns = std::clamp(static_cast<std::size_t>(terminal_columns(descriptor)),

@@ -27,19 +27,19 @@ struct ReportArguments {
   std::string pages;  // a folder
 };
 
-// Before anything else can fail, so that no report of an earlier sweep passes for this one's.
+// Call it before anything can fail, so that no earlier sweep's report is mistaken for this one's.
 void remove_old_reports(const ReportArguments& arguments);
 
 class SweepOutputs {
  public:
-  // Finds out before the work whether all can be written; `inputs` must not be among it. A shard
+  // Checks in advance that all outputs can be written, and that none is among `inputs`. A shard
   // leaves the failure folder to the merge. Throws BadInput and ScenarioError.
   SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs, bool is_shard);
 
-  // As they were before this sweep. None without a folder.
+  // Returns the kept failures as they were before this sweep. Empty without --failures.
   const sim::FailureFiles& failure_files() const;
 
-  // Writes a result so far to all the files that a later one can replace, and prints no report.
+  // Writes an interim result to the files that can be replaced later, and prints no report.
   void save(reports::SweepResult result, const std::string& result_file);
 
   // Adds the needed probes and the kept failures to `result`, and writes it; as JSON also to

@@ -25,7 +25,7 @@ class SweepProgress {
   void ran(std::uint64_t runs, std::uint64_t total, std::uint64_t violations);
   void doing(const std::string& what);
 
-  // Names those of its failures that have not been named yet.
+  // Prints the failures of `result` that have not been printed yet.
   void found(const reports::SweepResult& result);
   // Says why the sweep outlasts its time.
   void overran() const;
