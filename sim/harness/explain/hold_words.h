@@ -1,4 +1,4 @@
-// Says where a thread was held, and what the others did meanwhile, by the user's own lines.
+// Says where a thread was held, and what the others did meanwhile, in terms of the user's code.
 #pragma once
 
 #include "reports/model/needed_hold.h"
@@ -7,7 +7,7 @@
 
 namespace quorate::sim {
 
-// `listed`: that hold in its scenario.
+// `listed` is the hold's entry in the scenario.
 reports::NeededHold in_users_words(const HeldThread& held, const Hold& listed);
 
 }  // namespace quorate::sim

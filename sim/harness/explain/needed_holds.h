@@ -15,8 +15,8 @@ std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& sc
 
 using ShowsFailure = std::function<bool(const RunResult&)>;
 
-// Sets Violation::holds to those, and Violation::needed_holds. A run that has only other failures
-// counts as passed.
+// Sets `to.holds` as needed_holds() would, and also `to.needed_holds`. A run that has only other
+// failures counts as passed.
 void add_needed_holds(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                       const ShowsFailure& shows_failure, reports::Violation& to);
 

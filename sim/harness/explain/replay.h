@@ -14,11 +14,11 @@
 namespace quorate::sim {
 
 struct ReplayOptions {
-  bool goes_on = false;  // after a violation
+  bool goes_on = false;  // the run continues after a violation
   bool history = false;  // what the clients asked and were told, for `quorate check`
   std::function<void(const std::string&)> on_line = {};  // gets the trace during the run
   TraceFilter filter = {};
-  TimeWindow window = {};  // of the trace
+  TimeWindow window = {};  // the part of the run that is traced
 };
 
 // Code that is not trusted runs several times: if the runs differ, that is a violation.
@@ -26,24 +26,24 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
                              const ReplayOptions& options = {});
 
 // Like replay() for a run that has been made and has failed, but with one more run in place of
-// three. Nothing: that run was different.
+// three. Returns nothing if the new run differs from `failed`.
 std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario& scenario,
                                             std::uint64_t seed, const RunResult& failed);
 
-// Of a run that fails: those that repeat, explain and shrink it.
+// Sets the commands in `result` that repeat, explain and shrink a failing run.
 void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t seed,
                   reports::ReplayResult& result);
 
-// With the tier of its check and the title of its clause.
+// Converts a violation for the reports, adding the tier of its check and the title of its clause.
 reports::Violation violation_of(const NodeKind& kind, const Violated& violated);
 
-// That violation, and one for each of its further failures.
+// Returns violation_of(violated), and one violation for each of its further failures.
 std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violated& violated);
 
-// Each with the innermost frames of its own code.
+// Returns a clue for each waiting thread, with its innermost frames outside of runtimes.
 std::vector<reports::Clue> clues_of(const std::vector<ThreadWait>& waits);
 
-// "/faults/0: crash"; of those after the scenario's own, "/random_faults: crash".
+// Names fault `index` for a report: "/faults/0: crash", or "/random_faults: crash" if it was drawn.
 std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKind kind);
 
 }  // namespace quorate::sim

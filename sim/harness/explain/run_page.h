@@ -1,5 +1,4 @@
-// The page of a run: a view of its events, with its verdict and story. Its picture is a view of
-// this.
+// The page of a run: its events, verdict and story. The run's picture is drawn from the page.
 #pragma once
 
 #include "reports/model/result.h"
@@ -9,8 +8,8 @@
 
 namespace quorate::sim {
 
-// Makes the run of `result` again. Of more events than a page takes it has those that lead up to
-// the one at which the story opens, or else the first ones.
+// Repeats the run of `result`, and returns its page. If there are too many events, the page has
+// those that lead up to the story's opening event, or else the first ones.
 reports::Page page_of(const NodeKind& kind, const Scenario& scenario,
                       const reports::ReplayResult& result, bool goes_on = false,
                       TimeWindow window = {});

@@ -3,9 +3,9 @@
 // It knows no protocol. An event counts for more if it is a fault or a change of role, belongs to a
 // request that contradicts others, has caused the last turn, is rare in this run, shares a rare
 // word with the violation's sentence, or is close to the moment at which things went wrong. A state
-// does if one of its numbers falls, or reaches one that the sentence has. So does what a program
-// did just before a crash, and its start-up banner is left out. Repeated lines are folded into
-// one. Its memory does not grow with the run.
+// counts for more if one of its numbers falls, or reaches one that the sentence has. So does what a
+// program did just before a crash, and its start-up banner is left out. Repeated lines are folded
+// into one. The Storyteller's memory does not grow with the run.
 #pragma once
 
 #include <deque>
@@ -26,10 +26,10 @@ namespace quorate::sim {
 
 class Storyteller {
  public:
-  static constexpr std::size_t kMostLines = 30;  // of events and up to seven standings together
+  static constexpr std::size_t kMostLines = 30;  // for events and up to seven standings together
 
-  // The scenario must outlive it. Messages and lines that have the text `followed` count for most;
-  // that requires RunOptions::records_bytes.
+  // The scenario must outlive this object. Messages and lines that have the text `followed` count
+  // for most; that requires RunOptions::records_bytes.
   Storyteller(const Scenario& scenario, Violated violated, std::string followed = {});
 
   // Requires the events of the violation's run, with RunOptions::explains_messages.
@@ -50,10 +50,10 @@ class Storyteller {
     std::int64_t weight = 0;
     std::uint64_t times = 1;
     Time last_at;
-    std::string fallen = {};  // the name of a number that is lower after it, or in it
+    std::string fallen = {};  // the name of a number that falls in this state or in the next
     bool has_followed_text = false;
-    bool is_implied = false;  // by another line, so a short story does without it
-    Party asked = 0;          // the node, of a disputed answer
+    bool is_implied = false;  // another line implies this one, so a short story omits it
+    Party asked = 0;          // for a disputed answer: the node that was asked
   };
   // A fault with a grave effect at the same instant, such as a power loss that has taken data.
   struct Harm {
@@ -66,10 +66,11 @@ class Storyteller {
     std::uint64_t term = 0;
     std::string state;
     std::string last_note;
-    std::uint64_t changed_in = 0;                 // the event of that state
-    std::optional<RunEvent> described = {};       // the last state, also from before a restart
-    bool is_starting = true;                      // it has not sent anything yet ...
-    std::vector<std::uint64_t> start_lines = {};  // ... and has logged these
+    std::uint64_t changed_in = 0;            // the event of that state
+    std::optional<RunEvent> described = {};  // the last state, also from before a restart
+    bool is_starting = true;                 // the node has not sent anything since its start
+    // The last lines that it has logged while starting.
+    std::vector<std::uint64_t> start_lines = {};
   };
 
   std::int64_t weight_of(const RunEvent& event) const;
@@ -114,21 +115,21 @@ class Storyteller {
   SoughtText followed_;
   std::map<std::pair<Party, Party>, std::string> ends_of_sends_;
   bool has_met_followed_ = false;
-  std::uint64_t last_seen_in_ = 0;  // the last message between nodes, or log line, that has it
+  std::uint64_t last_seen_in_ = 0;  // the last message between nodes, or log line, with `followed_`
   bool is_over_ = false;
   std::deque<RunEvent> recent_;
-  std::map<std::uint64_t, Line> lines_;          // by number
+  std::map<std::uint64_t, Line> lines_;          // by event number
   std::map<std::string, std::uint64_t> firsts_;  // by words: the line that repeats are folded into
-  std::map<std::uint32_t, RunEvent> tries_;      // the last of each involved request that is open
-  std::set<std::uint32_t> struck_;               // faults
-  std::set<std::uint64_t> disputed_;             // the numbers in the violation's sentence
-  std::map<std::string, std::int64_t> falls_;    // by the name of the number
+  std::map<std::uint32_t, RunEvent> tries_;    // the last try of each open request in the violation
+  std::set<std::uint32_t> struck_;             // the faults seen so far, by index in the plan
+  std::set<std::uint64_t> disputed_;           // the numbers in the violation's sentence
+  std::map<std::string, std::int64_t> falls_;  // how often each named number has fallen
   PerNode<Standing> standings_;
-  std::uint64_t last_write_ = 0;          // the answer of the last one that succeeded
-  std::vector<std::uint64_t> last_acts_;  // before the latest crash
+  std::uint64_t last_write_ = 0;          // the answer event of the last successful write
+  std::vector<std::uint64_t> last_acts_;  // the node's last events before the latest crash
   std::uint64_t last_crash_ = 0;
   RunEvent last_down_;
-  std::map<Party, RunEvent> exits_;     // of the nodes that are down without a fault
+  std::map<Party, RunEvent> exits_;     // the exits of nodes that are down without a fault
   std::vector<RunEvent> last_restart_;  // such an exit, and the start after it
   std::uint64_t last_start_ = 0;
   std::uint64_t last_involved_ = 0;
