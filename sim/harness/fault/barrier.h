@@ -25,7 +25,8 @@ class Barrier {
  public:
   const Sides& sides() const { return sides_; }
 
-  // Where two nodes can reach each other again, what was held up is lost if `is_lost()`.
+  // Changes the sides to `to`. For each pair of nodes that can reach each other again, the delayed
+  // messages are lost if `is_lost()` returns true.
   void move(World& world, Sides to, const auto& is_lost) {
     for (std::uint32_t a = 1; a <= world.node_count(); ++a)
       for (std::uint32_t b = a + 1; b <= world.node_count(); ++b)
@@ -45,7 +46,7 @@ class Barrier {
     for (Party from = 1; from <= world.node_count(); ++from)
       for (Party to = 1; to <= world.node_count(); ++to) {
         Time& blocked_until = world.link(from, to).blocked_until;
-        // Beyond the renewal, which may come after an arrival of the same instant.
+        // Block beyond the renewal, which may run after an arrival of the same instant.
         if (sides_.separates(NodeId(from), NodeId(to)))
           blocked_until = std::max(blocked_until, renew_at_ + microseconds(1));
       }

@@ -1,10 +1,10 @@
 // The fault `churn`: a partition that follows the leader.
 //
-// Faults that strike at drawn times depose a leader about three times per run, mostly long after it
-// has settled. Commit rules fail in the first moments of a term, and over several terms in a row
-// (figure 8 of the Raft paper). So this one waits for each election, cuts the winner off soon after
-// it, alone or with a minority, and lets the earlier victims back in. Where nobody is elected it
-// moves on by itself, which suits protocols without a leader.
+// Faults at drawn times depose a leader about three times per run, mostly long after it has
+// settled. Commit rules fail in the first moments of a term, and over several terms in a row
+// (figure 8 of the Raft paper). So this fault waits for each election, cuts the winner off soon
+// after it, alone or with a minority, and lets the earlier victims back in. Where nobody is elected
+// it moves on by itself, which suits protocols without a leader.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ class Churn {
   // The nodes that are cut off from their peers.
   NodeSet minority() const { return barrier_.sides().one; }
 
-  // That node leads after its turn.
+  // Called when `node` leads after its turn.
   void leads(World& world, NodeId node, Generation generation);
   // One of its alarms has gone off. Returns whether minority() has changed.
   bool wake(World& world);
@@ -37,9 +37,9 @@ class Churn {
 
   Time until_;
   Duration longest_reign_;
-  Duration longest_election_;  // that it waits for, before it picks another victim
+  Duration longest_election_;  // after this long without an election, a new victim is picked
   std::uint32_t alarm_;
-  NodeSet peers_;  // of the first victim; all other nodes reach both sides
+  NodeSet peers_;  // the first victim's peers; all other nodes reach both sides
   NodeId victim_;  // none: any
   Generation newest_;
   Time strike_at_;

@@ -9,8 +9,8 @@ namespace quorate::sim {
 
 class Draws {
  public:
-  // `key` is one of the fault's own durations. Its place in the plan would change when `shrink`
-  // drops another fault.
+  // `key` selects the sequence, and is one of the fault's own durations. The fault's index in the
+  // plan would not do, since it changes when `shrink` drops another fault.
   Draws(Purpose purpose, Duration key)
       : purpose_(purpose), whom_(static_cast<std::uint64_t>(key.us())) {}
 

@@ -19,23 +19,25 @@ class Membership {
   // `rejoins`: the nodes that may be added again when they have left.
   explicit Membership(NodeSet rejoins = 0) : rejoins_(rejoins) {}
 
-  // The subject of that action, as quorate/hooks.h describes it, and within the budget. None: the
-  // action has no subject. Nothing: no node is suitable now.
+  // Draws a subject for `action` that suits it (see quorate/hooks.h) and keeps the budget. Returns
+  // NodeId() if the action has no subject, and nullopt if no node is suitable now.
   std::optional<NodeId> draw_subject(const World& world, std::string_view action, NodeId receiver,
                                      SubjectIs wanted, std::uint64_t bits) const;
-  // Before asked(). True: the action adds a node that has left, which must now be started.
+  // Call it before asked(). Returns true if the action adds a node that has left, which the caller
+  // must then start.
   bool takes_back(std::string_view action, NodeId subject);
   void asked(const World& world, std::string_view action, NodeId subject);
 
-  // The node is to be down for good, or unable to vote. False: the budget forbids it. Where all
-  // nodes vote and none is damaged, the budget is the scenario's concern, or Role::may_lose.
+  // Marks `node` as permanently down or unable to vote. Returns false if the budget forbids that.
+  // Where all nodes vote and none is damaged, the budget is the scenario's concern, or
+  // Role::may_lose.
   bool lose(const World& world, NodeId node, bool is_damaged = false);
-  // A removed node is to be shut down. False: it may still be needed.
+  // Marks a removed node as shut down. Returns false if the cluster may still need it.
   bool retire(const World& world, NodeId node);
-  // A node has halted. True: it has learnt of its removal, and so stays down.
+  // Called when `node` has halted. Returns true if it has learnt of its removal, and so stays down.
   bool leaves(const World& world, NodeId node);
 
-  // As far as it has tried.
+  // Returns the nodes whose removal was requested, whether or not it has succeeded.
   NodeSet removed() const { return removed_; }
   NodeSet retired() const { return retired_; }
   // False: a listed action has left no live majority, and the cluster need not recover.
@@ -47,15 +49,17 @@ class Membership {
   NodeSet suitable_subjects(const World& world, const Voters& voters, std::string_view action,
                             NodeId receiver) const;
   NodeSet possible_voters(const Voters& voters) const;
-  // If the nodes `lost` were lost as well, and the nodes `removed` removed.
+  // Returns whether a majority would remain if `lost` were lost and `removed` were removed as well.
   bool has_majority(const Voters& voters, NodeSet lost, NodeSet removed) const;
 
   NodeSet rejoins_;
   NodeSet added_ = 0;
   NodeSet removed_ = 0;
   NodeSet lost_ = 0;
-  NodeSet retired_ = 0;     // of those
-  NodeSet taken_back_ = 0;  // they stay in removed_, since an old removal may still take effect
+  NodeSet retired_ = 0;  // the removed nodes that are shut down; a subset of `lost_`
+  // Nodes that were added again. They stay in `removed_`, since an old removal may still take
+  // effect.
+  NodeSet taken_back_ = 0;
   NodeSet damaged_ = 0;
   bool is_within_budget_ = true;
 };

@@ -8,8 +8,8 @@
 
 namespace quorate::sim {
 
-// Moves each such fault to just before the last cause of its event. If the plan has no cause at
-// all, the fault waits for a message instead.
+// Moves each fault that waits for such an event to just before the event's last cause, unless it is
+// already earlier. If the plan has no cause at all, the fault waits for a message instead.
 void provoke_events(Plan& plan);
 
 }  // namespace quorate::sim

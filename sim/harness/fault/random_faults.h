@@ -8,8 +8,8 @@
 
 namespace quorate::sim {
 
-// Appends those of one kind, which begin within `window_ms`. Each kind has draws of its own:
-// leaving one out moves no other. Those that aim at a site are left to `sites`.
+// Appends the random faults of one kind to `to`. They begin within `window_ms`. Each kind has its
+// own draws, so leaving one out changes no other. Faults that aim at a site are left to `sites`.
 void draw_random_faults(const Scenario& scenario, const RandomFault& kind, const Choice& choice,
                         std::uint32_t nodes, std::int64_t window_ms, SiteFaults& sites,
                         std::vector<PlannedFault>& to);

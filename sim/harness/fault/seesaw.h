@@ -2,7 +2,7 @@
 //
 // Two sides never reach each other. Each is a majority together with the pivot, which is connected
 // to one of them at a time. All that a side learns of the other's votes, promises and entries, it
-// learns from the pivot. So the seesaw tips just when the pivot has stored or said something, and
+// learns from the pivot. So the seesaw tips just when the pivot has stored or sent something, and
 // often the pivot loses power then. Under other faults a second node mostly knows it, too.
 #pragma once
 
@@ -16,14 +16,14 @@ namespace quorate::sim {
 class Seesaw {
  public:
   // Begins now, with `first` on the side that is cut off. It tips at least every `longest_stay`.
-  // Its alarms have the number `alarm`, and the moments that it waits for the number `what`.
+  // Its alarms have the number `alarm`, and its triggers have the id `what`.
   Seesaw(World& world, NodeId first, Time until, Duration longest_stay, std::uint32_t alarm,
          std::uint32_t what);
 
   std::uint32_t alarm() const { return alarm_; }
   const Sides& sides() const { return barrier_.sides(); }
 
-  // The moment that it has waited for has come.
+  // Called when the seesaw's trigger has fired.
   void saw_cue(World& world);
 
   struct Tip {
@@ -42,9 +42,9 @@ class Seesaw {
   Time until_;
   Duration longest_stay_;
   std::uint32_t alarm_;
-  NodeSet peers_;      // of `first`; all other nodes reach both sides
+  NodeSet peers_;      // the peers of `first`; all other nodes reach both sides
   NodeId first_;       // none once the first sides are dealt
-  NodeSet pivot_ = 0;  // two nodes if their number is even
+  NodeSet pivot_ = 0;  // one node, or two if the number of peers is even
   NodeSet near_ = 0;   // the side that the pivot is connected to
   NodeSet far_ = 0;
   Barrier barrier_;

@@ -7,7 +7,8 @@
 
 namespace quorate::sim {
 
-// The last instant that is the same. Before 0: none is; Time::never(): the scenarios are equal.
+// Returns the last instant up to which the runs are the same. It is negative if they may differ
+// from the start, and Time::never() if the scenarios are equal.
 Time shared_prefix_end(const Scenario& one, const Scenario& other);
 
 }  // namespace quorate::sim

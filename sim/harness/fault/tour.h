@@ -18,10 +18,10 @@ inline std::uint64_t draw_combination(const Choice& choice, std::uint64_t combin
 struct Tour {
   struct Step {
     PlannedFault fault;
-    std::string action;  // in place of the fault's own, which would point into a scenario
+    std::string action;  // replaces `fault.action`, which would point into a scenario
   };
 
-  std::vector<Step> steps = {};  // by time
+  std::vector<Step> steps = {};  // sorted by time
   Episode episode = Episode::none;
   std::uint64_t combination = 0, combinations = 1;  // see draw_combination()
   // The rest is as in Plan.
@@ -36,7 +36,8 @@ struct Tour {
 
 Tour tour_of(const Scenario& scenario, std::uint64_t seed, std::uint64_t combinations);
 
-// Gives the plan the tour's faults up to `until`, and its spare nodes. The tour must outlive it.
+// Gives the plan the tour's faults up to `until`, and its spare nodes. The tour must outlive the
+// plan.
 void repeat_faults(const Tour& tour, Time until, Plan& plan);
 // Gives the plan the tour's requests, at the same pace, up to `until`.
 void repeat_load(const Tour& tour, Time until, Plan& plan);

@@ -9,8 +9,8 @@
 
 namespace quorate::sim {
 
-// Bit n: variation n is on. The draw is keyed by its name, so adding or removing a variation leaves
-// the others as they were.
+// Returns a mask in which bit n is set if variation n is on. Each draw is keyed by the variation's
+// name, so adding or removing a variation leaves the others as they were.
 std::uint64_t variations_on(const Scenario& scenario, std::uint64_t seed);
 
 // The scenario with those variations applied in the order of the file, and none left to draw. It is
@@ -25,7 +25,7 @@ constexpr FaultKindSet bit_of(FaultKind kind) {
   return FaultKindSet{1} << static_cast<unsigned>(kind);
 }
 
-// Those that some seed may draw, with variations or without.
+// Returns the kinds of fault that some seed may draw, with or without variations.
 FaultKindSet random_fault_kinds(const Scenario& scenario);
 
 }  // namespace quorate::sim
