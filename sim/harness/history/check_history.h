@@ -13,17 +13,18 @@
 
 namespace quorate::cli {
 
-// A key has used up its steps, and waits for its next turn.
+// Reported when a key has used up its steps, and waits for its next turn.
 struct CheckProgress {
   std::string_view key;  // as JSON text
   std::uint64_t steps = 0;
   std::uint64_t round = 0;      // from 1
-  std::uint64_t keys_done = 0;  // that need no further turn
+  std::uint64_t keys_done = 0;  // the number of keys that need no further turn
 };
 
 struct CheckOptions {
-  bool all_keys = false;                // false: the round in which a key is refuted is the last
-  std::uint64_t first_steps = 250'000;  // of a key in the first round, plus some for each event
+  bool all_keys = false;  // false: stop after the first round that finds a violation
+  // A key's budget of steps in the first round. A few more are added for each of its events.
+  std::uint64_t first_steps = 250'000;
   std::function<void(const CheckProgress&)> on_progress = {};
   std::vector<std::string> promises = {};  // none: the workload's default
 };

@@ -9,22 +9,24 @@
 
 namespace quorate::cli {
 
-// Empty if the field is missing or no text.
+// Returns the string in `field`, or "" if the field is missing or is not a string.
 std::string_view text_in(const sim::reading::JsonObject& event, std::string_view field);
-// Programs that write a struct for each event give null for the fields that it does not use.
+// Erases the optional fields that are null. Programs that serialize a struct for each event write
+// null for its unused fields.
 void erase_null_fields(sim::reading::JsonObject& event);
-// The first word of a step such as [:r 1 nil], in quorate's words: "read". Empty if it is no step.
+// Returns the verb of a step in quorate's words: "read" for [:r 1 nil]. Empty for other values.
 std::string_view verb_of(const sim::reading::JsonValue& step);
-// Whether that `f` of Jepsen's Kafka tests neither sends nor polls.
+// Returns whether `f` is an operation of Jepsen's Kafka tests that neither sends nor polls.
 bool is_about_consumer(std::string_view f);
 
-// "registers", "transactions" or "log". Empty if the event can be of more than one of these.
+// Returns the workload of `event`: "registers", "transactions", "log" or "jobs". Empty if the event
+// fits more than one.
 std::string_view workload_of(const sim::reading::JsonValue& event);
 
 class Translator {
  public:
-  // Leaves what it does not know as it is. Throws ScenarioError for what it knows to be about
-  // something other than registers, and says what that is.
+  // Translates `event` in place, and leaves unknown forms unchanged. Throws ScenarioError, naming
+  // what the event is, if it is recognised as something other than an operation on a register.
   void translate(sim::reading::JsonObject& event, const sim::reading::Place& place);
 
   // Whether a read was called "get", as in Porcupine's key-value histories.

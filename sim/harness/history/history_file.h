@@ -21,13 +21,13 @@ namespace quorate::cli {
 
 inline constexpr std::size_t kMostOperations = 10'000'000;
 
-// Of one operation what does not matter for the judgement.
+// An operation's process, lines and times, as the file gives them.
 struct ToldOperation {
   std::uint64_t process = 0;
   std::uint64_t begin_line = 0;
-  std::uint64_t end_line = 0;  // 0: it has none
+  std::uint64_t end_line = 0;  // 0: the operation never ends
   std::optional<std::int64_t> begin_time, end_time;
-  std::uint32_t begin_event = 0, end_event = 0;  // places in History::events
+  std::uint32_t begin_event = 0, end_event = 0;  // indexes into History::events
 };
 
 struct HistoryFile {
@@ -37,14 +37,15 @@ struct HistoryFile {
   // As JSON texts, by their numbers in the history: 3, "abc", null.
   std::vector<std::string> keys;
   std::vector<std::string> values;
-  std::vector<std::string> notes;  // on what the reader has passed over
+  std::vector<std::string> notes;  // tell the user what was skipped or assumed
 
-  // Of "transactions" and a "log", `history` has only the order of the events and the fates.
+  // Unless the workload is "registers", `history` has only the order of the events and the fates.
   std::string_view workload = "registers";
-  sim::workload::History requests;  // `began` and `ended` are places in History::events
+  sim::workload::History requests;  // `began` and `ended` are indexes into History::events
 };
 
-// The requests of an operation in a HistoryFile. Only Kafka's have more or fewer than one.
+// Returns the requests of operation `id` of a HistoryFile. There is exactly one, except in Jepsen's
+// Kafka tests.
 auto requests_of(auto& file, sim::linear::OpId id) {
   const auto place_of = &sim::workload::Operation::began;
   const std::uint64_t place = file.told[id].begin_event;
@@ -52,9 +53,9 @@ auto requests_of(auto& file, sim::linear::OpId id) {
                    std::ranges::upper_bound(file.requests, place, {}, place_of));
 }
 
-// Both throw ScenarioError, one line: file, line, cause. `name` stands for the file in messages.
-// `initial` is the value that every register begins with, as JSON text. Without it that is null,
-// or "" in a history that follows Porcupine's model of a key-value store.
+// Both functions throw ScenarioError, with file, line and cause in one line. `name` stands for the
+// file in messages. `initial` is the value that every register begins with, as JSON text. The
+// default is null, or "" in a history that follows Porcupine's model of a key-value store.
 HistoryFile read_history(std::istream& in, const std::string& name,
                          const std::optional<std::string>& initial = {});
 // "-" is standard input.

@@ -7,8 +7,8 @@
 
 namespace quorate::cli {
 
-// It opens at the first contradiction, and has only the operations on its key. Tools count time in
-// different units, so the axis shows the order of the events.
+// The page opens at the first contradiction, and shows only the operations on that key. Tools count
+// time in different units, so the axis shows the order of the events.
 reports::Page page_of(const HistoryFile& file, const reports::CheckResult& result);
 
 }  // namespace quorate::cli

@@ -13,9 +13,10 @@
 
 namespace quorate::cli {
 
-inline constexpr std::size_t kLongestLine = std::size_t{8} << 20;  // bytes; in EDN, of an event
+// In bytes; in EDN, it limits an event.
+inline constexpr std::size_t kLongestLine = std::size_t{8} << 20;
 
-// Receives what the reader of a format finds.
+// Receives each event that a reader parses, with its line number.
 using EventSink = std::function<void(sim::reading::JsonValue event, std::size_t line)>;
 
 // The first line that is not blank, without blanks at its ends. Empty if there is none.
@@ -35,14 +36,14 @@ class Input {
   Input(Read read, std::string name) : read_(std::move(read)), name_(std::move(name)) {
     if (ahead().starts_with("\xEF\xBB\xBF")) at_ = 3;
   }
-  // One line of a file.
+  // Reads only `text`, which is line number `line` of the file `name`.
   Input(std::string text, std::string name, std::size_t line)
       : read_([](std::size_t) { return std::string(); }),
         name_(std::move(name)),
         block_(std::move(text)),
         line_(line) {}
 
-  // Some of the next bytes: up to 64 KiB at the start, none at the end.
+  // Returns the next bytes without consuming them: up to 64 KiB at the start, none at the end.
   std::string_view ahead() {
     if (at_ == block_.size()) refill();
     return std::string_view(block_).substr(at_);
@@ -51,7 +52,7 @@ class Input {
     if (at_ == block_.size()) refill();
     return block_.empty() ? kEnd : static_cast<unsigned char>(block_[at_]);
   }
-  // LF, CRLF and CR each come as one '\n'.
+  // Consumes and returns the next byte, or kEnd. LF, CRLF and CR are each returned as one '\n'.
   int get() {
     const int c = peek();
     if (c == kEnd) return c;
@@ -64,7 +65,8 @@ class Input {
     return '\n';
   }
 
-  // Without its line feed. Throws ScenarioError if it is longer than kLongestLine.
+  // Consumes and returns the next line, without its line feed. Throws ScenarioError if the line is
+  // longer than kLongestLine.
   std::string take_line() {
     std::string line;
     for (int c = get(); c != kEnd && c != '\n'; c = get()) {
@@ -86,7 +88,7 @@ class Input {
   }
 
   const std::string& name() const { return name_; }
-  // Of the next byte, from 1.
+  // The position of the next byte, counted from 1.
   std::size_t line() const { return line_; }
   std::size_t column() const { return column_; }
 

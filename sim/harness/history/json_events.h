@@ -5,7 +5,8 @@
 
 namespace quorate::cli {
 
-// Holds one event at a time. Throws ScenarioError with line, column and cause.
+// Passes each event to `sink`, keeping only one in memory. Throws ScenarioError with line, column
+// and cause.
 void read_json_events(Input& input, const EventSink& sink);
 
 }  // namespace quorate::cli

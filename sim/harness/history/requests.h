@@ -15,7 +15,7 @@
 
 namespace quorate::cli {
 
-// Requires the name of a workload of text, and promises that it knows.
+// Creates the workload `name`. Requires that it is a TextWorkload, and supports `promises`.
 std::shared_ptr<sim::workload::TextWorkload> text_workload(std::string_view name,
                                                            const sim::workload::Promises& promises);
 
@@ -25,19 +25,20 @@ class RequestReader {
   explicit RequestReader(HistoryFile& file)
       : file_(file), workload_(text_workload(file.workload, {})) {}
 
-  // Each comes after the event has been added to the file's `history` and `told`.
+  // Call begin() and end() after the event has been added to the file's `history` and `told`.
   void begin(const sim::reading::JsonObject& event, const sim::reading::Place& at);
   void end(const sim::reading::JsonObject& event, sim::linear::OpId id,
            const sim::reading::Place& at);
   void finish();
 
  private:
-  // A poll of Kafka's names no offset. It is known only while a consumer with assigned topics polls
-  // on without a failure; a subscription can move it between any two operations.
+  // A Kafka consumer's position, which its polls do not state. It is known only while a consumer
+  // with assigned topics polls without a failure. A subscription can move it between any two
+  // operations.
   struct Consumer {
     bool is_assigned = false;
     bool began_at_zero = false;
-    std::map<std::string, std::uint64_t> offsets = {};  // of the next poll, by topic
+    std::map<std::string, std::uint64_t> offsets = {};  // by topic: where the next poll starts
   };
   // A poll whose consumer had no known position.
   struct LoosePoll {
@@ -46,7 +47,7 @@ class RequestReader {
     std::uint64_t first_offset = 0;
   };
   struct Process {
-    std::string f, asked;  // of its open operation
+    std::string f, asked;  // the `f` and the request of the open operation
     bool is_jepsens = false;
     Consumer consumer;
   };
@@ -68,11 +69,11 @@ class RequestReader {
   std::map<std::uint64_t, Process> processes_;
   TextNumbers keys_, writes_;
   std::vector<std::uint64_t> lines_of_writes_;
-  sim::workload::History polls_;  // Kafka's, whose topics only their ends tell
+  sim::workload::History polls_;  // Kafka's polls, whose topics are known only when they end
   std::vector<LoosePoll> loose_polls_;
   std::map<std::string, std::set<std::uint64_t>> polled_;  // offsets, by topic
-  std::uint64_t unseen_polls_ = 0;                         // whose entries are not in the file
-  std::uint64_t bare_polls_ = 0;                           // those of them that have succeeded
+  std::uint64_t unseen_polls_ = 0;  // polls whose entries are not in the file
+  std::uint64_t bare_polls_ = 0;    // unseen polls that have succeeded
   bool has_kafka_transaction_ = false;
 };
 

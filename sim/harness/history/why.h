@@ -1,7 +1,7 @@
 // One sentence that explains why some operations contradict each other.
 //
-// Each sentence says only what was found to be so of the whole history, and what it says can't all
-// be: it is a contradiction by itself. Where no such sentence fits, a general one says so.
+// Each sentence states only facts that were verified against the whole history, and that contradict
+// each other by themselves. If no specific sentence fits, a general one is used.
 #pragma once
 
 #include <span>
@@ -14,10 +14,10 @@ namespace quorate::cli {
 
 struct Explanation {
   std::string sentence;
-  std::string hint;  // if it may all be due to another initial value
+  std::string hint;  // set if a different initial value might explain the contradiction
 };
 
-// `of_key` are all operations on the contradiction's key, in order; the time is linear in them.
+// `of_key` has all operations on the contradiction's key, in order. Takes time linear in its size.
 Explanation why(const HistoryFile& file, std::span<const sim::linear::OpId> of_key,
                 const sim::linear::Contradiction& contradiction);
 
