@@ -1,8 +1,8 @@
 // Checks a history of users' own operations for linearizability.
 //
-// What registers do, judge.h knows. For anything else a Model says what an object may answer when
-// it is asked one request after the other; the history is linearizable if there is an order of its
-// operations that the model allows, and that keeps every "ended before the other began".
+// judge.h checks registers. For any other object, a Model says what the object may answer to one
+// request after another. A history is linearizable if the model allows some order of its operations
+// in which A precedes B whenever A ended before B began.
 //
 //   struct Counter : Model {                        // "incr" answers with the new value
 //     std::string begin() const override { return "0"; }
@@ -27,37 +27,38 @@ namespace quorate::sim::linear {
 class Model {
  public:
   virtual ~Model() = default;
-  // Which object does that request ask? Two objects know nothing of each other, and are judged
-  // apart, which takes much less time. An answer must follow from the requests to its own object.
+  // Returns the object that `request` concerns. Objects are checked separately, which is much
+  // faster. So an answer must depend only on the requests to its own object.
   virtual std::string object(const std::string& request) const;
-  // The state of an object that nobody has asked yet. A state is any text, and all that there is to
-  // know: two that are equal answer alike for ever.
+  // Returns the initial state of an object. A state is any string, and must be complete: equal
+  // states must allow the same answers to all future requests.
   virtual std::string begin() const { return {}; }
-  // May that be the answer in that state? If so, `state` becomes the one after it. Without an
-  // answer (null) nobody knows what it was, and the request has been carried out.
+  // Returns whether `request` may get `answer` in `state`, and if so, updates `state`. A null
+  // `answer` means that the request takes effect, but its answer is unknown.
   virtual bool allows(std::string& state, const std::string& request,
                       const std::string* answer) const = 0;
-  // May that still become the answer, once others have been carried out? Yes is never wrong. No,
-  // where it is known (a counter never goes down, a log never loses its beginning), ends a wrong
-  // order at once: for long histories in which many requests were never answered.
+  // Returns whether `request` could still get `answer` after other requests have changed `state`.
+  // True is always safe. False, where that is certain (a counter never goes down, a log never loses
+  // its beginning), prunes a wrong order at once. This helps with long histories in which many
+  // requests were never answered.
   virtual bool may_answer_later(const std::string& state, const std::string& request,
                                 const std::string& answer) const;
 };
 
 struct ModelOperation {
-  std::uint32_t client = 0;  // as it is shown
+  std::uint32_t client = 0;  // the number that reports show
   std::string request;
-  std::optional<std::string> answer;  // none: it may take effect at any time, or never
-  bool has_failed = false;            // it has surely not happened
-  std::int64_t from_us = 0;           // shown, and decides nothing: the order of the calls does
+  std::optional<std::string> answer;  // none: the request may take effect at any time, or never
+  bool has_failed = false;            // the request certainly had no effect
+  std::int64_t from_us = 0;           // only for reports; the check uses the order of the events
 };
 
-// Filled in as it happens. Each operation begins once, and ends at most once.
+// A history, recorded event by event. Each operation begins once, and ends at most once.
 struct ModelHistory {
   std::vector<ModelOperation> operations;  // in the order in which they began
   std::vector<Event> events;
-  // Requests in the order in which they took effect, as somebody has seen it: the order that is
-  // tried first. It decides nothing, may be wrong, and may be left out.
+  // An optional hint: the requests in the order in which they were seen to take effect. The search
+  // tries this order first. A wrong hint can't cause a wrong verdict.
   std::vector<std::string> carried_out;
 
   OpId begin(std::uint32_t client, std::string request, std::int64_t at_us = 0);
@@ -66,23 +67,23 @@ struct ModelHistory {
 };
 
 struct ModelLimits {
-  // Requests put to the model for a verdict. One to a long state counts more.
+  // The budget of calls of Model::allows() for a verdict. A call with a long state counts more.
   std::uint64_t tries = 300'000;
-  std::uint64_t bytes = std::uint64_t{1} << 28;  // of configurations and states
-  std::uint64_t shrink_tries = 300'000;          // to leave out what a contradiction doesn't need
+  std::uint64_t bytes = std::uint64_t{1} << 28;  // the memory for configurations and states
+  std::uint64_t shrink_tries = 300'000;          // the budget for minimizing a contradiction
 };
 
 struct ModelVerdict {
   Outcome outcome = Outcome::linearizable;  // undecided: a limit was reached, and nothing is known
-  // Of a history that is not linearizable: operations that contradict each other whatever the
-  // others did, in the order in which they began, ...
+  // If the history is not linearizable: operations that contradict each other whatever the others
+  // did, in the order in which they began.
   std::vector<OpId> contradiction;
-  bool is_minimal = true;   // ... and none of which can be left out
-  std::string why;          // the same in words
-  std::uint64_t tries = 0;  // that were used, unless there is a contradiction
+  bool is_minimal = true;   // no operation of `contradiction` can be left out
+  std::string why;          // the contradiction in words
+  std::uint64_t tries = 0;  // the tries used; not set if there is a contradiction
 };
 
-// The same verdict everywhere: the limits count, and measure no time.
+// Checks `history`. No limit measures time, so the verdict is the same on every machine.
 ModelVerdict judge(const Model& model, const ModelHistory& history, const ModelLimits& limits = {});
 
 }  // namespace quorate::sim::linear

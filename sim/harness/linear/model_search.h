@@ -1,16 +1,17 @@
 // The search for an order of operations that a model allows.
 //
-// The search of search.h, without what only registers allow: it tries each operation that may come
-// next, and remembers where it was by the state, the next end, and who is placed. What it leaves
-// out is this:
+// This is the search of search.h, without the shortcuts that only registers allow. It tries each
+// operation that may come next. It memoizes each configuration: the state, the next end event, and
+// the set of placed operations. Three rules prune the search:
 //
-// 1. Of operations with the same request and answer that are open at once, the one that ends first
-//    is tried: in any order that uses another, the two can change places.
-// 2. What need not have happened is not tried where it changes nothing.
-// 3. Who has more such operations left, in the same place and state, is as well off (memo.h).
+// 1. Among open operations with the same request and answer, only the one that ends first is tried.
+//    In any order that uses another, the two can be swapped.
+// 2. An optional operation (one that need not have happened) is not tried where it changes nothing.
+// 3. A configuration is skipped if an earlier one differs from it only in having more optional
+//    operations left (memo.h).
 //
-// An answer that tells much of the state ends a wrong way soon. After many that say nothing ("OK")
-// the number of ways grows exponentially, so there are limits.
+// An answer that reveals much of the state soon rules out a wrong order. After many that reveal
+// nothing ("OK"), the number of orders grows exponentially, so the search has limits.
 #pragma once
 
 #include <cstdint>
@@ -30,31 +31,32 @@ class ModelSearch {
   ModelSearch(const Model& model, const ModelHistory& history, std::uint64_t most_bytes)
       : model_(model), history_(history), most_bytes_(most_bytes) {}
 
-  // `events` are those of one object; `takes` holds one for each operation of the history.
-  // Looking ahead is Model::may_answer_later(): it decides the same, sooner.
+  // Searches for an order of `events`, which concern one object. `takes` has an entry for each
+  // operation of the history. `looks_ahead` enables Model::may_answer_later(), which gives the same
+  // verdict sooner.
   Outcome run(std::span<const Event> events, std::span<const Take> takes, std::uint64_t most_tries,
               bool looks_ahead = true);
   std::uint64_t tries() const { return tries_; }
-  // The requests in the order to be tried first. They must outlive the runs.
+  // Sets the order of requests that is tried first. The strings must outlive the calls of run().
   void set_likely(std::vector<const std::string*> order) { likely_ = std::move(order); }
 
-  // After not_linearizable: up to here the history has no order, as a place in `events`. It is the
-  // end of an operation.
+  // After run() has returned not_linearizable: the index in `events` up to which the history
+  // already has no valid order. That event is the end of an operation.
   std::uint32_t stuck_at() const { return events_[furthest_].event; }
-  // The states in which the object may have been there. Requires a run that did not look ahead.
+  // Returns the object's possible states at stuck_at(). Requires a run() without `looks_ahead`.
   std::vector<std::string> stuck_in() const;
 
  private:
-  static constexpr std::size_t kMostStates = 4;     // that are kept to be told
-  static constexpr std::size_t kBytesOfATry = 256;  // a long state takes its time, too
+  static constexpr std::size_t kMostStates = 4;     // the most states that stuck_in() returns
+  static constexpr std::size_t kBytesOfATry = 256;  // this many bytes of state cost an extra try
 
   struct Op {
     OpId id = 0;
     std::uint32_t slot = 0;
-    std::uint32_t begin = 0;       // its place in events_
-    std::uint32_t end = kNone;     // likewise
-    std::uint32_t before = kNone;  // who had the slot before it
-    std::uint32_t kind = 0;        // equal for those with the same request and answer
+    std::uint32_t begin = 0;       // an index into events_
+    std::uint32_t end = kNone;     // an index into events_
+    std::uint32_t before = kNone;  // the previous operation in the same slot
+    std::uint32_t kind = 0;        // equal for operations with the same request and answer
     const std::string* answer = nullptr;
     bool must = false;
     bool is_in_likely = false;
@@ -62,17 +64,18 @@ class ModelSearch {
   struct Passing {
     std::uint32_t op = 0;  // in ops_
     bool is_end = false;
-    std::uint32_t event = 0;  // its place in the events of the object
+    std::uint32_t event = 0;  // an index into the `events` of run()
   };
   struct Move {
     std::uint32_t op = 0;
-    std::uint32_t state = 0;  // after it
-    // In the order in which they are tried. What changes nothing does no harm if it comes at once,
-    // and may be wrong later. Then as they ended; and what never ended is kept for last.
+    std::uint32_t state = 0;  // the state after the move
+    // The order in which moves are tried. An operation that changes nothing comes first: it does no
+    // harm now, and may be wrong later. Moves of equal rank are tried in the order of their ends,
+    // and operations that never ended come last.
     enum class Turn : std::uint8_t { looks, likely, next, passes, other } turn = Turn::other;
   };
   struct Frame {
-    std::uint32_t number = 0;  // of its configuration in the memo
+    std::uint32_t number = 0;  // the number of the frame's configuration in the memo
     std::uint32_t first_move = 0;
     std::uint32_t next_move = 0;
     std::uint32_t likely_at = 0;
@@ -88,7 +91,7 @@ class ModelSearch {
     return likely_at_ < likely_.size() &&
            *likely_[likely_at_] == history_.operations[op.id].request;
   }
-  // Does the one end before the other? Of two that never end, the one that began first counts.
+  // Returns whether `one` ends before `other`. If neither ends, compares their beginnings.
   bool is_before(std::uint32_t one, std::uint32_t other) const {
     return ops_[one].end != ops_[other].end ? ops_[one].end < ops_[other].end : one < other;
   }
@@ -108,17 +111,17 @@ class ModelSearch {
   std::vector<Op> ops_;
   std::vector<Passing> events_;
   std::vector<const std::string*> likely_;
-  std::uint32_t likely_at_ = 0;  // as far as the order has been followed
+  std::uint32_t likely_at_ = 0;  // how many requests of `likely_` have been placed
   TextNumbers kinds_;
-  std::vector<std::uint32_t> free_;  // slots
+  std::vector<std::uint32_t> free_;  // unused slots
   std::size_t slots_ = 0;
 
   // Where the search is: before events_[at_], with these open operations left to place.
   std::uint32_t at_ = 0;
-  std::uint32_t state_ = 0;  // a number of states_
+  std::uint32_t state_ = 0;  // an index into states_
   std::size_t words_ = 1;
-  std::vector<std::uint64_t> masks_;    // those that must be placed, then all that can be
-  std::vector<std::uint32_t> holders_;  // by slot: who had it last before at_
+  std::vector<std::uint64_t> masks_;    // bits by slot: must be placed, then may be placed
+  std::vector<std::uint32_t> holders_;  // by slot: its last operation before at_
 
   TextNumbers states_;
   std::uint64_t state_bytes_ = 0;
@@ -127,13 +130,13 @@ class ModelSearch {
   std::vector<Move> moves_;
   std::uint64_t tries_ = 0;
   bool looks_ahead_ = true;
-  std::uint32_t furthest_ = 0;  // the last end that an order was given up for
+  std::uint32_t furthest_ = 0;  // the latest end event at which an order has failed
   std::vector<std::uint32_t> furthest_states_;
-  std::uint32_t blamed_ = kNone;  // whose answer ruled out a state the last time
+  std::uint32_t blamed_ = kNone;  // the operation whose answer last ruled out a state
 
-  // While the moves of one configuration are found.
+  // Scratch space of find_moves().
   std::vector<std::uint32_t> candidates_;
-  std::vector<std::uint32_t> offered_;  // by kind: its place in candidates_
+  std::vector<std::uint32_t> offered_;  // by kind: an index into candidates_
 };
 
 }  // namespace quorate::sim::linear

@@ -12,7 +12,7 @@
 
 namespace quorate::sim::linear {
 
-// Keeps its storage; a call takes time in proportion to the events of its key.
+// Reuses its storage between calls. A call takes time linear in the events of its key.
 class StaleReadFinder {
  public:
   // For the stale read that ends first, the operations whose answers prove it, in the order of
@@ -22,7 +22,7 @@ class StaleReadFinder {
   std::vector<OpId> find(const History& history, std::span<const Event> events);
 
  private:
-  // Times are places among the events, from 1. The initial value is written at 0.
+  // Times are positions among the events, from 1. The initial value is written at 0.
   struct Witness {
     OpId op = kNone;
     Value value = kNone;
@@ -30,7 +30,7 @@ class StaleReadFinder {
   };
   struct Span {
     std::uint32_t begin = kNone;
-    std::uint32_t end = 0;  // kNone: it may still happen
+    std::uint32_t end = 0;  // kNone: the operation may still take effect
   };
 
   void prepare(const History& history, std::span<const Event> events);
@@ -38,7 +38,7 @@ class StaleReadFinder {
                           Witness against) const;
 
   std::vector<Span> spans_;         // by operation
-  std::vector<Witness> witnesses_;  // by operation: the latest against it when it began
+  std::vector<Witness> witnesses_;  // by operation: the latest with another value when it began
   std::vector<Span> written_;       // by value: covers all its writes that have begun
 };
 

@@ -12,10 +12,11 @@ inline constexpr std::string_view kNotAnInteger = "not_an_integer";
 inline constexpr std::string_view kOverflow = "overflow";
 inline constexpr std::string_view kTooLong = "too_long";
 
-// What a key holds: `sum` and then the pieces. These are views, so a long value is never copied.
+// The value of a key: `sum` followed by `pieces`. The pieces are views, so that a long value is
+// never copied.
 struct StringValue {
   bool exists = false;
-  std::string sum = {};  // of the last increment, if nothing was set since
+  std::string sum = {};  // the result of the last increment, if nothing was set since
   std::vector<std::string_view> pieces = {};
 
   std::size_t size() const;

@@ -1,8 +1,8 @@
-// Judges a key that is incremented or appended to.
+// Checks the history of a key that is incremented or appended to.
 //
-// The search for registers (search.h) needs to know what each operation writes. An update writes
-// what follows from the value that it finds, so such a key is judged by a model (model.h), and its
-// values are compared as bytes.
+// The search for registers (search.h) needs to know what each operation writes. What an update
+// writes depends on the old value, so such a key is checked with a model (model.h), and its values
+// are compared as bytes.
 #pragma once
 
 #include <functional>
@@ -16,9 +16,9 @@
 namespace quorate::sim::linear {
 
 struct Strings {
-  // The bytes of any value but kNull. They must stay while the history is judged.
+  // Returns the bytes of any value but kNull. They must stay valid during the check.
   std::function<std::string_view(Value)> bytes_of;
-  // Writes in the order that is tried first. It decides nothing, and may be empty.
+  // An optional hint: the order of the writes that is tried first.
   std::vector<OpId> likely_order = {};
 };
 
