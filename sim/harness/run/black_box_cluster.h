@@ -40,7 +40,7 @@ class BlackBoxCluster : public Cluster, public Servers, public Tap {
  protected:
   // The code under test of that node; null while it is down.
   virtual const Inspectable* inspect(NodeId node) const { return run_.world->server(node); }
-  // Its state(). Requires that it is up.
+  // Returns the node's state(). Requires that the node is up.
   virtual std::string state_of(NodeId node) { return inspect(node)->state(); }
 
   const RunContext& run() const { return run_; }
@@ -48,9 +48,9 @@ class BlackBoxCluster : public Cluster, public Servers, public Tap {
   const BlackBoxChecker& checker() const { return checker_; }
   // A message in the words of that node's code.
   std::string explain(NodeId node, std::string_view message) const;
-  // A line of the trace and the picture. Requires a recorder.
+  // Adds a line to the trace and the picture. Requires a recorder.
   void note(NodeId node, const std::string& what);
-  // What the node has printed, and its describe() if it has changed. Requires a recorder.
+  // Records what the node has printed, and its describe() if that has changed. Requires a recorder.
   void note_description(NodeId node);
   // A node's or client's text, cut to a length that suits a line of the trace.
   static std::string shown(std::string_view text);

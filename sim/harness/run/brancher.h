@@ -18,11 +18,11 @@ class Brancher {
   // taken less processor time than this, the trunk itself becomes the branch.
   static constexpr std::int64_t kLeastPrefixUs = 10'000;
 
-  // `kind` must outlive it.
+  // `kind` must outlive this object.
   explicit Brancher(const NodeKind& kind, std::int64_t least_prefix_us = kLeastPrefixUs)
       : kind_(kind), least_prefix_us_(least_prefix_us) {}
 
-  // The times of the result are set. They leave out the set-up of the nodes.
+  // Makes the run, and sets the result's `took_us` and `cpu_us`, which exclude the nodes' set-up.
   RunResult run(const RunOrder& order);
 
  private:
@@ -31,11 +31,11 @@ class Brancher {
 
   const NodeKind& kind_;
   std::int64_t least_prefix_us_;
-  Scenario scenario_;  // these two of the runner's run
+  Scenario scenario_;  // the scenario and seed of the run in `runner_`
   std::uint64_t seed_ = 0;
-  std::optional<Runner> runner_;  // between two runs it has the trunk, if there is one
+  std::optional<Runner> runner_;  // between two runs, holds the trunk if there is one
   Time paused_at_;
-  std::int64_t prefix_us_ = 0;  // what the trunk has cost
+  std::int64_t prefix_us_ = 0;  // the processor time that the trunk has cost
   bool is_warm_ = false;
   std::int64_t began_us_ = 0;
   std::int64_t cpu_before_us_ = 0;

@@ -1,7 +1,7 @@
 // The violations of one run that went on after the first one, in order.
 //
-// One mistake breaks a check again and again. Of those whose sentences differ in their numbers
-// alone only the first is kept.
+// One bug violates a check again and again. If the sentences of violations differ only in their
+// numbers, only the first is kept.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ inline std::string without_digits(std::string sentence) {
 
 class BrokenChecks {
  public:
-  // False: one like it is there already.
+  // Adds `violated`, unless a similar violation is already there. Returns whether it was added.
   bool add(const Violated& violated) {
     const auto is_alike = [&violated](const Violated& before) {
       return before.check == violated.check &&

@@ -12,7 +12,7 @@ namespace quorate::sim {
 
 class ExpectedAnswers final : public ClientListener {
  public:
-  // Both must outlive it.
+  // `world` and `operations` must outlive this object.
   ExpectedAnswers(const World& world, std::span<const Operation> operations)
       : world_(world), operations_(operations) {}
 

@@ -13,8 +13,8 @@ namespace quorate::sim {
 
 struct FailureDetails {
   std::vector<HeldThread> holds;
-  std::vector<ThreadWait> waits;                   // of the threads of a cluster that hangs
-  std::vector<reports::Clue> trail;                // of RunOptions::followed_value
+  std::vector<ThreadWait> waits;                   // where the threads of a hung cluster wait
+  std::vector<reports::Clue> trail;                // what happened to RunOptions::followed_value
   std::optional<std::vector<std::string>> output;  // lines that take the place of the story
   std::uint64_t focus = 0;  // the event at which things went wrong; 0: it is not known
 };

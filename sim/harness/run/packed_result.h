@@ -11,10 +11,11 @@ void members(Packing& each, RunEvent& of);
 void members(Packing& each, RunResult& of);
 void members(Packing& each, RunOptions& of);  // the receiver must set on_event and is_abandoned
 
-// Of a job whose answer is a packed RunResult. Its death, or a complaint in its output, is a
-// violation of always_alive; a run that was only too slow is not judged.
+// Unpacks the RunResult in a job's answer. The worker's death, or a complaint in its output, is a
+// violation of always_alive. A run that was only too slow has no verdict.
 RunResult result_of(const JobResult& job);
-// Nodes that have memory of their own can only crash themselves: their worker is the simulator.
+// Like result_of(), but a death leaves the run without a verdict. For nodes with their own memory,
+// whose crashes do not kill the worker: if it dies, the simulator has failed.
 RunResult result_or_no_verdict(const JobResult& job);
 
 }  // namespace quorate::sim

@@ -15,18 +15,19 @@ namespace quorate::sim {
 // A drill that a sweep makes before it passes (sim/harness/search/drills.h).
 struct PlannedDrill {
   std::string scenario;   // one of NodeKind::scenarios()
-  reports::Drill report;  // as it reads if no check notices
+  reports::Drill report;  // the report for the case that no check notices the drill
   // The checks that the user has written, with the key of each. They run after Drill::promise has
   // had its chance.
   std::map<std::string, std::string> own_checks = {};
-  // If `scenario` saves time by a short wait, which may fail a slow system: one that does not.
+  // A variant of `scenario` with the full wait. Set if `scenario` saves time by a short wait, which
+  // may fail a slow system.
   std::string patient_scenario = {};
   reports::Observations warnings_if_unnoticed = {};
 };
 
 struct Prepared {
   std::vector<std::string> further_defaults = {};  // scenarios that the default sweep needs, too
-  std::optional<TourPlan> tours = {};              // at least if a scenario aims at sites
+  std::optional<TourPlan> tours = {};              // always set if a scenario aims at sites
   std::vector<PlannedDrill> drills = {};
   reports::Observations warnings = {};
   std::vector<std::string> allowed_warnings = {};  // by name

@@ -16,30 +16,32 @@ namespace quorate::sim {
 
 class Recorder final : public ClientListener {
  public:
-  // Scenario, world and cluster must outlive it.
+  // Scenario, world and cluster must outlive this object.
   Recorder(const Scenario& scenario, const World& world, Cluster& cluster, bool explains_messages,
            EventSink sink);
 
   // For the cluster; the arguments are those of RunEvent.
   void note(NodeId node, std::string text, std::string caption, NodeId peer = {},
             std::string_view lesson = {});
-  // Nothing is recorded unless it has changed. `is_shown`: in the usual trace and the picture.
+  // Records the node's state if it has changed. With `is_shown` it appears in the usual trace and
+  // the picture.
   void state(NodeId node, std::string words, bool is_shown);
   // The node's code gets a message, whose words are those that its send had.
   void delivery(NodeId node, NodeId from, const std::string& words);
   // For messages that do not go through the world's pipes. send() returns the ticket for carry().
   std::uint64_t send(Party from, Party to, std::string_view bytes, bool is_damaged);
-  // `is_queued`: it has come to a connection that its receiver has not accepted.
+  // Records the arrival or loss of a message. `is_queued`: the message has come to a connection
+  // that its receiver has not accepted.
   void carry(std::uint64_t ticket, bool has_come, bool is_queued = false);
   // For files that are not on the world's disks: a change, or else a sync.
   void used_disk(NodeId node, bool is_sync, std::string text);
-  // One that is in the trace, and says little about where the node stands.
+  // Records a note that appears in the trace, but says little about the node's state.
   void note_routine(NodeId node, std::string text, RunEvent::Salience salience = {});
   // A line of a program's log.
   void note_logged(NodeId node, std::string_view process, std::string_view line, bool is_routine);
   // Notes what the process has printed since the last time as that node's output.
   void note_output(NodeId node);
-  // Its number; 0: the node has had none.
+  // Returns the number of the node's last event, or 0 if it has had none.
   std::uint64_t last_event(NodeId node) const { return known_[node].last_event; }
 
   // For the runner.
@@ -72,7 +74,7 @@ class Recorder final : public ClientListener {
     Party from = 0;
     Party to = 0;
     MessageWords words;
-    std::uint64_t received = 0;  // the number of that event
+    std::uint64_t received = 0;  // the number of the message's `receive` event
   };
 
   RunEvent new_event(RunEvent::Type type, Party party, std::string detail = {}) const;

@@ -1,7 +1,7 @@
 // Chooses the runs of one kind of node that are made a second time.
 //
-// The choice depends on scenarios, seeds and their order, but not on the number of jobs. A source
-// of chance is rarely rare, so a small sample finds it.
+// The choice depends on scenarios, seeds and their order, but not on the number of jobs.
+// Nondeterminism usually shows in most runs, so a small sample finds it.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +16,11 @@ namespace quorate::sim {
 struct RepeatSample {
   enum class Check : std::uint8_t { none, quick, thorough };  // see RepeatOptions
 
-  // The first run of each scenario, so that the shortest sweep has one, and one seed in 251.
-  // Thorough are the very first, every fourth of those seeds, and a scenario's own seed, as in a
-  // kept failure. Once a run has failed to repeat, that seed is checked each time, for `shrink`.
-  // `starts_slowly`: runs are costly, so one first run has to do for all.
+  // Returns how to check this run. The sample has the first run of each scenario, so that even the
+  // shortest sweep has a check, and one seed in 251. The check is thorough for the very first run,
+  // for every fourth of those seeds, and for a scenario's own seed, as in a kept failure. Once a
+  // run has failed to repeat, a scenario's own seed is checked every time, for `shrink`. With
+  // `starts_slowly` runs are costly, so the first run of one scenario stands for all.
   Check check_for(const Scenario& scenario, std::uint64_t seed, bool starts_slowly) {
     constexpr std::uint64_t kPeriod = 251;
     const bool is_first = seen.insert({scenario.file, scenario.seed}).second;

@@ -1,4 +1,4 @@
-// The check always_repeats: makes a run again in another process, and says where the two part.
+// The check always_repeats: makes a run again in another process, and says where the two diverge.
 //
 // Two runs are the same if their digests are. What nodes print or note may differ.
 #pragma once
@@ -12,15 +12,16 @@
 namespace quorate::sim {
 
 struct RepeatOptions {
-  // The program is started anew where it can be (second_run.h), which takes a few milliseconds.
-  // Of warm workers, another one makes the run.
+  // Executes the program again if possible (second_run.h), which takes a few milliseconds. With
+  // warm workers, a different worker makes the second run.
   bool is_thorough = true;
-  int times = 1;         // up to 4: an address may happen to lead to the same decision twice
+  // The number of repetitions, up to 4. Two addresses may happen to lead to the same decision.
+  int times = 1;
   bool goes_on = false;  // as in the RunOptions of the first run
 };
 
-// `first` is the result of that scenario and seed. If a second run can't be made, it says so
-// afterwards, in `not_judged` and `cannot_run`.
+// Repeats the run whose result is `first`, and returns a violation if the two differ. If the second
+// run can't be made, sets `first.open_check`.
 std::optional<Violated> check_repeats(const NodeKind& kind, const Scenario& scenario,
                                       std::uint64_t seed, RunResult& first,
                                       const RepeatOptions& options);

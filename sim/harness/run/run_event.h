@@ -21,30 +21,30 @@ struct MessageWords {
 struct RunEvent {
   enum class Type : std::uint8_t {
     fault,
-    violation,  // after which the run goes on
+    violation,  // a violation after which the run continues
     note,       // what a node has done or decided
-    state,      // what it says of itself has changed
-    up,         // its process begins
+    state,      // a node's description of itself has changed
+    up,         // a node's process starts
     down,
-    lead,      // it begins or ceases to lead
-    store,     // it changes its file
+    lead,      // a node begins or ceases to lead
+    store,     // a node changes its file
     sync,      // its cause is the last change that is durable now
-    delivery,  // its code gets a message
-    request,   // a client begins one, or tries it again
+    delivery,  // a node's code gets a message
+    request,   // a client begins a request, or retries it
     answer,    // a client's request ends
     send,
     receive,  // its cause is the send, as is that of a loss
     loss,
   };
 
-  // Of a note: how much a story should make of it, where its words do not show that.
+  // How important a note is for a story, if its words do not show that.
   enum class Salience : std::uint8_t { usual, as_cause, high };
 
   Type type = Type::note;
   Time at;
   Party party = 0;  // the node or client; 0 for a fault or a violation
-  // The other end of a message, or the node of a fault. Of a note: it only says that a message goes
-  // to this peer.
+  // The other end of a message, or the node of a fault. For a note, it is set if the note says only
+  // that a message goes to this peer.
   Party peer = 0;
   std::string text = {};     // its line in the usual trace; empty: it has none
   std::string caption = {};  // its words in the picture; empty: it has none
@@ -55,18 +55,19 @@ struct RunEvent {
 
   std::uint64_t number = 0;  // from 1
   std::uint64_t cause = 0;   // the number of an earlier event; 0: a timer, or the plan
-  std::uint64_t step = 0;    // of the world; the events of one turn have the same
+  std::uint64_t step = 0;    // the world's step; the events of one turn share it
   std::string bytes = {};    // with RunOptions::records_bytes: what is sent or stored
 
-  std::uint32_t fault = 0;    // of a fault: its place in the plan ...
-  Duration lasts = {};        // ... and for how long it is in force
-  std::uint64_t term = 0;     // of a lead; 0: the node is not known to lead
-  std::uint32_t request = 0;  // of a request or answer: from 1, in the order in which they began
+  std::uint32_t fault = 0;  // for a fault: its index in the plan
+  Duration lasts = {};      // for a fault: how long it is in force
+  std::uint64_t term = 0;   // for a lead; 0: the node is not known to lead
+  // For a request or an answer: the request's number, from 1, in the order of their beginnings.
+  std::uint32_t request = 0;
   bool is_write = false;
-  Outcome outcome = Outcome::ok;  // of an answer
+  Outcome outcome = Outcome::ok;  // for an answer
   Salience salience = Salience::usual;
-  bool is_logged = false;    // of a note: a program has printed it ...
-  bool is_alarming = false;  // ... as an error or a warning
+  bool is_logged = false;    // the note is a line that a program has printed
+  bool is_alarming = false;  // the printed line is an error or a warning
 
   const std::string& words() const { return text.empty() ? detail : text; }
   bool is_of_node() const { return party != 0 && !is_client(party); }

@@ -50,8 +50,8 @@ int run_all(const NodeKind& kind, std::size_t count,
             const std::function<RunOrder(std::size_t)>& order, const Jobs& jobs,
             const std::function<bool(std::size_t, RunResult&)>& take);
 
-// A run that dies has the events up to its death. A run that passes is made a second time, unless
-// its events are asked for, or `checks_repeats` is off.
+// Makes one run. A run that dies has the events up to its death. A run that passes is made a second
+// time, unless its events are asked for, or `checks_repeats` is off.
 RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                   const RunOptions& options = {});
 

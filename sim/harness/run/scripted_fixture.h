@@ -19,7 +19,7 @@ struct Start {
   Verdict& verdict;
   std::uint64_t seed = 0;
   std::uint32_t attempt = 0;
-  std::uint32_t nth = 0;  // in its run, from 0
+  std::uint32_t nth = 0;  // counts the starts in this run, from 0
 
   void require(bool holds, const char* sentence) const {
     if (!holds) verdict.violate("invariant", "", sentence, world.now());
@@ -28,10 +28,10 @@ struct Start {
 
 class ScriptedKind final : public NodeKind {
  public:
-  // Of all processes.
+  // Totals over all processes.
   struct Counts {
     std::atomic<int> set_ups = 0;
-    std::atomic<int> runs = 0;  // that began at their start
+    std::atomic<int> runs = 0;  // runs that were made from their start
     std::atomic<int> copies = 0;
   };
 
@@ -46,7 +46,7 @@ class ScriptedKind final : public NodeKind {
   std::function<void()> on_set_up = [] {};
   std::function<void(const Start&)> on_start = [](const Start& /*start*/) {};
   bool can_be_forked = true;
-  std::uint64_t work = 0;  // of each run, as Coverage::work
+  std::uint64_t work = 0;  // the Coverage::work of each run
   SharedMemory<Counts> counts;
   // The node starts at 0, 15 and 45 ms.
   const Scenario two_crashes = read_scenario(format(), R"({"about": "Two crashes.",

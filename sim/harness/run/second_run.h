@@ -1,8 +1,8 @@
 // Makes a run in a process that differs from a worker in all that a run must not depend on.
 //
-// That process has another id, other addresses on heap and stack, and other bytes in memory that
-// nobody has set. If it is the program started anew, it also has other addresses of code and
-// statics, and whatever the program draws before its first run is drawn again.
+// That process has a different id, different heap and stack addresses, and different bytes in
+// uninitialised memory. If the program is executed again, the addresses of code and statics differ
+// too, and whatever the program draws before its first run is drawn again.
 //
 // Nodes that have memory of their own get a warm worker instead, and so their set-up is made again
 // only if that is another worker.
@@ -17,8 +17,8 @@ namespace quorate::sim {
 
 struct SecondRun {
   std::uint64_t seed = 0;
-  int layout = 1;                   // of its memory: 1 to 9
-  bool starts_program = false;      // if that can be done; otherwise the process is forked
+  int layout = 1;                   // selects the memory layout: 1 to 9
+  bool starts_program = false;      // execute the program again if possible; otherwise only fork
   bool goes_on = false;             // as in RunOptions
   bool records_bytes = false;       // the result has the events that have bytes
   std::uint32_t avoids_worker = 0;  // as in RunOptions
@@ -27,8 +27,8 @@ struct SecondRun {
 // A run that reaches a limit of time has no verdict.
 RunResult make_second_run(const NodeKind& kind, const Scenario& scenario, const SecondRun& run);
 
-// For the main() of a test program, with its arguments: the program may be started anew for second
-// runs of this kind, and arrives here again. In that process this makes the run, and never returns.
+// Call it from the main() of a test program, with main's arguments. It allows the program to be
+// executed again for second runs of `kind`. In such a process it makes the run, and never returns.
 void serve_second_runs(const NodeKind& kind, int argc, char** argv);
 
 }  // namespace quorate::sim

@@ -1,4 +1,4 @@
-// A text that a report follows through messages, logs and files, whatever their format.
+// A string that a report follows through messages, logs and files, whatever their format.
 #pragma once
 
 #include <optional>
@@ -7,7 +7,7 @@
 
 namespace quorate::sim {
 
-// A number at its end counts only as a whole: "order-1" is not in "order-17".
+// A number at the end of the string matches only as a whole: "order-1" is not in "order-17".
 //
 // A key and a number, as in "k3 7", are also found apart, as stores keep them: the number within
 // kReach bytes after the key, and before the next such key.

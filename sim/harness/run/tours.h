@@ -17,7 +17,7 @@ struct TourPlan {
   Scenario scenario;
   std::vector<std::uint64_t> seeds = {};
   std::size_t least_runs = 1;      // the later seeds are run only if tours are cheap
-  std::uint64_t combinations = 1;  // of the system's settings
+  std::uint64_t combinations = 1;  // the number of combinations of the system's settings
 };
 
 // Picks seeds of the scenario: one for each combination of settings, one for each episode that its
@@ -28,7 +28,7 @@ std::vector<Tour> tours_of(const TourPlan& plan);
 
 class Tours {
  public:
-  // The plan must outlive it.
+  // The plan must outlive this object.
   explicit Tours(const TourPlan& plan) : plan_(plan) {}
 
   // `is_reported`: the run gets the further checks of any run of a sweep.

@@ -10,16 +10,16 @@
 
 namespace quorate::sim {
 
-// "12.345 ms"
+// Formats a time as "12.345 ms".
 std::string ms_text(std::int64_t time_us);
 // "client-1", "node-2", or the name that the scenario gives the node.
 std::string name_of(Party party, const Scenario& scenario);
-// "node-2: has voted"
+// Describes an event, as in "node-2: has voted".
 std::string event_words(const RunEvent& event, const Scenario& scenario);
-// The same after its time.
+// Returns the event's time, followed by event_words().
 std::string trace_line(const RunEvent& event, const Scenario& scenario);
 
-// A part of a run. Both ends belong to it.
+// An interval of a run, including both ends.
 struct TimeWindow {
   Time from;
   Time to = Time::never();

@@ -17,7 +17,7 @@ namespace quorate::sim {
 
 class WarmWorkers {
  public:
-  // `kind` must outlive it.
+  // `kind` must outlive this object.
   explicit WarmWorkers(const NodeKind& kind);
   ~WarmWorkers();
   WarmWorkers(const WarmWorkers&) = delete;
@@ -53,7 +53,7 @@ class WarmWorkers {
   std::vector<std::unique_ptr<Slot>> slots_;
   std::size_t most_slots_ = 1;
   std::vector<std::shared_ptr<Task>> expected_;
-  std::vector<std::pair<Scenario, std::string>> texts_;  // of the scenarios of the last orders
+  std::vector<std::pair<Scenario, std::string>> texts_;  // recent scenarios, with their JSON
   std::int64_t looked_at_us_ = 0;
   std::int64_t longest_warm_up_us_ = 0;
 };
