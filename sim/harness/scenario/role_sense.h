@@ -8,11 +8,12 @@
 namespace quorate::sim {
 
 struct Objection {
-  std::string_view key;  // of the fault
+  std::string_view key;  // the key of the fault that is wrong
   std::string cause;
 };
 
-// Nothing: the roles allow it, or there are none. Requires that its names are known.
+// Returns why the roles forbid `fault`, or nothing if they allow it or there are no roles. Requires
+// that the fault's node names are valid.
 std::optional<Objection> objection_to(const FaultEntry& fault, const Topology& topology);
 
 }  // namespace quorate::sim

@@ -8,7 +8,8 @@
 
 namespace quorate::sim {
 
-// Of users' code that is linked with the harness, and of programs. The page of all keys needs them.
+// The features of users' linked code, and of programs. They are here because the generated page of
+// all keys needs them.
 inline constexpr Features kLinkedCodeFeatures = kLooseMessages | kDamage | kCommonClients |
                                                 kCalledCode | kWallClock | kActions |
                                                 kWatchedDisks | kUsersCode | kDatagrams;
@@ -19,11 +20,12 @@ inline constexpr Features kProgramFeatures = kNamedFiles | kProcesses | kDamage 
 class ScenarioFormat {
  public:
   struct Keys {
-    std::vector<reading::Field<Scenario>> top = {};  // they follow `about`
-    reading::Fields<ClusterSpec> cluster = {};       // all of them; empty: common_cluster_keys()
+    std::vector<reading::Field<Scenario>> top = {};  // further top-level keys, listed after `about`
+    // All keys of `cluster`; empty: common_cluster_keys().
+    reading::Fields<ClusterSpec> cluster = {};
   };
 
-  // `elects`: what a scenario says unless one of the keys does.
+  // `elects` is the value of Scenario::elects, unless one of the keys sets it.
   ScenarioFormat(Features features, bool elects, Keys keys);
   virtual ~ScenarioFormat() = default;
 
@@ -41,7 +43,7 @@ class ScenarioFormat {
   virtual std::vector<Role> roles() const { return {}; }
   // Why a key is refused that needs the features `missing`.
   virtual std::string refusal(Features missing) const;
-  // Complains of what the common checks (scenario_sense.h) can't know.
+  // Reports the errors that the common checks (scenario_sense.h) can't detect.
   virtual void check(const Scenario& /*scenario*/, const reading::Place& /*whole*/) const {}
 
  private:
