@@ -13,8 +13,9 @@ std::string current_commit();
 // A fingerprint of the executable of this process; 0 if that can't be read.
 std::uint64_t current_build();
 
-// A multiple of 10^9, so that two commits hardly ever run the same seeds, and below 2^53, so that
-// readers of JSON that have only doubles keep every digit. 0 for an unknown commit.
+// Returns the first seed for `commit`. It is a multiple of 10^9, so that two commits hardly ever
+// run the same seeds, and below 2^53, so that readers of JSON that have only doubles keep every
+// digit. Returns 0 for an unknown commit.
 std::uint64_t first_seed_of(const std::string& commit);
 
 }  // namespace quorate::sim

@@ -15,10 +15,10 @@ namespace quorate::sim {
 void reduce_holds(Scenario scenario, std::vector<MadeHold> made,
                   const std::function<bool(const Scenario&)>& fails);
 
-// Whether it lists a hold at an instruction.
+// Returns whether `fault` lists a hold at an instruction.
 bool lists_code(const FaultEntry& fault);
 
-// Gives its holds at instructions the functions that its run has named.
+// Sets Hold::function in the scenario's holds at instructions, from the holds that its run `made`.
 void name_functions(Scenario& scenario, const std::vector<MadeHold>& made);
 
 }  // namespace quorate::sim

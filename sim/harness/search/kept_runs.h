@@ -12,11 +12,12 @@
 
 namespace quorate::sim {
 
-// What is known of files before they are run.
+// Return the entries of kept failures for a sweep's result, before the failures are run.
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file);
 std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder);
 
-// Without any run if these nodes can't show the failure. Throws ScenarioError.
+// Returns the failure and the runs that `file` describes. The runs are left out if these nodes
+// can't show the failure. Throws ScenarioError.
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file);
 
 // Makes the runs of each file and, if they do not show its failure, searches near them (nearby.h).

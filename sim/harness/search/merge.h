@@ -17,7 +17,8 @@ struct ShardResult {
 // part. Throws BadInput if two of them belong to different sweeps or hold the same shard.
 reports::SweepResult merge(const std::vector<ShardResult>& parts);
 
-// "the commit is c1 in one and c2 in the other"; empty if both are parts of the same sweep.
+// Returns a difference such as "the commit is c1 in one and c2 in the other", or "" if both are
+// parts of the same sweep.
 std::string sweep_difference(const reports::SweepResult& one, const reports::SweepResult& other);
 
 // The same for two sorted lists of the files of known failures.

@@ -29,24 +29,24 @@ struct SoughtFailure {
   RecordedFailure record;
   std::optional<Scenario> shrunk;
   std::optional<Scenario> original;
-  std::optional<std::int64_t> search_us = {};  // the longest that a search near it may take
+  std::optional<std::int64_t> search_us = {};  // the time limit of a nearby search
   KnownFailures known = {};                    // a search passes over these
 
-  // Shrinking may keep only the check. Then the shrunk run has another place than the failure, and
-  // this tells whether a violation is the one that it had when it was written.
+  // Returns whether `violated` is the violation that the shrunk run had when it was written.
+  // Shrinking may preserve only the check, so that violation's place can differ from the record's.
   bool is_as_shrunk(const NodeKind& kind, const Violated& violated) const;
 };
 
 struct FailingRun {
   Scenario scenario;  // with the seed of the run
   RunResult result;
-  bool is_in_file = true;  // `scenario.file` names it, so a command can repeat the run
+  bool is_in_file = true;  // `scenario.file` has this scenario, so a command can repeat the run
 };
 
 struct NearbySearch {
   std::uint64_t runs = 0;
   std::optional<FailingRun> found;
-  bool is_cut_short = false;  // by the time
+  bool is_cut_short = false;  // the time limit has ended the search
 };
 
 // Makes at most `runs` runs. Without a limit of time, the result does not depend on the number of

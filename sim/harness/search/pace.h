@@ -1,5 +1,4 @@
-// When to do something again that is done now and then during long work: often at first, and later
-// once a minute.
+// Schedules a periodic task during long work: often at first, and later once a minute.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +11,7 @@ class Pace {
   // `shortest_us`, at most a minute, is the time until the first turn and between the early ones.
   explicit Pace(std::int64_t shortest_us) : shortest_us_(shortest_us), next_us_(shortest_us) {}
 
-  // True once for each turn.
+  // Returns whether a turn is due, and if so, schedules the next one.
   bool is_due(std::int64_t elapsed_us) {
     if (elapsed_us < next_us_) return false;
     next_us_ = elapsed_us + std::clamp(elapsed_us / 4, shortest_us_, kLongestUs);

@@ -12,14 +12,15 @@ namespace quorate::sim {
 
 class ProcessorBudget {
  public:
-  // Without `us_per_job` it is never spent.
+  // Without `us_per_job` the budget is unlimited.
   ProcessorBudget(std::optional<std::int64_t> us_per_job, int jobs)
       : us_(us_per_job.value_or(0) * std::max(jobs, 1)), is_limited_(us_per_job.has_value()) {}
 
-  bool is_limited() const { return is_limited_; }  // then runs need RunOptions::measures_cpu
+  bool is_limited() const { return is_limited_; }  // if so, runs need RunOptions::measures_cpu
   // `jobs`: how many were occupied for as long as this run took.
   void add(const RunResult& run, int jobs = 1) { of_runs_us_ += run.cpu_us * jobs; }
-  // The system knows the time of this process and of workers that have ended, the runs their own.
+  // Returns whether `percent` of the budget is used. It takes the greater of two measures: the
+  // runs' own times, and the system's time for this process and the workers that have ended.
   bool is_spent(std::int64_t percent = 100) const {
     return is_limited_ && std::max(of_runs_us_, cpu_us() - before_us_) >= us_ / 100 * percent;
   }

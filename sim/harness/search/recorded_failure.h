@@ -17,7 +17,8 @@
 namespace quorate::sim {
 
 struct RecordedFailure {
-  // The rules that gave it its place. What is true of each is also true of those after it.
+  // The rules by which `place` was named, newest first. Each enumerator's comment also applies to
+  // those after it.
   enum class Naming : std::uint8_t {
     present,
     shorter_names,  // without role and program, or the way in which a value was lost
@@ -34,16 +35,16 @@ struct RecordedFailure {
   std::string former_place = {};                  // the place that it had up to grouping 3
   std::optional<FailureMatch> match = {};         // if there is one, it alone decides
 
-  // The one among the failures of a run that is this failure.
+  // Returns the failure among failures_in(violated) that matches this record, if any.
   std::optional<Violated> find_in(const Violated& violated, const Scenario& scenario) const;
   // Returns whether the failure, which is now at `new_place`, used to be at `former_place`. If the
   // record has functions, the innermost must be the same, too.
   bool has_formerly_covered(const Violated& failure, const std::string& new_place) const;
-  // Returns whether only a line or a caller tells the other one from this one.
+  // Returns whether `other` differs from this record only in a line number or a caller.
   bool is_twin_of(const RecordedFailure& other) const;
 };
 
-// The text has a line of source, such as "log.cc:17".
+// Returns whether `text` names a source line, such as "log.cc:17".
 bool names_line(const std::string& text);
 
 }  // namespace quorate::sim

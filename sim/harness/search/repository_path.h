@@ -9,13 +9,14 @@
 
 namespace quorate::sim {
 
-// `file` is named as a user or a compiler would: absolute, or from the working directory, the build
-// folder or a folder above these. The repository is the one around the working directory, else the
-// one around the file, else the working directory itself. A name without a folder may also be that
-// of the only such file that git tracks. Nothing if it has no such file.
+// Returns the path of `file` from the root of the repository. `file` is named as a user or a
+// compiler would: absolute, or from the working directory, the build folder or a folder above
+// these. The repository is the one around the working directory, else the one around the file, else
+// the working directory itself. A name without a folder may also be that of the only such file that
+// git tracks. Returns nothing if the repository has no such file.
 std::optional<std::string> repository_path(const std::string& file);
 
-// NodeKind::source(), with that path if there is one.
+// Returns NodeKind::source(), with its repository_path() if it has one.
 std::optional<reports::SourceLine> source_in_repository(const NodeKind& kind);
 
 }  // namespace quorate::sim

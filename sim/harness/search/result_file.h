@@ -12,7 +12,7 @@
 
 namespace quorate::sim {
 
-// "shard-03-of-16.json"
+// Returns a name such as "shard-03-of-16.json".
 std::string result_file_name(Shard shard);
 
 // The kind supplies the titles of clauses. Throws ScenarioError with `name`, place and cause.

@@ -10,10 +10,10 @@
 
 namespace quorate::sim {
 
-// Mostly the check decides. What a scenario expects of its answers is one check for many things,
-// and with fewer requests it is soon missed in another way: there the words count, too. So do those
-// of a crash or a failed assertion, but for their data. Further failures must all be the same, and
-// so must the cause of a lost value.
+// Usually it is enough that the checks are equal. But one check covers all of a scenario's expected
+// answers, and a run with fewer requests soon fails it differently, so there the sentences must be
+// equal too. For a crash or a failed assertion they must be equal apart from their data. Further
+// failures and the cause of a lost value must also match.
 inline bool is_same_failure(const NodeKind& kind, const Scenario& scenario, const Violated& one,
                             const Violated& other) {
   if (one.check != other.check || one.cause_of_loss != other.cause_of_loss) return false;

@@ -37,12 +37,13 @@ struct SweepPlan {
   std::uint64_t first_seed = 0;
   std::uint64_t last_seed = 999;  // inclusive, at most kLastSeed
   std::optional<std::int64_t> lasts_us = {};
-  // Regression tests run their own seed first and then get a tenth: each of the seeds or, under a
-  // time limit, all together of the time. Otherwise they are run like swarms.
+  // If true, regression tests run their own seed first, and then each gets a tenth of the seeds.
+  // Under a time limit they share a tenth of the time instead. If false, they are run like swarms.
   bool favours_swarms = false;
   Shard shard = {};
   bool has_costly_runs = false;
-  // By scenario: NodeKind::together_of(). Such a one begins with seed 0, after the first round.
+  // By scenario: NodeKind::together_of(). Such a scenario begins with seed 0, after the first
+  // round.
   std::map<std::size_t, std::uint64_t> together_of = {};
   // The scenarios are a user's tests. There may be thousands, so the time limit ends even the first
   // round.
@@ -58,7 +59,8 @@ class Schedule {
  public:
   Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs);
 
-  // The next runs; none when the sweep is over. Those that are not reported as played come again.
+  // Returns the next runs, or none when the sweep is over. A run that is not reported to played()
+  // is returned again.
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
   // Guesses `count` costly runs that will follow this round, for workers that would otherwise idle.
   std::vector<PlannedRun> likely_after(std::vector<PlannedRun> round, std::size_t count) const;
@@ -67,7 +69,7 @@ class Schedule {
   // That test has failed. Its first 16 runs come before the further runs of all others, so that
   // the report can tell how often it fails, and when. In the first round, too, it comes first.
   void favour(std::size_t test) { lanes_[test].is_favoured = lanes_[test].together_of == 0; }
-  // `work`: its events, and what Coverage::work adds.
+  // Records a finished run. `work` is its number of events plus Coverage::work.
   void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work = 1);
   // An earlier process has made the first `runs` of this scenario. Call it before any round.
   void skip(std::size_t scenario, std::uint64_t runs, double took_us, std::uint64_t events);
@@ -77,7 +79,8 @@ class Schedule {
   // costly runs ends at once.
   void wind_down(std::size_t scenario);
 
-  // Never before each scenario has had a run; with tests, never before one of them has.
+  // Returns whether the time limit has passed. It stays false until each scenario has had a run or,
+  // with tests, until one of them has.
   bool is_out_of_time(std::int64_t elapsed_us) const;
   // The highest seed that was run, apart from scenarios' own.
   std::uint64_t reached() const { return reached_; }
@@ -104,16 +107,16 @@ class Schedule {
 
   struct Lane {
     Seeds seeds;
-    bool is_test = false;           // and has to leave time to swarms
+    bool is_test = false;           // a regression test, which has to leave time to swarms
     std::uint64_t together_of = 0;  // the number of the lanes before it that it runs together
     bool is_favoured = false;
-    double shares = 1;  // of the time, among swarms or among tests
+    double shares = 1;  // its weight among the swarms, or among the tests
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
     double spent_us = 0;
-    std::uint64_t counted_runs = 0;  // those that were not skipped ...
-    std::uint64_t work = 0;          // ... and their sum
-    std::uint64_t first_events = 0;  // of its first stage
+    std::uint64_t counted_runs = 0;  // the runs of this process, without those of skip()
+    std::uint64_t work = 0;          // the total work of `counted_runs`
+    std::uint64_t first_events = 0;  // the events of the lane's first stage
     std::uint64_t lead = 1;          // its stages are this many times as long
   };
 
@@ -124,7 +127,7 @@ class Schedule {
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
   bool is_in_first_round() const;
   void set_leads();
-  // In runs of a lane whose lead is 1.
+  // Returns the number of runs at which the current stage ends, for a lane whose lead is 1.
   std::uint64_t stage_end() const;
 
   std::optional<std::int64_t> lasts_us_;
@@ -132,7 +135,7 @@ class Schedule {
   bool is_of_tests_;
   std::uint64_t jobs_;
   std::uint64_t reached_;
-  std::uint64_t most_work_ = 1;  // of one run
+  std::uint64_t most_work_ = 1;  // the greatest work of a single run
   bool are_leads_final_ = false;
   std::vector<Lane> lanes_;  // by scenario
 };

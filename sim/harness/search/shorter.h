@@ -11,7 +11,7 @@
 
 namespace quorate::sim {
 
-// The one that usually gains most comes first.
+// The shortening that usually gains most comes first.
 extern const std::vector<Simplification> kShortenings;
 
 }  // namespace quorate::sim

@@ -23,12 +23,13 @@ struct SweepStart {
 
   Prepared prepared = {};
   std::vector<Scenario> scenarios = {};
-  std::optional<std::size_t> tour = {};  // that scenario has no runs besides those below
-  std::vector<Run> runs = {};            // that count as runs of the sweep
-  std::int64_t took_us = 0;              // for those
-  // The sweep ends with these runs. Its scenarios that aim at sites are then not fitted.
+  // The index of the tours' scenario; all its runs are in `runs`.
+  std::optional<std::size_t> tour = {};
+  std::vector<Run> runs = {};  // the runs already made, which count for the sweep
+  std::int64_t took_us = 0;    // the time that `runs` took
+  // True if the sweep ends with `runs`. Its scenarios that aim at sites are then not fitted.
   bool is_all = false;
-  std::string why_spoiled = {};  // if no further run can be made at all
+  std::string why_spoiled = {};  // the reason, if no further run can be made at all
 };
 
 // `scenarios` must not be fitted yet. `is_default`: the user has named none, so the kind may add

@@ -19,12 +19,12 @@ namespace quorate::sim {
 
 class Tally {
  public:
-  // All must outlive it. `history`: stories have their clients' history.
+  // The arguments must outlive this object. With `history`, stories include the clients' history.
   Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, const KnownFailures& known,
         bool history);
 
-  // True if the run brings a new story: it is the first to fail in its scenario or in its way,
-  // which is not known.
+  // Adds a run. Returns true if it has a failure that is not marked as known and needs a new story,
+  // being the first in its scenario or the first of its group.
   bool add(const PlannedRun& run, const RunResult& result);
 
   std::uint64_t runs() const { return result_.runs; }
@@ -38,14 +38,14 @@ class Tally {
   // The first run of each scenario.
   const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
 
-  // Of the runs so far. Replays the first broken run of each scenario, and one of each failure, for
-  // its story, unless an earlier call has.
+  // Returns the result of the runs so far. To get their stories, replays the first failing run of
+  // each scenario and one run of each failure, unless an earlier call has done so.
   reports::SweepResult sum();
 
  private:
   using RunId = std::pair<std::size_t, std::uint64_t>;  // scenario and seed
 
-  // The faults that have struck, while clients were still at work, in any run of a scenario.
+  // The faults that were injected, while clients were still at work, in any run of a scenario.
   struct Struck {
     bool any_drawn = false;    // one of its random_faults
     std::vector<bool> listed;  // by index into its `faults`
@@ -59,7 +59,7 @@ class Tally {
     std::vector<FaultFate> fates;
   };
 
-  // A run that was the first of a failure in its scenario, or the first usual one.
+  // The first run of a scenario that had some failure, or the first such run at a usual speed.
   struct First {
     RunResult result;
     std::optional<reports::ReplayResult> story = {};
@@ -85,7 +85,7 @@ class Tally {
   std::vector<std::int64_t> spent_us_;                   // by scenario
   std::vector<Struck> struck_;                           // by scenario
   std::vector<Ineffective> ineffective_;                 // by scenario
-  std::map<FaultKindSet, std::uint64_t> runs_by_kinds_;  // of the faults that struck
+  std::map<FaultKindSet, std::uint64_t> runs_by_kinds_;  // by the kinds of the injected faults
   std::map<RunId, First> firsts_;
   std::vector<reports::Resume::Sample> samples_;
 };

@@ -17,18 +17,18 @@
 namespace quorate::sim {
 
 struct WhyOptions {
-  std::uint64_t runs = 48;  // from each point
+  std::uint64_t runs = 48;  // the number of runs from each measured instant
   Jobs jobs = {};
   // Processor time for each job. Then the search ends with the results so far.
   std::optional<std::int64_t> lasts_us = {};
   std::function<void(std::uint64_t runs)> progress = {};
   // Gets a first estimate of the needed faults, from a few runs, before the rest of the search.
   std::function<void(const reports::Why&)> on_faults = {};
-  bool only_faults = false;  // that estimate is the result
+  bool only_faults = false;  // the search ends after that first estimate
 };
 
-// Nothing, if that run does not fail by itself. Unless it is cut short, the result depends only on
-// the kind, the scenario, the seed and `runs`.
+// Returns nothing if the run does not fail by itself. Unless the search is cut short, the result
+// depends only on the kind, the scenario, the seed and `runs`.
 std::optional<reports::Why> why(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                 const WhyOptions& options = {});
 

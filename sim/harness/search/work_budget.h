@@ -15,7 +15,7 @@ inline constexpr std::uint64_t kWorkOfStart = 100;
 
 class WorkBudget {
  public:
-  // With UINT64_MAX of work it is never spent.
+  // If `work` is UINT64_MAX, the budget is unlimited.
   WorkBudget(std::uint64_t work, std::uint64_t least_runs) : work_(work), least_runs_(least_runs) {}
 
   void add(const RunResult& run) {
@@ -34,7 +34,7 @@ class WorkBudget {
   std::uint64_t least_runs_;
   std::uint64_t done_ = 0;
   std::uint64_t runs_ = 0;
-  // These have died or met a limit, such as `max_calls`, and may have been the longest of all.
+  // Runs that died or met a limit, such as `max_calls`. They may have been the longest of all.
   std::uint64_t uncounted_runs_ = 0;
 };
 
