@@ -15,7 +15,7 @@ inline constexpr Features kAnyLeader = 0;
 inline constexpr Features kRecords = 4;
 // The nodes take all that clients can send: updates, odd lengths, half-closed connections.
 inline constexpr Features kFullClients = 8;
-// They handle their sockets themselves, with errors and batches of events.
+// The nodes handle their sockets themselves, with errors and batches of events.
 inline constexpr Features kRawSockets = 16;
 // The harness hands each message to its node, so it can keep some for a later moment.
 inline constexpr Features kLooseMessages = 32;
@@ -25,7 +25,7 @@ inline constexpr Features kListedProbes = 64;
 inline constexpr Features kOwnKeys = 128;
 // What a node has stored can be damaged, and its reads and writes can fail.
 inline constexpr Features kDamage = 256;
-// Its clients use the world's pipes, so they can pipeline, hang up, and ask from a list.
+// The clients use the world's pipes, so they can pipeline, hang up, and ask from a list.
 inline constexpr Features kCommonClients = 512;
 // The harness makes each call of the user's code, and so controls its clocks and its sometimes().
 inline constexpr Features kCalledCode = 1024;

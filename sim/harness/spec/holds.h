@@ -7,7 +7,7 @@
 
 namespace quorate::sim {
 
-inline constexpr std::int64_t kMostHolds = 10'000;  // of one fault
+inline constexpr std::int64_t kMostHolds = 10'000;  // per fault
 
 // Over how many calls or instructions the drawn holds are spread.
 enum class Sites { many, few, one };
@@ -15,10 +15,11 @@ enum class Sites { many, few, one };
 // In place of a call: a new thread or process is held before its first instruction.
 inline constexpr std::string_view kThreadStart = "start";
 
-// After the name of a function, as a hold's code: one of its instructions, which the seed draws.
+// A suffix for a function's name in Hold::code. It means any one of the function's instructions,
+// which the seed draws.
 inline constexpr std::string_view kAnyInstruction = "+*";
 
-// It has either a call or code.
+// One hold of a thread. Either `call` or `code` is set.
 struct Hold {
   static constexpr std::int64_t kLongestFunction = 900;
 
@@ -29,13 +30,13 @@ struct Hold {
   std::int64_t for_us = 0;
   std::int64_t count = 1;
   bool is_whole = false;      // all threads of the process are held
-  std::string function = {};  // of `code`, if it is known; it changes no run
+  std::string function = {};  // the function that contains `code`, if known; it affects no run
   friend bool operator==(const Hold&, const Hold&) = default;
 };
 
-// One that has happened. If each fault lists those that it has made, the run stays the same.
+// A hold that has happened. If each fault lists the holds that it has made, the run stays the same.
 struct MadeHold {
-  std::uint32_t fault = 0;  // its place in the plan
+  std::uint32_t fault = 0;  // the fault's index in the plan
   Hold hold;
 };
 

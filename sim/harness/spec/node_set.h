@@ -20,11 +20,11 @@ constexpr bool contains(NodeSet set, NodeId node) { return (set & bit(node)) != 
 constexpr std::uint32_t count_of(NodeSet set) {
   return static_cast<std::uint32_t>(std::popcount(set));
 }
-// Requires that it is not empty.
+// Requires that `set` is not empty.
 constexpr NodeId first_of(NodeSet set) {
   return NodeId(static_cast<std::uint32_t>(std::countr_zero(set)) + 1);
 }
-// Counts from 0, and wraps around. Requires that it is not empty.
+// Counts from 0, and wraps around. Requires that `set` is not empty.
 constexpr NodeId nth_of(NodeSet set, std::uint64_t nth) {
   for (nth %= count_of(set); nth > 0; --nth) set &= set - 1;
   return first_of(set);
@@ -41,11 +41,11 @@ struct EachOf {
   bool operator==(const EachOf&) const = default;
 };
 
-// Stands for the node that leads when a fault strikes.
+// Stands for the node that leads when a fault is injected.
 inline constexpr NodeId kWhoLeads{1000};
 // Stands for the node that did what a fault was waiting for.
 inline constexpr NodeId kWhoActed{1001};
-// Stands for one of the nodes that have written to their disks when a fault strikes.
+// Stands for one of the nodes that have written to their disks when a fault is injected.
 inline constexpr NodeId kWhoWrites{1002};
 // At the far end of a link: a node that has exchanged bytes with the near end by then, and the
 // whole role of such a node.

@@ -69,7 +69,7 @@ struct Topology {
 inline constexpr Topology kWithFixedLeader{&ClusterSpec::followers, "follower", NodeId(1)};
 inline constexpr Topology kWithElections{&ClusterSpec::nodes, "node", kWhoLeads};
 
-// It refers to the scenario's roles.
+// The result points to the scenario's roles, so `scenario` must outlive it.
 inline Topology topology_of(const Scenario& scenario) {
   Topology topology = scenario.elects ? kWithElections : kWithFixedLeader;
   topology.roles = scenario.roles;
