@@ -21,20 +21,20 @@ struct Entry {
   };
 
   std::string_view name;
-  std::vector<std::string_view> promises;  // that its checker knows
-  std::vector<Check> checks;               // that its findings name, besides always_linearizable
+  std::vector<std::string_view> promises;  // the promises that its checker supports
+  std::vector<Check> checks;               // the checks that can fail, besides always_linearizable
   std::function<std::unique_ptr<Workload>(const Promises&)> make;
-  // What a run of programs needs to show something: its `workload.writes`, and the most clients.
+  // The load that a run of programs needs to find bugs: `workload.writes`, and the most clients.
   Range requests{15, 50};
   std::int64_t clients = 4;
 };
 
-// The first is the default. A test may add its own.
+// Returns all workloads. The first is the default. A test may add its own.
 std::vector<Entry>& catalogue();
 
 // Throws BadInput, without a place, if there is no such workload.
 const Entry& entry_named(std::string_view name);
-// Likewise if a promise is neither the workload's nor one of `others`.
+// Throws BadInput if one of `promises` is neither in `entry` nor in `others`.
 void check_promises(const Entry& entry, const Promises& promises,
                     std::vector<std::string_view> others = {});
 

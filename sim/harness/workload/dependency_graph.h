@@ -16,7 +16,7 @@ struct Edge {
   std::uint32_t from = 0;
   std::uint32_t to = 0;
   Dependency kind = Dependency::onward;
-  std::uint32_t key = 0;    // these two are for the explanation
+  std::uint32_t key = 0;    // `key` and `place` serve only to explain a cycle
   std::uint32_t place = 0;  // the edge is about the version with this many values
 };
 
@@ -40,12 +40,13 @@ class DependencyGraph {
       : transactions_(transactions), first_(transactions, kNone) {}
 
   std::uint32_t add_junction();
-  void add(const Edge& edge);  // ignores one from a node to itself
+  void add(const Edge& edge);  // ignores an edge from a node to itself
   void remove_last_edge();
 
   // Finds the strongly connected components for that class, in linear time, and renews the budget.
   void find_components(CycleClass wanted);
-  // Two transactions are on a common closed walk if they have the same one, and it is not kNone.
+  // Returns the component of `transaction`. Two transactions are on a common closed walk if their
+  // components are equal and not kNone.
   std::uint32_t component(std::uint32_t transaction) const { return components_[2 * transaction]; }
   bool is_exhausted() const { return steps_left_ < 0; }
 
@@ -61,20 +62,20 @@ class DependencyGraph {
   // edge.
   using State = std::uint32_t;
   struct Visit {
-    std::uint32_t search = 0;  // the other fields are of this search
+    std::uint32_t search = 0;  // the number of the search that set the other fields
     State from = 0;
     std::uint32_t edge = 0;
     std::uint32_t length = 0;
   };
 
-  static State follow(State state, const Edge& edge, CycleClass wanted);  // or kNone
+  static State follow(State state, const Edge& edge, CycleClass wanted);  // kNone: not allowed
   Path search(State start, CycleClass wanted, std::size_t shorter_than);
   Path trace_back(State start) const;
 
   std::uint32_t transactions_;
   std::vector<Edge> edges_;
-  std::vector<std::uint32_t> first_;       // by node: the list of the edges that leave it ...
-  std::vector<std::uint32_t> next_;        // ... goes on here, by edge
+  std::vector<std::uint32_t> first_;       // by node: the first edge that leaves it
+  std::vector<std::uint32_t> next_;        // by edge: the next edge that leaves the same node
   std::vector<std::uint32_t> components_;  // by state
   std::vector<Visit> visits_;              // by state
   std::uint32_t searches_ = 0;

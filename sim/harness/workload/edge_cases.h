@@ -10,7 +10,7 @@
 
 namespace quorate::sim {
 
-// Several small draws out of one.
+// Splits one random number into several small ones.
 class Digits {
  public:
   explicit Digits(std::uint64_t bits) : rest_(bits) {}
@@ -30,7 +30,7 @@ class Digits {
 struct ValueFormat {
   std::size_t longest_key;
   std::size_t longest_value;
-  std::size_t (*value_bytes)(const Request&);  // as they count for that limit
+  std::size_t (*value_bytes)(const Request&);  // the size that counts against `longest_value`
   std::string (*sample_record)(Digits&);       // bytes that look like a valid record of its log
 
   bool is_too_long(const Request& request) const {
@@ -41,10 +41,10 @@ struct ValueFormat {
 class EdgeCases {
  public:
   EdgeCases() = default;
-  // Both must outlive this and its copies.
+  // `workload` and `format` must outlive this object and its copies.
   EdgeCases(const WorkloadSpec& workload, const ValueFormat* format);
 
-  // Changes the nth request of its client, which is for the key with that number, or leaves it.
+  // May turn `request` into an edge case. It is its client's `nth` request, for key number `key`.
   void apply(const Choice& choice, std::uint64_t key, std::uint64_t nth, Request& request) const {
     if (workload_ != nullptr) change(choice, key, nth, request);
   }
@@ -53,7 +53,7 @@ class EdgeCases {
   [[gnu::cold, gnu::noinline]] void change(const Choice& choice, std::uint64_t key,
                                            std::uint64_t nth, Request& request) const;
 
-  const WorkloadSpec* workload_ = nullptr;  // null: it asks for none
+  const WorkloadSpec* workload_ = nullptr;  // null if no edge case is enabled
   const ValueFormat* format_ = nullptr;
 };
 

@@ -1,4 +1,4 @@
-// What the clients asked and were told, as text, and what a checker finds in that.
+// The clients' requests and answers as text, and the result of checking them.
 //
 // A run and a stored file give the same history, so one checker serves both.
 #pragma once
@@ -19,18 +19,18 @@ using linear::Fate;
 struct Operation {
   static constexpr std::uint64_t kOpen = UINT64_MAX;
 
-  std::uint64_t client = 0;  // as it is shown
-  std::uint32_t node = 0;    // that was asked last; 0: it is not known
+  std::uint64_t client = 0;  // the number that reports show
+  std::uint32_t node = 0;    // the node that was asked last; 0: unknown
   std::string request = {};  // "txn read k1 append k2 7"
   std::string answer = {};   // what follows `ok`
   Fate fate = Fate::unknown;
   bool is_final = false;  // it was asked when the faults and all other requests were over
 
-  // Places in the one order of all beginnings and ends. Only these tell what came first.
+  // Positions in the total order of all beginnings and ends. Only these decide what came first.
   std::uint64_t began = 0;
   std::uint64_t ended = kOpen;
-  std::int64_t began_us = 0;  // of a run
-  std::uint64_t line = 0;     // of a stored history, from 1; 0: it is of a run
+  std::int64_t began_us = 0;  // set only in a run
+  std::uint64_t line = 0;     // the line in a stored history, from 1; 0 in a run
 
   // "client 2, at 12.345 ms", or "process 2, line 17".
   std::string origin() const;
@@ -39,13 +39,13 @@ struct Operation {
 using History = std::vector<Operation>;  // in the order of their beginnings
 
 struct Finding {
-  std::string check = {};     // that is violated, such as "always_isolated"; empty: none is
-  std::string name = {};      // of the anomaly, in plain words: "write skew"
+  std::string check = {};     // the violated check, such as "always_isolated"; empty: none
+  std::string name = {};      // the anomaly in plain words: "write skew"
   std::string sentence = {};  // begins with the name, and can be understood without the cycle
-  std::vector<std::uint32_t> operations = {};  // that contradict each other
+  std::vector<std::uint32_t> operations = {};  // the operations that contradict each other
   reports::Cycle cycle = {};
-  Time at = {};                   // in a run: when the last of those ended
-  std::string missed_value = {};  // of the write that a read should have found
+  Time at = {};                   // in a run: when the last of `operations` ended
+  std::string missed_value = {};  // the written value that a read should have found
   bool is_undecided = false;      // nothing was found, but a search was given up
   bool is_loss = false;           // `missed_value` is gone, and not only missed by one read
 

@@ -36,7 +36,8 @@ inline constexpr std::array<IsolationLevel, 5> kIsolationLevels{{
 
 namespace txn {
 
-// The shortest cycle of the most severe class that the level forbids. Requires the keys' orders.
+// The shortest cycle of the most severe class that the level forbids. Requires that infer_orders()
+// has completed `keys`.
 Finding find_cycle(const History& history, const std::vector<Key>& keys,
                    const IsolationLevel& level);
 

@@ -12,12 +12,12 @@ class Jobs final : public TextWorkload {
  public:
   static constexpr const char* kAtLeastOnce = "at_least_once";
   static constexpr const char* kAtMostOnce = "at_most_once";
-  static constexpr const char* kPattern = "job-[0-9]+";  // of the names of jobs
+  static constexpr const char* kPattern = "job-[0-9]+";  // matches the names of jobs
 
   Jobs(bool at_least_once, bool at_most_once)
       : at_least_once_(at_least_once), at_most_once_(at_most_once) {}
 
-  // The job of a request to submit one. Empty for any other text.
+  // Returns the job's name if `request` is a submit, and otherwise "".
   static std::string_view submitted_by(std::string_view request);
 
   void start(const Draw& draw, std::uint32_t clients) override;

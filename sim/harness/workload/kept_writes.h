@@ -28,21 +28,21 @@ class KeptWrites final : public Registers {
  private:
   struct Write {
     std::string value;
-    Time confirmed_at = Time::never();  // never again, once its delete is asked for
+    Time confirmed_at = Time::never();  // reset to never() when a delete is requested
     std::uint32_t number = 0;
-    std::uint32_t last_read = 0;  // its number; 0: none was answered
+    std::uint32_t last_read = 0;  // the number of the last answered read; 0: none
     Time read_at = {};
     bool is_found = false;
   };
 
-  // Returns false if the request is to be something else.
+  // May make `request` a delete of a confirmed write's key. Returns whether it did.
   bool draw_delete(const Choice& choice, std::uint64_t nth, Request& request);
 
   bool is_linearizable_;
   bool is_reading_finally_ = false;
   Finding damage_;  // a read of a value that nobody wrote
   std::uint64_t shared_keys_ = 0;
-  std::map<std::string, Write> writes_;  // by their own keys
+  std::map<std::string, Write> writes_;  // by key
 };
 
 }  // namespace quorate::sim::workload

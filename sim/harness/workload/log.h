@@ -28,7 +28,7 @@ class Log final : public TextWorkload {
  private:
   std::uint64_t topics_ = 1;
   std::uint64_t poll_percent_ = 0;
-  std::uint64_t senders_ = 0;  // the other clients only poll
+  std::uint64_t senders_ = 0;  // the number of clients that send; the others only poll
   std::uint64_t last_value_ = 0;
   std::vector<std::vector<std::uint64_t>> next_offsets_;  // by client and topic
 };

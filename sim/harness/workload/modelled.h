@@ -13,7 +13,7 @@ namespace quorate::sim::workload {
 
 class Modelled final : public Workload, private linear::Model {
  public:
-  // `users` must outlive it.
+  // `users` must outlive this object.
   explicit Modelled(const quorate::Workload& users) : users_(users) {}
 
   void prepare(const Choice& choice, const Demand& demand) override;

@@ -1,7 +1,7 @@
 // The common name of what is wrong with a history of registers, where the history shows it.
 //
-// A read that misses a write is a stale read. It is called more than that only on evidence, since
-// the run may end before anything shows whether the write is lost permanently.
+// A read that misses a write is a stale read. It gets a graver name only if there is evidence,
+// since the run may end before anything shows whether the write is lost permanently.
 #pragma once
 
 #include <quorate/units.h>
@@ -20,29 +20,30 @@ struct OperationSpan {
   Time began_at;
   Time ended_at;
   bool is_final = false;
-  NodeId node = {};          // that has answered
-  std::uint32_t life = 0;    // how often that had gone down by then
-  bool spans_crash = false;  // so the answer may have been sent in the life before
+  NodeId node = {};          // the node that answered
+  std::uint32_t life = 0;    // how often that node had gone down by then
+  bool spans_crash = false;  // the node went down meanwhile, maybe after it had answered
 };
 
 struct RegisterAnomaly {
   enum class Kind : std::uint8_t {
     stale_read,
-    lost_write,  // no read finds it again, and its node has forgotten it, or a final read misses it
-    came_back,   // the older write: a node that had shown the newer one returns to it
-    refused_write,  // a read finds it, although it was said not to have happened
+    // No later read finds the write, and a node has forgotten it or a final read misses it.
+    lost_write,
+    came_back,      // a node that had shown the newer write returns to the older one
+    refused_write,  // a read finds a write that was reported as failed
     invented_value,
   };
 
   Kind kind = Kind::stale_read;
-  linear::OpId read = 0;               // or a cas that has swapped
-  linear::OpId found = linear::kNone;  // the write whose value that has found
+  linear::OpId read = 0;               // the wrong read, or a cas that has swapped
+  linear::OpId found = linear::kNone;  // the write whose value `read` has found
   // A write or read with another value, which had ended before `read` began.
   linear::OpId newer = linear::kNone;
 };
 
-// `contradiction` is that of the judge. Nothing for a key with updates, or whose value has several
-// possible writers.
+// Classifies a `contradiction` that linear::Judge has found. Returns nothing if no kind fits, the
+// key has updates, or the value that was read has several possible writers.
 std::optional<RegisterAnomaly> anomaly_in(const linear::History& history,
                                           std::span<const OperationSpan> spans,
                                           std::span<const linear::OpId> contradiction);

@@ -1,5 +1,4 @@
-// What the clients of registers saw, kept as it happens, and the search for an order that explains
-// it.
+// Records the requests and answers of the clients of registers, and checks their linearizability.
 #pragma once
 
 #include <string>
@@ -19,14 +18,15 @@ class RegisterHistory {
  public:
   using WriteId = std::pair<ClientId, std::uint64_t>;  // session and sequence
 
-  // A second or two. Nearly all histories need no more than one try per write.
+  // The search's budget, which takes a second or two. Nearly all histories need at most one try per
+  // write.
   static constexpr std::uint64_t kMostTries = 300'000;
 
   explicit RegisterHistory(std::uint64_t most_tries = kMostTries)
       : judge_(linear::Limits{.first_bad_tries = most_tries}) {}
 
   void clear();
-  // In the order of Request::number.
+  // Must be called in the order of Request::number.
   void began(const Request& request);
   void ended(const Request& request, const Answer& answer, Time at);
   void went_down(NodeId node) {
@@ -44,7 +44,7 @@ class RegisterHistory {
   bool has_updates() const { return has_updates_; }
   Finding check() const;
 
-  std::vector<WriteId> likely_order;  // of the writes; it is tried first on keys with updates
+  std::vector<WriteId> likely_order;  // the order of writes to try first on keys with updates
 
  private:
   linear::Value value_of(std::string_view text) { return values_.number(text) + kFirstValue; }
@@ -57,13 +57,13 @@ class RegisterHistory {
   static constexpr linear::Value kFirstValue = linear::kNull + 1;
 
   linear::History history_;
-  mutable linear::Judge judge_;  // keeps its storage
+  mutable linear::Judge judge_;  // a member, so that its storage is reused
   bool has_updates_ = false;
   TextNumbers keys_, values_;
-  std::vector<OperationSpan> spans_;  // these two by operation
+  std::vector<OperationSpan> spans_;  // by operation, as is `writes_`
   std::vector<WriteId> writes_;
   PerNode<std::uint32_t> lives_{};
-  PerNode<std::size_t> begun_before_life_{};  // operations
+  PerNode<std::size_t> begun_before_life_{};  // operations begun before the node last went down
 };
 
 }  // namespace quorate::sim::workload

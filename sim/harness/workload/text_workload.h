@@ -18,13 +18,13 @@ class TextWorkload : public Workload {
  public:
   // ---- what is asked
 
-  // A run begins: forgets the last one, and draws the shape of this one.
+  // Called at the start of each run, to reset the state and draw the run's parameters.
   virtual void start(const Draw& /*draw*/, std::uint32_t /*clients*/) {}
-  // The next request of that client, which counts from 0. With `must_write`, one that is_write().
+  // Returns the next request of `client` (from 0). With `must_write`, it must satisfy is_write().
   virtual std::string next(const Draw& draw, std::uint32_t client, bool must_write) = 0;
   virtual bool is_write(std::string_view /*request*/) const { return true; }
-  // Empty if `answer` has the form of an answer to that request. Otherwise what is expected, as the
-  // end of the sentence "expected ...". The functions below see no other answers.
+  // Returns "" if `answer` is well-formed for `request`, and otherwise the end of the sentence
+  // "expected ...". The functions below see only well-formed answers.
   virtual std::string expected(std::string_view request, std::string_view answer) const = 0;
   // A request that is not final has succeeded.
   virtual void learn(const Operation& /*operation*/) {}
@@ -33,15 +33,17 @@ class TextWorkload : public Workload {
 
   // Reads that show all that the system holds. They are asked one at a time, perhaps of each node.
   virtual std::vector<std::string> final_requests(const History& /*history*/) const { return {}; }
-  // What to ask after that final request has succeeded. Empty: its subject is read to the end. The
-  // same request: the answer lacks a confirmed write, so other nodes are asked for a while.
+  // Returns what to ask after the final request `last` has succeeded, or "" if its data has been
+  // read completely. Returning the same request means that the answer lacks a confirmed write;
+  // other nodes are then asked for a while.
   virtual std::string follow_up(const History& /*history*/, const Operation& /*last*/) const {
     return {};
   }
 
   // ---- the checker, which depends on nothing but its arguments and the promises
 
-  // Without `is_whole` the run goes on, and no later answer may undo what is found.
+  // Checks `history`. If `is_whole` is false, the run is not over, so report only violations that
+  // no later answer can undo.
   virtual Finding check(const History& history, bool is_whole) const = 0;
   std::vector<Promise> promises() const override { return {{"workload"}}; }
 

@@ -21,7 +21,7 @@ bool parse_answer(std::string_view answer, std::vector<Step>& steps);
 // Removes the first value from a list, and returns it.
 std::string_view take_value(std::string_view& list);
 
-// For reports: printable and short. Of a long list the end is kept.
+// Make a word or a list printable and short, for reports. A long list keeps its end.
 std::string shown_word(std::string_view word);
 std::string shown_list(std::string_view list);
 

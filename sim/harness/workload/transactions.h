@@ -30,10 +30,10 @@ class Transactions final : public TextWorkload {
   enum Style { kBlindWrite, kUpdate, kSkew, kMixed, kStyles };
   struct Shape {
     Style style = kMixed;
-    std::uint64_t mixed_percent = 0;    // of the writers have the style kMixed instead
-    std::uint64_t readers_percent = 0;  // only read, and many keys
-    std::uint64_t most_steps = 0;       // of kMixed
-    std::uint64_t most_appends = 0;     // to a key; then a new key takes its slot
+    std::uint64_t mixed_percent = 0;    // the share of writers that use kMixed instead of `style`
+    std::uint64_t readers_percent = 0;  // the share of transactions that only read, and many keys
+    std::uint64_t most_steps = 0;       // the most steps of a kMixed transaction
+    std::uint64_t most_appends = 0;     // after this many appends, a new key takes a key's slot
   };
   struct Slot {
     std::uint64_t key = 0;

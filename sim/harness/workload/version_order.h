@@ -2,7 +2,7 @@
 //
 // A list holds its own past, so every read of a key must be a prefix of the longest one, and that
 // is the key's version order (Kingsbury and Alvaro: Elle, VLDB 2020). Transactions are numbered by
-// their place in the history, whose texts must outlive what is made here.
+// their place in the history, whose strings must outlive the structs below.
 #pragma once
 
 #include <cstdint>
@@ -25,17 +25,17 @@ struct Read {
   std::string_view list;
   std::uint32_t transaction = 0;
   std::uint32_t next_append = 0;  // the number of the key's appends before it in the history
-  std::uint32_t length = 0;       // of the list
+  std::uint32_t length = 0;       // the number of values in `list`
 };
 
 struct Key {
   std::string_view name;
   std::vector<Append> appends = {};       // by transaction and step, whatever their fate
-  std::vector<Read> reads = {};           // likewise, but only those that were answered
+  std::vector<Read> reads = {};           // in the same order; only answered reads
   std::vector<std::uint32_t> order = {};  // the longest read, as indexes of `appends`
 
   const Append& at(std::size_t place) const { return appends[order[place]]; }
-  // That append, if there is one and it is of that transaction. Otherwise null.
+  // Returns appends[index] if it exists and belongs to `transaction`, and otherwise null.
   const Append* append_of(std::uint32_t transaction, std::uint32_t index) const {
     const bool is_own = index < appends.size() && appends[index].transaction == transaction;
     return is_own ? &appends[index] : nullptr;
@@ -56,7 +56,8 @@ std::vector<Key> keys_of(const History& history);
 // shows a value that only a transaction after the end of an unfinished history could append.
 Finding infer_orders(const History& history, bool is_whole, std::vector<Key>& keys);
 
-// A confirmed append that the answered final reads of its key all lack. Requires the orders.
+// Finds a confirmed append that all answered final reads of its key lack. Requires that
+// infer_orders() has completed `keys`.
 Finding find_lost_write(const History& history, const std::vector<Key>& keys);
 
 }  // namespace quorate::sim::workload::txn

@@ -18,11 +18,11 @@ namespace quorate::sim::workload {
 
 // What a scenario and a seed ask for, and what the nodes can take.
 struct Demand {
-  const WorkloadSpec* spec = nullptr;  // must stay until the run is over
+  const WorkloadSpec* spec = nullptr;  // must outlive the run
   std::uint32_t clients = 1;
   std::uint32_t keys = 1;
   std::uint32_t first_key = 0;
-  std::uint32_t writes = 0;  // of all clients together; with nothing but reads, the reads
+  std::uint32_t writes = 0;  // the total for all clients; counts reads if there are only reads
   std::size_t value_bytes = 16;
   bool has_del = true;
   bool has_cas = true;
@@ -31,14 +31,15 @@ struct Demand {
   const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };
 
-// `write` is a plain write. Only registers have `cas` and `del`. `probe` is a plain write that
-// leaves the values of the run as they are, since later checks still look at them.
+// The kind of request that a client wants from ask(). `write` is a plain write. Only registers have
+// `cas` and `del`. `probe` is a plain write that overwrites none of the run's values, since later
+// checks still look at them.
 enum class Wish : std::uint8_t { any, read, write, cas, del, probe };
 
 // What follows the success of a final read.
 enum class Sequel : std::uint8_t {
   none,
-  more,   // its subject goes on
+  more,   // a further read is needed for the rest of the data
   again,  // the answer lacks a confirmed write
 };
 
@@ -61,18 +62,18 @@ class Workload {
   // Whether Wish::read and the scenario's reads_percent count. Otherwise the workload decides what
   // is a read, and the scenario's `writes` is the number of all requests.
   virtual bool reads_on_demand() const { return false; }
-  // Fills in what `request.client` asks as its nth request. `request.pinned` is set.
+  // Fills in the `nth` request of `request.client`. The caller has set `request.pinned`.
   virtual void ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) = 0;
   // Empty if an answer with Outcome::ok has the right form. Otherwise what is expected.
   virtual std::string misfit(const Request& /*request*/, const Answer& /*answer*/) const {
     return {};
   }
-  // A request has succeeded. Before ended().
+  // Called before ended() if the request has succeeded.
   virtual void succeeded(const Request& /*request*/, const Answer& /*answer*/) {}
 
   // ---- for the checker
 
-  virtual void clear() = 0;  // before prepare()
+  virtual void clear() = 0;  // called before prepare()
   virtual void began(const Request& request) = 0;
   virtual void ended(const Request& request, const Answer& answer, Time at) = 0;
   // A hint at the order of the requests: the command that was carried out as the index-th.
@@ -80,23 +81,25 @@ class Workload {
   virtual void went_down(NodeId /*node*/) {}
   // Reads that together show all that the system holds.
   virtual std::vector<Request> final_reads() const { return {}; }
-  // After ended(). With Sequel::more it changes `read` to the next one.
+  // Called after ended() of a final read. If it returns Sequel::more, it sets `read` to the next.
   virtual Sequel sequel(Request& /*read*/, const Answer& /*answer*/) const { return Sequel::none; }
   // Whether a final read that is right now may be wrong later, without any further request.
   virtual bool may_fail_later() const { return false; }
-  // Without `is_whole` the run goes on, and no later answer may undo what is found.
+  // Checks the history. If `is_whole` is false, the run is not over, so report only violations that
+  // no later answer can undo.
   virtual Finding finding(bool is_whole) const = 0;
   virtual std::vector<Promise> promises() const { return {{"linearizable"}}; }
-  // After ended(), with Outcome::ok: whether another answer could have broken that promise.
+  // Returns whether the answer is evidence for `promise`: a different answer could have broken it.
+  // Called after ended(), and only with Outcome::ok.
   virtual bool tests(const Promise& /*promise*/, const Request& /*request*/,
                      const Answer& /*answer*/) const {
     return true;
   }
-  // For a run whose finding is undecided.
+  // Returns the check that a report names if the finding is undecided.
   virtual const char* main_check() const { return "always_linearizable"; }
 };
 
-// For Finding::at. `ends` is by Request::number.
+// Returns the latest end of `operations`, for Finding::at. `ends` is indexed by Request::number.
 inline Time last_of(const std::vector<std::uint32_t>& operations, const std::vector<Time>& ends) {
   Time last;
   for (const std::uint32_t operation : operations) last = std::max(last, ends[operation]);
