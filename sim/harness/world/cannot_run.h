@@ -1,7 +1,9 @@
-// The end of a run that has no verdict: the nodes need what the simulator, or this machine, lacks.
+// Exceptions that end a run without a verdict, as when the nodes need something that the simulator
+// or this machine lacks.
 //
-// Thrown by a cluster in a run, it costs that run (RunResult::Aborted). From Cluster::begin() it
-// would cost every run, so runs.h passes it on to the command, which ends with exit code 4.
+// If a cluster throws CannotRun during a run, only that run is aborted (RunResult::Aborted). If
+// Cluster::begin() throws it, no run can work, so runs.h passes it on to the command, which ends
+// with exit code 4.
 #pragma once
 
 #include <stdexcept>
@@ -14,10 +16,10 @@ namespace quorate::sim {
 struct CannotRun : std::runtime_error {
   using runtime_error::runtime_error;
 
-  std::vector<ThreadWait> waits;  // of the threads of a run that does not end
+  std::vector<ThreadWait> waits;  // for a run that does not end: where its threads wait
 };
 
-// Its cause spoils every further run, so it ends the command from anywhere in a run.
+// A problem that would spoil every further run. It ends the command, wherever it is thrown.
 struct CannotRunAny : CannotRun {
   using CannotRun::CannotRun;
 };

@@ -26,7 +26,7 @@ namespace effects {
 
 struct PowerOff {
   NodeId node;
-  std::int64_t survives_percent = 0;  // the chance of data that is not synced
+  std::int64_t survives_percent = 0;  // the chance that unsynced data survives
   bool is_torn = false;
   std::uint64_t noise = 0;
 };
@@ -48,7 +48,7 @@ struct DamageFile {
   std::uint64_t noise = 0;
 };
 
-// Precedes a kill: undoes the later pages of a write that the node is just making, if it is.
+// Precedes a kill. If the node is in the middle of a write, undoes the later pages of that write.
 struct TearWrite {
   NodeId node;
   std::uint64_t noise = 0;
@@ -118,7 +118,7 @@ struct FailCall {
   const PlannedFault& fault;
 };
 
-// Once the node has made the call, the World is to hear of moment_of_site().
+// Asks the backend to report moment_of_site() to the World once the node has made the call.
 struct WatchSite {
   const PlannedFault& fault;
 };

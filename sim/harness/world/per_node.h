@@ -15,7 +15,8 @@ struct PerNode : std::array<T, kMost> {
   const T& operator[](NodeId node) const { return this->data()[node.value() - 1]; }
 };
 
-// For the store and for replicas, whose runs are so short that clearing these arrays counts.
+// A smaller array for the store and for replicas, whose runs are so short that the time to clear
+// these arrays matters.
 template <class T>
 using PerPeer = PerNode<T, kMaxPeers>;
 

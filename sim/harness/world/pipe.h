@@ -1,10 +1,10 @@
 // Byte streams between two parties, and the links that carry them.
 //
 // Plain data, which Network moves. Parties are nodes (by their id) and clients. A pipe is one
-// connection with two ends, 0 dialed and 1 was dialed; a stream is one direction of it, named by
-// the end that reads it. A link is one direction between two parties, whichever pipe carries the
-// bytes. Streams behave like TCP's: bytes come in order or the pipe ends; what a partition holds up
-// arrives when it is over.
+// connection with two ends: end 0 has dialed end 1. A stream is one direction of it, named by the
+// end that reads it. A link is one direction between two parties, whichever pipe carries the bytes.
+// Streams behave like TCP's: bytes come in order or the pipe ends, and bytes that a partition
+// delays arrive when it is over.
 #pragma once
 
 #include <quorate/env.h>
@@ -33,20 +33,20 @@ constexpr std::uint32_t whom_of(Party party) {
   return is_client(party) ? party - kFirstClient + kMaxPeers + 1 : party + 1000;
 }
 
-// What a socket takes before it says that there is no room.
+// The number of bytes that a socket accepts before it reports that it is full.
 inline constexpr std::size_t kSocketBuffer = 256 << 10;
 
 struct Arrival {
   Time at;
-  std::uint64_t up_to = 0;  // bytes of the stream, counted from its beginning
+  std::uint64_t up_to = 0;  // the stream offset up to which bytes arrive
 };
 
-// Arrivals under way, by time. Most of the time there are none or a handful: what has arrived is
-// left where it lies until all have, or until its place is needed.
+// A queue of pending arrivals, ordered by time. It usually has a handful at most. Popped entries
+// stay in the array until the queue is empty, or their room is needed.
 class Arrivals {
  public:
   bool empty() const { return first_ == end_; }
-  // Require !empty().
+  // front() and back() require !empty().
   const Arrival& front() const { return places_[first_]; }
   Arrival& back() { return places_[end_ - 1]; }
   void push(const Arrival& arrival) {
@@ -57,7 +57,7 @@ class Arrivals {
     if (++first_ == end_) clear();
   }
   void clear() { first_ = end_ = 0; }
-  // None of them comes before that.
+  // Delays every pending arrival to `at` or later.
   void hold_until(Time at) {
     for (std::size_t i = first_; i < end_; ++i) places_[i].at = std::max(places_[i].at, at);
   }
@@ -72,21 +72,21 @@ class Arrivals {
 
 struct Stream {
   Buffer bytes;               // written and not read yet
-  std::uint64_t written = 0;  // offset behind the last byte written, from the beginning
+  std::uint64_t written = 0;  // offset after the last byte written
   std::uint64_t arrived = 0;  // offset up to which the reader may read
   Arrivals arrivals;
-  Time last_at;               // of the last arrival scheduled: nothing overtakes it
-  Time heard_at;              // of the last one that has happened, or else of the dial
+  Time last_at;               // the time of the last scheduled arrival; nothing overtakes it
+  Time heard_at;              // the time of the last actual arrival, or else of the dial
   Time held_until;            // an event at that time stands for the arrivals that were held up
   bool ends = false;          // the writer has closed: the last arrival is the end
   bool ended = false;         // the reader gets no more than what has arrived
-  bool writer_waits = false;  // it was told that there is no room
+  bool writer_waits = false;  // the writer was told that there is no room
   Bytes tap;                  // for Tap::sent(): a frame that is not written whole yet
 
   void clear();
   std::uint64_t read() const { return written - bytes.size(); }  // offset up to which it was read
   std::size_t readable() const { return static_cast<std::size_t>(arrived - read()); }
-  // Reads so many bytes. Requires count <= readable().
+  // Moves `count` bytes to `to`. Requires count <= readable().
   void take(std::size_t count, Byte* to) {
     std::memcpy(to, bytes.bytes().data(), count);
     bytes.consume(count);
@@ -95,7 +95,7 @@ struct Stream {
     arrivals.clear();
     ends = false;
   }
-  // Lets arrive what is due.
+  // Makes the bytes readable whose arrival is due.
   void arrive(Time now) {
     heard_at = now;
     while (!arrivals.empty() && arrivals.front().at <= now) {
@@ -111,10 +111,10 @@ enum class Port : std::uint8_t { peers, clients };
 
 struct Pipe {
   bool in_use = false;
-  std::uint32_t use = 0;  // counts its uses: what speaks of an earlier one is stale
+  std::uint32_t use = 0;  // incremented at each reuse, to detect stale references
   Party ends[2] = {0, 0};
   Port port = Port::peers;
-  SocketId sockets[2];  // of ends that are nodes
+  SocketId sockets[2];  // set only for ends that are nodes
   bool open[2] = {false, false};
   bool vanished[2] = {false, false};  // that end lost power and told nobody
   bool refused = false;
@@ -123,19 +123,19 @@ struct Pipe {
 };
 
 struct Link {
-  std::uint64_t whom = 0;      // of its draws
+  std::uint64_t whom = 0;      // identifies the link in random draws
   std::uint64_t messages = 0;  // writes so far: each draws its own fate
-  Time blocked_until;          // a partition
+  Time blocked_until;          // the end of a partition
   Time slow_until;
   std::int64_t slow_us = 0;
   Time lossy_until;  // for nodes that are given whole messages
-  // Since then all has arrived within longest_hop(), partitions aside: nothing was delayed, held,
-  // forged, cut off or stuck in a backlog.
+  // Since this time, every message has arrived within longest_hop(), partitions aside: nothing was
+  // delayed, held, forged, cut off or stuck in a backlog.
   Time late_until;
   Time full_at;              // when a socket was last full
   Time shortened_until;      // the socket took a part of a write, and no more until then
-  std::int64_t hold_us = 0;  // the next message is held so long
-  std::uint32_t dials = 0;   // between its two parties, either way
+  std::int64_t hold_us = 0;  // the next message is delayed by this time
+  std::uint32_t dials = 0;   // counts the dials between the two parties, either way
 };
 
 }  // namespace quorate::sim

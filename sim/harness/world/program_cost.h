@@ -8,10 +8,10 @@
 namespace quorate::sim {
 
 struct ProgramCost {
-  std::uint64_t starts = 0;  // with forks
+  std::uint64_t starts = 0;  // including forks
   std::uint64_t calls = 0;
-  std::uint64_t clock_readings = 0;  // those that are no calls
-  std::int64_t own_code_us = 0;      // of processor time, by samples
+  std::uint64_t clock_readings = 0;  // only those that are not system calls
+  std::int64_t own_code_us = 0;      // sampled processor time in the program's own code
 
   void add(const ProgramCost& more) {
     starts += more.starts;

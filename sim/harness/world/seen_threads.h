@@ -16,7 +16,7 @@ using CodeStack = std::vector<CodeAddress>;  // the innermost frame first
 
 struct ThreadWait {
   std::string words;        // "kv [100] has waited in poll() since 252.952 ms"
-  std::uint64_t event = 0;  // after which it waits; 0: none
+  std::uint64_t event = 0;  // the event after which the thread waits; 0: none
   CodeStack stack = {};
 };
 
@@ -25,10 +25,10 @@ struct SeenThread {
   std::string process;
   std::string name;  // empty: it has none
   int id = 0;
-  bool is_main = false;  // of its process
+  bool is_main = false;  // the main thread of its process
   bool is_of_runtime = false;
   bool has_ended = false;
-  // At its calls, in order. One that has not begun has the stack of its creator.
+  // The thread's stack at its calls, in order. A thread that has not begun has its creator's stack.
   std::vector<CodeStack> stacks = {};
   Duration slept = {};  // its longest sleep or timeout that has run out
   CodeStack stack_of_sleep = {};
@@ -39,14 +39,14 @@ struct HeldThread {
   static constexpr std::size_t kMostNamed = 3;
 
   std::string words;        // "postgres [107] held for 3.000 ms after kill()"
-  std::uint64_t event = 0;  // after which it is held; 0: none
+  std::uint64_t event = 0;  // the event after which the thread is held; 0: none
   CodeStack stack;
   std::uint32_t fault = 0, nth = 0;
   std::uint32_t machine = 0;
-  Time until;                                                            // by that machine's kernel
+  Time until;  // the end of the hold, on the clock of that machine's kernel
   std::map<std::string, std::vector<std::string>> calls_of_others = {};  // by thread
   SeenThread thread = {};
-  bool was_woken = false;  // in the call after which it is held
+  bool was_woken = false;  // the thread was woken in the call after which it is held
   std::vector<SeenThread> others = {};
 };
 

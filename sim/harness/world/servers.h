@@ -18,24 +18,25 @@ class Servers {
 
   virtual ~Servers() = default;
 
-  // A process of that node begins.
+  // Creates the server for a new process of the node `settings.id`.
   virtual HeldServer make(const ServerSettings& settings) = 0;
   virtual Tap& tap() = 0;
 
   // The node's process ends, for any reason.
   virtual void stops(NodeId /*node*/) {}
-  // Servers that use only the world's disks, links and clocks have nothing to do.
+  // Applies a fault's effect. Servers that use only the world's disks, links and clocks ignore it.
   virtual void apply(const Effect& /*effect*/) {}
 
-  // For a kind with kWatchedDisks: whether these bytes are anywhere on the node's disk. What it
-  // has dropped counts, too, since a snapshot may stand for it; but not for Triggers::newest().
+  // For a kind with kWatchedDisks: returns whether `bytes` are anywhere on the node's disk, and
+  // whether they are durable. The dropped part of the file counts too, since a snapshot may cover
+  // it, unless `bytes` is Triggers::newest().
   virtual Copy holds(const World& world, NodeId node, std::string_view bytes) const;
 
-  // For a kind with kActions. The node is up and not paused, and this is a turn of it.
+  // For a kind with kActions: delivers `action`, as a turn of the node, which is up and not paused.
   virtual void act(NodeId /*node*/, Server& server, Env& env, const Action& action) {
     server.on_action(env, action);
   }
-  // The voters that a node reports, which is up; empty: it doesn't say.
+  // Returns the voters that the node reports, or an empty set. Requires that the node is up.
   virtual NodeSet voters(NodeId /*node*/) { return 0; }
   // For a kind with roles: whether the node has ever changed its disk.
   virtual bool has_written(NodeId /*node*/) const { return true; }

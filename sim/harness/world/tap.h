@@ -1,7 +1,7 @@
 // Reads what the servers of a world do, for the digest and for the faults that wait for a moment.
 //
-// As it stands this class knows no format: each write to a peer counts as one message, any of
-// whose bytes may be damaged. A kind of node that can read its frames and records derives its own.
+// The base class knows no format: each write to a peer counts as one message, any of whose bytes
+// may be damaged. A kind of node that can read its frames and records derives its own.
 #pragma once
 
 #include <quorate/server.h>
@@ -30,12 +30,12 @@ class Tap {
   // With WorldSettings::gathers, the calls between these two are one turn.
   virtual void begin_gathering(Server& /*server*/, Env& /*env*/) {}
   virtual void end_gathering(Server& /*server*/, Env& /*env*/) {}
-  // A fault has struck during the node's turn, so the rest of that turn has no effect.
+  // A fault was injected during the node's turn, so the rest of that turn has no effect.
   virtual void cut_short(const World& /*world*/, NodeId /*node*/) {}
 
   // These bytes have just been added to the stream, and their arrival is not scheduled yet.
   virtual void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes);
-  // These were written to a connection whose other end is gone.
+  // Called for bytes that were written to a connection whose other end is gone.
   virtual void sent_in_vain(World& /*world*/, NodeId /*from*/, NodeId /*to*/,
                             const Stream& /*stream*/, ByteSpan /*bytes*/) {}
   // A part of an answer has left on that socket.
@@ -48,7 +48,7 @@ class Tap {
   struct Past {
     Generation led;       // its leads() after the last turn
     NodeSet told = 0;     // the peers that it has written to in this turn
-    ByteCount file_size;  // after the last turn in which it wrote to any
+    ByteCount file_size;  // the size after the last turn in which it wrote to a peer
   };
   PerNode<Past> past_;
 };

@@ -1,6 +1,7 @@
 // Faults that wait for something a node does: an append, a sync, a frame that goes by.
 //
-// Each is armed with a number of its owner's, `what`, which appears in fired() when it goes off.
+// Each trigger has an id, `what`, which its owner chooses. It appears in fired() when the trigger
+// fires.
 #pragma once
 
 #include <cstdint>
@@ -17,18 +18,18 @@
 
 namespace quorate::sim {
 
-// Goes off right after the node has done that.
+// Fires right after `node` has done `did`.
 struct ArmedMoment {
   NodeId node;  // or a group_of() several; none: any
   Moment did = Moment::append;
   Lsn lsn;  // none: the next one, whatever its LSN
   std::uint32_t what = 0;
   bool dooms = false;                // the rest of the node's turn has no effect
-  std::optional<Moment> since = {};  // must come first, and then only that node counts
+  std::optional<Moment> since = {};  // must happen first; then only the node that did it counts
   std::int64_t nth = 1;
 };
 
-// A byte that is to be changed when a frame that fits goes by.
+// Corrupts a byte when a matching frame is sent.
 struct ArmedCorruption {
   NodeId from;
   NodeId to;
@@ -38,16 +39,16 @@ struct ArmedCorruption {
   std::uint32_t what = 0;  // fires with each damaged frame
 };
 
-// A message that is to be held when it goes by.
+// Delays a matching message when it is sent.
 struct ArmedHold {
   NodeId from;
   NodeId to;
-  Lsn lsn;  // a ship that carries it; of a follower: an ack that speaks for it
+  Lsn lsn;  // matches a ship that carries this LSN, or a follower's ack that covers it
   std::int64_t us = 0;
   std::uint32_t what = 0;
 };
 
-// Goes off in each step in which a write is confirmed, until it is disarmed.
+// Fires in each step in which a write is confirmed, until it is disarmed.
 struct ArmedWatch {
   std::uint32_t what = 0;
 };
@@ -68,18 +69,19 @@ class Triggers {
   void disarm(std::uint32_t what) {
     std::erase_if(moments_, [what](const ArmedMoment& armed) { return armed.what == what; });
   }
-  // Of several, only the first goes off.
+  // If several watches are armed, only the first fires.
   void arm(ArmedWatch watch) { watches_.push_back(watch); }
   void disarm_watch() { watches_.erase(watches_.begin()); }
   bool has_moments() const { return !moments_.empty(); }
   bool has_corruptions() const { return !corruptions_.empty(); }
   bool has_holds() const { return !holds_.empty(); }
-  // In order. The caller clears it.
+  // Returns the ids of the triggers that have fired, in order. The caller clears the list.
   std::vector<std::uint32_t>& fired() { return fired_; }
-  // The node that set off that moment. Requires that it has fired.
+  // Returns the node that fired the ArmedMoment `what`. Requires that it has fired.
   NodeId actor_of(std::uint32_t what) const { return actors_[what]; }
 
-  // The node has done that to the records `first` to `last`. Returns whether its turn is doomed.
+  // Reports that `node` has done `did` to the records `first` to `last`. Returns whether the rest
+  // of its turn is to have no effect.
   [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first = {}, Lsn last = {});
   // A node has applied a write of that value, or a client has heard of its success.
   void confirm(std::string_view value) {
@@ -91,7 +93,7 @@ class Triggers {
   // have; empty: it is not known. It is confirmed again whenever a node drops a part of its file.
   void set_newest(std::string_view value) { newest_ = value; }
   const std::string& newest() const { return newest_; }
-  // The values for which a watch has gone off. The caller clears it.
+  // Returns the values for which a watch has fired. The caller clears the list.
   std::vector<std::string>& confirmed() { return confirmed_; }
   // A message has been written, and its arrival is not scheduled yet. Holds up the link if a hold
   // waits for an LSN that the message `carries`.

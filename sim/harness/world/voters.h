@@ -11,8 +11,8 @@ namespace quorate::sim {
 struct Voters {
   NodeSet among;  // the nodes of one role, or all
   NodeSet of_leader = 0;
-  NodeSet of_all = 0;  // in every report that counts
-  NodeSet of_any = 0;  // empty: no node reports
+  NodeSet of_all = 0;  // the nodes that vote in every report that counts
+  NodeSet of_any = 0;  // the nodes that vote in any such report; empty: no node reports
 
   explicit Voters(const World& world, NodeSet role = kAllNodes) : among(role & world.nodes()) {
     const NodeId leader = world.who_leads(among);
