@@ -1,8 +1,10 @@
-// Turns `syscall` instructions into jumps to call_entry(), which cost a tenth of the signal.
+// Turns `syscall` instructions into jumps to call_entry(), which cost a tenth as much as trapping
+// the call with a signal.
 //
-// In a slot only the two bytes of the instruction change: they become the opcode and the lowest
-// byte of a five-byte jump, whose other three bytes are whatever follows. So no other instruction
-// is touched, and a stub has to be placed within the 256 bytes that such a jump can reach.
+// In a library's slot (layout.h), only the two bytes of the instruction change: they become the
+// opcode and the lowest byte of a five-byte jump, whose other three bytes are whatever follows. So
+// no other instruction is touched, and a stub has to be placed within the 256 bytes that such a
+// jump can reach.
 //
 // In low memory that place may be another program's. There the jump replaces the instruction before
 // the `syscall`, if it is one that a stub at kLowStubs can repeat.
@@ -17,20 +19,20 @@
 
 namespace quorate::sim::program {
 
-// Those of one address space.
+// The patched call sites of one address space.
 class CallSites {
  public:
-  // Requires a `syscall` at `site`, which has just made the call `number`, in private code that is
-  // in a slot or in low memory.
+  // Patches the `syscall` at `site`, if possible. Requires that it has just made the call `number`,
+  // and that `code` is private, and in a slot or in low memory.
   void patch(const RealMemory& memory, PageRange code, Address site, std::uint64_t number);
-  // These addresses are about to be mapped for the program.
+  // Forgets the stubs in [from, to), which is about to be mapped for the program.
   void forget(Address from, Address to);
 
  private:
   Address place_stub(const RealMemory& memory, Address lowest, Address site);
 
-  std::map<Address, Address> stubs_;  // the site of each
-  std::set<Address> pages_;           // that hold stubs
+  std::map<Address, Address> stubs_;  // maps each stub to its call site
+  std::set<Address> pages_;           // the pages that have stubs
 };
 
 }  // namespace quorate::sim::program

@@ -11,12 +11,12 @@
 namespace quorate::sim::program {
 
 struct CopiedCode {
-  std::size_t at = 0;    // where it begins in the bytes that were searched for
-  std::string original;  // as the file has it: it differs only where the copy has traps
+  std::size_t at = 0;    // the offset of the copy in the `bytes` of find_original()
+  std::string original;  // the file's bytes, which differ only where the copy has traps
 };
 
-// The longest piece of `bytes` around the trap at `trap` that is, but for its traps, code of a file
-// among the regions. Nothing: no piece is long enough to rule out chance.
+// Returns the longest piece of `bytes` around the offset `trap` that, apart from its traps, equals
+// code of a file in `regions`. Returns nothing if no match is long enough to rule out chance.
 std::optional<CopiedCode> find_original(const Regions& regions, std::string_view bytes,
                                         std::size_t trap);
 

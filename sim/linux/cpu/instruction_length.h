@@ -9,11 +9,11 @@
 
 namespace quorate::sim::program {
 
-// Of the one with which `code` begins. 0: it is not valid, or does not end within `code`.
+// Returns the length of the first instruction of `code`, or 0 if it is invalid or truncated.
 std::size_t instruction_length(std::span<const std::uint8_t> code);
 
-// Where the instructions of a function begin, and where the last one ends. Empty if they do not
-// fill it exactly: then it has data, too.
+// Returns the offset of each instruction of `function`, and the end of the last one. Empty if the
+// instructions do not fill the function exactly, which means that it also contains data.
 std::vector<std::size_t> borders_in(std::string_view function);
 
 }  // namespace quorate::sim::program

@@ -13,7 +13,8 @@ inline constexpr std::uint64_t kGiB = std::uint64_t{1} << 30;
 
 inline constexpr Address kLowBegin = 0x1'0000;
 inline constexpr Address kLowEnd = 0x7fe0'0000;
-// Two things that are the same for all programs, and that a 32-bit offset reaches from low memory.
+// The vDSO and the stubs of call_sites.h. All programs share them, and a 32-bit offset reaches them
+// from low memory.
 inline constexpr Address kVdso = kLowEnd;
 inline constexpr Address kLowStubs = kVdso + 4 * kPage;
 inline constexpr Address kLowStubsEnd = kLowStubs + 64 * kPage;
@@ -29,12 +30,12 @@ struct Window {
 
   unsigned number = 0;
 
-  Address begin() const { return kFirst + number * kSize; }  // and the slots
+  Address begin() const { return kFirst + number * kSize; }  // the slots begin here
   Address mappings() const { return begin() + 128 * kGiB; }
-  // Its lower bits differ, too, as tcmalloc seeds its choice of addresses with it.
+  // Its lower bits differ between windows, because tcmalloc seeds its choice of addresses with it.
   Address first_mapping() const { return mappings() + number * (kGiB / 512); }
   Address heap() const { return begin() + 192 * kGiB; }
-  Address stack() const { return end() - kGiB; }           // its lowest address
+  Address stack() const { return end() - kGiB; }           // the stack's lowest address
   Address random() const { return stack() + kStackSize; }  // the page of AT_RANDOM
   Address end() const { return begin() + kSize - 2 * kGiB; }
   // Where a low address is kept while other processes have their turn.

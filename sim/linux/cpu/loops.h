@@ -2,12 +2,12 @@
 //
 // A thread that has run for a while is followed instruction by instruction. If its registers and
 // all of its memory return to a former state, it can only be waiting for another thread, and every
-// pass is the same as the first. It then stops with Stop::Kind::loops, at the least of those
-// states.
+// pass is the same as the first. It then stops with Stop::Kind::loops, at the state of that cycle
+// which comes first in a fixed order.
 //
-// Where they never return, as in a loop that counts its passes, no point is like another. After
+// If the state never repeats, as in a loop that counts its passes, there is no such point. After
 // kSpinSeconds the thread stops with Stop::Kind::spins and an address in the loop, and the run has
-// to be made again with that among its known loops.
+// to be repeated with that address among its known loops.
 #pragma once
 
 #include <functional>
@@ -18,7 +18,7 @@
 
 namespace quorate::sim::program {
 
-// A thread that stops sooner costs nothing here.
+// A thread is checked for loops only after it has run for this many ticks without stopping.
 inline constexpr int kTicksBeforeLoops = 2;
 
 // Breakpoints at known loops. To set and clear them takes five real system calls, so they can stay
@@ -34,9 +34,10 @@ class LoopTraps {
   std::vector<std::pair<Address, char>> replaced_;
 };
 
-// The thread also stops with Stop::Kind::loops when it arrives at one of the `known` addresses.
-// Without any, it must have run for kTicksBeforeLoops. `gives_up` is asked now and then, and stops
-// it as spinning. Requires that the regions are in place.
+// Runs a thread until it stops, or is found to loop. It also stops with Stop::Kind::loops when it
+// reaches one of the `known` addresses. If `known` is empty, the thread must already have run for
+// kTicksBeforeLoops. `gives_up` is polled, and true stops the thread with Stop::Kind::spins.
+// Requires that the regions are in place (low_memory.h).
 Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Registers& registers,
                         ClockReadings& clock, std::span<const Address> known, LoopTraps& traps,
                         const std::function<bool()>& gives_up);

@@ -20,26 +20,26 @@ class LowMemory {
   void bring(Window window, const Regions& regions) {
     if (window.number != current_) swap_in(window, regions);
   }
-  // Required before the window's low regions change.
+  // Moves the window's low regions back into the window. Required before those regions change.
   void send_home(Window window);
-  // Where those bytes of the window's low regions can be read and written now.
+  // Returns the real address at which the window's low range [at, at + size) is accessible now.
   Address reach(Window window, Address at, std::uint64_t size);
 
  private:
   struct Placed {
     Address end = 0;
     Window owner;
-    std::uint64_t version = 0;  // 0: it is not pristine
+    std::uint64_t version = 0;  // Region::version, or 0 if the region is not pristine
   };
   using Places = std::map<Address, Placed>;
 
   void swap_in(Window window, const Regions& regions);
-  Places::iterator first_after(Address at);  // that ends after it
+  Places::iterator first_after(Address at);  // the first region that ends after `at`
   Places::iterator evict(Places::iterator place);
 
   Places places_;
   unsigned current_ = Window::kCount;  // the window whose regions are all in place
-  std::set<Address> guarded_;          // homes
+  std::set<Address> guarded_;          // the home addresses that have guard pages
 };
 
 }  // namespace quorate::sim::program

@@ -11,9 +11,11 @@ class Space;
 
 class MemoryUse {
  public:
-  // True a few times in a real second. It costs a few nanoseconds.
+  // Returns whether it is time to call exceeds() again, as it is several times in a real second.
+  // This test costs a few nanoseconds.
   static bool is_due() { return now_ms() >= due_at_ms_; }
-  // A page that several processes share counts in equal parts.
+  // Returns whether `spaces` together use more than `bytes`. A shared page is divided equally among
+  // the processes that share it.
   static bool exceeds(std::span<const Space* const> spaces, std::uint64_t bytes);
 
  private:

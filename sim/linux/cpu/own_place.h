@@ -1,7 +1,7 @@
 // Keeps the simulator itself out of the addresses that layout.h gives to programs.
 //
-// Linux puts it there if the limit of the stack is very large, with the legacy layout, or now and
-// then if it randomises 32 bits of addresses.
+// Linux may load the simulator at those addresses if the limit of the stack is very large, with the
+// legacy layout, or now and then if it randomises 32 bits of addresses.
 #pragma once
 
 namespace quorate::sim::program {

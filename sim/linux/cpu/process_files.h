@@ -20,13 +20,14 @@ struct PageRange {
 // Each function throws CannotRun if the kernel refuses it.
 class ProcessFiles {
  public:
-  explicit ProcessFiles(pid_t process) : process_(process) {}  // 0: this one
+  explicit ProcessFiles(pid_t process) : process_(process) {}  // 0: this process
 
   std::string folder() const {
     return "/proc/" + (process_ == 0 ? "self" : std::to_string(process_));
   }
 
-  // The pages that may differ from their file, or from zero. Of shared memory: all that are mapped.
+  // Returns the pages in `among` that may differ from their file, or from zero. With `is_shared`,
+  // returns all pages that are mapped.
   std::vector<PageRange> written(PageRange among, bool is_shared = false);
   void read(Address from, std::span<char> to);
   void write(Address to, std::string_view bytes);

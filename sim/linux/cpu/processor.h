@@ -10,17 +10,18 @@
 
 namespace quorate::sim::program {
 
-// What this kernel or processor lacks, as a sentence. Empty: nothing.
+// Returns a sentence that says what this kernel or processor lacks to run programs, or "".
 std::string missing_mechanism();
 
-// Takes over this process's signal handlers for good. Required before run_thread(), and again after
-// a fork. The process must have a single thread. Throws CannotRun.
+// Takes over this process's signal handlers permanently. Required before run_thread(), and again
+// after a fork. The process must have a single thread. Throws CannotRun.
 void claim_processor();
 
-inline constexpr int kTicksPerSecond = 100;  // of processor time
+inline constexpr int kTicksPerSecond = 100;  // ticks measure processor time
 inline constexpr int kOneInstruction = 0;
 
-// The thread is interrupted after that many ticks, or after kOneInstruction.
+// Runs the thread until it stops. It is interrupted after `ticks` ticks, or after one instruction
+// if `ticks` is kOneInstruction.
 Stop run_thread(Registers& registers, ClockReadings& clock, int ticks);
 
 // Code that jumps here, with the address at which it continues in rcx, stops as after a `syscall`.

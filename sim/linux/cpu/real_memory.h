@@ -23,23 +23,23 @@ void need(long result, const char* what);
 // Each function throws CannotRun if the helper has died.
 class RealMemory {
  public:
-  RealMemory() = default;  // that of this process
+  RealMemory() = default;  // the memory of this process
   RealMemory(RealMemory&& other) noexcept { *this = std::move(other); }
   RealMemory& operator=(RealMemory&& other) noexcept;
   ~RealMemory();
 
   bool is_here() const { return helper_ == 0; }
   static std::size_t helpers();
-  // The processor time that threads have taken here and in all helpers, by samples.
+  // Returns the sampled processor time of programs' threads, in this process and all helpers.
   static std::int64_t us_in_programs();
-  // A helper with a copy of this memory. Of this process's windows it gets only that one.
+  // Forks a helper with a copy of this memory. Among this process's windows it gets only `window`.
   RealMemory fork(Window window, bool with_low_memory) const;
   ProcessFiles files() const { return ProcessFiles(helper_); }
 
   Stop run(Registers& registers, ClockReadings& clock, int ticks) const;  // see run_thread()
   // A call of the real kernel on this memory: munmap, mprotect, madvise.
   long call(long number, Address at, std::uint64_t size, long c = 0, long d = 0, long e = 0) const;
-  // Replaces what is at `to`. Requires that those pages are of one real mapping.
+  // Moves pages with mremap(), replacing any at `to`. They must belong to one real mapping.
   void move(Address from, std::uint64_t size, Address to) const;
   // As mmap(). `path` is empty for anonymous memory, and /proc/self is the simulator.
   long map(Address at, std::uint64_t size, int protection, int flags, const std::string& path,
@@ -58,9 +58,9 @@ class RealMemory {
   void copy_there(Address to, Address from, std::size_t size) const;
   Stop run_there(Registers& registers, ClockReadings& clock, int ticks) const;
 
-  static inline Order* orders_ = nullptr;  // of all helpers
+  static inline Order* orders_ = nullptr;  // an array with the Order of each helper
   pid_t helper_ = 0;
-  mutable int core_ = -1;   // to which the helper is bound
+  mutable int core_ = -1;   // the processor core to which the helper is bound
   Order* order_ = nullptr;  // shared with the helper
 };
 

@@ -19,20 +19,20 @@ using Opcodes = std::map<std::uint64_t, std::string_view>;
 struct Region {
   Address end = 0;
   int protection = 0;
-  std::string path = {};           // of a real file; empty: anonymous
+  std::string path = {};           // the real file that is mapped; empty: anonymous
   std::uint64_t offset = 0;        // in the file or the shared object
   std::uint64_t shared = 0;        // names the object whose memory its mappings share; 0: private
-  const Opcodes* traps = nullptr;  // of that file
+  const Opcodes* traps = nullptr;  // the opcodes of that file that are replaced by kTrap
   bool stays_read_only = false;    // shared, and its file was opened only for reading
 
-  // Space keeps the rest up to date.
+  // Space maintains the fields below.
 
-  // It differs after each change that is not a write by the program. Two pristine regions that are
-  // interchangeable have the same.
+  // Changes whenever the region does, except for writes by the program. Two pristine regions that
+  // are interchangeable have the same version.
   std::uint64_t version = 0;
   bool is_pristine = false;  // a part of a file that the program could never write to
   bool is_borrowed = false;  // anonymous to the program, but really a private mapping of an image
-  bool has_switch_points = false;  // then it is interchangeable with no other
+  bool has_switch_points = false;  // if so, the region is not interchangeable with any other
 };
 using Regions = std::map<Address, Region>;
 

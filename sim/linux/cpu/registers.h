@@ -14,7 +14,7 @@ inline constexpr std::uint64_t kPage = 4096;
 constexpr std::uint64_t page_down(std::uint64_t bytes) { return bytes & ~(kPage - 1); }
 constexpr std::uint64_t page_up(std::uint64_t bytes) { return page_down(bytes + kPage - 1); }
 
-// Its bytes, as they are in memory.
+// Returns the bytes of `value`, as they are in memory.
 template <class Value>
 std::string as_string(const Value& value) {
   return {reinterpret_cast<const char*>(&value), sizeof value};
@@ -50,27 +50,27 @@ struct ClockReadings {
   // measurement until it takes more than 1,000 ns.
   static constexpr std::int64_t fraction_ns(std::int64_t of_ns) { return of_ns >> 6 & 511; }
 
-  std::int64_t next_ns = 0;        // of the monotonic clock
-  std::int64_t end_ns = 0;         // from there on a reading is a system call
-  std::int64_t wall_ahead_ns = 0;  // of the monotonic clock
+  std::int64_t next_ns = 0;        // the next reading of the monotonic clock
+  std::int64_t end_ns = 0;         // once `next_ns` reaches this, a reading is a system call
+  std::int64_t wall_ahead_ns = 0;  // the wall clock minus the monotonic clock
 };
 
 struct Stop {
   enum class Kind : std::uint8_t {
-    call,          // its number is in rax, and rip is behind the instruction
+    call,          // the call's number is in rax, and rip is after the instruction
     fault,         // rip is at the instruction
     switch_point,  // rip is at the instruction, and the point is lifted (space.h)
-    interrupted,   // at a point that depends on real time; it never leaves Space::run()
+    interrupted,   // at a point that depends on real time; Space::run() never returns this
     loops,         // at a point of a loop without a call, which is the same in every run
     spins,         // it has made no call for kSpinSeconds; `address` is in its loop, or 0
   };
 
   Kind kind = Kind::call;
   bool was_trapped = false;  // a call that has cost a signal: its site is not patched
-  int signal = 0;            // these three: of a fault, as in siginfo_t
+  int signal = 0;            // for a fault: these three are as in siginfo_t
   int code = 0;
   Address address = 0;
-  int ticks = 0;  // of processor time, that have struck while it ran
+  int ticks = 0;  // the ticks of processor time that passed while the thread ran
 };
 
 inline constexpr int kSpinSeconds = 2;

@@ -17,33 +17,33 @@ namespace quorate::sim::program {
 class SavedPages {
  public:
   SavedPages() = default;
-  // Requires that none of them is borrowed.
+  // Saves the pages of `regions`. Requires that no region is borrowed.
   SavedPages(const Regions& regions, const std::function<Address(Address)>& real);
 
   std::uint64_t size_of(Address region) const;
   std::uint64_t digest_of(Address region) const;
-  // To map it.
+  // Return the file and the offset from which a saved region can be mapped.
   std::string path() const { return "/proc/self/fd/" + std::to_string(file_.get()); }
   std::uint64_t offset_of(Address region) const { return parts_.at(region).offset; }
 
-  // Into a new mapping.
+  // Copies the region's saved pages into a new mapping.
   void fill(Address region, Address real, bool is_anonymous) const;
-  // Into a mapping that has been used: all other pages are discarded.
+  // Copies the region's saved pages into a used mapping, and discards all its other pages.
   void refill(Address region, PageRange real) const;
-  // Into one that is borrowed.
+  // Restores the pages that were written in a borrowed region.
   void put_back(Address region, PageRange real, ProcessFiles& files) const;
 
  private:
   struct Part {
     std::uint64_t offset = 0;
-    std::vector<PageRange> runs;  // from the beginning of the region
+    std::vector<PageRange> runs;  // the saved ranges, relative to the start of the region
   };
 
   std::span<const PageRange> runs_of(Address region) const;
   const char* bytes_of(Address region) const { return bytes_.get() + offset_of(region); }
 
   Fd file_;
-  std::shared_ptr<char> bytes_;  // a mapping of all of it
+  std::shared_ptr<char> bytes_;  // a mapping of the whole file
   std::map<Address, Part> parts_;
 };
 

@@ -19,7 +19,7 @@
 
 namespace quorate::sim::program {
 
-// Neither changes a run, only its speed.
+// Options that affect only the speed of a run, never its result.
 struct Mechanics {
   bool patches_calls = true;
   bool shares_process = true;  // false: each space has a helper process
@@ -28,7 +28,7 @@ struct Mechanics {
 // Adds the paths of the real files whose code is mapped.
 void list_code_in(const Regions& regions, std::set<std::string>& to);
 
-// A space as it was at one moment. What its shared regions hold is not a part of it.
+// A snapshot of a Space, without the contents of its shared regions.
 struct Image {
   Window window;
   Regions regions;
@@ -47,10 +47,11 @@ class Space {
   ~Space();
 
   std::unique_ptr<Space> fork();
-  // `lends`: spaces from the image borrow its large regions (saved_pages.h), so no image can be
-  // made of them in turn.
+  // Takes a snapshot. With `lends`, spaces that are made from the image borrow its large regions
+  // (saved_pages.h), and no image can be made of those spaces.
   Image image(bool lends) const;
-  // See loops.h for `loops`. A thread that takes more memory than `most_bytes` counts as spinning.
+  // Runs a thread until it stops. `loops` are its known loops (loops.h). A thread that takes more
+  // memory than `most_bytes` counts as spinning.
   Stop run(Registers& registers, ClockReadings& clock, std::uint64_t most_bytes,
            std::span<const Address> loops = {});
 
@@ -59,35 +60,37 @@ class Space {
   const Regions& regions() const { return regions_; }
   Regions::const_iterator region_at(Address at) const;  // regions().end(): none
   bool is_free(Address at, std::uint64_t size) const;
-  // Whether it has a region that is neither in its window nor in low memory.
+  // Whether the space has a region that is neither in its window nor in low memory.
   bool has_strayed() const;
-  // Whether all of it is mapped, with at least that protection.
+  // Whether the whole range is mapped, with at least `protection`.
   bool allows(Address at, std::uint64_t size, int protection) const;
 
-  // False: some of it is not mapped for that, and nothing was copied.
+  // These return false, and copy nothing, if a part of the range does not allow the access.
   bool read(Address from, std::span<char> to) const;
   bool write(Address to, std::span<const char> from) const;
 
   // The lowest free address for a mapping of that size. 0: there is none.
   Address find_room(std::uint64_t size, bool is_library) const;
-  Address first_fit(Address from, Address end, std::uint64_t size) const;  // likewise
-  // Replaces what is mapped there. Requires is_for_programs().
+  Address first_fit(Address from, Address end, std::uint64_t size) const;  // 0: there is no room
+  // Maps `region` at `at`, replacing any mapping there. Requires is_for_programs().
   void map(Address at, Region region);
   void unmap(Address at, std::uint64_t size);
-  // These three require that all of it is mapped.
+  // These three require that the whole range is mapped.
   void protect(Address at, std::uint64_t size, int protection);
   void discard(Address at, std::uint64_t size);  // MADV_DONTNEED
   void move(Address from, std::uint64_t size, Address to);
-  // After the files of its shared regions have been replaced by copies.
+  // Maps the shared regions again. Call it after their files have been replaced by copies.
   void map_shared_again();
 
   // A switch point is a trap in place of the first byte of an instruction, in pristine code. It
-  // stops one thread, and is lifted by that. A fork inherits the points; make no image of them.
-  // Stores to such code do not fault. If the program copies it, run() repairs the copy.
+  // stops the first thread that reaches it, and is then lifted. A fork inherits the points; do not
+  // make an image of a space that has any. Stores to such code do not fault. If the program copies
+  // it, run() repairs the copy.
   void set_switch_point(Address at, char first_byte);
-  // Sets it again, or lifts it. False: it is so already, or there is none.
+  // Sets or lifts the switch point at `at`. Returns false if there is none, or nothing changes.
   bool toggle_switch_point(Address at, bool is_set);
-  // Then nodes share their code in low memory again, and need not move it at each turn.
+  // Removes all switch points. Nodes then share their code in low memory again, and need not move
+  // it at each turn.
   void remove_switch_points();
   std::int64_t stops_at(Address point) const { return switch_points_.at(point).stops; }
 
@@ -98,14 +101,15 @@ class Space {
   Space(const Space& other, RealMemory memory);
 
   bool has_low() const { return !regions_.empty() && regions_.begin()->first < kLowEnd; }
-  // The real address, in order to change the mapping or to copy those bytes.
+  // Return the real address of `at`, for a change of its mapping or for a copy of its bytes.
   Address to_change(Address at) const;
   Address to_copy(Address at, std::uint64_t size) const;
   RealMemory fork_memory() const;
   void move_to_helper();
   void claim_far(Address at, Address end) const;
   void unprotect(Address at, const Region& code);
-  // False: the thread has only met the copy of a switch point, which is gone now.
+  // Handles a trap at `at`. Returns false if the thread has only met a copy of a switch point,
+  // which has now been repaired.
   bool take_trap(Address at, Stop& stop);
   bool repair_copy(Address trap);
   void forget_switch_points(Address from, Address to);
@@ -120,14 +124,15 @@ class Space {
   Mechanics mechanics_;
   RealMemory memory_;
   Regions regions_;
-  // Some regions that allows() has found. Until the next change they spare it the search.
+  // A cache of the regions that allows() has found. Any change of a mapping clears it.
   struct Recent {
     Address at = 0, end = 0;
     int protection = 0;
   };
   mutable std::array<Recent, 16> recent_{};
-  // Address and size of an inaccessible mapping, if that was the last real change. It stays when it
-  // is unmapped: Go maps and unmaps one 128 times, which took a fifth of an empty test.
+  // Address and size of an inaccessible mapping, if that was the last real change. The real mapping
+  // is kept when the program unmaps it: Go maps and unmaps one 128 times, which took a fifth of an
+  // empty test.
   mutable std::pair<Address, std::uint64_t> reserve_;
   CallSites call_sites_;
   struct SwitchPoint {
@@ -139,8 +144,8 @@ class Space {
   bool has_had_switch_points_ = false;
   mutable LoopTraps loop_traps_;
   std::uint64_t slices_since_fork_ = 0;
-  int traps_ = 0;                     // of calls, in a helper
-  std::map<Address, int> low_traps_;  // by the site of the call
+  int traps_ = 0;                     // counts the trapped calls, if the space is in a helper
+  std::map<Address, int> low_traps_;  // counts the trapped calls in low memory, by site
 };
 
 }  // namespace quorate::sim::program

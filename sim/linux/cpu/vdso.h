@@ -8,10 +8,10 @@
 
 namespace quorate::sim::program {
 
-// Once in each process that has not inherited it. Throws CannotRun.
+// Maps the vDSO. Call it once in each process that has not inherited the mapping. Throws CannotRun.
 void map_vdso();
 
-// In the page after its code.
+// Returns the clock that the vDSO reads, which is in the page after its code.
 inline ClockReadings& vdso_clock() {
   return *reinterpret_cast<ClockReadings*>(pointer_to(kVdso + kPage));
 }
