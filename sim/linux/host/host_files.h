@@ -1,7 +1,7 @@
 // The host's files, as they are seen by programs and by all that prepares their runs.
 //
-// Usually these are the real ones. While a pack is made, each look at them is noted. While a pack
-// is replayed, its files take their place. Unless a function says otherwise, a path is that of the
+// Usually these are the real ones. While a pack is made, each access is recorded. While a pack is
+// replayed, its files take their place. Unless a function says otherwise, a path is that of the
 // original host, and a relative one begins in the working folder.
 #pragma once
 
@@ -16,33 +16,33 @@
 
 namespace quorate::sim::program::host {
 
-// Of a regular file, a folder or a symbolic link. Other files do not show.
+// The status of a regular file, a folder or a symbolic link. Other kinds of file are invisible.
 struct Status {
   std::uint32_t mode = 0;
   std::uint64_t inode = 0, size = 0;
   timespec modified = {};
-  std::string target = {};  // of a link
+  std::string target = {};  // set for a symbolic link
 };
 
-// ---- by absolute paths without links in their folders, where the root is empty
+// ---- for absolute paths with no links among their folders; the root is ""
 
 std::optional<Status> status_of(const std::string& path);
 std::vector<std::string> names_in(const std::string& folder);  // sorted
-// Where this process finds it, and the inverse of that.
+// Convert between a path of the original host and the path at which this process finds the file.
 std::string stored_path(const std::string& path);
 std::string original_path(const std::string& stored);
-// stored_path(), in order to read it. Throws CannotRun if a pack lacks its contents.
+// Returns stored_path(), and records a read. Throws CannotRun if a pack lacks the file's contents.
 std::string path_to_read(const std::string& path);
 
-// ---- by any path, whose links are followed
+// ---- for any path; links are followed
 
 // Like std::filesystem::weakly_canonical(), but always absolute.
 std::filesystem::path resolved(const std::filesystem::path& path);
 bool exists(const std::filesystem::path& path);
 bool is_file(const std::filesystem::path& path);
 bool is_folder(const std::filesystem::path& path);
-bool is_executable(const std::filesystem::path& path);  // a file, by anybody
-// Empty unless it is a file that can be read.
+bool is_executable(const std::filesystem::path& path);  // a regular file with any execute bit
+// Returns up to `most_bytes` of the file, or "" unless `path` is a readable regular file.
 std::string contents_of(const std::filesystem::path& path, std::size_t most_bytes = SIZE_MAX);
 
 // The caller's PATH.
@@ -59,17 +59,17 @@ struct SeenFiles {
   };
 
   std::map<std::string, File> files;  // by path
-  std::string search_path;            // only the folders that are among them
+  std::string search_path;            // the folders of PATH that are among `files`
 };
 
 // From now on, this process and those that it forks note what they look at. Within the folder
 // `hidden` they see only `shown`, and the folders on the way to those.
 void take_notes(const std::string& hidden = {}, const std::vector<std::string>& shown = {});
-// These two require that.
+// These two require an earlier take_notes().
 SeenFiles seen_files();
-std::set<std::string> missed_files();  // hidden ones that somebody has looked for
+std::set<std::string> missed_files();  // the hidden files that were looked up
 
-// From now on there are only these files. `root` has the contents of those that were read.
+// Replaces the host's files by `seen`. The folder `root` has the contents of those that were read.
 void replace_by(SeenFiles seen, const std::string& root);
 
 // Whether take_notes() or replace_by() has been called.
