@@ -17,10 +17,12 @@ struct DamagedArchive : std::runtime_error {
   using runtime_error::runtime_error;
 };
 
-// Each call gives the next bytes, which are good until the next call. Empty: the end.
+// A stream. Each call returns the next bytes, which are valid until the next call, or "" at the
+// end.
 using Chunks = std::function<std::string_view()>;
 
-// It undoes gzip, zstd and xz. Its functions throw DamagedArchive, or what its source throws.
+// Reads an archive, which may be compressed with gzip, zstd or xz. The functions throw
+// DamagedArchive, or whatever the source throws.
 class ArchiveReader {
  public:
   // With `raw` there is one entry, which has all bytes.
@@ -31,9 +33,9 @@ class ArchiveReader {
   ArchiveReader(const ArchiveReader&) = delete;
   ArchiveReader& operator=(const ArchiveReader&) = delete;
 
-  // Null: the end.
+  // Advances to the next entry, and returns it. Returns null at the end.
   archive_entry* next();
-  // Of that entry, as Chunks.
+  // Returns the next bytes of the current entry, in the manner of Chunks.
   std::string_view read();
   bool is_compressed() const;
 
@@ -42,12 +44,12 @@ class ArchiveReader {
   void check(long result);
 
   Chunks source_;
-  std::exception_ptr error_of_source_;  // which must not pass through libarchive's frames
+  std::exception_ptr error_of_source_;  // saved, as it must not unwind through libarchive
   std::unique_ptr<archive, int (*)(archive*)> archive_;
   std::string buffer_;
 };
 
-// In hexadecimal digits.
+// Returns the SHA-256 of `bytes` in hexadecimal.
 std::string sha256_of(std::string_view bytes);
 
 // Passes a stream on, and takes its SHA-256.
@@ -56,7 +58,7 @@ class DigestedChunks {
   explicit DigestedChunks(Chunks source);
 
   std::string_view operator()();
-  // Reads the rest first.
+  // Reads the rest of the stream, and returns the SHA-256 of all of it.
   std::string sha256();
 
  private:

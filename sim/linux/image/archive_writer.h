@@ -10,14 +10,14 @@ namespace quorate::sim::program {
 struct ArchiveMember {
   std::string name;
   std::string bytes;
-  std::string source = {};  // a real file whose bytes it has instead
+  std::string source = {};  // if set, a real file whose contents replace `bytes`
 };
 
 // Throws BadInput in a build without libarchive.
 void require_image_writer();
 
-// In the format of `docker save`, after the member `first`. The layer is compressed by zstd. Throws
-// BadInput.
+// Writes an archive with the member `first`, followed by an image in the format of `docker save`.
+// The layer is compressed with zstd. Throws BadInput.
 void write_image(const std::string& file, const ArchiveMember& first,
                  const std::vector<ArchiveMember>& layer);
 

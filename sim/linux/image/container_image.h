@@ -21,7 +21,7 @@ struct FileOwner {
 };
 
 struct ContainerImage {
-  // What a folder that anybody has unpacked can't hold itself.
+  // A file's metadata, which can't always be stored on disk when an ordinary user unpacks an image.
   struct Attributes {
     FileOwner owner;
     std::uint32_t permissions = 0;
@@ -30,17 +30,17 @@ struct ContainerImage {
 
   // Takes the fields below from the JSON of the OCI's "image configuration". Throws BadInput.
   void configure(const reading::JsonValue& configuration);
-  // Where the host has the file at that absolute path of the image, whose links lead only within
-  // the image. Empty: there is none.
+  // Returns the host's path for the absolute `path` in the image, or "" if there is no such file.
+  // Links are resolved within the image.
   std::string real_path(const std::string& path) const;
 
   std::string name;  // as the system file has it
   std::string root;  // absolute, and without links
-  // Any other file belongs to root, and has the permissions of the real one.
+  // A file that is not listed here belongs to root, and has the permissions of the real file.
   AttributesByPath attributes;
   std::string unreadable;  // the path of a file that this user can't read; empty: there is none
 
-  std::vector<std::string> entrypoint, cmd, health_check;  // words
+  std::vector<std::string> entrypoint, cmd, health_check;  // commands, split into words
   std::vector<std::string> environment;                    // NAME=VALUE
   std::vector<std::string> volumes;
   std::string working_folder, user;

@@ -18,7 +18,8 @@ inline constexpr const char *kRootInCache = "root", *kConfigurationInCache = "co
 // Returns the folder, and makes it if it is missing.
 std::filesystem::path image_cache();
 
-// While it lives, no other process makes or removes that entry, or that link to an entry.
+// While a CacheLock exists, no other process makes or removes `entry`, which may also be a link to
+// an entry.
 class CacheLock {
  public:
   explicit CacheLock(const std::filesystem::path& entry);
@@ -26,7 +27,7 @@ class CacheLock {
 
   void sync_disk() const;
 
-  const std::filesystem::path scratch;  // a free name, which the destructor clears
+  const std::filesystem::path scratch;  // an unused path; the destructor removes what is there
 
  private:
   Fd lock_;

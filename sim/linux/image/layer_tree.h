@@ -12,12 +12,13 @@ namespace quorate::sim::program {
 // Its functions throw BadInput, DamagedArchive or filesystem_error.
 class LayerTree {
  public:
-  // Makes that folder for the contents.
+  // Creates the folder `contents`, in which the files' contents are stored.
   explicit LayerTree(std::filesystem::path contents);
 
-  // `tar` must have that SHA-256. Devices and pipes are left out.
+  // Applies the next layer. `tar` must have the SHA-256 `digest`. Devices and pipes are left out.
   void apply(Chunks tar, const std::string& digest);
-  // Makes that folder, on the same file system. This user can read all of it.
+  // Writes the tree to the new folder `root`, which must be on the file system of `contents`. This
+  // user can read all of it. Returns the attributes that the real files lack.
   ContainerImage::AttributesByPath write_to(const std::filesystem::path& root) const;
 
  private:
@@ -25,12 +26,13 @@ class LayerTree {
     std::uint32_t type = AE_IFDIR;
     ContainerImage::Attributes attributes{{}, 0755};
     std::int64_t modified_s = 0;
-    std::string target = {};  // of a link; of a regular file, its contents
-    int layer = 0;            // the last that has named it, or something within it
+    std::string target = {};  // a link's target, or the path of a regular file's contents
+    int layer = 0;            // the last layer that has named this node, or one below it
     std::map<std::string, Node> entries = {};
   };
 
-  // Follows links, which never lead above the root. Null if it is missing and not `makes`.
+  // Returns the folder at `path`. Follows links, which never lead above the root. A missing folder
+  // is created if `makes` is true, and otherwise gives null.
   Node* folder_at(const std::filesystem::path& path, bool makes);
   void add(archive_entry* entry, ArchiveReader& reader);
   Node linked_to(const std::filesystem::path& path);

@@ -10,18 +10,18 @@
 
 namespace quorate::sim::program {
 
-// Those files, in a folder or a tar archive.
+// The files of `docker save` or of an OCI layout, in a folder or a tar archive.
 class Package {
  public:
   explicit Package(std::filesystem::path path) : path_(std::move(path)) {}
 
-  // Its bytes, without their compression.
+  // Returns the decompressed bytes of `file`.
   Chunks open(const std::string& file) const;
-  // Of a small one. Nothing: there is none.
+  // Returns the contents of a small file, or nothing if it is missing.
   std::optional<std::string> text_of(const std::string& file) const;
 
  private:
-  // Empty: there is none.
+  // Like open(), but returns an empty function if the file is missing.
   Chunks find(const std::filesystem::path& file, int links = 0) const;
 
   std::filesystem::path path_;
@@ -37,7 +37,8 @@ struct Manifest {
   std::vector<Layer> layers;  // the lowest first
 };
 
-// Of several platforms it takes linux/amd64. `tag` may be empty if there is only one image.
+// Returns the manifest of the image `tag`, for linux/amd64 if there are several platforms. `tag`
+// may be empty if there is only one image.
 Manifest manifest_in(const Package& package, const std::string& tag);
 
 }  // namespace quorate::sim::program

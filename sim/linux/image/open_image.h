@@ -15,7 +15,7 @@ namespace quorate::sim::program {
 std::shared_ptr<const ContainerImage> open_image(const std::string& name,
                                                  const std::filesystem::path& folder);
 
-// What open_image() returns without a look at the host, by `folder` / `name`. Some may be null.
+// Returns the cache of open_image(), whose keys are `folder` / `name`. Some values may be null.
 std::map<std::string, std::shared_ptr<const ContainerImage>>& opened_images();
 
 }  // namespace quorate::sim::program

@@ -11,11 +11,12 @@
 namespace quorate::sim::program {
 
 // `packed` is an archive, or a folder with what such an archive has. `tag` may be empty if it has
-// only one image. `what` names it in the line that says that it is being unpacked.
+// only one image. `what` names the image in the message "unpacking ...".
 ContainerImage unpack(const std::filesystem::path& packed, const std::string& tag,
                       const std::string& what = "an image");
 
-// For an image that an engine knows by that id. Unless the cache has it, `save` writes its archive.
+// Unpacks the image that docker or podman knows as `id`. Unless the cache has the image, calls
+// `save` to write its archive.
 ContainerImage unpack_saved(const std::string& id,
                             const std::function<void(const std::filesystem::path&)>& save);
 
