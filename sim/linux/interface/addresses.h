@@ -30,8 +30,8 @@ Ipv6 ipv6_of(Ip ip);
 struct Endpoint {
   Ip ip = Ip::any;
   std::uint16_t port = 0;
-  std::string path = {};    // of a Unix socket; an abstract one begins with a zero byte
-  std::uint32_t inode = 0;  // of that path
+  std::string path = {};    // a Unix socket's path; an abstract one begins with a zero byte
+  std::uint32_t inode = 0;  // the inode at `path`
   IpVersions versions = IpVersions::four;  // both: only with Ip::any
 
   bool is_set() const { return port != 0 || !path.empty(); }

@@ -8,7 +8,7 @@
 
 namespace quorate::sim::program {
 
-// What hides the files at one path of a container.
+// A mount, which hides the image's files at one path of a container.
 struct Mount {
   enum class Kind : std::uint8_t {
     host,    // a real file or folder. It belongs to the user, and the machine changes its own copy
@@ -22,14 +22,15 @@ struct Mount {
 
 struct Container {
   std::shared_ptr<const ContainerImage> image;
-  ImageUser user;                       // these two: of each command
-  std::string folder;                   // absolute
+  ImageUser user;                       // every command runs as this user
+  std::string folder;                   // the absolute working folder of every command
   std::map<std::string, Mount> mounts;  // by path, so an outer one comes first
   std::vector<std::string> volumes;     // folders that are made where the image lacks them
   std::string here;                     // the real folder that shows at kHereFolder, read-only
 };
 
-// Whether nothing can be mounted at that path, which is absolute and has no dots.
+// Returns whether `path` is reserved for the machine, so that nothing can be mounted there.
+// Requires an absolute path without dots.
 bool is_machines_own(const std::string& path);
 
 // As find_command(), but in the container, with its image's variables. The words {entrypoint} and

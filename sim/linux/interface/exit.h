@@ -16,25 +16,26 @@ struct Exit {
     std::string name;
   };
 
-  // Makes that failure the command's own.
+  // If `status` is 0, replaces `status` and `name` by those of the hidden failure, if there is one.
   void uncover() {
     if (status != 0 || hidden.status == 0) return;
     status = hidden.status;
     name = hidden.name;
   }
 
-  CommandId command;  // that it descends from
+  CommandId command;  // the command that the process descends from
   int status = 0;     // as wait() gives it
-  std::string name;   // of its process
-  // Its own, or that of a child whose signal it has passed on, as a shell does. Without a signal:
-  // where it has exited with an error, if the backend knows that.
+  std::string name;   // the name of the process
+  // The stack of the process at its crash, or that of a child whose signal it has passed on, as a
+  // shell does. Without a signal, the stack at its exit with an error, if the backend knows it.
   Stack crash;
-  bool is_child = false;  // otherwise the command has ended with it
+  bool is_child = false;  // false: the whole command has ended with this process
   Hidden hidden = {};
   // Whether `crash` would show a child's signal. If not, only the exit code hints at one.
   bool sees_crashes = true;
-  // Of a process of a node: the end of what this very process has printed, also to a standard error
-  // that is a file or a pipe. Of the command itself, only from its first write to such a one.
+  // For a process of a node: the end of this process's own output, including a standard error that
+  // is redirected to a file or a pipe. For the command's main process, it begins only at the first
+  // write to such a redirected stream.
   std::string own_words = {};
 };
 

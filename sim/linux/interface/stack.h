@@ -9,7 +9,7 @@ namespace quorate::sim::program {
 
 struct Stack {
   std::vector<CodeAddress> frames;   // the innermost first
-  int signal = 0;                    // of the crash at the first frame; 0: there is none
+  int signal = 0;                    // the signal of a crash at the first frame; 0: no crash
   endings::FileMemo memo = nullptr;  // lets all workers share what symbolize() finds out
 };
 

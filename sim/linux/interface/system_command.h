@@ -16,7 +16,7 @@ struct SystemCommand {
   std::string path;
   std::vector<std::string> words;
   std::vector<std::string> environment = {};  // NAME=VALUE
-  bool is_unique = false;                     // it has the {id} of one copy of the test
+  bool is_unique = false;  // the command contains the {id} of one copy of the test
 
   bool operator==(const SystemCommand&) const = default;
 };
@@ -27,13 +27,14 @@ using TextsByName = std::map<std::string, std::string>;
 std::vector<std::string> split_command(const std::string& line, const reading::Place& at,
                                        bool is_request = false);
 
-// The words may begin with NAME=VALUE, which adds to `variables` and to the usual ones. A relative
-// path is one of the node's `files` (by absolute path), or else is looked for in `folder`.
+// Finds the program that `words` start, and builds its environment. The words may begin with
+// NAME=VALUE, which adds to `variables` and to the usual ones. A relative path is one of the node's
+// `files` (by absolute path), or else is looked for in `folder`.
 SystemCommand find_command(std::vector<std::string> words, TextsByName variables,
                            const TextsByName& files, const std::filesystem::path& folder,
                            const reading::Place& at);
 
-// Where the caller has that program, without links. Throws ScenarioError.
+// Returns the path of the program `name` on the user's PATH, without links. Throws ScenarioError.
 std::filesystem::path program_called(const std::string& name, const reading::Place& at);
 
 // ---- the parts of find_command()
@@ -41,7 +42,7 @@ std::filesystem::path program_called(const std::string& name, const reading::Pla
 // Moves the leading NAME=VALUE to `variables`.
 std::vector<std::string> without_assignments(std::vector<std::string> words,
                                              TextsByName& variables);
-// Those of every machine, unless they are set.
+// Adds the variables that every machine has, unless they are already set.
 void add_usual_variables(TextsByName& variables);
 std::vector<std::string> environment_of(const TextsByName& variables);
 // Throws ScenarioError if that real file is a script that Linux can't start.
