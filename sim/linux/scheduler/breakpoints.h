@@ -7,8 +7,9 @@
 
 namespace quorate::sim::program {
 
-// As Cluster::breakpoints(). It stops where the next thread goes on, leaves libc, and stops at a
-// crash. It leaves out processes in helpers. Requires that calls are not patched.
+// Returns gdb commands for Cluster::breakpoints(). They make gdb stop where the next thread
+// resumes, step out of libc, and stop at a crash. Processes in helpers are left out. Requires that
+// calls are not patched.
 std::string breakpoints_in(const Machine& machine);
 
 // Whether the machine has running processes, and all of them are in helpers (real_memory.h).

@@ -9,10 +9,11 @@
 
 namespace quorate::sim::program {
 
-// From now on, whenever the machine has several threads. A fault `preemption` ends that.
+// From now on, computing takes time whenever `machine` has several threads. A `preemption` fault
+// turns that off again.
 void begin_computing(Kernel& kernel, Machine& machine);
 
-// For one slice of one thread. Requires Machine::computing.
+// Charges one thread for its computing during one slice. Requires Machine::computing.
 class ComputingSlice {
  public:
   // Sets the switch points.

@@ -9,7 +9,7 @@
 
 namespace quorate::sim::program {
 
-// For a call of `thread` that has waited.
+// Call it whenever `thread` finishes a system call in which it has waited.
 void pass_on_interpreter_lock(Machine& machine, const Process& process, Thread& thread,
                               const FinishedCall& call, Time now);
 

@@ -29,7 +29,8 @@ struct Started {
   std::uint64_t input = 0, output = 0;
 };
 
-// For kernels whose machines all begin with the same disks, and that have the same Mechanics.
+// Kernels may share a Launcher if their machines begin with the same disks, and they have the same
+// Mechanics.
 class Launcher {
  public:
   // `id` comes back in the Exit. `aim`: the node that a client's command names, or 0. Throws
@@ -47,7 +48,7 @@ class Launcher {
     Image image;
     Renewables renewables = {};
     bool knows_host_name = false;
-    Lookups lookups = {};  // only of a node in a container
+    Lookups lookups = {};  // only for a node in a container
   };
   struct Recipe {
     const Kernel& kernel;
@@ -66,12 +67,12 @@ class Launcher {
   using Key = std::tuple<std::vector<std::string>, std::vector<std::string>, CommandId, int,
                          unsigned, std::uint64_t, Party, Origin>;
 
-  // Nothing: the command starts without an image.
+  // Returns nothing if the command must start without an image.
   static std::optional<Origin> origin_of(const Machine& machine, const Command& command,
                                          CommandId id);
   const Prepared& image_for(const Recipe& recipe, const Origin& origin);
   static Prepared prepare(Recipe recipe);
-  // With `late` the clocks are ahead, and no image is made.
+  // Runs the beginning of the program. A nonzero `late` sets the clocks ahead, and makes no image.
   static Prepared attempt(const Recipe& recipe, PythonStart& python, Duration late = {});
 
   std::map<Key, std::list<Prepared>> prepared_;

@@ -1,16 +1,16 @@
 // Chooses the one point of a run at which a thread is held for long.
 //
-// Each point that a thread passes has a weight, which is the smaller the more often its place has
-// been passed lately. An earlier run of the same program, without a hold, tells what all points
-// weigh together. The hold comes when a drawn share of that has been passed. So the two runs need
-// not be alike in detail, and the end of a run is hit as well as its beginning.
+// Each point that a thread passes has a weight. The more often its place has been passed lately,
+// the smaller the weight. An earlier run of the same program, without a hold, gives the total
+// weight of all points. The hold comes when a drawn share of that total has been passed. So the two
+// runs need not match in detail, and the end of a run is hit as well as its beginning.
 #pragma once
 
 #include "sim/linux/kernel/kernel.h"
 
 namespace quorate::sim::program {
 
-// `whole`: LongHoldAim::met at the end of the earlier run.
+// Draws the point of the hold. `whole` is LongHoldAim::met at the end of the earlier run.
 LongHoldAim aim_long_hold(const Choice& choice, const LongHoldAim::Weights& whole, Duration length);
 
 // A system call that a thread has just finished.
@@ -20,7 +20,7 @@ struct FinishedCall {
   Duration waited = {};
   bool has_timed_out = false;  // its wait has lasted to its deadline
 
-  // Not as short as those of a lock that backs off.
+  // Returns whether the call has slept to its deadline, and for longer than a lock's backoff.
   bool ends_sleep() const { return has_timed_out && waited >= microseconds(500); }
 };
 

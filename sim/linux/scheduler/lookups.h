@@ -13,14 +13,14 @@ namespace quorate::sim::program {
 
 class Lookups {
  public:
-  // `path` is absolute. Returns false if it names a file or link that the machine has made or
-  // changed: no look-up shows what such a file holds.
+  // Records the lookup of the absolute `path`. Returns false if it names a file or link that the
+  // machine has made or changed, since a lookup can't tell whether such a file is still the same.
   bool add(const FileSystem& disk, const std::string& path);
   bool are_same_on(const FileSystem& disk) const;
 
  private:
   struct End {
-    const InstalledFile* folder = nullptr;  // the last one that exists on the way, if unchanged
+    const InstalledFile* folder = nullptr;  // the last existing folder of the path, if unchanged
     const InstalledFile* file = nullptr;
     bool is_changed = false;
     int error = 0;

@@ -5,12 +5,12 @@
 
 namespace quorate::sim::program {
 
-// Without any stack yet.
+// Returns a record of `thread` that has no stacks yet.
 SeenThread seen_thread(const Process& process, const Thread& thread);
 
-// The thread has run up to a call.
+// Records that `thread` has reached a system call.
 void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread);
-// Its sleep or timeout of that length has run out.
+// Records that a sleep or timeout of `thread` has expired after `length`.
 void note_end_of_sleep(Kernel& kernel, const Machine& machine, const Thread& thread,
                        Duration length);
 

@@ -23,7 +23,7 @@ struct Renewables {
 
   void renew(Kernel& kernel, Machine& machine, const Space& space) const;
 
-  std::vector<Address> generators;  // of the module `random`: seeded, but not yet used
+  std::vector<Address> generators;  // generators of the module `random`: seeded, but not yet used
   std::vector<Address> times;       // results of time.time()
   std::vector<Bytes> draws;         // results of os.urandom()
 };
@@ -31,16 +31,16 @@ struct Renewables {
 // Follows one preparation of an image.
 class PythonStart {
  public:
-  // Changes each unit of time up to the hour.
+  // The clock offset of the second preparation. It changes each unit of time up to the hour.
   static constexpr Duration kLater = microseconds(3'661'234'567);
 
-  // `flips`: os.urandom() gives other bits than it does without.
+  // With `flips`, the bits that os.urandom() returns are inverted.
   PythonStart(std::size_t most_readings, bool flips)
       : most_readings_(most_readings), flips_(flips) {}
 
-  // Before each call: whether it is a reading that the image may contain.
+  // Called before each system call. Returns whether it is a reading that the image may contain.
   bool allows(const Call& call);
-  void performed(const Call& call);  // before its result is in the thread's registers
+  void performed(const Call& call);  // called before the result is in the thread's registers
   void finish(const Call& next);
 
   // These require finish().
@@ -49,10 +49,12 @@ class PythonStart {
   std::size_t readings_of_imports() const { return std::min(readings_of_imports_, readings_); }
   // Returns the number of readings before the first generator that has been used.
   std::size_t find_generators(Renewables& to) const;
-  // `later`: the same preparation, with flipped bits and the clocks kLater. It loses the
-  // differences that are found. False: a draw has not been kept as it is.
+  // Adds the results of os.urandom() to `to`. `later` is the same preparation with flipped bits and
+  // the clocks ahead by kLater; the differences that are found are erased from it. Returns false if
+  // a draw is not in memory unchanged.
   bool find_draws(PythonStart& later, Renewables& to) const;
-  // False: time or chance have left other traces.
+  // Adds the results of time.time() to `to`. Returns false if the clock or the random bytes have
+  // left any other trace.
   bool find_times(const PythonStart& later, Renewables& to) const;
 
  private:
@@ -64,12 +66,13 @@ class PythonStart {
   std::vector<std::string> draws_;
   std::size_t readings_ = 0;
   std::size_t readings_of_imports_ = SIZE_MAX;
-  bool has_runtime_ = false;                       // so code in Python may have run
-  std::map<std::size_t, std::string> generators_;  // as they were seeded, by reading
-  std::map<Address, std::string> memory_;          // that is writable, without the stack
-  bool is_reading_ = false, was_reading_ = false;  // the present call, and the one before it
-  bool holds_reading_ = false;                     // in code in C, as a sleep holds its deadline
-  std::uint64_t time_ = 0;                         // as a Python float
+  bool has_runtime_ = false;  // the interpreter is up, so Python code may have run
+  std::map<std::size_t, std::string> generators_;  // seeded states, by the reading's number
+  std::map<Address, std::string> memory_;  // a copy of the writable memory, without the stack
+  bool is_reading_ = false, was_reading_ = false;  // for this call, and for the previous one
+  // C code may still hold a reading, as a sleep holds its deadline.
+  bool holds_reading_ = false;
+  std::uint64_t time_ = 0;  // the wall clock at finish(), as a Python float
 };
 
 }  // namespace quorate::sim::program

@@ -10,7 +10,8 @@ namespace quorate::sim::program {
 bool has_runtime_name(const Thread& thread);
 bool has_runtime_stack(const Process& process, const Thread& thread);
 
-// Without the frames of an interpreter or a virtual machine, which tell nothing of its program.
+// Returns the thread's stack without the frames of an interpreter or a virtual machine, which say
+// nothing about the program that it runs.
 std::vector<CodeAddress> stack_without_interpreter(const Process& process, const Thread& thread);
 
 // The names of the first frames that are the program's own, not of a runtime or standard library.

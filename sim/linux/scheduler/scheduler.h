@@ -1,4 +1,4 @@
-// Lets the next thing of a kernel's agenda happen: a packet arrives, or a machine has a turn.
+// Runs the next event of a kernel's agenda: a packet arrives, or a machine has a turn.
 //
 // In a turn the machine's threads run one at a time, and the seed may switch to another at any
 // system call, at some readings of the clock, and where a thread is held (holds.h). Computing takes
@@ -10,8 +10,8 @@
 
 namespace quorate::sim::program {
 
-// A thread is in a loop that counts its passes (cpu/loops.h), and the kernel is of no more use.
-// Begin again, with this among Kernel::counting_loops.
+// Thrown when a thread is in a loop that counts its passes (cpu/loops.h). The kernel can't be used
+// any more. Repeat the run, with this loop in Kernel::counting_loops.
 struct CountingLoop {
   std::uint64_t slice = 0;
   Address address = 0;

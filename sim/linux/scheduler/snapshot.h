@@ -11,7 +11,7 @@ class Snapshot {
  public:
   // False while the child of a vfork() runs.
   static bool is_possible(const Kernel& kernel);
-  // Requires that, and synced disks. Throws CannotRun.
+  // Requires is_possible(), and that the disks are synced. Throws CannotRun.
   static Snapshot of(const Kernel& kernel);
   // The result needs Kernel::attach(). Requires that no other kernel has processes.
   Kernel restore() const;

@@ -13,7 +13,8 @@ inline bool can_have_points(const Region& region) {
   return region.traps != nullptr && region.is_pristine && (region.protection & PROT_EXEC) != 0;
 }
 
-// `code` is the region at `at`, and the site is one of its file. Returns 0 if it is in another.
+// Sets a switch point at `site`, and returns its address. `code` is the region at `at`, and `site`
+// is in that region's file. Returns 0 if the site lies outside the region.
 inline Address set_point(Space& space, Address at, const Region& code, CodeSite site) {
   const Address point = at + (site.offset - code.offset);
   if (!is_within(point, 1, at, code.end)) return 0;
@@ -21,7 +22,7 @@ inline Address set_point(Space& space, Address at, const Region& code, CodeSite 
   return point;
 }
 
-// At one of `one_in` sites, on average. `salt` decides at which.
+// Sets switch points at one in `one_in` of the sites, on average. `salt` decides at which.
 inline void set_sample_of_points(Space& space, Address at, const Region& code,
                                  std::span<const CodeSite> sites, std::size_t one_in,
                                  std::uint64_t salt) {
