@@ -14,8 +14,8 @@ namespace quorate::sim::endings {
 // How sure a reader is from the text alone. last_words() adds what the end of the process shows.
 enum class Certainty : std::uint8_t {
   possible,  // a line of a log may look the same
-  likely,    // it is a real report, but the process may have survived it
-  certain,   // no process survives it; or, of a failed check, the test has failed by it
+  likely,    // a real report, but the process may have survived the failure
+  certain,   // no process survives such a failure; or a failed check has failed its test
 };
 
 inline constexpr int kAnyExitCode = -1;
@@ -25,7 +25,7 @@ struct Cause {
     error,         // such as an exception
     assertion,     // or a panic
     memory_fault,  // the program has not chosen to end
-    failed_check,  // which does not end the process by itself
+    failed_check,  // does not end the process by itself
   };
 
   Kind kind = Kind::error;
@@ -33,26 +33,26 @@ struct Cause {
   std::string headline = {};
   // "KeyError", or "panic"; empty if only the headline tells what has failed.
   std::string type = {};
-  std::vector<CodeAddress> frames = {};  // as printed with it; the innermost first
-  std::string origin = {};  // the type of the first exception of its chain, if that is another
+  std::vector<CodeAddress> frames = {};  // the printed stack, innermost frame first
+  std::string origin = {};  // the type of the chain's first exception, if it is a different one
 
-  // Of failed checks and assertions.
+  // These four are set for failed checks and assertions.
   std::string source = {};   // "src/log.cc:12"; a failed check's headline begins with it
   std::string message = {};  // without the source, and without lines that a log may have added
   std::string test = {};     // "TestParts/b"
   bool quotes_code = false;  // the message is the condition, without any value of this run
 
-  // The end of a process that fits it.
+  // These three say how a process would end after this report.
   std::optional<int> exit_code = {};  // nothing: the report does not lead to an exit by itself
   bool may_abort = false;
-  bool is_of_thread = false;  // which has ended by it, while its process may go on
+  bool is_of_thread = false;  // the failure has ended a thread, and the process may continue
 
   // Lines of the output, from 0.
   std::size_t line = 0;
-  std::size_t end = 0;                      // the first one after the report
+  std::size_t end = 0;                      // the first line after the report
   std::optional<std::size_t> summary = {};  // where a failed check's framework sums up its tests
 
-  // It has a stack, but looks like a part of the log of a program that still runs.
+  // Returns whether the report has a stack, but looks like the log of a program that still runs.
   bool is_logged() const { return certainty == Certainty::possible && !frames.empty(); }
   // The source without its folder: "log.cc:12".
   std::string place() const { return without_folder(source); }

@@ -1,4 +1,4 @@
-// The last lines that may be a reason to end, as opposed to the chatter of a running program.
+// Finds the last lines of a program's output that may explain its exit, and skips routine logging.
 #pragma once
 
 #include <cstdint>
@@ -11,30 +11,33 @@
 namespace quorate::sim::endings {
 
 enum class Speaker : std::uint8_t {
-  server,  // it logs all the time, so only a line that tells of an error can be its reason to end
+  server,  // logs all the time, so only a line that reports an error can explain its exit
   test,    // its last line is its result
 };
 
-// Without its time and its colours.
+// Returns `line` without its timestamp and colours.
 std::string plain_line(std::string_view line);
-// It has nothing but a rule or blanks.
+// Returns whether `line` has only blanks, '-' and '='.
 bool is_blank_line(std::string_view line);
 
 class FinalLines {
  public:
-  // The program has outlived all lines before `begin`. The output must outlive it.
+  // Ignores the lines before `begin`. `output` must outlive this object.
   FinalLines(const Output& output, std::size_t begin, Speaker speaker);
 
-  // Their numbers, the last first.
+  // Returns the numbers of the lines that were found, the last first.
   const std::vector<std::size_t>& all() const { return lines_; }
-  // Among the lines from that one on: the last, after the error that it may only conclude.
+  // Returns the reason for the exit, from the found lines at or after `from`: the latest error (a
+  // specific one if possible), followed by the last line if that is a different one. Without an
+  // error, returns the last line for a test, and "" for a server.
   std::string message(std::size_t from = 0) const;
-  // Of the whole output, even if it is chatter.
+  // Returns the last line of the whole output that is not blank, even if it is routine.
   std::string last_line() const;
 
  private:
   std::string shape_of(std::size_t at) const;
-  // Those that have come again after other lines: the program has outlived them before.
+  // Returns the shapes of the lines that recur after other lines. The program has survived these
+  // before, so they do not explain its exit.
   std::set<std::string> recurring_lines() const;
 
   const Output& output_;

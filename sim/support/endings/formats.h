@@ -19,22 +19,22 @@ struct Format {
   void (*read)(const Output& output, Causes& found);
   // The beginnings of the lines that follow any failure, and so say nothing about it.
   std::vector<std::string_view> farewells = {};
-  // The beginnings of the lines with which a framework may end its report. A whole one has its
-  // "\n".
+  // The beginnings of the lines with which a framework may end its report. An entry that ends in
+  // "\n" must match the whole line.
   std::vector<std::string_view> summaries = {};
-  // The level of a line, if its logger has no word for that.
+  // Returns the level of a line, for a logger that does not write levels as words.
   LogLevel (*level_of)(std::string_view line) = nullptr;
 };
 
 std::span<const Format> formats();
 
-// What all formats find, in the order of the lines.
+// Returns the causes that any format finds in `output`, in the order of their lines.
 Causes causes_in(const Output& output);
 
-// How the write begins with which a sanitizer ends its report. `log_path` sends that to any file.
+// The prefix of the write that ends a sanitizer's report. With `log_path` it can go to any file.
 inline constexpr std::string_view kSummaryOfSanitizer = "SUMMARY: ";
 
-// Those that a Go program has dumped. The headline of each is its state: "chan receive".
+// Returns the goroutines that a Go program has dumped. Each headline is a state: "chan receive".
 Causes goroutines_in(const Output& output);
 
 }  // namespace quorate::sim::endings

@@ -15,7 +15,7 @@ using Lines = std::deque<std::string>;
 // A view of lines, which must outlive it. Each line out of range is empty.
 class Output {
  public:
-  // `source_folder`: where the program's sources may be. Empty: nowhere.
+  // `source_folder` is where code_at() looks for the program's sources. Empty disables code_at().
   explicit Output(const Lines& lines, std::string source_folder = {})
       : lines_(lines), source_folder_(std::move(source_folder)) {}
 
@@ -23,10 +23,10 @@ class Output {
   std::string_view operator[](std::size_t nth) const {
     return nth < size() ? lines_[nth] : std::string_view();
   }
-  // Without blanks at its ends.
+  // Returns line `nth` without blanks at its ends.
   std::string text(std::size_t nth) const;
   bool is_indented(std::size_t nth) const;
-  // The first line from there on that has one of the marks.
+  // Returns the number of the first line at or after `from` that contains one of `marks`.
   std::optional<std::size_t> find(std::size_t from, StringList marks) const;
   // The code at a source such as "log_test.go:12". Empty if that file is not at hand.
   std::string code_at(std::string_view source) const;

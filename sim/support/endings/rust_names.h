@@ -9,9 +9,9 @@
 
 namespace quorate::sim::endings {
 
-// "pool::Pool::run::{{closure}}", without hashes. Reads both the legacy scheme, "_ZN...17h<hash>E",
-// and v0, "_R...", of which it leaves out generic arguments. Nothing: it is no such symbol, or is
-// damaged.
+// Demangles `symbol` to a name without hashes, such as "pool::Pool::run::{{closure}}". Reads the
+// legacy scheme, "_ZN...17h<hash>E", and v0, "_R...", whose generic arguments it omits. Returns
+// nothing if the symbol is not Rust's, or is damaged.
 std::optional<std::string> rust_name_of(std::string_view symbol);
 
 // Replaces the escapes of the legacy scheme, such as "$LT$" for "<".

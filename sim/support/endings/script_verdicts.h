@@ -9,14 +9,15 @@
 
 namespace quorate::sim::endings {
 
-// An error in what follows the last report of a framework. Empty without one.
+// Returns an error message from the lines after a framework's last report, or "".
 std::string error_after_tests(const Output& output, const Cause& last_check);
 
 // The lines that begin with "FAIL", each once. A script may print one for each check that fails,
 // and exit only at its end.
 std::vector<std::string> verdicts_of_script(const Output& output, bool has_framework);
 
-// The first such line, failed check or failed assertion, whatever the exit code. Empty without one.
+// Returns the first failed check or assertion, or else the first line that begins with "FAIL",
+// whatever the exit code. Empty if there is none.
 std::string reported_failure(const Output& output);
 
 }  // namespace quorate::sim::endings

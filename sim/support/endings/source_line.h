@@ -13,7 +13,8 @@ struct SourceLine {
   std::uint32_t line = 0;  // from 1
 };
 
-// The first "path/name.cc:17" in the text. A file of another language counts only at its start.
+// Returns the first "path/name.cc:17" in `text`. A file that is not C, C++ or Rust counts only at
+// the start of the text.
 std::optional<SourceLine> source_line_in(std::string_view text);
 
 // Reads a place such as "my src/log.go:12", and ignores what follows its line.

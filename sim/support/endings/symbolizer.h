@@ -14,7 +14,7 @@
 
 namespace quorate::sim::endings {
 
-// Returns the text that it has for that file and key, or else calls `make` and keeps the result.
+// A cache: returns the string stored for `file` and `key`, or else calls `make` and stores that.
 using FileMemo = std::string (*)(const std::string& file, const std::string& key,
                                  const std::function<std::string()>& make);
 

@@ -7,8 +7,8 @@
 namespace quorate::sim::endings {
 
 struct ThreadDump {
-  // Without the JVM's own. The headline of each has its name and state. Those that are blocked, or
-  // are part of a cycle, come last.
+  // The threads, except the JVM's own. Each headline has the thread's name and state. Threads that
+  // are blocked, or are part of a cycle, come last.
   Causes threads;
   bool has_cycle = false;      // the JVM has found threads that wait for each other's locks
   bool waits_forever = false;  // there are threads, and each waits without a timeout
