@@ -24,13 +24,13 @@ class ErrorList {
   bool is_silenced(std::string pointer) const;
   bool has_any_within(const std::string& pointer) const;
 
-  // One "file:line: pointer: cause" for each, in the order of the file, and below a heading if
-  // there are several. A key that is missing has the line of its object.
+  // Returns a line "file:line: pointer: cause" for each error, in the order of the file. Several
+  // errors get a heading. A missing key is reported at the line of its object.
   std::string text(const std::string& file, const std::map<std::string, std::size_t>& lines) const;
 
  private:
   struct Error {
-    std::string pointer;  // as written
+    std::string pointer;  // the place in the file, before any moved()
     std::string cause;
   };
 

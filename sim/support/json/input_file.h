@@ -12,7 +12,7 @@ namespace quorate::sim::reading {
 class InputFile {
  public:
   explicit InputFile(std::string path);
-  // Not std::cin, which treats a signal or an error as the end of the input.
+  // Reads standard input. Avoids std::cin, which treats a signal or an error as the end of input.
   InputFile() : name_("standard input") {}
 
   // The next `most` bytes; fewer only at the end of the file.
@@ -22,7 +22,7 @@ class InputFile {
  private:
   std::string name_;
   Fd fd_;                   // closed for standard input
-  bool is_at_end_ = false;  // a terminal says so only once
+  bool is_at_end_ = false;  // remembered, because a terminal reports the end only once
 };
 
 }  // namespace quorate::sim::reading

@@ -25,7 +25,7 @@ namespace quorate::sim {
 
 class JsonMapping {
  public:
-  // Reads `from`, which must outlive it.
+  // Reads `from`, which must outlive this object.
   JsonMapping(const reading::JsonValue& from, reading::Place place)
       : from_(&from), place_(std::move(place)) {}
   // Writes `into`, which must be null at first.
@@ -36,7 +36,8 @@ class JsonMapping {
   // Whether to map an optional key. In reading: this is an object, and the key's value is there and
   // not null. In writing: `is_written`.
   bool has(std::string_view key, bool is_written = true) const;
-  // In writing it adds the key, and the result is valid until the next one is added.
+  // Returns the mapping for the value of `key`. When writing, adds the key, and the result is valid
+  // until the next key is added.
   JsonMapping operator[](std::string_view key) const;
   // A key that is only written.
   void derived(std::string_view key, reading::JsonValue value) const;
@@ -52,7 +53,7 @@ class JsonMapping {
   void seconds(double& value) const;
   void digest(std::uint64_t& value) const;      // 16 hexadecimal digits
   void text(std::string& value) const;          // null is read as empty
-  void text_or_null(std::string& value) const;  // and empty is written as null
+  void text_or_null(std::string& value) const;  // like text(), but empty is written as null
   void texts(std::vector<std::string>& values) const;
   // Any value, as its JSON text. Writing throws ScenarioError with `name` if that is not JSON.
   void nested_json(std::string& text, const std::string& name) const;
@@ -66,7 +67,7 @@ class JsonMapping {
       map(item(i), reads() ? items.emplace_back() : items[i], context...);
   }
 
-  // In reading, complains unless it holds.
+  // When reading, throws ScenarioError with `cause` unless `holds` is true.
   void require(bool holds, const std::string& cause) const;
 
  private:

@@ -23,7 +23,7 @@ std::optional<SyntaxFault> unreadable_bytes(std::string_view text);
 struct ParserStop {
   std::size_t consumed = 0;   // bytes; the text's size + 1 if it met the end
   std::string_view token;     // the bytes read since the last string or number began
-  std::string_view message;   // the parser's own
+  std::string_view message;   // the parser's own error message
   std::string closing;        // "]" within a list, "}" within an object, else empty
   bool awaits_value = false;  // it has just read a key, or nothing at all
 };

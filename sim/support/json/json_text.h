@@ -39,7 +39,7 @@ enum class JsonLayout {
   expanded,  // every item and member has its own line
 };
 
-// Without a final line feed. Bytes that are not UTF-8 become U+FFFD.
+// Serializes `value`, without a final line feed. Bytes that are not UTF-8 become U+FFFD.
 std::string json_in(JsonLayout layout, const JsonValue& value);
 inline std::string json_line(const JsonValue& value) {
   return json_in(JsonLayout::one_line, value);

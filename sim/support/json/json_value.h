@@ -18,7 +18,7 @@ struct JsonNumber {
   std::string digits;  // as JSON writes them: -12, 1.5, 1e300
 
   bool is_whole() const { return digits.find_first_of(".eE") == std::string::npos; }
-  // Nothing when it is not whole or does not fit.
+  // These return nothing if the number is not whole or does not fit.
   std::optional<std::int64_t> as_int64() const;
   std::optional<std::uint64_t> as_uint64() const;
 };

@@ -1,4 +1,4 @@
-// Converts a whole text to a number.
+// Converts a whole string to a number.
 #pragma once
 
 #include <charconv>
@@ -7,8 +7,8 @@
 
 namespace quorate::sim {
 
-// Nothing if the text is anything but one number, or if that does not fit. An integer may be given
-// a base.
+// Returns nothing unless `text` is exactly one number that fits the type. `base` is optional, and
+// only for integers.
 template <class Number, class... Base>
 std::optional<Number> parse_number(std::string_view text, Base... base) {
   Number number = 0;
