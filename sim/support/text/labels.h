@@ -1,4 +1,4 @@
-// Short words for messages and log lines of unknown programs: first what tells them apart.
+// Short labels for the messages and log lines of unknown programs, with the distinctive part first.
 #pragma once
 
 #include <string>
@@ -6,6 +6,7 @@
 
 namespace quorate::reports {
 
+// Returns a label for a message, depending on its format:
 // - RESP: `SET k1 a`, `-ERR no`.
 // - HTTP: the method and path, or the status, and then the body.
 // - JSON: the value of a key such as "type" or "msg", and then `key=value` for the others.
@@ -13,18 +14,18 @@ namespace quorate::reports {
 // Other text stays as it is. The bytes may be only a part of a message.
 std::string message_label(std::string_view bytes);
 
-// Likewise for a line of JSON, without its time and its place in the code. Any other line loses
-// only its colours.
+// Returns a label for a log line. A line of JSON is labelled as in message_label(), without its
+// timestamp and source location. Any other line loses only its colours.
 std::string log_label(std::string_view line);
 
-// Without the escape sequences that set colours on a terminal.
+// Returns `line` without the escape sequences that set colours on a terminal.
 std::string without_colours(std::string_view line);
 
-// Without a time at its beginning, or a date and time near it.
+// Returns `line` without a time at its beginning, or a date and time near its beginning.
 std::string without_timestamp(std::string line);
 
-// It names a month or a weekday. A real run has another date than a simulated one, and so has a
-// clock that was set back.
+// Returns whether `word` is the short name of a month or a weekday. Such words differ between a
+// real run and a simulated one, and after a clock was set back.
 bool is_part_of_date(std::string_view word);
 
 }  // namespace quorate::reports

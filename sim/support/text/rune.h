@@ -7,7 +7,7 @@
 namespace quorate {
 
 struct Rune {
-  char32_t code = 0;      // what it is; meaningless when not sound
+  char32_t code = 0;      // the code point; meaningless unless `sound`
   std::size_t bytes = 1;  // how many bytes it takes; 1 when not sound
   bool sound = false;     // well-formed UTF-8: no overlong form, no surrogate
 };
@@ -15,7 +15,8 @@ struct Rune {
 // The first rune of `text`. Requires a text that is not empty.
 Rune first_rune(std::string_view text);
 
-// Such as U+202E: the rest of the line may be shown in another order.
+// Returns whether `code` is a bidirectional control, such as U+202E, which can reorder the rest of
+// a line on the screen.
 constexpr bool changes_direction(char32_t code) {
   return (code >= 0x202A && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
 }
