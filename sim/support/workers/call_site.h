@@ -21,9 +21,9 @@ struct CallSite {
   std::uint32_t from = 0;         // the sender of the message; 0: there is none
   std::int64_t at_us = 0;         // virtual time
   const char* call = "";          // "on_message"
-  const char* refused = nullptr;  // what it did and must not (simulated_system.h)
+  const char* refused = nullptr;  // a forbidden thing that the node did (simulated_system.h)
   bool is_in_set_up = false;      // in Cluster::begin(), which is the same for every run
-  std::uint64_t slices = 0;       // the times that a thread of a program has run
+  std::uint64_t slices = 0;       // how often a thread of a program has been run
   std::uint64_t message_bytes = 0;
   char message[kMostMessage] = {};   // the beginning of the message or request
   char obstacle[kMostMessage] = {};  // what holds up the run, for the progress line
@@ -31,7 +31,8 @@ struct CallSite {
   void set_obstacle(std::string_view words) {
     obstacle[words.copy(obstacle, kMostMessage - 1)] = 0;
   }
-  // `what` is a literal: the parent reads it by its address.
+  // Records the start of a call. `what` must be a string literal, because the parent process reads
+  // it through the pointer.
   void enter(std::uint32_t whose, std::int64_t when_us, const char* what,
              std::string_view about = {}, std::uint32_t sender = 0) {
     node = whose;
@@ -48,10 +49,10 @@ struct CallSite {
   }
 };
 
-// This process' own. Never null.
+// The CallSite of this process. Never null.
 extern CallSite* call_site;
 
-// Within quotes, and on one line whatever the bytes are. "..." follows them unless they are whole.
+// Returns `bytes` quoted and escaped, on one line. Adds "..." unless `is_whole`.
 std::string quoted_bytes(std::string_view bytes, bool is_whole);
 
 // "node-2 in on_message("vote 3" from node-1) at 12.345 ms"; empty where it is nobody's turn.

@@ -14,15 +14,15 @@ struct Death {
   enum class Cause : std::uint8_t {
     signal,   // abort(), assert(), a crash
     exit,     // exit(), or a sanitizer that has reported
-    endless,  // it took all of the CPU time that it may have at one virtual instant
-    slow,     // it advanced, but took all of the CPU time that a whole run may have
-    asleep,   // it waited for something in the real world
-    refused,  // it asked the system for what no replica may have: place.refused
+    endless,  // the run used up its CPU time at one virtual instant
+    slow,     // the run advanced, but used up the CPU time for a whole run
+    asleep,   // the run waited for something in the real world
+    refused,  // a replica made a forbidden call: see place.refused
   };
 
   Cause cause = Cause::signal;
   int code = 0;               // the signal or the exit code
-  std::int64_t after_ms = 0;  // of endless, slow and asleep: the limit
+  std::int64_t after_ms = 0;  // for endless, slow and asleep: the limit that was exceeded
   CallSite place;
   std::string last_words;  // see last_words()
 

@@ -1,4 +1,4 @@
-// What workers ask of malloc. Where the C library is not glibc, these functions do nothing.
+// Tunes malloc for worker processes. If the C library is not glibc, the tuning has no effect.
 #pragma once
 
 #include <cstddef>
@@ -6,28 +6,27 @@
 
 namespace quorate::sim {
 
-// From now on what this process frees stays with it. A long run frees megabytes at its end, which
-// malloc would hand back to the kernel, for the next run to get them anew: a page at a time, each
-// with a fault and filled with zeros, a tenth of the time that such a run takes.
-// To be called once, before many runs.
+// Stops malloc from returning freed memory to the kernel. A long run frees megabytes at its end,
+// and the next run would get them back one page fault at a time, each page filled with zeros. That
+// costs a tenth of such a run's time. Call it once, before many runs.
 void keep_freed_memory();
 
-// The same, and grows the heap so far that most runs need no more.
+// Calls keep_freed_memory(), and grows the heap so far that most runs need no more.
 void reserve_heap();
 
-// Gives this memory its pages now, where the kernel can. That is faster than a fault for each.
+// Prefaults the range, if the kernel supports that. This is faster than a fault for each page.
 void map_pages(void* begin, std::size_t bytes);
 
-// The addresses at the end of the heap that hold nothing, not even notes of malloc's own.
+// The address range at the end of the heap that has no data, not even malloc's metadata.
 struct UnusedHeap {
   std::uintptr_t begin = 0;
   std::uintptr_t end = 0;
 };
 UnusedHeap unused_heap();
 
-// Gives the pages of the heap's holes back, and fills the holes while it lives. New blocks then
-// come from the heap's end, so that its old pages are not written and need not be put back after a
-// run.
+// Returns the pages of the heap's holes to the kernel, and fills the holes for the lifetime of this
+// object. New blocks then come from the heap's end, so the old pages are not written, and need not
+// be restored after a run.
 class HeapPlugs {
  public:
   HeapPlugs();
@@ -39,8 +38,8 @@ class HeapPlugs {
   void* first_ = nullptr;  // each block points to the next
 };
 
-// From now on blocks have other addresses than they would have had, and are not zero when they are
-// new. Each `layout` from 1 to 9 gives other addresses and contents.
+// Makes later allocations return different addresses than they otherwise would, and memory that is
+// not zero. Each `layout` from 1 to 9 gives different addresses and contents.
 void disturb_heap(int layout);
 
 }  // namespace quorate::sim

@@ -1,4 +1,4 @@
-// Values as bytes, for the way from a worker to the process that has forked it.
+// Serializes values, to send them from a worker to its parent process.
 //
 // Both ends are the same program, so there is no format to keep. A struct that can't be copied as
 // bytes lists its members once, for both directions:

@@ -12,7 +12,7 @@ inline bool says(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
 }
 
-// A single job in a process of its own. Interrupted: nothing.
+// Runs a single job in its own process. Returns nothing if it is interrupted.
 inline std::optional<JobResult> in_worker(const std::function<std::string()>& play,
                                           const WorkerSettings& settings = {}) {
   std::optional<JobResult> outcome;

@@ -13,8 +13,8 @@ namespace quorate::sim {
 // mapping or a descriptor behind, or the process is too large to copy, as under a sanitizer. The
 // caller then forks a new process for the next step.
 //
-// A step can keep nothing but in shared memory and files: the frames of all callers are put back,
-// too. Requires a process with a single thread.
+// A step can keep results only in shared memory and files, since the stack frames of all callers
+// are restored too. Requires a process with a single thread.
 void repeat_from_same_image(const std::function<bool()>& step);
 
 }  // namespace quorate::sim

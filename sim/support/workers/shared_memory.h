@@ -1,4 +1,4 @@
-// One object that a process and those that it forks see alike.
+// An object in memory that a process shares with the processes that it forks.
 #pragma once
 
 #include <sys/mman.h>

@@ -1,4 +1,5 @@
-// What a command wants of all waits for worker processes, however deep in a search they are.
+// Lets a command cancel any wait for worker processes, and hear of its progress, however deep in a
+// search the wait is.
 #pragma once
 
 #include <functional>
@@ -7,10 +8,10 @@
 
 namespace quorate::sim {
 
-// The reason of a run that was called off.
+// The reason given for a run that was cancelled.
 inline constexpr const char* kCalledOff = "it was interrupted";
 
-// In force for as long as it lives. A newer one takes its place meanwhile.
+// A Supervisor is in force during its lifetime, except while a newer one exists.
 class Supervisor {
  public:
   Supervisor(std::function<bool()> calls_off, std::function<void(const std::string&)> tell)
@@ -21,7 +22,8 @@ class Supervisor {
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  // True, and so from then on: no run is waited for, and a single run ends without a verdict.
+  // Returns whether runs are cancelled; once true, it stays true. No run is then waited for, and a
+  // single run ends without a verdict.
   static bool calls_off() { return in_force != nullptr && in_force->calls_off_(); }
   // Called often while a run takes long, with words that name it.
   static void tell(const std::string& words) {

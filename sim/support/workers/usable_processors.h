@@ -6,11 +6,11 @@
 
 namespace quorate::sim {
 
-// The least of those that its affinity allows, and of its control groups' quotas, rounded up. At
-// least 1. `root` has /proc and /sys.
+// Returns the minimum of the processors in the affinity mask and the control groups' CPU quotas,
+// rounded up. The result is at least 1. /proc and /sys are read below `root`.
 int usable_processors(const std::filesystem::path& root = "/");
 
-// In bytes: the least of what the machine has available, and of its control groups' limits.
+// Returns the minimum of the machine's available memory and the control groups' limits, in bytes.
 std::int64_t usable_memory(const std::filesystem::path& root = "/");
 
 }  // namespace quorate::sim

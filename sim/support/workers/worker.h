@@ -1,7 +1,7 @@
-// One worker process, as seen by the one that has forked it.
+// One worker process, as its parent sees it.
 //
-// The two share a slot of memory, which says where the process is, a file, which takes what it
-// writes to stdout and stderr, and a pipe for its answers.
+// Parent and worker share three things: a slot of memory that says what the worker is doing, a file
+// for the worker's stdout and stderr, and a pipe for its answers.
 #pragma once
 
 #include <sys/types.h>
@@ -23,31 +23,32 @@ namespace quorate::sim {
 
 class Worker {
  public:
-  static constexpr std::uint64_t kNoItem = UINT64_MAX;  // of an outcome: it died between two
+  static constexpr std::uint64_t kNoItem = UINT64_MAX;  // the worker died between two items
 
   explicit Worker(const WorkerSettings& settings);
   ~Worker() { stop(); }
 
-  // Forks. The process calls body(), which calls run() for each item, and ends after it. Requires
-  // that none is there.
+  // Forks the worker, which calls `body` and then exits. `body` calls run() for each item. Requires
+  // !is_alive().
   void start(const std::function<void(Worker& self)>& body);
-  // In the process: runs one item and hands the outcome over.
+  // In the worker: runs one item, and sends the result to the parent.
   void run(std::uint64_t item, const Job& job);
 
-  // In the process: what it has printed since the last call.
+  // In the worker: returns what it has printed since the last call.
   std::string take_output();
-  // In the process: hands over what run() has kept for a batch.
+  // In the worker: sends the results that run() has batched.
   void flush();
 
   bool is_alive() const { return process_ > 0; }
   const CallSite& call_site_now() const { return slot_->place; }
-  void stop();                                    // whatever the process is doing
-  int answers() const { return answers_.get(); }  // to poll for reading
-  // Takes what outcomes have come; at last, when the process has ended, that of the item in the
-  // middle of which it died. died_after_others tells then whether there were any before it. A
-  // signal that may have come from outside always gives an outcome, with `killed_by`.
+  void stop();                                    // kills the worker
+  int answers() const { return answers_.get(); }  // the descriptor to poll before read()
+  // Appends the results that have arrived to `outcomes`. If the worker has died during an item, the
+  // last result is for that item, and its `died_after_others` says whether the worker ran others
+  // before. A signal that may have come from outside always gives a result, with `killed_by`.
   void read(std::vector<JobResult>& outcomes);
-  // Is it in the same run as ever? To be called now and then, `since_ms` after the last time.
+  // Kills the worker if its current run has exceeded a time limit. Call it periodically; `since_ms`
+  // is the time since the last call.
   void look(std::int64_t since_ms);
 
  private:
@@ -68,18 +69,18 @@ class Worker {
   const WorkerSettings settings_;
   SharedMemory<Slot> slot_;
   Fd output_;
-  Fd answers_;  // in the process: where to write them
+  Fd answers_;  // the pipe: its read end in the parent, its write end in the worker
   pid_t process_ = 0;
   std::int64_t flushed_at_us_ = 0;
-  std::string arrived_;             // and not yet whole
-  std::uint64_t parts_ = 0;         // from the present process
-  std::uint64_t parts_passed_ = 0;  // to on_part, from all
+  std::string arrived_;             // received bytes that are not yet a whole record
+  std::uint64_t parts_ = 0;         // the parts received from the current process
+  std::uint64_t parts_passed_ = 0;  // the parts passed to on_part, from all processes
 
   // What look() has seen of the run under way.
   std::uint64_t looked_at_ = 0;
   std::int64_t cpu_before_ms_ = 0;
   std::pair<std::int64_t, std::uint64_t> progress_;  // virtual time and slices
-  std::int64_t cpu_at_progress_ms_ = 0;              // when that last changed
+  std::int64_t cpu_at_progress_ms_ = 0;              // the CPU time when `progress_` last changed
   std::int64_t asleep_ms_ = 0;
   std::optional<Death::Cause> ended_for_;
 };

@@ -5,8 +5,8 @@
 // jobs in a row, since a fork takes as long as several runs. If a worker is killed from outside,
 // its job is run again.
 //
-// Fork from a process with a single thread. What a worker writes to stdout and stderr is no output
-// of the program, but a part of the outcome.
+// Fork from a process with a single thread. What a worker writes to stdout and stderr is not
+// printed, but becomes part of the JobResult.
 #pragma once
 
 #include <atomic>
@@ -29,9 +29,9 @@ struct JobResult {
   std::string answer;  // what the job returned; empty after a death
   std::string output;  // what it wrote to stdout and stderr, the last 64 KiB of it
   std::optional<Death> death;
-  // It died after other runs in the same process, and not when it was run again by itself: the
-  // runs before it have damaged memory, or left something in globals. Then `answer` is that of the
-  // second time.
+  // True if the job died after other jobs in the same process, but not when it was repeated alone.
+  // So the earlier jobs have damaged memory, or left state in globals. `answer` is then from the
+  // repetition.
   bool died_after_others = false;
   std::string untaken_output;  // after a death: the end of `output` that take_output() has not got
   int killed_by = 0;           // the signal from outside that ended an earlier attempt; 0: none
@@ -42,26 +42,27 @@ struct WorkerSettings {
   // A run is endless when neither its virtual time nor a program advances for this much CPU time,
   // and slow when it takes kSlowRun times as much in all. A busy machine makes no difference.
   static constexpr std::int64_t kSlowRun = 10;
-  std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // a sanitizer takes its time
-  bool may_be_slow = false;                              // counts of its work bound it instead
-  // How long it may sleep in system calls, as seen by looking at it now and then.
+  std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // sanitized code is slower
+  // No run counts as slow. For runs that are bounded by counting their work.
+  bool may_be_slow = false;
+  // How long a run may sleep in system calls, as measured by sampling.
   std::int64_t asleep_ms = 3'000;
   // For code that is not expected to die or to print. Its output is ignored, and the first death is
-  // taken at once and ends all. Its outcomes travel in batches, which saves a third of the time of
-  // very short runs.
+  // reported at once and ends all jobs. Its outcomes travel in batches, which saves a third of the
+  // time of very short runs.
   bool is_trusted = false;
   // Each job finds the memory of its process as the parent has left it (process_image.h).
   bool restores_image = false;
-  const std::atomic<bool>* interrupted = nullptr;  // true: give up, with what there is by then
-  // Gets what a worker passes to send_part(), at once and in the parent. For a single job: if that
-  // is run again, the parts that have come already are skipped.
+  const std::atomic<bool>* interrupted = nullptr;  // once true, the remaining jobs are abandoned
+  // Called in the parent, without delay, with each part that a worker passes to send_part(). Only
+  // for a single job. If the job is repeated, the parts that were already delivered are skipped.
   std::function<void(std::string_view)> on_part = {};
 };
 
-// Runs the job for the items 0 ... count - 1, and hands the results to take() in this order,
-// whatever the number of jobs. take() returns false when it has seen enough; the others are given
-// up. Returns the number of workers, which is less than the jobs if the machine has no more to
-// give.
+// Runs `job` for the items 0 to count - 1, and passes the results to `take` in that order, whatever
+// the number of workers. If `take` returns false, the remaining items are abandoned. Returns the
+// number of workers, which is less than `settings.jobs` if there are fewer items, or the machine
+// has no more processes or descriptors.
 unsigned run_in_workers(std::uint64_t count, const Job& job,
                         const std::function<bool(JobResult&&)>& take,
                         const WorkerSettings& settings = {});
@@ -71,8 +72,9 @@ void send_part(std::string_view part);
 // In a worker: what it has printed since the last call. Anywhere else: nothing.
 std::string take_output();
 
-// A job may exec a program that sends parts in its place. The job passes the number from the first
-// function on to it, and the program calls the second. Its end is then a death of the job.
+// A job may exec a program that calls send_part() in its place. The job passes the result of
+// parent_across_exec() to that program, which gives it to adopt_parent(). The program's end then
+// counts as a death of the job.
 int parent_across_exec();
 void adopt_parent(int number);
 
