@@ -418,7 +418,7 @@ Host::Duration ReplicaServer::wall_clock() const {
 std::uint64_t ReplicaServer::random() {
   // describe() is called only for a trace, and must not change the run.
   const std::uint64_t nth = is_in_call_ ? ++drawn_ : --drawn_between_calls_;
-  const std::uint64_t seed = settings_.seed + (witness_ == nullptr ? 0 : witness_->other_dice());
+  const std::uint64_t seed = settings_.seed + (witness_ == nullptr ? 0 : witness_->seed_offset());
   return mix(seed + nth * 0x9E3779B97F4A7C15u);
 }
 

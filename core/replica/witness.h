@@ -58,7 +58,7 @@ class Witness {
   virtual ClockSpeed clock_speed() const { return {}; }
   // Returns an offset for the seed of Host::random(), so that a run can continue with different
   // random numbers.
-  virtual std::uint64_t other_dice() const { return 0; }
+  virtual std::uint64_t seed_offset() const { return 0; }
   // Returns the time on the clock of `node` between its calls. `last` is the time of its last call.
   virtual Time clock_of(NodeId /*node*/, Time last) { return last; }
   // Returns the time since 1970 on the clock of `node`, which runs at the node's own speed.

@@ -66,7 +66,7 @@ Checker& GuestCluster::begin(const RunContext& run) {
   reached_.clear();
   before_exit_.reset();
   reactions_ = {};
-  other_dice_ = 0;
+  seed_offset_ = 0;
   speed_.parts = ClockSpeed::kSame * std::max<int>(testing_.clock_speed, 1);
   if (const std::int64_t own_ms = run.scenario->node_time_scale_ms; own_ms > 0)
     speed_.parts = std::clamp<std::int64_t>(speed_.parts * own_ms / run.scenario->time_scale_ms, 1,
@@ -119,10 +119,10 @@ void GuestCluster::passed() {
 }
 
 void GuestCluster::dice_changed() {
-  other_dice_ = run().world->choice().draw(Purpose::server_seed, 0, 0);
+  seed_offset_ = run().world->choice().draw(Purpose::server_seed, 0, 0);
   for (std::uint32_t n = 1; n <= run().world->node_count(); ++n)
-    members_[NodeId(n)].dice += other_dice_;
-  messages_.change_dice(other_dice_);
+    members_[NodeId(n)].dice += seed_offset_;
+  messages_.change_dice(seed_offset_);
 }
 
 void GuestCluster::add_coverage(Coverage& to) const {

@@ -79,7 +79,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   void call_begins(NodeId node, const char* call, std::uint32_t from,
                    std::string_view text) override;
   ClockSpeed clock_speed() const override { return speed_; }
-  std::uint64_t other_dice() const override { return other_dice_; }
+  std::uint64_t seed_offset() const override { return seed_offset_; }
   Time clock_of(NodeId node, Time last) override;
   Duration wall_clock_of(NodeId node) override;
   bool sometimes(NodeId node, std::string_view name) override;
@@ -106,7 +106,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::optional<Coverage> before_exit_;
   NodeId called_;  // the node whose call is under way
   Reactions reactions_;
-  std::uint64_t other_dice_ = 0;
+  std::uint64_t seed_offset_ = 0;
   // Of the last call:
   Time now_;
   std::uint32_t from_ = 0;  // the sender of its message; 0: it has none
