@@ -88,16 +88,16 @@ void ReplicaServer::call(const char* name, std::uint32_t from, std::string_view 
     halted_ = true;
   is_in_call_ = false;
   // What it has said by send_now() is not among them.
-  for (Said& said : outbox_.entries().subspan(before)) said.after = log_.written();
+  for (Output& output : outbox_.entries().subspan(before)) output.after = log_.written();
   if (stops_) halted_ = true;
   if (refused_appends_ > 0) disk_failed(before);
 }
 
 // What is said from `first_lost` on has waited for appends that are lost.
 void ReplicaServer::disk_failed(std::size_t first_lost) {
-  for (Said& said : outbox_.entries().subspan(first_lost)) {
-    said.is_lost = true;
-    said.after = log_.written();
+  for (Output& output : outbox_.entries().subspan(first_lost)) {
+    output.is_lost = true;
+    output.after = log_.written();
   }
   refused_appends_ = 0;
   // A replica that answers each error with another append would never return.
@@ -120,16 +120,16 @@ void ReplicaServer::end_turn() {
 }
 
 void ReplicaServer::release() {
-  outbox_.release(log_.durable(), [this](const Said& said, Text text) { leave(said, text); });
+  outbox_.release(log_.durable(), [this](const Output& output, Text text) { leave(output, text); });
 }
 
-void ReplicaServer::leave(const Said& said, std::string_view text) {
-  if (said.kind == Said::Kind::answer)
-    return said.is_lost ? leave_answer(said.asked, resp::unknown())
-                        : leave_answer(said.asked, text);
-  if (said.is_lost) return;
-  if (said.kind == Said::Kind::message) return transmit(static_cast<Node>(said.number), text);
-  if (witness_ != nullptr) witness_->applied(settings_.id, said.number, text);
+void ReplicaServer::leave(const Output& output, std::string_view text) {
+  if (output.kind == Output::Kind::answer)
+    return output.is_lost ? leave_answer(output.asked, resp::unknown())
+                          : leave_answer(output.asked, text);
+  if (output.is_lost) return;
+  if (output.kind == Output::Kind::message) return transmit(static_cast<Node>(output.number), text);
+  if (witness_ != nullptr) witness_->applied(settings_.id, output.number, text);
 }
 
 void ReplicaServer::leave_answer(const RequestId& to, std::string_view bytes) {
@@ -245,7 +245,7 @@ void ReplicaServer::ask(Line& line, const RespArguments& words) {
   if (own_answer.empty() && ModeGuard::is(words[0], "QUORATE.ACTION"))
     own_answer = act_for_client(words);
   if (!own_answer.empty())
-    return outbox_.push({Said::Kind::answer, 0, id, log_.written()}, own_answer);
+    return outbox_.push({Output::Kind::answer, 0, id, log_.written()}, own_answer);
   request_.clear();
   for (const std::string_view word : words) append_word(request_, word);
   call("on_request", 0, request_, [&] { replica_->on_request(*this, id, request_); });
@@ -387,8 +387,8 @@ bool ReplicaServer::take_requests(SocketId socket) {
 
 std::size_t ReplicaServer::unsent_bytes() const {
   std::size_t bytes = 0;
-  for (const Said& said : outbox_.entries())
-    if (said.kind == Said::Kind::message) bytes += ReplicaFrame::kHead + said.size;
+  for (const Output& output : outbox_.entries())
+    if (output.kind == Output::Kind::message) bytes += ReplicaFrame::kHead + output.size;
   for (const Line& line : lines_)
     if (line.kind == Kind::to_peer) bytes += line.out.size();
   return bytes;
@@ -441,7 +441,7 @@ bool ReplicaServer::may_send(Node to, std::size_t size) {
 }
 
 void ReplicaServer::send(Node to, Text message) {
-  if (may_send(to, message.size())) outbox_.push({Said::Kind::message, to}, message);
+  if (may_send(to, message.size())) outbox_.push({Output::Kind::message, to}, message);
 }
 
 void ReplicaServer::send_now(Node to, Text message) {
@@ -490,12 +490,12 @@ void ReplicaServer::answer(const RequestId& to, std::string_view bytes) {
   if (!line->requests.answer(to.number))
     return broken("a request is answered twice: number " + std::to_string(to.number) +
                   " of its connection");
-  outbox_.push({Said::Kind::answer, 0, to}, bytes);
+  outbox_.push({Output::Kind::answer, 0, to}, bytes);
 }
 
 void ReplicaServer::applied(std::uint64_t index, Text command) {
   if (!may_act("applied()")) return;
-  outbox_.push({Said::Kind::applied, index}, command);
+  outbox_.push({Output::Kind::applied, index}, command);
 }
 
 void ReplicaServer::broken(Text why) {

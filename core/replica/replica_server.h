@@ -75,7 +75,7 @@ class ReplicaServer final : public Server, private Host {
     ModeGuard modes;
     Buffer in, out;
   };
-  using Said = Outbox::Entry;
+  using Output = Outbox::Entry;
 
   // ---- Host
   Node self() const override { return settings_.id.value(); }
@@ -123,7 +123,7 @@ class ReplicaServer final : public Server, private Host {
   void disk_failed(std::size_t first_lost);
   void end_turn();
   void release();
-  void leave(const Said& said, std::string_view text);
+  void leave(const Output& output, std::string_view text);
   void leave_answer(const RequestId& to, std::string_view bytes);
   void deliver(std::uint32_t from, std::string_view message);
   void release_stale();
