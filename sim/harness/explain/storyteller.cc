@@ -103,11 +103,11 @@ void Storyteller::add(const RunEvent& event) {
   if (recent_.size() == kRecentEvents) recent_.pop_front();
   recent_.push_back(event);
   if (const std::int64_t weight = weight_of(event); weight > 0) offer(event, weight);
-  if (event.type == RunEvent::Type::fault) struck_.insert(event.fault);
+  if (event.type == RunEvent::Type::fault) injected_.insert(event.fault);
   if (event.type == RunEvent::Type::state && !event.text.empty()) compare_states(event);
   if (event.is_of_node()) keep_standing(event);
   if (event.is_of_node()) drop_banner(event);
-  if (event.type == RunEvent::Type::down) stress_last_acts(event.party);
+  if (event.type == RunEvent::Type::down) boost_last_acts(event.party);
   follow_restart(event);
   follow_text(event);
   if (event.request != 0) follow_request(event);
@@ -120,7 +120,7 @@ std::int64_t Storyteller::weight_of(const RunEvent& event) const {
   const RunEvent* const cause = recent(event.cause);
   const bool is_by_fault = cause != nullptr && cause->type == fault;
   switch (event.type) {
-    case fault: return struck_.contains(event.fault) ? 50 : 130;  // one may have many events
+    case fault: return injected_.contains(event.fault) ? 50 : 130;  // one may have many events
     case lead: return !standings_[NodeId(2)].is_known ? 0 : event.term != 0 ? 90 : 30;
     case up: return event.step == 0 ? 0 : 35;
     case down: return is_by_fault ? 0 : 60;
@@ -196,7 +196,7 @@ void Storyteller::drop_banner(const RunEvent& event) {
 }
 
 // The last requests, log lines, change and sync of a node that has just gone down.
-void Storyteller::stress_last_acts(Party node) {
+void Storyteller::boost_last_acts(Party node) {
   using enum RunEvent::Type;
   if (standings_[NodeId(node)].described) return;  // its states say more
   // The first crash after a disputed answer may have undone it, however many others follow.
@@ -339,14 +339,14 @@ void Storyteller::follow_request(const RunEvent& event) {
   for (auto& [number, line] : lines_)
     if (line.event.request == event.request && number != event.number)
       line.is_implied = event.outcome == Outcome::ok;
-  stress_causes(event, event.is_write ? kLastTurn - 2 * kPerTurnBack : kLastTurn);
+  boost_causes(event, event.is_write ? kLastTurn - 2 * kPerTurnBack : kLastTurn);
   line_of(event).weight += kInvolved;
-  stress_last_words_of_client(event);
+  boost_last_words_of_client(event);
 }
 
 // A client that has met an error, and still says `ok`, is the usual cause of a false loss. After a
 // request that has failed, its last note has the error.
-void Storyteller::stress_last_words_of_client(const RunEvent& answer) {
+void Storyteller::boost_last_words_of_client(const RunEvent& answer) {
   for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
     if (event->party != answer.party) continue;
     if (event->type == RunEvent::Type::request) return;
@@ -365,9 +365,9 @@ const RunEvent* Storyteller::recent(std::uint64_t number) const {
 
 // The turn of that event, the turn that has sent its message or appended what it has synced, and so
 // on, each for less.
-void Storyteller::stress_causes(const RunEvent& last, std::int64_t weight) {
+void Storyteller::boost_causes(const RunEvent& last, std::int64_t weight) {
   for (const RunEvent* turn = &last; turn != nullptr && weight > 0; weight -= kPerTurnBack) {
-    stress_turn(*turn, weight);
+    boost_turn(*turn, weight);
     const RunEvent* cause = recent(turn->cause);
     while (cause != nullptr && cause->step == turn->step && cause->party == turn->party)
       cause = recent(cause->cause);
@@ -376,7 +376,7 @@ void Storyteller::stress_causes(const RunEvent& last, std::int64_t weight) {
 }
 
 // If the party has no words of its own for that turn, its messages stand for them.
-void Storyteller::stress_turn(const RunEvent& of, std::int64_t weight) {
+void Storyteller::boost_turn(const RunEvent& of, std::int64_t weight) {
   std::vector<const RunEvent*> told, silent;
   const auto says_little = [](const RunEvent& event) {
     return event.is_routine && event.type == RunEvent::Type::note &&
@@ -433,9 +433,9 @@ void Storyteller::weigh_nearness(std::uint64_t focus) {
   std::int64_t place = 0;
   for (auto& [number, line] : lines_) {
     line.weight += kNearest * kHalfAt / (kHalfAt + std::abs(place++ - place_of_focus));
-    const bool goes_on = line.times > 2 && 2 * (violated_.at - line.last_at).us() <
-                                               (line.last_at - line.event.at).us();
-    if (goes_on && is_liveness(violated_)) line.weight += kStillRepeats;
+    const bool still_repeats = line.times > 2 && 2 * (violated_.at - line.last_at).us() <
+                                                     (line.last_at - line.event.at).us();
+    if (still_repeats && is_liveness(violated_)) line.weight += kStillRepeats;
   }
 }
 
@@ -495,7 +495,7 @@ void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
     const bool is_last_step = told != recent_.rend() && told->step == recent_.back().step;
     const RunEvent& last = is_last_step ? *told : recent_.back();
     focus = last.number;
-    if (!is_liveness(violated_) && !has_met_followed_) stress_causes(last, kLastTurn);
+    if (!is_liveness(violated_) && !has_met_followed_) boost_causes(last, kLastTurn);
   }
   // Unlike a crash, a loss or a repetition is noticed long after it has happened.
   const bool opens_at_text = last_seen_in_ != 0 && violated_.check != AlwaysAlive::kAbout.name;
@@ -555,10 +555,10 @@ void Storyteller::drop_printed_stack() {
 }
 
 // Its fault, and the node's states before and after it, which show what the node has forgotten.
-void Storyteller::stress_last_crash() {
+void Storyteller::boost_last_crash() {
   using enum RunEvent::Type;
   if (last_down_.number == 0) return;
-  if (violated_.check == AlwaysAlive::kAbout.name) stress_last_harm(last_down_.party);
+  if (violated_.check == AlwaysAlive::kAbout.name) boost_last_harm(last_down_.party);
   Line* before = nullptr;
   for (auto& [number, line] : lines_) {
     if (line.event.type == fault && line.event.step == last_down_.step) line.weight += kLastTurn;
@@ -588,7 +588,7 @@ std::vector<Storyteller::Harm> Storyteller::immediate_harms() {
 
 // A node that has ended by itself may have failed to cope with it. An error of a call comes long
 // after the line of its fault.
-void Storyteller::stress_last_harm(Party node) {
+void Storyteller::boost_last_harm(Party node) {
   Line *fault = nullptr, *effect = nullptr;
   for (const Harm& harm : immediate_harms())
     if (harm.effect->event.party == node) fault = harm.fault;
@@ -599,7 +599,7 @@ void Storyteller::stress_last_harm(Party node) {
 }
 
 // A check at the end of the run may notice the first harm only many faults later.
-void Storyteller::stress_first_harm() {
+void Storyteller::boost_first_harm() {
   const std::vector<Harm> harms = immediate_harms();
   if (harms.empty()) return;
   harms.front().fault->weight += kFollowed;
@@ -618,7 +618,7 @@ void Storyteller::drop_light_faults() {
 
 // With few rows, the last turns would crowd out what a node has made of a damaged message, and the
 // lines that have two of the names and numbers in the violation's sentence.
-void Storyteller::stress_suspects() {
+void Storyteller::boost_suspects() {
   const std::set<std::string> mentioned = divided(violated_.sentence).numbered;
   const auto is_mentioned = [&](const std::string& word) { return mentioned.contains(word); };
   const RunEvent* damaged = nullptr;
@@ -651,7 +651,7 @@ std::set<Party> Storyteller::named_nodes() const {
 }
 
 // Of the turn in which a check has failed: what the node has got, and its last reply to a client.
-void Storyteller::stress_last_messages() {
+void Storyteller::boost_last_messages() {
   using enum RunEvent::Type;
   const RunEvent *got = nullptr, *reply = nullptr;
   for (const RunEvent& event : recent_) {
@@ -659,13 +659,13 @@ void Storyteller::stress_last_messages() {
     if (event.type == delivery) got = &event;
     if (event.type == send && is_client(event.peer) && !event.is_routine) reply = &event;
   }
-  if (got != nullptr) stress_deliveries_like(*got);
+  if (got != nullptr) boost_deliveries_like(*got);
   if (reply != nullptr) insist_on(*reply);
 }
 
 // Nodes count messages, such as votes. So this shows from whom else the named nodes have got that
 // message, and whom it has made a leader.
-void Storyteller::stress_deliveries_like(const RunEvent& last) {
+void Storyteller::boost_deliveries_like(const RunEvent& last) {
   using enum RunEvent::Type;
   constexpr std::size_t kMostTurns = 4;
   const auto message_of = [](std::string_view words) { return words.substr(words.find(':') + 1); };
@@ -719,13 +719,13 @@ std::vector<reports::ShortStory::Row> Storyteller::tell_briefly(
   for (const reports::Clue& wait : waits)
     if (!wait.stack.empty()) ++clues;
   const std::size_t count = reports::ShortStory::kMostRows - std::min(clues, kMostRowsForClues);
-  stress_suspects();
-  stress_last_crash();
+  boost_suspects();
+  boost_last_crash();
   for (const RunEvent& event : last_restart_) insist_on(event);
   if (!is_liveness(violated_) && violated_.requests.empty() && !has_met_followed_) {
-    stress_last_messages();
+    boost_last_messages();
     play_down_bystanders();
-    if (violated_.check != AlwaysAlive::kAbout.name) stress_first_harm();
+    if (violated_.check != AlwaysAlive::kAbout.name) boost_first_harm();
   }
   merge_leads_into_states();
   drop_light_faults();

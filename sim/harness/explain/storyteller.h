@@ -76,8 +76,8 @@ class Storyteller {
   std::int64_t weight_of(const RunEvent& event) const;
   void compare_states(const RunEvent& event);
   void drop_banner(const RunEvent& event);
-  void stress_last_words_of_client(const RunEvent& answer);
-  void stress_last_acts(Party node);
+  void boost_last_words_of_client(const RunEvent& answer);
+  void boost_last_acts(Party node);
   void keep_standing(const RunEvent& event);
   void offer(const RunEvent& event, std::int64_t weight);
   Line& line_of(const RunEvent& event);
@@ -86,23 +86,23 @@ class Storyteller {
   void follow_text(const RunEvent& event);
   void follow_request(const RunEvent& event);
   const RunEvent* recent(std::uint64_t number) const;
-  void stress_causes(const RunEvent& last, std::int64_t weight);
-  void stress_turn(const RunEvent& of, std::int64_t weight);
+  void boost_causes(const RunEvent& last, std::int64_t weight);
+  void boost_turn(const RunEvent& of, std::int64_t weight);
   std::uint64_t last_progress() const;
   void weigh_words();
   void weigh_nearness(std::uint64_t focus);
   std::vector<const Line*> choose(std::size_t count, std::int64_t least_weight = INT64_MIN) const;
   bool is_implied(const RunEvent& event) const;
-  void stress_suspects();
-  void stress_last_crash();
+  void boost_suspects();
+  void boost_last_crash();
   std::vector<Harm> immediate_harms();
-  void stress_first_harm();
-  void stress_last_harm(Party node);
+  void boost_first_harm();
+  void boost_last_harm(Party node);
   void follow_restart(const RunEvent& event);
   void insist_on(const RunEvent& event);
   std::set<Party> named_nodes() const;
-  void stress_last_messages();
-  void stress_deliveries_like(const RunEvent& last);
+  void boost_last_messages();
+  void boost_deliveries_like(const RunEvent& last);
   void play_down_bystanders();
   void merge_leads_into_states();
   void drop_light_faults();
@@ -121,7 +121,7 @@ class Storyteller {
   std::map<std::uint64_t, Line> lines_;          // by event number
   std::map<std::string, std::uint64_t> firsts_;  // by words: the line that repeats are folded into
   std::map<std::uint32_t, RunEvent> tries_;    // the last try of each open request in the violation
-  std::set<std::uint32_t> struck_;             // the faults seen so far, by index in the plan
+  std::set<std::uint32_t> injected_;           // the faults seen so far, by index in the plan
   std::set<std::uint64_t> disputed_;           // the numbers in the violation's sentence
   std::map<std::string, std::int64_t> falls_;  // how often each named number has fallen
   PerNode<Standing> standings_;
