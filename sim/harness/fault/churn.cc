@@ -22,8 +22,8 @@ void Churn::leads(World& world, NodeId node, Generation generation) {
   victim_ = node;
   // Each order of magnitude alike: before its first message arrives, after one round trip, later.
   const auto longest = static_cast<std::uint64_t>(longest_reign_.us()) >> draws_.below(world, 6);
-  strike_at_ = world.now() + microseconds(draws_.below(world, longest + 1));
-  world.set_alarm(strike_at_, alarm_);
+  cut_off_at_ = world.now() + microseconds(draws_.below(world, longest + 1));
+  world.set_alarm(cut_off_at_, alarm_);
   if (draws_.below(world, 2) == 0) return;
   heal_at_ = world.now();  // the last leader meets the new one in its first moments
   world.set_alarm(heal_at_, alarm_);
@@ -37,8 +37,8 @@ bool Churn::wake(World& world) {
     regroup(world, 0);
   }
   if (now >= until_) return minority() != before;
-  if (now >= strike_at_) {
-    strike_at_ = now + longest_election_;
+  if (now >= cut_off_at_) {
+    cut_off_at_ = now + longest_election_;
     regroup(world, draw_minority(world));
   }
   barrier_.hold(world, until_, alarm_);

@@ -42,7 +42,7 @@ class Churn {
   NodeSet peers_;  // the first victim's peers; all other nodes reach both sides
   NodeId victim_;  // none: any
   Generation newest_;
-  Time strike_at_;
+  Time cut_off_at_;
   Time heal_at_ = Time::never();
   Barrier barrier_;
   Draws draws_;
