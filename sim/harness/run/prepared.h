@@ -21,7 +21,7 @@ struct PlannedDrill {
   std::map<std::string, std::string> own_checks = {};
   // A variant of `scenario` with the full wait. Set if `scenario` saves time by a short wait, which
   // may fail a slow system.
-  std::string patient_scenario = {};
+  std::string full_wait_scenario = {};
   reports::Observations warnings_if_unnoticed = {};
 };
 

@@ -78,7 +78,7 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<Planne
   }
   for (std::uint64_t nth = 0; nth < kSeedsPerDrill && !open.empty(); ++nth) {
     const std::vector<std::size_t> round = std::exchange(open, {});
-    std::vector<std::size_t> impatient;
+    std::vector<std::size_t> need_full_wait;
     const auto order = [&](std::size_t i) -> RunOrder {
       const Scenario& scenario = scenarios[round[i]];
       RunOptions options{.checks_repeats = false};
@@ -90,9 +90,9 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<Planne
       const RunOrder made = order(i);
       reports::Drill& drill = drills[round[i]];
       const DrillFinding found = finding_of(planned[round[i]], made.scenario, run, known);
-      if (found.is_new_bug && !planned[round[i]].patient_scenario.empty() &&
+      if (found.is_new_bug && !planned[round[i]].full_wait_scenario.empty() &&
           nth + 1 < kSeedsPerDrill) {
-        impatient.push_back(round[i]);
+        need_full_wait.push_back(round[i]);
         return true;
       }
       if (++drill.runs == 1 || found.is_new_bug ||
@@ -109,8 +109,8 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<Planne
         open.push_back(round[i]);
       return true;
     });
-    for (const std::size_t one : impatient) {
-      scenarios[one] = find_scenario(kind, std::exchange(planned[one].patient_scenario, {}));
+    for (const std::size_t one : need_full_wait) {
+      scenarios[one] = find_scenario(kind, std::exchange(planned[one].full_wait_scenario, {}));
       open.push_back(one);
     }
   }
