@@ -250,7 +250,8 @@ std::string why_not_executed(const Machine& machine, const std::string& path, in
   return "it, or its interpreter, is not there";
 }
 
-Started start_anew(Kernel& kernel, Machine& machine, const Command& command, CommandId id) {
+Started start_without_image(Kernel& kernel, Machine& machine, const Command& command,
+                            CommandId id) {
   const int pid = ++machine.last_pid;
   Process& process = machine.processes[pid];
   Thread& thread = machine.threads[pid];
@@ -287,7 +288,7 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   copy.first_window = window.number;
   copy.end_of_windows = window.number + 1;
   copy.last_pid = machine.last_pid;
-  const int pid = start_anew(scratch, copy, command, id).pid;
+  const int pid = start_without_image(scratch, copy, command, id).pid;
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
   Lookups lookups;
@@ -371,7 +372,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
                         Party aim) {
   Started started;
   if (const std::optional<Origin> origin = origin_of(machine, command, id); !origin) {
-    started = start_anew(kernel, machine, command, id);
+    started = start_without_image(kernel, machine, command, id);
   } else {
     const bool draws = is_client(machine.party) && aim == 0;
     const auto drawn = static_cast<unsigned>(draws ? kernel.draw(machine) % kImagesPerClient : 0);
