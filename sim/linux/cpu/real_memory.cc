@@ -174,9 +174,9 @@ long RealMemory::ask(Order& order) const {
     Cores::bind(helper_, core);
   order.is_open = 1;
   real_call(SYS_futex, word_of(&order.is_open), FUTEX_WAKE, 1);
-  const timespec patience{0, 200'000'000};
+  const timespec timeout{0, 200'000'000};
   while (order.is_open != 0) {
-    if (real_call(SYS_futex, word_of(&order.is_open), FUTEX_WAIT, 1, word_of(&patience)) !=
+    if (real_call(SYS_futex, word_of(&order.is_open), FUTEX_WAIT, 1, word_of(&timeout)) !=
         -ETIMEDOUT)
       continue;
     siginfo_t death{};
