@@ -71,8 +71,8 @@ void read_json_events(Input& input, const EventSink& sink) {
   const std::string_view line = first_line_of(input.ahead());
   const bool is_list =
       line.starts_with('[') && first_line_of(line.substr(1)).find_first_not_of("{]") != 0;
-  const bool goes_on = line.starts_with('{') && line.find_last_of("{[,") == line.size() - 1;
-  (is_list || goes_on ? read_json_objects : read_json_lines)(input, sink);
+  const bool spans_lines = line.starts_with('{') && line.find_last_of("{[,") == line.size() - 1;
+  (is_list || spans_lines ? read_json_objects : read_json_lines)(input, sink);
 }
 
 }  // namespace quorate::cli
