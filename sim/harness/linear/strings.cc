@@ -81,11 +81,11 @@ class StringModel final : public Model {
     std::size_t at = 0;
     for (const std::string_view piece : value.pieces) {
       const auto is_less = [&](std::string_view seen) { return seen.substr(at) < piece; };
-      const auto goes_on = [&](std::string_view seen) {
+      const auto has_piece = [&](std::string_view seen) {
         return seen.substr(at).starts_with(piece);
       };
       const auto first = std::partition_point(alike.begin(), alike.end(), is_less);
-      alike = {first, std::partition_point(first, alike.end(), goes_on)};
+      alike = {first, std::partition_point(first, alike.end(), has_piece)};
       at += piece.size();
     }
     return !alike.empty();
