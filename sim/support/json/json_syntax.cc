@@ -28,9 +28,9 @@ std::size_t start_of_fault(std::string_view text, const ParserStop& stop) {
   const std::size_t last = std::min(stop.consumed - 1, text.size());
   const std::size_t start = text.substr(0, last).find_last_not_of(kWordlike) + 1;
   const std::string_view word = text.substr(start, last - start);
-  const bool goes_on = last < text.size() && is_one_of(text[last], kWordlike);
+  const bool word_continues = last < text.size() && is_one_of(text[last], kWordlike);
   const bool is_finished = word.empty() || is_literal(word) || ends_in_digit(word);
-  return goes_on || !is_finished ? start : last;
+  return word_continues || !is_finished ? start : last;
 }
 
 // For a token that is valid in itself. `before` and `found` are '\0' at the ends of the text.
