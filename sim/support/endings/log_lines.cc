@@ -62,7 +62,7 @@ LogLevel log_level(std::string_view line, const std::vector<LogWord>& words) {
   return LogLevel::none;
 }
 
-bool goes_on(LogLevel level, const std::vector<LogWord>& words) {
+bool implies_survival(LogLevel level, const std::vector<LogWord>& words) {
   return level == LogLevel::routine || level == LogLevel::warning ||
          std::ranges::any_of(words, [](const LogWord& word) {
            return is_one_of(word, {"retrying", "reconnecting", "ignoring", "continuing"});
@@ -86,7 +86,7 @@ bool is_warning(std::string_view line) {
 
 bool is_routine(std::string_view line) {
   const std::vector<LogWord> words = log_words(line);
-  return goes_on(log_level(line, words), words);
+  return implies_survival(log_level(line, words), words);
 }
 
 bool tells_of_error(std::string_view line) {
@@ -96,7 +96,7 @@ bool tells_of_error(std::string_view line) {
   const std::string line_of_perl = between(between(line, " at "), " line ");
   const bool has_died = line_of_perl.ends_with('.') &&
                         line_of_perl.find_first_not_of("0123456789") == line_of_perl.size() - 1;
-  return !goes_on(level, words) &&
+  return !implies_survival(level, words) &&
          (level == LogLevel::error || has_died || std::ranges::any_of(words, is_word_of_failure));
 }
 
