@@ -174,10 +174,10 @@ std::string ProgramFormat::refusal(Features missing) const {
 void ProgramFormat::check(const Scenario& scenario, const Place& whole) const {
   check_keys(scenario, scenario.file, whole);
   check_drill(scenario, whole);
-  const auto lacks_leader = [](const auto& role) { return role.second.leader.empty(); };
+  const auto lacks_leader = [](const auto& role) { return !role.second.announces_lead(); };
   if (!scenario.expect.leader.empty() && std::ranges::all_of(system_.role_settings, lacks_leader))
     whole.key("expect").key("leader").report(
-        "quorate can't see which node leads; add the key `leader` to the system file");
+        "quorate can't see which node leads; add `leader` or `log_lines` to the system file");
   for (const auto& [name, value] : extras_of(scenario).chosen)
     if (!system_.choices.contains(name))
       warn_of(scenario.file, "choose." + shown(name, 200), "the system has no such setting");

@@ -44,7 +44,7 @@ struct DeclaredLines {
 
 // What only programs know of a role.
 struct RoleSettings {
-  std::string leader;  // a POSIX extended regular expression
+  std::string leader;    // a POSIX extended regular expression
   std::string refusals;  // a POSIX extended regular expression
   DeclaredLines log_lines;
   bool restarts = false;
