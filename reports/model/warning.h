@@ -86,12 +86,12 @@ constexpr bool is_about_one_run(WarningName name) {
   return name == WarningName::failing_action || name == WarningName::endless_elections;
 }
 
-// Returns a line "warning[NAME]: text" for each warning of that name that a run has raised.
-inline std::vector<std::string> warning_lines(const Observations& all, WarningName name) {
+// Returns a line "warning[NAME]: text" for each warning that the report of a single run shows.
+inline std::vector<std::string> warning_lines(const Observations& all) {
   std::vector<std::string> lines;
   for (const auto& [one, count] : all)
-    if (one.kind == Observation::Kind::caveat && one.warning == name)
-      lines.push_back("warning[" + std::string(to_text(name)) + "]: " + one.text);
+    if (is_about_one_run(one.warning) || one.warning == WarningName::counts_added_requests)
+      lines.push_back("warning[" + std::string(to_text(one.warning)) + "]: " + one.text);
   return lines;
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <string>
 
-#include "reports/model/warning.h"
 #include "reports/text/failure_screen.h"
 #include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
@@ -51,15 +50,6 @@ std::string reached_by(const ReplayResult& run) {
   Table table({Align::left, Align::right}, false);
   for (const Probe& probe : probes) table.row(probe.name, grouped(probe.count));
   return "\nProbes reached, and how often:\n" + table.text(2);
-}
-
-std::string warnings_of_run(const ReplayResult& run, std::size_t columns) {
-  std::string text;
-  for (const auto& [one, count] : run.observations)
-    if (is_about_one_run(one.warning))
-      text += wrapped("warning[" + std::string(to_text(one.warning)) + "]: " + printable(one.text),
-                      0, columns);
-  return text.empty() ? text : '\n' + text;
 }
 
 // What the user has asked for, such as the result of `why`, follows the screen.
@@ -115,7 +105,6 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
   else
     text += listed("Worth knowing", texts_of(run.observations, Observation::Kind::remark)) +
             listed("Aborts that were excused", excused_aborts(run.observations));
-  text += warnings_of_run(run, options.columns);
   text += untested_text(run, options.columns);
   if (!run.violations.empty()) text += '\n' + violation_text(run);
   if (run.other_run && run.other_run->outcome == OtherRun::Outcome::passes)

@@ -62,8 +62,7 @@ std::string untested_text(const ReplayResult& run, std::size_t columns) {
       listed("Faults that struck after the last answer, so that only the logs could show them",
              without_notice(run.struck_late, run.notices)) +
       notices_text(run.scenario, run.notices);
-  for (const auto& line : warning_lines(run.observations, WarningName::counts_added_requests))
-    text += '\n' + printable(line) + '\n';
+  for (const auto& line : warning_lines(run.observations)) text += '\n' + printable(line) + '\n';
   if (!run.mistake.empty() && run.violations.empty())
     text += unshown_text(
         "The mistake " + run.mistake + " does not show here: " +

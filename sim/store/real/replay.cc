@@ -85,7 +85,7 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
     return result;
   }
   result.cluster = course.cluster;
-  result.notes = warning_lines(course.observations, reports::WarningName::counts_added_requests);
+  result.notes = warning_lines(course.observations);
   if (is_not_for_real(scenario, course, result)) {
     result.outcome = "not_for_real";
     return result;

@@ -33,8 +33,7 @@ RunResult run_expecting(const std::string& keys, const std::string& expect) {
 std::string outcome(const std::string& keys, const std::string& expect) {
   const RunResult run = run_expecting(keys, expect);
   if (run.has_failed()) return run.violated()->check;
-  const auto warnings =
-      warning_lines(run.coverage.observations, reports::WarningName::counts_added_requests);
+  const auto warnings = warning_lines(run.coverage.observations);
   return warnings.empty() ? "passed" : warnings[0].substr(warnings[0].rfind("; ") + 2);
 }
 
