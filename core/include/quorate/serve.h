@@ -24,8 +24,8 @@ struct ServerSettings;
 
 struct ServeSettings {
   struct Node {
-    std::string peers;    // where the others reach it: "10.0.0.1:7101"
-    std::string clients;  // where clients do
+    std::string peers;    // the address for other nodes: "10.0.0.1:7101"
+    std::string clients;  // the address for clients
   };
   Host::Node self = 1;
   std::string folder;       // for the log, and for this process alone; must exist
@@ -33,13 +33,14 @@ struct ServeSettings {
   Host::Node founders = 0;  // see Host::founders(); 0: all nodes
 };
 
-// Returns when the replica has called stop(), when its disk has failed, or after SIGTERM or SIGINT.
-// Start it again after a pause then, unless it was a signal: that is what the simulator does.
-// Throws std::runtime_error when an address or the folder can't be used, or the log is damaged.
+// serve() runs one node. It returns `stopped` when the replica has called stop() or its disk has
+// failed, and `interrupted` after SIGTERM or SIGINT. After `stopped`, start the node again after a
+// pause, as the simulator does. Throws std::runtime_error if an address or the folder can't be
+// used, or the log is damaged.
 // The first start writes the file `member` into the folder, which other nodes then refuse.
 enum class Served { stopped, interrupted };
 Served serve(const std::function<std::unique_ptr<Replica>()>& make, const ServeSettings& settings);
-// The same for a Server, until it has halted.
+// Runs a Server in the same way, until Server::halted() is true.
 Served serve(const std::function<std::unique_ptr<Server>(const ServerSettings&)>& make,
              const ServeSettings& settings);
 

@@ -18,7 +18,7 @@ class AlwaysAppliedAlike : public Check {
   void on(const event::CarriedOut& done) {
     const auto [log, line] = done.source;
     std::vector<Command>& commands = log.empty() ? commands_ : named_logs_[std::string(log)];
-    // Without gaps, the index gives the place.
+    // If the indexes have no gaps, the position in `commands` follows from the index.
     const std::uint64_t guess = commands.empty() ? 0 : done.index - commands.front().index;
     auto place = guess < commands.size() && commands[guess].index == done.index
                      ? commands.begin() + static_cast<std::ptrdiff_t>(guess)

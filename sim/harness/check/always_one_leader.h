@@ -48,13 +48,14 @@ class AlwaysOneLeader : public Check {
  private:
   struct Claim {
     NodeId node;
-    ByteCount written;  // the size of its file
+    ByteCount written;  // the size of the node's file at the time of the claim
     std::string line;
   };
   std::map<std::pair<std::string, std::uint64_t>, Claim> claims_;  // by log and term
-  // At its last turn. What is left of the file after a crash may be longer, but have holes.
+  // The durable size of each node's file at its last turn. After a crash the file may be longer
+  // than that, but have holes.
   PerNode<ByteCount> synced_{};
-  PerNode<Generation> claimed_{};  // its last claim, which need not be looked up again
+  PerNode<Generation> claimed_{};  // each node's last claim, which need not be looked up again
 };
 
 }  // namespace quorate::sim

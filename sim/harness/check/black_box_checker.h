@@ -19,7 +19,7 @@
 namespace quorate::sim {
 
 std::span<const About> black_box_checks();
-// Those, with the checks of that workload.
+// Returns the checks of the workload `entry`, and those of black_box_checks() that apply to it.
 std::vector<About> checks_with(const workload::Entry& entry);
 std::span<const Clause> black_box_clauses();
 
@@ -28,18 +28,17 @@ class BlackBoxChecker final : public Checker {
   BlackBoxChecker();
   ~BlackBoxChecker() override;
 
-  // A run begins. The world and the workload must stay until it is over.
+  // Starts a run. The world and the workload must outlive the run.
   void begin(const World& world, const Topology& topology, std::uint32_t clients,
              workload::Workload& workload, std::function<std::string(NodeId)> state);
-  // Writes must succeed again only if no node is down for good.
+  // Writes must succeed again only if no node is down permanently.
   void need_all_nodes() { evidence_.quorum = static_cast<int>(evidence_.nodes.size()); }
-  // For costly runs: the history is also judged as it grows, so that they end soon after a
-  // violation.
+  // Also checks the history while it grows, so that a costly run ends soon after a violation.
   void judge_early() { judges_at_ = 0; }
   void read_finally(const FinalReadsSettings& settings);
   void write_finally(FinalWritesSettings settings);
   bool have_final_writes_begun() const { return final_writes_.have_begun(); }
-  // Then the coverage has evidence for these promises, and for those of the workload.
+  // Makes add_coverage() report evidence for the `named` promises, and for those of the workload.
   void count_evidence(workload::Promises named) { counter_.emplace(evidence_, std::move(named)); }
   // Each of these kinds must succeed again after the faults, and has evidence of its own, as do
   // reads and plain writes. Requires count_evidence().
@@ -67,7 +66,7 @@ class BlackBoxChecker final : public Checker {
   // A client's present connection.
   struct Line {
     std::uint64_t unanswered = 0;
-    Buffer partial;  // what has left of an answer that is not whole yet
+    Buffer partial;  // the bytes sent so far of an incomplete answer
   };
 
   template <class Event>
@@ -83,12 +82,12 @@ class BlackBoxChecker final : public Checker {
   std::optional<PromiseCounter> counter_;
   std::vector<Line> lines_;  // by client
   std::map<std::string, Coverage::Requests> requests_;
-  std::uint64_t last_index_ = 0;      // of the commands that were carried out
+  std::uint64_t last_index_ = 0;      // the highest index of an applied command
   std::size_t judges_at_ = SIZE_MAX;  // the number of requests at which the history is judged next
   bool has_carried_out_ = false;
   bool may_compare_states_ = false;
   Generation newest_term_;
-  NodeId leader_;  // of that term
+  NodeId leader_;  // the leader of `newest_term_`
   bool has_leader_changed_ = false;
 };
 

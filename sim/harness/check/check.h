@@ -28,7 +28,7 @@ constexpr std::string_view to_text(Tier tier) {
 
 struct About {
   const char* name;
-  const char* clause;  // of the fault model; empty: it rests on none
+  const char* clause;  // the clause of the fault model that the check rests on; may be empty
   Features leader;     // kFixedLeader or kElectedLeader if it applies only there
   const char* sentence;
   Tier tier = Tier::none;  // the list of checks copies it from kTier
@@ -56,7 +56,7 @@ class Check {
                                                   const auto&... parts) const {
     return fill(sentence, {text(parts)...});
   }
-  // By value, so that callers keep the parts in registers.
+  // Reports a violation. The parts are passed by value, so that callers can keep them in registers.
   // NOLINTNEXTLINE(performance-unnecessary-value-param)
   [[gnu::cold, gnu::noinline]] void violate(const char* sentence, auto... parts) const {
     verdict_->violate(about_->name, about_->clause, format(sentence, parts...), now());
@@ -79,7 +79,7 @@ class Check {
   [[gnu::cold, gnu::noinline]] void near_miss(const char* sentence, auto... parts) const {
     verdict_->near_miss({about_->name, about_->clause, format(sentence, parts...), now()});
   }
-  // A user's text, as a part of a sentence.
+  // Returns a user's string, made printable and short enough for a sentence.
   static std::string shown(std::string_view words) {
     constexpr std::size_t kLongest = 80;
     return reports::printable(words.substr(0, kLongest)) + (words.size() > kLongest ? "..." : "");

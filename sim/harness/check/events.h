@@ -1,5 +1,5 @@
 // The events that a check of any kind of node can look at. The evidence already includes the event.
-// References are good during the call.
+// References are valid only during the call.
 #pragma once
 
 #include <algorithm>
@@ -63,18 +63,18 @@ struct FinalRead {
 struct Settling {
   enum class Next : std::uint8_t { end, wait, write, read, final_read };
 
-  NodeSet gone;  // down for good
+  NodeSet gone;  // the nodes that are down permanently
   bool had_faults;
-  bool may_write;  // clients can be asked for another write, and it is owed success
+  bool may_write;  // a check may ask for another write, and that write must succeed
   Time faults_over_at;
-  Time since;  // that, or when the clients were done, whichever is later
+  Time since;  // the later of `faults_over_at` and the time when the clients were done
   Duration within;
   bool may_read = false;  // like may_write
-  NodeSet excused = 0;    // they may refuse all work
-  NodeSet leaving = 0;    // their removal has been asked for, so they may be out
+  NodeSet excused = 0;    // the nodes that may refuse all work
+  NodeSet leaving = 0;    // the nodes whose removal was requested; they may have left
   mutable Next next = Next::end;
-  mutable const FinalRead* final_read = nullptr;      // it stays until its request has ended
-  mutable workload::Wish wish = workload::Wish::any;  // the kind of that write
+  mutable const FinalRead* final_read = nullptr;      // must stay valid until its request has ended
+  mutable workload::Wish wish = workload::Wish::any;  // the kind of write, for Next::write
   mutable NodeId node = {};      // the only node to ask for that write; none: any
   mutable Time not_before = {};  // when that write is due
 

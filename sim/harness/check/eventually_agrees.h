@@ -47,7 +47,7 @@ class EventuallyAgrees : public Check {
   }
 
  private:
-  // Long states are cut, and must not be cut before they differ.
+  // Shortens `state` for a message, so that its first difference from `other` stays visible.
   static std::string from_difference(const std::string& state, const std::string& other) {
     if (state.empty()) return "(empty)";
     constexpr std::ptrdiff_t kContext = 24;  // bytes
@@ -82,12 +82,13 @@ class EventuallyAgrees : public Check {
     return {};
   }
 
-  PerNode<std::optional<std::string>> states_;  // since the node's last turn
-  // The nodes that have applied a write. They are no witnesses, so an empty state counts, too.
+  PerNode<std::optional<std::string>> states_;  // cached until the node's next turn
+  // The nodes that have applied a write. Unlike a witness node, they store values, so their state
+  // is compared even if it is empty.
   NodeSet have_values_ = 0;
   bool has_changed_ = true;
-  std::string difference_;            // when it last looked
-  Duration rest_ = milliseconds(50);  // before the next write
+  std::string difference_;            // the result of the last comparison; empty: no difference
+  Duration rest_ = milliseconds(50);  // the wait before the next write
 };
 
 }  // namespace quorate::sim

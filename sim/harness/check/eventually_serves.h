@@ -1,8 +1,9 @@
-// Measures how long writes go without a success once the faults are over, and likewise reads. That
-// is while clients are still at work, and after that: a client reads until a read that began after
-// the last fault succeeds, and then does the same with writes. The read comes first, since a write
-// may repair what holds up reads, and hides a value that was lost. Where kinds of write are told
-// apart, each kind that has succeeded in the run is measured by itself, and is asked for last.
+// Measures how long writes go without a success once the faults are over, and likewise reads. This
+// begins while the clients are still at work. When they are done, a client reads until a read that
+// began after the last fault succeeds, and then does the same with writes. The read comes first,
+// since a write may repair what holds up reads, and hides a value that was lost. Where kinds of
+// write are told apart, each kind that has succeeded in the run is measured by itself, and is asked
+// for last.
 //
 // Only a request that is tried after the deadline shows that the cluster has missed it. An earlier
 // one may have been lost just before the cluster recovered.
@@ -24,7 +25,7 @@ class EventuallyServes : public Check {
   // Chance decides whether an outage shows first in a read or in a write, so both are one group.
   static constexpr const char* kGroup = "requests do not succeed after the last fault";
 
-  // Before the first request.
+  // Measures each of `kinds` separately. Call it before the first request.
   void tell_apart(const std::vector<WriteKind>& kinds) {
     for (const WriteKind& kind : kinds) others_.push_back({kind.noun, kind.op, kind.wish});
     if (!kinds.empty()) writes_.wish = workload::Wish::write;
@@ -79,7 +80,7 @@ class EventuallyServes : public Check {
     Outage outage = {};  // since the last fault or the last success, whichever is later
     Time deadline = Time::never();
     Time counted_to = {};
-    Time served_at{-1};  // when the newest request began that has succeeded
+    Time served_at{-1};  // when the newest successful request began
     std::uint64_t open = 0;
     bool has_last_failed = false;
 
@@ -89,12 +90,13 @@ class EventuallyServes : public Check {
   bool is_other(const Service& service) const {
     return &service != &reads_ && &service != &writes_;
   }
-  // A system whose other kind of write never succeeds lacks evidence, whatever the faults.
+  // Returns whether `service` must recover. A kind of write in `others_` that has never succeeded
+  // need not: that is missing evidence, whatever the faults.
   bool is_required(const Service& service) const {
     return !is_other(service) || service.served_at >= Time();
   }
 
-  // Null: all kinds of write work again.
+  // Returns a kind of write that has not recovered yet, or null.
   const Service* next_write(const event::Settling& settling) const {
     if (!writes_.works_since(settling.faults_over_at)) return &writes_;
     for (const Service& other : others_)
@@ -102,8 +104,8 @@ class EventuallyServes : public Check {
     return nullptr;
   }
 
-  // With its outage brought up to date. Null for a probe, and for a read at one given node: that
-  // node need not serve them.
+  // Returns the request's Service, with its outage brought up to date. Returns null for a probe and
+  // for a pinned read, since the node need not serve those.
   Service* service_of(const Request& request) {
     if (request.is_probe || (!request.is_write() && !request.pinned.is_none())) return nullptr;
     const auto other = std::ranges::find(others_, request.op, &Service::op);
@@ -112,7 +114,8 @@ class EventuallyServes : public Check {
     return &service;
   }
 
-  // A pause between two requests counts in full only if it is short: rare ones say little about it.
+  // Adds the elapsed time to the outage. A gap between two requests counts in full only if it is
+  // short, since rare requests say little about the time between them.
   void count_time(Service& service) const {
     const Time deadline = evidence().must_succeed_from;
     const Duration within = evidence().recover_within;

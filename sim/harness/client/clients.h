@@ -1,10 +1,11 @@
 // The simulated clients, of every kind of node: RESP2 over one connection each, or a Carrier.
 //
-// A client has one request open, or as many as its pipeline holds; what it can send at once leaves
-// in one write, and the nth answer is taken for the nth request. When its node is gone, refuses, or
-// can't say what became of a request, the client ends what its manners don't let it retry and takes
-// the rest to another node, until its patience is over. A request that is pinned to a node is asked
-// there, once, with none beside it. A client that stays retries on the same connection.
+// A client has one request open, or as many as its pipeline allows. Requests that are ready
+// together leave in one write, and answers match requests by their order. If its node is down,
+// refuses, or does not know a request's outcome, the client ends the requests that its Manners
+// don't let it retry. It retries the others at another node until they time out. A request that is
+// pinned to a node is sent there once, with no other request open. A client with `stays` retries on
+// the same connection.
 //
 // A stale read needs a write at a new leader and then a read at the old one, often within a few
 // milliseconds. Clients that ask at random seldom do that, so one of them may do nothing else.
@@ -23,17 +24,17 @@ namespace quorate::sim {
 
 class Clients {
  public:
-  // The world's alarms from this number on are theirs: + 2 * client for the next step, and + 1
-  // for the end of its patience.
+  // The clients own the world's alarms from this number on. Alarm kAlarms + 2 * client wakes a
+  // client for its next step, and the next number is for its timeout.
   static constexpr std::uint32_t kAlarms = 1u << 24;
 
-  // The world and the listeners must stay until the run is over. Null listeners are skipped.
+  // Starts a run. The world and the listeners must outlive the run. Null listeners are skipped.
   void begin(World& world, const ClientsSettings& settings,
              std::initializer_list<ClientListener*> listeners);
-  // Requires an event of a client's pipe, or one of their alarms.
+  // Handles `event`, which must be an event of a client's pipe, or one of the clients' alarms.
   void happened(const Happening& event);
-  // For Manners::grows_patient: when the faults are over, and how long a try may take from then on.
-  // `must_recover`: enough nodes are left for the cluster to serve again.
+  // For Manners::grows_patient: the faults are over at `from`, and a try's timeout may then grow to
+  // `longest`. `must_recover` says that enough nodes are left for the cluster to serve again.
   void be_patient(Time from, Duration longest, bool must_recover) {
     patient_from_ = from;
     longest_try_ = longest;
@@ -44,14 +45,15 @@ class Clients {
   bool have_asked() const { return begun_ > 0; }
   bool draw_writes() const;
   bool draw_reads() const;
-  // One more request, by the first client. These require all_done().
-  void write_once_more(workload::Wish wish);  // and draw_writes()
-  void read_once_more();                      // and draw_reads()
-  // Before one of those two: only that node is to be asked.
+  // These make the first client send one more request. They require all_done().
+  void write_once_more(workload::Wish wish);  // also requires draw_writes()
+  void read_once_more();                      // also requires draw_reads()
+  // Pins the request of the next write_once_more() or read_once_more() to `node`.
   void aim_at(NodeId node, Time not_before = {}) {
     clients_.front().script.aim_at(node, not_before);
   }
-  // `read` must stay until it has begun. With `starts_anew` all clients hang up first.
+  // Makes the first client send the final read `read` at the time `at`. `read` must stay valid
+  // until it has begun. With `starts_anew` and a Carrier, all clients hang up first.
   void read_finally(const Request& read, Time at, bool starts_anew);
 
  private:
@@ -64,39 +66,40 @@ class Clients {
     bool is_unknown_to_node = false;  // its last try was answered with TIMEOUT
     Time gives_up_at;
   };
-  // What begins anew with each run.
+  // The part of a client's state that is reset for each run.
   struct Progress {
     std::uint32_t number = 0;
     Link link = Link::none;
-    NodeId node;  // whom it asks
-    NodeId hint;  // whom that node has named as its leader
+    NodeId node;  // the node that the client sends to
+    NodeId hint;  // the leader that `node` has named
     std::uint32_t pipe = 0;
     std::uint64_t sent = 0;  // requests on this connection
     std::uint64_t sent_bytes = 0;
-    bool follows_leader = false;  // it knows who leads, and goes there between two requests
-    bool is_leaving = false;      // as soon as all that was sent here is answered
+    bool follows_leader = false;  // the client moves to the current leader between requests
+    bool is_leaving = false;      // the client leaves once all its sent requests are answered
     bool stays = false;
     bool tests_old_leader = false;
     bool has_written_at_new_leader = false;  // by its last request
-    bool is_sent_away = false;  // by a node that does not serve, and so even if it stays
-    bool is_shutting = false;   // it sends no more here, and shuts its side once `out` is flushed
-    bool is_watched = false;    // an alarm is set for the end of its patience
+    bool is_sent_away = false;  // the node does not serve, so the client leaves despite `stays`
+    bool is_shutting = false;   // the client half-closes the connection once `out` is flushed
+    bool is_watched = false;    // the alarm for the timeout is set
     bool has_asked_all = false;
     bool is_done = false;
     bool asks_once_more = false;
-    std::uint32_t resting = 0;  // places that stay free until an alarm
+    std::uint32_t resting = 0;  // the number of pipeline slots that stay free until an alarm
     ClientId session;
     std::uint64_t writes = 0;
-    std::uint64_t moves = 0;  // times it has drawn a node
+    std::uint64_t moves = 0;  // counts the draws of a node
     std::uint64_t sends = 0;
-    std::uint64_t waits = 0;     // times it could have hung up
-    std::uint64_t rests = 0;     // times it could have been idle
-    std::uint32_t failures = 0;  // of its requests, in a row
-    std::uint32_t timeouts = 0;  // in a row, since the faults are over
-    Duration pause;              // the next one
-    Duration timeout;            // of a try
-    Time tried_at;               // when it last began, dialed or sent something
-    Time called_at;              // of the alarm for the next listed operation, or for an old leader
+    std::uint64_t waits = 0;     // counts the draws of whether to hang up
+    std::uint64_t rests = 0;     // counts the draws of whether to idle
+    std::uint32_t failures = 0;  // consecutive failed requests
+    std::uint32_t timeouts = 0;  // consecutive timeouts since the end of the faults
+    Duration pause;              // the length of the next pause
+    Duration timeout;            // the timeout of one try
+    Time tried_at;               // when the client last began a request, dialed or sent
+    // The time of the alarm for the next listed operation, or for the next look for an old leader.
+    Time called_at;
 
     bool has_pipe() const { return link >= Link::dialing; }
   };
@@ -105,7 +108,7 @@ class Clients {
     Buffer in;
     Buffer out;  // what the pipe had no room for
     std::vector<Place> places;
-    std::vector<Place*> line;  // the open ones, in the order of their answers
+    std::vector<Place*> line;  // the open requests, in the order of their answers
 
     bool is_writer() const { return !script.only_reads() && !tests_old_leader; }
   };
@@ -158,9 +161,9 @@ class Clients {
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;
   std::size_t done_ = 0;
-  std::size_t writers_ = 0;           // that are not done
-  std::uint32_t begun_ = 0;           // requests
-  std::uint32_t overdue_writes_ = 0;  // confirmed since the last fault
+  std::size_t writers_ = 0;           // the number of writers that are not done
+  std::uint32_t begun_ = 0;           // the number of requests that have begun
+  std::uint32_t overdue_writes_ = 0;  // the number of writes confirmed since the last fault
   bool has_written_ = false, has_read_ = false;
   Time patient_from_ = Time::never();
   Duration longest_try_;

@@ -12,14 +12,14 @@ namespace quorate::sim {
 
 class Carrier;  // carrier.h
 
-// What one seed has drawn for the clients. What it points to must stay until the run is over.
+// The clients' settings, as drawn for one seed. The objects pointed to must outlive the run.
 struct ClientsSettings : workload::Demand {
   workload::Workload* workload = nullptr;
   Manners manners;
-  Carrier* carrier = nullptr;  // null: they speak RESP2 over the world's pipes
-  Duration think;              // between an answer and the request that takes its place
-  std::uint32_t burst = 1;     // writes of one client ...
-  Duration period;             // ... in this time
+  Carrier* carrier = nullptr;  // null: the clients speak RESP2 over the world's pipes
+  Duration think;              // the wait between an answer and the next request
+  std::uint32_t burst = 1;     // the number of writes of one client in each `period`
+  Duration period;
   std::uint32_t pipeline = 1;
   Duration write_timeout;
   std::uint32_t overdue_writes = 0;  // as in the scenario
@@ -27,35 +27,36 @@ struct ClientsSettings : workload::Demand {
 
 class Script {
  public:
-  // The settings must stay until the next begin().
+  // `settings` must stay valid until the next begin().
   void begin(const ClientsSettings& settings, std::uint32_t client);
 
   bool only_reads() const { return only_reads_; }
-  // A reader beside writers goes on for as long as they do: wrong reads come late in a run.
+  // Returns whether this client only reads while others write. It then continues for as long as
+  // they do, because wrong reads come late in a run.
   bool watches() const { return only_reads_ && settings_->spec->reads_percent < 100; }
   bool is_over(bool others_write) const;
-  // The next of the scenario's operations; null: there is none.
+  // Returns this client's next operation from the scenario's list, or null.
   const Operation* listed() const { return listed_.empty() ? nullptr : &listed_.front(); }
-  // The next request must not begin earlier.
+  // Returns the earliest time at which the next request may begin.
   Time due() const {
     return listed_.empty() ? due_at_ : Time() + milliseconds(listed_.front().at_ms);
   }
 
-  // Fills in what is asked next. Requires that the script is not over.
+  // Fills in the next request. Requires that the script is not over.
   void take(const Choice& choice, Request& request);
-  // Outside the script: a write or a read for that node alone.
+  // Fills in an extra read or write that is pinned to `node`. It is not part of the client's share.
   void take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read);
   void add_write(workload::Wish wish = workload::Wish::any);
   // Drops the rest of the client's share.
   void cut_short() { left_ = 0; }
   void add_read() { must_read_ = true; }
   bool has_added_read() const { return must_read_; }
-  // The next request is for that node alone.
+  // Pins the next request to `node`.
   void aim_at(NodeId node, Time not_before) {
     next_node_ = node;
     due_at_ = std::max(due_at_, not_before);
   }
-  // It must stay until it is taken.
+  // Schedules the final read `read`, which must stay valid until take() has copied it.
   void add_final(const Request& read, Time at) {
     final_ = &read;
     due_at_ = at;
@@ -68,9 +69,9 @@ class Script {
   std::uint32_t client_ = 0;
   bool only_reads_ = false;
   bool counts_reads_ = false;
-  std::span<const Operation> listed_;  // from its own next one on
+  std::span<const Operation> listed_;  // the scenario's operations, from this client's next one on
   std::uint32_t left_ = 0;
-  std::uint32_t share_ = 0;  // of the writes
+  std::uint32_t share_ = 0;  // this client's share of the writes
   bool must_read_ = false;
   workload::Wish next_wish_ = workload::Wish::any;
   NodeId next_node_;

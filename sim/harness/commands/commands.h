@@ -41,7 +41,7 @@ struct ReplayRequest {
   std::string picture;
   std::string page;
   std::vector<std::string> who;
-  std::vector<std::string> kinds;  // of events
+  std::vector<std::string> kinds;  // the kinds of event to show
   bool has_numbers = false;
   std::string from;
   std::string to;
@@ -102,7 +102,7 @@ void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind)
 // The options that `quorate test` has, too. `noun` is "scenario" or "test".
 void add_seed_options(Command& command, SweepRequest& request, const std::string& noun);
 void add_result_options(Command& command, SweepRequest& request);
-// Call this before anything can fail, so that no earlier sweep's output passes for this one's.
+// Call this before anything can fail, so that no earlier sweep's output is mistaken for this one's.
 void remove_old_outputs(const SweepRequest& request);
 
 struct SweepOutcome {
@@ -137,7 +137,7 @@ struct ChecksRequest {};
 void declare(Command& command, ChecksRequest& request, const sim::NodeKind& kind);
 int run_checks(const sim::NodeKind& kind, const ChecksRequest& request);
 
-// For a kind that has known mistakes. The kind must outlive the program.
+// Adds the command `mistakes`, for a kind that has known mistakes. `kind` must outlive `program`.
 void add_mistakes(Program& program, const sim::NodeKind& kind);
 
 // The main() of a test program that has all of these, and sweeps by default.
@@ -170,7 +170,7 @@ void check_has_history(const sim::NodeKind& kind);
 // Tells the user that the output of this option may have the secrets of these nodes, if any.
 void warn_of_secrets(const sim::NodeKind& kind, const std::string& option);
 
-// The option is accepted for scripts that still have it; this says that it has no effect.
+// --strategy is still accepted, for old scripts. The second function prints that it has no effect.
 void add_strategy_option(Command& command, std::string& to);
 void tell_strategies_are_gone(const std::string& option);
 

@@ -9,7 +9,7 @@ class World;
 struct PlannedFault;
 
 enum class NoEffect {
-  none,  // it has had an effect
+  none,  // the fault has had an effect
   // It was not injected.
   absent_node,
   no_event,
@@ -49,7 +49,7 @@ enum class NoEffect {
 // and returns the reason that applies if nothing does.
 NoEffect await_effect(World& world, const PlannedFault& fault);
 
-// For a fault whose time has come, but which still waits for a moment of its own choice.
+// Returns the reason for a fault whose time has come, but which still waits for its trigger.
 NoEffect awaited_moment(const PlannedFault& fault);
 
 }  // namespace quorate::sim

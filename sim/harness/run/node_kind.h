@@ -32,8 +32,8 @@ class ScenarioFormat;  // sim/harness/scenario/scenario_format.h
 // A scenario that commands find by its name.
 struct NamedScenario {
   std::string name;
-  std::string_view text = {};  // if it is compiled in
-  std::string file = {};       // otherwise
+  std::string_view text = {};  // the JSON of a scenario that is compiled in
+  std::string file = {};       // the path of any other scenario
   bool is_default = true;      // a sweep that names no scenario runs it
 };
 
@@ -43,9 +43,9 @@ struct KnownMistake {
   std::string about;         // what it does, in a sentence
   std::string source;        // where it was made
   std::string rule = {};     // the decision that it gets wrong
-  std::string profile = {};  // of the scenarios in which it can show
+  std::string profile = {};  // the profile of the scenarios that can show the bug
   bool needs_elections = false;
-  std::function<Scenario()> swarm = {};  // in which to search for it; empty: the default sweep
+  std::function<Scenario()> swarm = {};        // the swarm to search in; empty: the default sweep
   std::function<std::string()> shown_by = {};  // the command of a run in which a check catches it
 };
 
@@ -54,13 +54,14 @@ using ScenarioChange = std::function<void(Scenario&)>;
 // The facts in which kinds of node differ.
 struct KindTraits {
   enum class Code : std::uint8_t {
-    // A part of quorate: a crash, a hang or a run that does not repeat is a bug of quorate. With
-    // the others each is a violation, so they never run in the process that reports.
+    // The nodes are part of quorate, so a crash, a hang or a run that does not repeat is a bug of
+    // quorate. For other code these are violations, so it never runs in the process that reports.
     trusted,
-    // A part of the worker's program, whose memory is put back after each run (process_image.h).
+    // The nodes are linked into the worker, whose memory is restored after each run
+    // (process_image.h).
     linked,
-    // Neither. The death of a worker is no verdict on the nodes, and runs are costly: workers stay
-    // warm, searches branch, and sweeps fit their seeds to the time.
+    // The nodes are separate programs. The death of a worker is not a verdict on the nodes, and
+    // runs are costly: workers stay warm, searches branch, and sweeps fit their seeds to the time.
     loaded,
   };
 
@@ -70,10 +71,10 @@ struct KindTraits {
   std::array<std::string_view, 2> profiles = {};          // with a fixed and with an elected leader
   // For `shrink`: takes the node with that number out of the kind's own keys.
   std::function<void(Scenario&, std::int64_t)> remove_node = [](Scenario&, std::int64_t) {};
-  std::string_view scenario_noun = "scenario";  // in a sweep's report
+  std::string_view scenario_noun = "scenario";  // what a sweep's report calls a scenario
   // A sweep that is not told when to stop ends early once each scenario has had this many seeds.
   std::optional<std::uint64_t> enough_seeds = {};
-  // A sweep drops a scenario whose first runs, this many, all are skipped or have no verdict.
+  // A sweep drops a scenario if this many of its first runs are all skipped or without a verdict.
   std::optional<std::uint64_t> most_undecided_runs = {};
   // The scenarios to show a newcomer, in this order. Empty: the default ones.
   std::span<const std::string_view> first_scenarios = {};
@@ -82,7 +83,7 @@ struct KindTraits {
   std::optional<std::int64_t> endless_after_cpu_ms = {};
   // The line of the user's code to which reports link a failure that names none itself.
   std::optional<reports::SourceLine> source = {};
-  bool any_majority_suffices = true;  // false: no fault leaves a node down for good
+  bool any_majority_suffices = true;  // false: no fault leaves a node down permanently
   // A sentence for the report of always_repeats: what else may make two runs of these nodes differ.
   std::string_view why_runs_may_differ = {};
   // The number of seeds per scenario in a sweep that is given neither scenarios nor seeds.
@@ -94,7 +95,7 @@ struct KindTraits {
 
 class NodeKind {
  public:
-  // `program`: what runs these nodes, as it begins the commands that reports print.
+  // `program` is the executable that runs these nodes. The commands in reports begin with it.
   explicit NodeKind(std::string program, KindTraits traits = {});
   virtual ~NodeKind() = default;
 
@@ -138,7 +139,7 @@ class NodeKind {
   // The messages of the assertions after which runs go on. A change replaces the warm workers.
   const std::vector<std::string>& known_assertions() const { return known_assertions_; }
   void add_known_assertions(const std::vector<std::string>& messages) const;
-  // Ends the sentence of a violation that is reported in full: what further runs tell about it.
+  // Returns what further runs tell about a violation. A full report appends it to the sentence.
   virtual std::string remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/,
                                 const Violated& /*violated*/) const {
     return {};
@@ -157,11 +158,11 @@ class NodeKind {
   virtual const ScenarioFormat& format() const;
   // Returns the named scenarios, in the order in which a sweep runs them.
   virtual std::vector<NamedScenario> scenarios() const = 0;
-  // Where a kind has several protocols: the name of this scenario's.
+  // Returns the name of the scenario's protocol, for a kind that has several.
   std::string profile_name(const Scenario& scenario) const {
     return std::string(traits_.profiles[scenario.elects ? 1 : 0]);
   }
-  // False: the failures that were kept from this scenario are not run now.
+  // Returns whether the kept failures of `scenario` are to be run now.
   virtual bool covers(const std::string& /*scenario*/) const { return true; }
   // If the scenario runs a user's whole test command, as every sweep does with seed 0, returns how
   // many of the scenarios before it in scenarios() are that command's single tests.
@@ -170,7 +171,8 @@ class NodeKind {
   }
   // Whether the scenario is a test that has failed before the sweep, which then begins with it.
   virtual bool has_failed_before(const Scenario& /*scenario*/) const { return false; }
-  // Writes down what the scenario's seed draws from the kind's own keys. The rest is pinned.
+  // Replaces the kind's own keys by the values that the scenario's seed draws. The other keys are
+  // already pinned.
   virtual void pin(Scenario& /*scenario*/) const {}
   // For `shrink`: each change puts a key back to its plainest value.
   virtual std::vector<ScenarioChange> simplifications() const;
@@ -223,7 +225,7 @@ void check_mistake_can_show(const NodeKind& kind, const std::string& option,
 
 // Returns the kind's program with these words, and with those that name its nodes.
 reports::ShellCommand command_of(const NodeKind& kind, const std::vector<std::string>& words);
-// "quorate replay a.json --seed 7 --mistake skips_crc"
+// Returns a command such as "quorate replay a.json --seed 7 --mistake skips_crc".
 reports::ShellCommand command_for(const NodeKind& kind, const char* verb, const std::string& file,
                                   std::uint64_t seed);
 

@@ -22,10 +22,11 @@
 
 namespace quorate::sim {
 
-// A moment at which a fault can strike (sim/harness/search/openings.h).
+// A moment at which a fault can be injected (sim/harness/search/openings.h).
 struct Opening {
   Time at;
-  // In the middle of a turn: a crash right after that. Nothing: a fault of any kind at that time.
+  // If set, the opening is a crash right after this event, within a turn. Otherwise it is a fault
+  // of any kind at `at`.
   std::optional<After> after;
 };
 
@@ -40,12 +41,12 @@ struct FaultFate {
       NoEffect::none;  // only for a listed fault, in a run that has reached its end
 };
 
-// Makes a run part from the one that its seed gives. Without dice and spared faults it changes
-// nothing, and only says where runs that follow each other may part (brancher.h).
+// Makes a run diverge from the one that its seed gives. Without dice and spared faults it changes
+// nothing, and only says where runs that follow each other may diverge (brancher.h).
 struct Branch {
   Time after;                         // the last instant that is the same; before 0: none is
   std::optional<std::uint64_t> dice;  // the seed of all later draws
-  std::vector<std::size_t> spared;    // faults of the plan that do not strike
+  std::vector<std::size_t> spared;    // the faults of the plan that are not injected
 };
 
 struct RunOptions {
@@ -59,12 +60,13 @@ struct RunOptions {
   bool records_bytes = false;  // sends have their bytes, and there are events of the type `store`
   bool checks_repeats = true;  // see run_one()
   std::optional<Branch> branch = {};
-  std::uint64_t most_happenings = UINT64_MAX;  // soon after that the run is given up as too long
-  const std::atomic<bool>* is_abandoned = nullptr;  // likewise soon after this is true
+  std::uint64_t most_happenings = UINT64_MAX;  // soon after this many steps, the run is TooLong
+  // The run is also given up soon after this flag is set.
+  const std::atomic<bool>* is_abandoned = nullptr;
   bool measures_cpu = false;
-  std::uint32_t avoids_worker = 0;     // another warm worker than this one makes the run
+  std::uint32_t avoids_worker = 0;     // the warm worker that must not make the run
   bool wants_failure_details = false;  // requires `records_events`
-  std::string followed_value = {};     // on the disks, for that
+  std::string followed_value = {};     // a value to follow on the disks, for the failure details
   bool lists_build_ids = false;
   bool lists_holds = false;
   // A run that loses a value is made again, to follow that value and set Violated::cause_of_loss.
@@ -77,9 +79,9 @@ struct RunResult {
   struct Passed {};
   struct Failed {
     Violated first;
-    // With RunOptions::goes_on: the later ones, but none twice that differs only in its numbers.
+    // With RunOptions::goes_on: the later violations, without repeats that differ only in numbers.
     std::vector<Violated> further = {};
-    int signal = 0;  // that has ended the process of the run
+    int signal = 0;  // the signal that has ended the run's process
   };
   // The run has reached the simulator's limit of events or processor time.
   struct TooLong {};
@@ -105,9 +107,9 @@ struct RunResult {
   Time ended_at;
   Time workload_ended_at;    // before the requests that the checks add
   std::int64_t took_us = 0;  // on this machine; only run_all() measures it
-  std::int64_t cpu_us = 0;   // likewise, with RunOptions::measures_cpu
+  std::int64_t cpu_us = 0;   // processor time, with RunOptions::measures_cpu
   std::uint32_t nodes = 0;
-  std::uint64_t faults = 0;            // that struck
+  std::uint64_t faults = 0;            // the number of injected faults
   std::vector<FaultFate> fault_fates;  // one for each of the scenario's `faults`, then drawn ones
   reports::AimedFaults aimed_faults;   // empty unless the run has reached its end
   std::uint64_t committed = 0;         // records or commands
@@ -115,17 +117,17 @@ struct RunResult {
   AnswerCounts added_answers;          // to those that checks have added
   Coverage coverage;
 
-  // These only when asked for.
+  // These are filled only if RunOptions asks for them.
   std::vector<RunEvent> events;
   std::string history;  // for `quorate check`
   std::vector<Opening> openings;
   FailureDetails failure_details;
   std::vector<MadeHold> holds;
 
-  // These only of warm workers.
-  std::uint32_t worker = 0;     // which has made the run, from 1
-  std::int64_t warm_up_us = 0;  // of processor time, before its first run; not a part of `cpu_us`
-  bool is_of_copy = false;      // a forked copy of it has
+  // These are set only by warm workers.
+  std::uint32_t worker = 0;     // the worker that made the run, from 1
+  std::int64_t warm_up_us = 0;  // processor time before the worker's first run; not in `cpu_us`
+  bool is_of_copy = false;      // true if a fork of the worker made the run
 
   std::uint64_t cost() const { return happenings + coverage.work; }
   bool has_failed() const { return std::holds_alternative<Failed>(outcome); }

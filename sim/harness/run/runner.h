@@ -27,7 +27,7 @@ class Runner {
   // A run that takes more steps is not judged; with a trusted kind it is a violation.
   static constexpr std::uint64_t kMostHappenings = kMostEvents;
 
-  // `kind` must outlive it.
+  // `kind` must outlive this object.
   explicit Runner(const NodeKind& kind) : Runner(kind, kind.make_cluster()) {}
   Runner(const NodeKind& kind, std::unique_ptr<Cluster> cluster)
       : kind_(kind), cluster_(std::move(cluster)) {}
@@ -55,12 +55,12 @@ class Runner {
   // and with these options, whose branch is at the time of the pause.
   RunResult finish_as(const Scenario& scenario, RunOptions options);
 
-  // These are good after begin().
+  // These are valid after begin().
   const World& world() const { return world_; }
   const Cluster& cluster() const { return *cluster_; }
   const Plan& plan() const { return plan_; }
   const Happening& last() const { return last_; }  // what advance() has seen last
-  // Hears the clients of the runs that begin from then on; null: nobody. It must outlive them.
+  // Sets a listener for the clients of later runs, or null for none. It must outlive those runs.
   void set_listener(ClientListener* listener) { listener_ = listener; }
 
  private:
@@ -115,7 +115,7 @@ class Runner {
   RunOptions options_;
   std::vector<std::string> known_assertions_;  // as the nodes write them, with any secrets
   std::uint32_t attempt_ = 0;
-  std::uint64_t events_told_ = 0;  // to on_event, by all attempts
+  std::uint64_t events_told_ = 0;  // the events passed to on_event, by all attempts
   bool is_before_branch_ = false;
   bool goes_on_ = false;  // what begin() or advance() has said last
   bool is_forked_ = false;
@@ -133,10 +133,11 @@ class Runner {
   std::vector<Opening> openings_;
   std::set<std::tuple<std::string, Moment, std::int64_t>> moments_seen_;
   bool is_watched_ = false;  // something has to be done after each step
-  BrokenChecks broken_;      // those after which the run went on
+  BrokenChecks broken_;      // the violations after which the run continued
   Happening last_;
   Time clients_done_at_;
-  Time workload_ended_at_;          // when they were first done; never, if they have asked nothing
+  // When the clients were first done; never() if they have asked nothing.
+  Time workload_ended_at_;
   Time last_read_at_;               // when the checks last asked for a read
   Time connections_awaited_after_;  // the end of the faults, when await_connections() last asked
   bool clients_done_ = false;

@@ -11,10 +11,11 @@
 
 namespace quorate::sim {
 
-// - Of a missed expectation, the scenario's name.
-// - Of an anomaly or a crash that has a name, that name.
-// - Of a sentence that names a line of code, that line: "src/log.cc:17".
-// - Else the main clause of the sentence, with a * for nodes, numbers, commands and quoted text:
+// Returns the first of these that applies:
+// - For a missed expectation, the scenario's name.
+// - For an anomaly or a crash that has a name, that name.
+// - For a sentence that names a line of code, that line: "src/log.cc:17".
+// - The main clause of the sentence, with a * for nodes, numbers, commands and quoted text:
 //   "* wrote * to its log although it had arrived damaged".
 // The cause of a lost value follows in parentheses: "a lost write (not synced)".
 std::string failure_place(const Violated& violated, const Scenario& scenario);
@@ -28,7 +29,8 @@ std::optional<Violated> as_formerly_kept(const Violated& failure);
 
 using reports::is_expectation;
 
-// Without "." and "..", and relative if it is below the working directory: as a code host knows it.
+// Returns `path` as a code host shows it: without "." and "..", and relative if it is below the
+// working directory.
 std::string project_path(const std::string& path);
 // The same for a path that is relative to the working directory, and may lead back into it.
 std::string plain_path(const std::string& path);

@@ -13,6 +13,7 @@
 
 namespace quorate::sim {
 
+// Returns a description such as
 // "Shrunk from scenarios/a.json, seed 7, with the mistake skips_crc: what was broken."
 inline std::string about_found(const char* how, const NodeKind& kind, const Scenario& from,
                                std::uint64_t seed, const Violated& violated) {
@@ -23,7 +24,7 @@ inline std::string about_found(const char* how, const NodeKind& kind, const Scen
                         kLongest);
 }
 
-// The sentence in that text. Empty for a scenario that no search has found.
+// Returns the violation's sentence from such an `about`. Empty if no search has found the scenario.
 inline std::string sentence_of(const Scenario& found) {
   const std::string& about = found.about;
   const std::size_t colon = about.find(": ", about.find(", seed "));

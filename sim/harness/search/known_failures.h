@@ -19,7 +19,8 @@ namespace quorate::sim {
 class KnownFailures {
  public:
   KnownFailures() = default;  // none
-  // Those of `kept` that are marked as known. After run_kept() their places are up to date.
+  // Takes the failures of `kept` that are marked as known. After run_kept() their places are up to
+  // date.
   explicit KnownFailures(const std::vector<reports::KeptFailure>& kept);
 
   void add(const std::string& check, const std::string& place);
@@ -32,9 +33,10 @@ class KnownFailures {
   // The first failure of a run that is not known. Nothing: all that has failed in it is known.
   std::optional<Violated> first_new(const Violated& violated, const Scenario& scenario) const;
 
-  // The names of their files, without the folder but with their `match`; sorted.
+  // Returns the names of the known files, sorted, without their folder but with their `match`.
   const std::vector<std::string>& files() const { return files_; }
-  // For NodeKind::add_known_assertions(). The rarest comes first, so that no other hides its rate.
+  // Returns the known assertions, for NodeKind::add_known_assertions(). The rarest comes first, so
+  // that no other hides its rate.
   const std::vector<std::string>& assertions() const { return assertions_; }
 
  private:

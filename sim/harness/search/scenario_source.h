@@ -14,7 +14,7 @@ namespace quorate::sim {
 // it has one, for its original run. Throws ScenarioError, with names that are like the word.
 Scenario find_scenario(const NodeKind& kind, const std::string& word);
 
-// The same before NodeKind::fit().
+// Like find_scenario(), but does not call NodeKind::fit().
 Scenario unfitted_scenario(const NodeKind& kind, const std::string& word);
 
 // Replaces each word that names a folder by the folder's *.json files, in alphabetical order, but
@@ -22,7 +22,7 @@ Scenario unfitted_scenario(const NodeKind& kind, const std::string& word);
 std::vector<std::string> with_folders_expanded(const NodeKind& kind,
                                                const std::vector<std::string>& words);
 
-// Those of a sweep that names none.
+// Returns the scenarios that a sweep runs if the user names none.
 std::vector<Scenario> default_scenarios(const NodeKind& kind);
 
 // The same scenario with another seed as its own.

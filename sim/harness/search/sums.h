@@ -21,13 +21,13 @@ void add_warned_run(reports::SweptScenario& sum, const std::string& warning,
 void add_fault_pair(reports::SweepResult& sum, const reports::FaultPair& part);
 void add_joint_failures(reports::SweepResult& sum, const reports::JointFailures& part);
 
-// Returns the failure of `sum` that holds it now.
+// Adds `part`, and returns the entry of `sum` that now includes it.
 const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Failure& part);
 
 // Every shard runs all kept failures. One fails if it does in any of them.
 void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part);
 
-// For lists of what never happened.
+// Keeps only the items of `sum` that `part` has too. Used for lists of what never happened.
 template <class Item>
 void keep_common(std::vector<Item>& sum, const std::vector<Item>& part) {
   if (sum == part) return;
@@ -37,7 +37,8 @@ void keep_common(std::vector<Item>& sum, const std::vector<Item>& part) {
 }
 
 // Stories and shrinking take time, and a check whose sentences quote a user's text may have any
-// number of places. So only the first 20 failures of each check get them.
+// number of places. So only the first 20 failures of each check get them, or the first 500 failures
+// of users' tests.
 bool gets_story(const std::vector<reports::Failure>& failures, std::size_t index);
 
 }  // namespace quorate::sim

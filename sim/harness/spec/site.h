@@ -10,7 +10,7 @@
 
 namespace quorate::sim {
 
-// Of the fault `fail_call`.
+// The error that the fault `fail_call` injects.
 enum class CallError : std::uint8_t { eio, enospc };
 
 // The calls at one site that a node has made in one tour, without a restart or a change of its role
@@ -22,21 +22,21 @@ struct SiteVisit {
   std::int64_t first_us = 0, last_us = 0;  // the times of the calls
   std::uint32_t tour = 0;                  // an index into Offers::tours
   NodeId node = {};
-  std::uint32_t restarts = 0;  // of the node, before the visit
+  std::uint32_t restarts = 0;  // the node's restarts before the visit
   Standing standing = Standing::starting;
   std::uint32_t calls = 0;
   std::uint32_t chances = 0;  // the calls that could have failed: few opens create a file
   friend bool operator==(const SiteVisit&, const SiteVisit&) = default;
 };
 
-// As some runs have shown it.
+// What some runs have shown about one site.
 struct Site {
   std::string name;                // "fsync index < make_table < answer"
-  NodeSet nodes = 0;               // that have made the call
-  std::uint32_t most_calls = 0;    // of one node, between two of its starts
-  std::uint32_t most_chances = 0;  // those of them that could have failed
-  bool has_effect = false;         // it changes or syncs a file, or sends to another machine
-  bool is_sync = false, is_write = false;  // of a file
+  NodeSet nodes = 0;               // the nodes that have made the call
+  std::uint32_t most_calls = 0;    // the most calls by one node between two of its starts
+  std::uint32_t most_chances = 0;  // the same, counting only calls that could have failed
+  bool has_effect = false;         // the call changes or syncs a file, or sends to another machine
+  bool is_sync = false, is_write = false;  // the call syncs, or writes, a file
   bool overwrites = false;  // it has replaced synced bytes on several pages, which can tear
   bool can_get_eio = false, can_get_enospc = false;
   bool is_of_serving = false;          // otherwise only a node that is starting makes it

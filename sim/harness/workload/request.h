@@ -20,20 +20,21 @@ namespace quorate::sim {
 struct Request {
   OperationKind op = OperationKind::get;
   std::string key = {};
-  std::string value = {};       // what is to be written or appended; of an incr, the amount
-  std::string from = {};        // of a cas: what must be there ...
-  bool expects_absent = false;  // ... or nothing may (SETNX)
-  // Of a workload other than registers. Then `value` is the whole line, and `op` is set or get.
+  std::string value = {};       // the value to write or append; for an incr, the amount
+  std::string from = {};        // for a cas, the expected value
+  bool expects_absent = false;  // the cas expects that the key is missing (SETNX)
+  // The words of a request of a workload other than registers. `value` is then the whole line, and
+  // `op` is set or get.
   std::vector<std::string> words = {};
   bool is_asked_once = false;  // a refusal is a result, like that of a transaction that aborts
   bool is_final = false;       // one of the reads that end a run
-  bool is_probe = false;       // a write that tests whether the node `pinned` takes any
+  bool is_probe = false;       // a write that tests whether the node `pinned` accepts writes
   ClientId session = {};       // none: the client has none
-  std::uint64_t sequence = 0;  // of a write, in its session
+  std::uint64_t sequence = 0;  // a write's number within its session
 
-  std::uint32_t number = 0;  // among those that have begun, from 0
+  std::uint32_t number = 0;  // counts the requests that have begun, from 0
   std::uint32_t client = 0;  // from 0
-  std::uint32_t place = 0;   // in the client's pipeline: no two open requests have the same
+  std::uint32_t place = 0;   // the slot in the client's pipeline; each open request has its own
   NodeId pinned = {};        // the only node that may be asked; none: any
   bool has_begun = false;    // see ClientListener::began
   bool stays = false;        // its client keeps to one node, even one that is cut off
@@ -41,13 +42,13 @@ struct Request {
   Time began_at = {};
   std::uint32_t tries = 0;
 
-  // Of the latest try:
+  // These four describe the latest try.
   NodeId node = {};
   std::uint32_t pipe = 0;
-  std::uint64_t nth = 0;      // on its connection, from 1
-  std::uint64_t ends_at = 0;  // bytes of the connection up to and including its own
+  std::uint64_t nth = 0;      // its number on its connection, from 1
+  std::uint64_t ends_at = 0;  // the offset in the connection's stream at which it ends
 
-  const Operation* listed = nullptr;  // in the scenario; null: it is drawn
+  const Operation* listed = nullptr;  // the scenario's operation; null for a drawn request
   bool is_added = false;              // for the sake of a check, and not a part of the workload
 
   void set_line(std::string line, bool writes);
@@ -61,15 +62,15 @@ struct Request {
 
 enum class Outcome : std::uint8_t {
   ok,       // written, or read; also an update that the key's value did not allow
-  timeout,  // the node says that it may or may not have happened
-  error,    // it has not happened
-  lost,     // no answer: it may or may not have happened
+  timeout,  // the node says that the request may or may not have taken effect
+  error,    // the request has had no effect
+  lost,     // no answer: the request may or may not have taken effect
 };
 
 struct Answer {
   Outcome outcome = Outcome::ok;
   std::optional<RespReply> reply = {};  // none: the client gave up
-  NodeId by = {};                       // none: the node that was asked
+  NodeId by = {};                       // the node that answered; none: the one that was asked
 
   // These require a reply.
   bool has_value() const { return reply->kind == RespKind::bulk; }  // a get found the key
@@ -87,28 +88,31 @@ struct Answer {
 
 // Appends the request as RESP2. A write with a session goes inside ONCE.
 void encode(const Request& request, Buffer& to);
-// "SET", and "SET k0 c1.3".
+// Return the request's verb ("SET"), and its whole text ("SET k0 c1.3").
 std::string_view verb_of(const Request& request);
 std::string text_of(const Request& request);
-// As a client program gets it: "write k0 c1.3".
+// Returns the request as a client program gets it: "write k0 c1.3".
 std::string line_of(const Request& request);
 
 // Whether the reply is an error, or of the kind that such a request gets.
 bool fits(const RespReply& reply, const Request& request);
-// Never Outcome::lost.
+// Classifies a reply. Never returns Outcome::lost.
 Outcome outcome_of(const RespReply& reply);
 Outcome outcome_of(const RespReply& reply, const Request& request);
-// Of an update, in the words of sim/harness/linear/string_value.h. Empty: the reply is no result.
+// Returns the result of an update, in the words of sim/harness/linear/string_value.h. Empty if
+// `reply` is not such a result.
 std::string result_of(const RespReply& reply);
-// Whether it is an error after which another try, or another node, may succeed.
+// Returns whether `reply` is an error after which another try, or another node, may succeed.
 bool is_worth_retrying(const RespReply& reply);
 bool is_overload(const RespReply& reply);
 
-// A request stays at its address until ended() returns; an answer is good during the call.
+// Observes the clients. A Request keeps its address until ended() returns. An Answer is valid only
+// during the call.
 class ClientListener {
  public:
   virtual ~ClientListener() = default;
-  // Where clients never retry, a request begins when it is sent; so one may end that never began.
+  // If clients never retry, a request begins only when it is sent. So ended() may be called for a
+  // request that never began.
   virtual void began(const Request&) {}
   virtual void sent(const Request&) {}  // each try
   virtual void ended(const Request&, const Answer&) {}

@@ -1,8 +1,8 @@
 // Decides where threads are held, and for how long: after system calls by the fault `stall`, and
 // before instructions by `preemption`.
 //
-// A chance of a hold that is not taken leaves no trace: it takes no time, and none of the
-// scheduler's draws. So a fault that lists the holds which it has drawn gives the same run.
+// Deciding against a hold has no side effect: it takes no time, and none of the scheduler's draws.
+// So a fault that lists the holds which it has drawn gives the same run.
 #pragma once
 
 #include "sim/harness/fault/fault.h"
@@ -15,13 +15,14 @@ inline Holding& holding_for(Machine& machine, FaultKind kind) {
   return kind == FaultKind::preemption ? machine.preemption : machine.stall;
 }
 
-// The fault replaces the machine's earlier one of its kind. Throws FaultySystem.
+// Starts the holds of `fault`, replacing the machine's earlier fault of the same kind. Throws
+// FaultySystem.
 Holding& begin_holds(Kernel& kernel, Machine& machine, const PlannedFault& fault);
 
-// For one thread, at the end of a call or for one slice.
+// Decides whether to hold one thread, at the end of a call or during one slice.
 class Holder {
  public:
-  // `holding`: one of the machine's two.
+  // `holding` is either machine.stall or machine.preemption.
   Holder(Kernel& kernel, Machine& machine, Holding& holding, Process& process, Thread& thread)
       : kernel_(kernel), machine_(machine), holding_(holding), process_(process), thread_(thread) {}
 
@@ -30,16 +31,16 @@ class Holder {
            process_.command.traits.may_be_held && thread_.state != Thread::State::ended;
   }
 
-  // These two require is_active().
+  // These two return the hold that is due, if any. They require is_active().
   std::optional<Hold> at_start();
   std::optional<Hold> after_call(const FinishedCall& finished);
-  // Before the slice. Each point stops the thread at most once in it.
+  // Call it before the slice. Each point stops the thread at most once in a slice.
   void set_switch_points() {
     if (process_.preempted_by || is_active()) update_points();
   }
-  // After Stop::Kind::switch_point.
+  // Call it after Stop::Kind::switch_point. Returns the hold that is due, if any.
   std::optional<Hold> at_switch_point();
-  // Carries out the hold that it has returned.
+  // Carries out a hold that one of the functions above has returned.
   void hold(Hold hold);
 
  private:
@@ -69,8 +70,8 @@ class Holder {
   Thread& thread_;
   const Time now_ = kernel_.now();
   FinishedCall finished_;
-  std::optional<std::uint32_t>
-      named_;  // the listed hold that it has returned, if a report wants it
+  // The index of the listed hold that was returned, if a report is to name it.
+  std::optional<std::uint32_t> named_;
 };
 
 }  // namespace quorate::sim::program

@@ -109,7 +109,8 @@ struct Fields : AnyFields {
   }
 };
 
-// An object whose key `by` chooses the table. Each table begins with that key, and its one word.
+// An object whose key `by` selects the table. Each table's first field is that key, and allows only
+// the word that selects the table.
 template <class Owner>
 struct Variants {
   std::string_view by;
@@ -157,7 +158,7 @@ JsonObject write_object(const Owner& owner, const Variants<Owner>& variants) {
   return {};
 }
 
-// A value by itself, whose default is `usual`.
+// Returns a field for a value that is not a member of a struct. `usual` is its default.
 template <class Value>
 Field<Value> value_field(std::string_view key, const Value& usual, const Shape& shape,
                          const KeyUse& use) {
@@ -183,7 +184,7 @@ Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& sha
   return result;
 }
 
-// A key that is checked and then means nothing.
+// Returns a field whose value is validated and then ignored.
 template <class Owner>
 Field<Owner> unused_field(std::string_view key, const Shape& shape, const KeyUse& use) {
   return {{key, shape, use},
@@ -194,7 +195,7 @@ Field<Owner> unused_field(std::string_view key, const Shape& shape, const KeyUse
           [](const Owner&, bool) { return std::optional<JsonValue>(); }};
 }
 
-// A member that is an object with a table of its own, or one that is there or not (std::optional).
+// Returns a field for a member that is a struct with its own table, or a std::optional of one.
 template <class Owner, class Member, class Part>
 Field<Owner> part(std::string_view key, Member Owner::*member, const Fields<Part>& table,
                   const KeyUse& use = {}) {

@@ -1,7 +1,8 @@
 // A regular expression, to be found in lines of output.
 //
-// It is a POSIX extended one, with the shorthands that Perl, Python and Go share: \d, \w, \s, their
-// capitals, \b, \B, \t, \xHH and (?:...). What POSIX would read in another sense is refused.
+// The syntax is POSIX extended, with the shorthands that Perl, Python and Go share: \d, \w, \s,
+// their capitals, \b, \B, \t, \xHH and (?:...). Constructs that POSIX would interpret differently
+// are refused.
 #pragma once
 
 #include <regex.h>
@@ -17,7 +18,7 @@ class LinePattern {
  public:
   static constexpr int kWithMatch = REG_EXTENDED;
 
-  // An empty one is found nowhere.
+  // An empty pattern matches no line.
   explicit LinePattern(const std::string& pattern, int flags = REG_EXTENDED | REG_NOSUB);
   LinePattern(const LinePattern&) = delete;
   LinePattern& operator=(const LinePattern&) = delete;
@@ -30,7 +31,7 @@ class LinePattern {
   bool is_in(const std::string& line) const {
     return is_compiled_ && ::regexec(&compiled_, line.c_str(), 0, nullptr, 0) == 0;
   }
-  // The first one, or the empty text. Requires kWithMatch.
+  // Returns the first match in `line`, or "". Requires the flags kWithMatch.
   std::string match_in(const std::string& line) const {
     regmatch_t match{};
     if (!is_compiled_ || ::regexec(&compiled_, line.c_str(), 1, &match, 0) != 0) return {};
