@@ -66,7 +66,7 @@ class EventuallyConverges : public Diagnostic {
     if (leader.is_none()) return {"a leader to be elected"};
     if (!has_quorum && health().doubts_tail(leader)) return {};
     if (running_on(leader) == nullptr || !health().is_whole(leader))
-      return lag_of(leader, leader, false);
+      if (const Lag lag = lag_of(leader, leader, false); lag.what != nullptr) return lag;
     for (const NodeId node : evidence().nodes) {
       if (node == leader || contains(gone, node)) continue;
       if (const Lag lag = lag_of(node, leader, true); lag.what != nullptr) return lag;

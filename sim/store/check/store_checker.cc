@@ -201,7 +201,17 @@ void StoreChecker::started(NodeId node) {
   }
   if (frame.kind == ship) return tell(event::Said{node, peer, ship, frame});
   if (frame.kind == heartbeat) return tell(event::Said{node, peer, heartbeat, frame});
+  if (frame.kind == hello && is_refusal(node, peer, frame)) return;
   tell(event::Said{node, peer, frame.kind, frame});
+}
+
+// Checks take a hello for a new connection, but one that turns a caller away replaces none.
+bool StoreChecker::is_refusal(NodeId node, NodeId peer, const TappedFrame& hello) const {
+  if (hello.from != node) return true;
+  const Driver* const driver = driver_of(*evidence_.world, node);
+  if (driver == nullptr || driver->facts().empty() || peer < node) return false;
+  const Fact& last = driver->facts().back();
+  return last.kind == FactKind::foreign_cluster && last.peer == peer;
 }
 
 void StoreChecker::corrupted(NodeId node, NodeId peer, Lsn) { tell(event::Corrupted{node, peer}); }

@@ -82,6 +82,7 @@ class StoreChecker final : public Checker, public StoreObserver {
   [[gnu::cold, gnu::noinline]] void count_late(NodeId node);
   void count_if_broken(NodeId node);
   void count_if_repaired(NodeId node);
+  [[gnu::noinline]] bool is_refusal(NodeId node, NodeId peer, const TappedFrame& hello) const;
   void has_read_its_log(NodeId node);
   void request_logged(const DiskLog::Added& added);
   void answer_is_whole(NodeId node, ClientLine& line, Exchange& exchange, const RespReply& reply);

@@ -376,4 +376,54 @@ TEST_CASE("rare runs: a refused snapshot may leave a repair to note") {
     "for_ms": 1000, "by_us": 269062}]})");
 }
 
+TEST_CASE("rare runs: a run waits for the followers of a leader that was damaged") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 17, "cluster": {"election": "adopt"},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100, "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000,
+    "max": 200000}}, "workload": {"writes": 1}, "faults": [{"fault": "crash",
+    "after": {"did": "truncation"}, "node": "node-3", "restart_after_ms": 0, "kills": true},
+    {"fault": "disk_full", "after": {"did": "commit"}, "node": "actor", "for_ms": 50},
+    {"fault": "damage_disk", "after": {"node": "node-1", "did": "ack"}, "node": "node-1",
+    "how": "last_record"}, {"fault": "crash", "after": {"node": "node-1", "did": "ack"},
+    "node": "node-1", "restart_after_ms": 0, "kills": true}], "recover_within_ms": 1000})");
+}
+
+TEST_CASE("rare runs: a late hello from before the founding leaves the present connection alone") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "cluster": {"nodes": 2, "election": "adopt",
+    "has_identity": true}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "hold", "at_ms": 0, "node": "node-2",
+    "by_us": 200000, "peer": "node-1"}, {"fault": "pause", "at_ms": 0, "node": "node-1",
+    "for_ms": 20}]})");
+}
+
+TEST_CASE("rare runs: a foreign folder's hello leaves the member's last connection alone") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 5,
+    "election_timeout_ms": {"min": 100, "max": 700}, "eager_percent": 100,
+    "snapshot_bytes": 402, "peer_silence_ms": 2515, "has_identity": true},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 5,
+    "writes": 24, "value_bytes": 20, "think_us": 50000, "reads_percent": 60},
+    "faults": [{"fault": "delay", "after": {"did": "start", "from_ms": 1}, "node": "actor",
+    "for_ms": 500, "by_us": 491265}, {"fault": "delay", "after": {"did": "truncation",
+    "wait_us": 500}, "node": "actor", "for_ms": 500, "by_us": 191926}, {"fault": "delay",
+    "at_ms": 500, "node": "node-5", "for_ms": 1, "by_us": 1, "peer": "node-1"},
+    {"fault": "partition", "at_ms": 400, "node": "node-1", "for_ms": 1}, {"fault": "partition",
+    "after": {"did": "truncation"}, "node": "actor", "for_ms": 10}, {"fault": "partition",
+    "at_ms": 700, "node": "node-1", "for_ms": 1, "peer": "node-4"}, {"fault": "crash",
+    "after": {"did": "append", "from_ms": 382}, "node": "actor", "restart_after_ms": 0},
+    {"fault": "crash", "at_ms": 380, "node": "node-1", "restart_after_ms": 0},
+    {"fault": "damage_disk", "after": {"did": "election"}, "node": "node-3", "among_last": 5},
+    {"fault": "crash", "after": {"did": "election", "from_ms": 200}, "node": "node-3",
+    "restart_after_ms": 0, "kills": true}, {"fault": "power_cut", "after": {"did": "election",
+    "from_ms": 200}, "node": "actor", "for_ms": 9}, {"fault": "crash", "at_ms": 400,
+    "node": "node-4", "restart_after_ms": 0, "kills": true}, {"fault": "foreign_folder",
+    "after": {"did": "transfer"}, "node": "actor", "for_ms": 1}, {"fault": "crash",
+    "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
