@@ -50,6 +50,7 @@ class Sanitizer {
       Observation observation = raw;
       if (raw.kind != assertion && raw.kind != site) clean(observation.text);
       clean(observation.last_words);
+      clean(observation.abort_message);
       coverage.observations[observation] += count;
     }
     for (auto& [promise, evidence] : coverage.evidence) {

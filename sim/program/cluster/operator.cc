@@ -62,7 +62,8 @@ void Operator::look() {
                           : refusals_of(open.subject).is_in(text) ? Result::refused
                           : reply->kind == Reply::Kind::fail      ? Result::not_done
                                                                   : Result::unknown;
-    settle(open, result, with_numbers_masked(reading::shown(text, kLongestQuote)));
+    const std::string quote = run_.system.all_secrets.values.hidden_in(text);
+    settle(open, result, with_numbers_masked(reading::shown(quote, kLongestQuote)));
     return true;
   });
 }
