@@ -18,7 +18,7 @@
 // all, and then from_len is 0.
 // Client and sequence of a data record: in the profile replicated_log those of the client's session
 // (sessions.h), or 0 and 0 for a write without one; in the profile ack_quorum the connection by
-// which the request came, and its number there.
+// which the request came, and its number there, below the cluster's origin (cluster_number.h).
 // The others say what became of the log as a whole. Two of them carry the LSN that is the last one
 // while they are written:
 // - generation: from here on this node lives in that generation, and its vote there went to the

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <filesystem>
+#include <fstream>
 
 #include "core/posix/cluster_fixture.h"
 #include "core/posix/log_file.h"
@@ -107,13 +108,37 @@ TEST_CASE("foreign port: an empty member does not displace the one that is conne
   }
 }
 
-TEST_CASE("foreign folder: an empty fixed leader forgets the origin of a follower that has left") {
-  Cluster cluster(0, Profile::ack_quorum);
-  cluster.start_with("new");
-  cluster.stop_all();
-  const std::string folder = cluster.config(2).folder;
-  const std::uint64_t own = read_member_file(folder).claim.cluster;
-  write_member_file(folder, NodeId(2), without_origin(own) | (origin_of(own) % 7 + 1) << kOriginAt);
+// Two stopped clusters with fixed leaders.
+struct FixedPair {
+  FixedPair() {
+    earlier.start_with("old");
+    earlier.stop_all();
+    // A leader with an empty log never draws the origin that its `member` has.
+    fs::copy(earlier.config(1).folder + "/member", cluster.config(1).folder);
+    std::ofstream(cluster.log(1)).close();
+    cluster.start_with("new");
+    cluster.stop_all();
+  }
+  void copy_earlier_log(std::uint32_t n) const {
+    fs::copy_file(earlier.log(n), cluster.log(n), fs::copy_options::overwrite_existing);
+  }
+
+  Cluster earlier{0, Profile::ack_quorum};
+  Cluster cluster{0, Profile::ack_quorum};
+};
+
+TEST_CASE_FIXTURE(FixedPair, "foreign folder: a fixed leader with another's log is refused") {
+  SUBCASE("beside its own file `member`") {}
+  SUBCASE("without that file") { cluster.empty_folder(1); }
+  copy_earlier_log(1);
+  for (const std::uint32_t n : {1U, 2U, 3U}) cluster.start(n);
+  for (const std::uint32_t n : {2U, 3U})
+    CHECK(cluster.decides(1, FactKind::foreign_cluster, NodeId(n)));
+  CHECK(RawClient(cluster.port(1)).ask({"GET", "k"}).starts_with("-LOADING"));
+}
+
+TEST_CASE_FIXTURE(FixedPair, "foreign folder: an empty fixed leader forgets who has left") {
+  copy_earlier_log(2);
   cluster.empty_folder(1);
   cluster.config().rejoins = true;
   for (const std::uint32_t n : {1U, 2U}) cluster.start(n);

@@ -7,10 +7,8 @@
 #include <fstream>
 
 #include "core/posix/cluster_fixture.h"
-#include "core/posix/data_folder.h"
 #include "core/posix/log_file.h"
 #include "core/posix/process.h"
-#include "core/protocol/cluster_number.h"
 
 using namespace quorate;
 
@@ -111,21 +109,6 @@ TEST_CASE("member: a leader whose log is gone, starts only when told to, and get
   cluster.start(1);
   REQUIRE(cluster.decides(1, FactKind::serving));
   CHECK(RawClient(cluster.port(1)).ask({"GET", "k"}) == "$1");
-}
-
-TEST_CASE("member: a leader with the log of another cluster, is turned away") {
-  MemberCluster cluster;
-  cluster.start_all();
-  CHECK(RawClient(cluster.port(1)).ask({"SET", "k", "v"}) == "+OK");
-  cluster.stop(1);
-  MemberConfig leader = cluster.config(1);
-  leader.node.cluster = cluster_number(leader.node);
-  const std::uint64_t other = origin_of(claim_folder(leader.folder, leader.node)) % 7 + 1;
-  note_member(leader.folder, NodeId(1), leader.node.cluster | other << kOriginAt);
-  cluster.start(1);
-  for (const std::uint32_t n : {2U, 3U})
-    CHECK(cluster.decides(1, FactKind::foreign_cluster, NodeId(n)));
-  CHECK(RawClient(cluster.port(1)).ask({"GET", "k"}).starts_with("-LOADING"));
 }
 
 TEST_CASE("member: a damaged log, is spoken of, and nothing is served from it") {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/protocol/cluster_number.h"
 #include "core/protocol/founding.h"
 
 namespace quorate {
@@ -323,7 +324,9 @@ void Leader::write(NodeState& node, Time now, const ClientRequest& event, Effect
     value = as_text(cas);
   }
   // Whose it is: see record_format.h.
-  const Once whose = node.config.elects() ? event.once : Once{event.client, event.sequence};
+  const std::uint64_t origin = origin_of(node.config.cluster) << kOriginAt;
+  const Once whose =
+      node.config.elects() ? event.once : Once{event.client, origin | event.sequence};
   const Lsn lsn = node.log.append(whose.client, whose.sequence, op, event.key, value);
   out.note(FactKind::appended, NodeId(), lsn, node.log.generation().value());
   pending_.push({lsn, node.began(now, event), event.client, event.sequence, op != Op::set});

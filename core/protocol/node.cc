@@ -9,12 +9,26 @@
 
 namespace quorate {
 
+namespace {
+
+// Returns the cluster's number with the origin that a fixed leader has put into the last record.
+// That one counts, since a log may have been copied without the file that `cluster` came from.
+std::uint64_t with_logged_origin(std::uint64_t cluster, const Wal& wal) {
+  if (wal.last_lsn() <= wal.base()) return cluster;
+  const std::uint64_t origin = origin_of(wal.record(wal.last_lsn()).sequence);
+  return origin == 0 ? cluster : without_origin(cluster) | origin << kOriginAt;
+}
+
+}  // namespace
+
 Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecovery& found,
            TailLoss loss)
     : state_(config, rules, std::move(wal)), found_(found), role_(Follower()) {
   QUORATE_CHECK(config.members >= 1 && config.members <= kMaxMembers, "a cluster of 1 to 32 nodes");
   QUORATE_CHECK(!config.id.is_none() && config.id.value() <= config.members,
                 "a node is a member of its cluster");
+  if (!config.elects())
+    state_.config.cluster = with_logged_origin(config.cluster, state_.log.wal());
   state_.started_damaged = found.corrupt();
   state_.doubt = Doubt(config, loss, state_.log.has_begun());
   state_.seeks_origin = config.is_leader() && state_.doubt.lasts() && !state_.log.has_begun();
