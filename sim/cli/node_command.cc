@@ -54,7 +54,7 @@ class Voice {
       : name_(options.id),
         id_(node.id),
         log_(options.facts ? NodeLog::Shows::every_fact : NodeLog::Shows::changes, node.profile,
-             node.members),
+             node.members, node.is_leader()),
         few_facts_(options.few_facts),
         facts_(options.facts_fd) {}
 

@@ -83,10 +83,22 @@ std::string NodeLog::sentence_on(Link& link, const Fact& fact, Time now) {
          "have the same heartbeat_ms and peer_silence_ms. Further reconnections are not logged";
 }
 
+std::string NodeLog::waiting_sentence() const {
+  std::string absent;
+  for (std::uint32_t n = 2; n <= members_; ++n)
+    if (const auto link = links_.find(NodeId(n)); link == links_.end() || !link->second.is_up)
+      absent += (absent.empty() ? "" : ", ") + node_name(NodeId(n), profile_);
+  return absent.empty() ? "" : "does not serve yet, and has no connection to " + absent;
+}
+
 std::string NodeLog::lasting(Time now) {
   if (alone_since_ < now && now - alone_since_ >= kLasts) {
     alone_since_ = Time::never();
     return "no other member is connected yet: are they up, and are their addresses right?";
+  }
+  if (loading_since_ < now && now - loading_since_ >= kLasts) {
+    loading_since_ = Time::never();
+    return waiting_sentence();
   }
   if (now >= holds_until_)
     for (auto& [peer, link] : links_)
@@ -115,6 +127,8 @@ std::string NodeLog::sentence(const Fact& fact, Time now) {
   if (shows_ == Shows::every_fact) return narrate(fact, profile_);
   if (!fact.peer.is_none()) alone_since_ = Time::never();
   if (fact.kind == FactKind::started && members_ > 1) alone_since_ = now;
+  if (fact.kind == FactKind::started && is_fixed_leader_) loading_since_ = now;
+  if (fact.kind == FactKind::serving) loading_since_ = Time::never();
   if (is_said(fact)) return "";
   if (fact.kind == FactKind::peer_connected || fact.kind == FactKind::peer_gone || is_silent(fact))
     return sentence_on(links_[fact.peer], fact, now);

@@ -25,8 +25,8 @@ class NodeLog {
  public:
   enum class Shows { changes, every_fact };
   explicit NodeLog(Shows shows = Shows::changes, Profile profile = Profile::ack_quorum,
-                   std::uint32_t members = 1)
-      : shows_(shows), profile_(profile), members_(members) {}
+                   std::uint32_t members = 1, bool is_fixed_leader = false)
+      : shows_(shows), profile_(profile), members_(members), is_fixed_leader_(is_fixed_leader) {}
 
   // What to say about it, a sentence without an end; empty: nothing. `now` counts for changes of
   // state only.
@@ -50,11 +50,14 @@ class NodeLog {
 
   bool is_said(const Fact& fact);
   std::string sentence_on(Link& link, const Fact& fact, Time now);
+  std::string waiting_sentence() const;
 
   Shows shows_;
   Profile profile_;
   std::uint32_t members_;
+  bool is_fixed_leader_;
   Time alone_since_ = Time::never();  // started then, and has heard of nobody
+  Time loading_since_ = Time::never();  // a fixed leader that started then, and does not serve yet
   Lsn refused_;                       // found no room; none: there is room
   std::set<NodeId> full_peers_;
   std::set<NodeId> newer_peers_;  // have sent what this release can't read

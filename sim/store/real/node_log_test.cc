@@ -145,6 +145,18 @@ TEST_CASE("node log: a member that nobody comes to, says so once, and one that i
   CHECK(told(1, FactKind::started) == "");
 }
 
+TEST_CASE("node log: a fixed leader that does not get to serve names the absent followers, once") {
+  for (const bool serves : {false, true}) {
+    NodeLog log(NodeLog::Shows::changes, Profile::ack_quorum, 3, true);
+    const Time start(1'000'000);
+    log.sentence({FactKind::started, NodeId(), Lsn(), 0, 0}, start);
+    log.sentence({FactKind::peer_connected, NodeId(2), Lsn(), 0, 0}, start);
+    if (serves) log.sentence({FactKind::serving, NodeId(), Lsn(), 0, 0}, start);
+    CHECK(log.lasting(start + milliseconds(2000)).ends_with("connection to follower-2") != serves);
+    CHECK(log.lasting(start + milliseconds(9000)) == "");
+  }
+}
+
 TEST_CASE("node log: connections that end for lack of room are blamed on the disk, once") {
   NodeLog log;
   std::string text;
