@@ -55,6 +55,13 @@ Claim read_claim(const std::string& folder) {
                    "member's, remove the file and start the member again");
 }
 
+const char* advice_for(const NodeConfig& claimed, const NodeConfig& wanted) {
+  if (claimed.profile != wanted.profile || claimed.cluster != wanted.cluster)
+    return "If the folder is a leftover, move it away";
+  return "To change the rules on purpose, see \"Changing the rules\" in the manual's "
+         "store/cluster.md";
+}
+
 void require_own(const std::string& folder, const Claim& claim, const NodeConfig& node) {
   const std::string what = "the data folder " + folder;
   const std::string unless = claim.has_crc ? "" : " (or its file `member` is damaged)";
@@ -65,8 +72,8 @@ void require_own(const std::string& folder, const Claim& claim, const NodeConfig
     throw PosixError(what + " is of a cluster that has " + difference(claim.cluster, node.cluster) +
                      unless +
                      ": a log stays with the cluster and the rules that it began with. Check the "
-                     "cluster file, and this member's `data` in it. To change the rules on "
-                     "purpose, see \"Changing the rules\" in the manual's store/cluster.md");
+                     "cluster file, and this member's `data` in it. " +
+                     advice_for(rules_of(claim.cluster), rules_of(node.cluster)));
   if (claim.id != node.id)
     throw PosixError(what + " is that of " + node_name(claim.id, node.profile) + ", not of " +
                      node_name(node.id, node.profile) + unless +
