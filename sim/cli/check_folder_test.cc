@@ -80,6 +80,7 @@ TEST_CASE_FIXTURE(DataFolder, "check folder: it says whose folder it is, and wha
   CHECK(json["member"]["name"] == "follower-1");
   CHECK((json["member"]["cluster"] == 7 && json["member"]["members"] == 3));
   CHECK((json["contents"]["first_lsn"] == 1 && json["contents"]["last_lsn"] == 10));
+  CHECK(json["contents"]["last_generation"] == 1);
   CHECK((json["log_bytes"] == 500 && json["synced_bytes"] == 500));
   CHECK(run("rm d/member && $Q check d") == 0);
   CHECK(out.starts_with("passed: d\n"));

@@ -120,7 +120,7 @@ class FolderReading {
                  found.unknown_at);
     if (!ReplicatedLog::can_read(wal, NodeConfig().max_sessions))
       return add("newer_format", FolderVerdict::undecided, "A newer release wrote the snapshot.");
-    check_.contents = {wal.base(),       wal.last_lsn(),  wal.snapshot(),
+    check_.contents = {wal.base(),       wal.last_lsn(),  wal.last_generation(), wal.snapshot(),
                        wal.generation(), wal.voted_for(), wal.restore_until()};
     judge_log(found, wal);
     if (!check_.owner || rules_of(check_.owner->cluster).elects())

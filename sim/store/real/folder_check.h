@@ -27,6 +27,7 @@ struct FolderFinding {
 struct LogContents {
   Lsn base;  // The usable records are those after `base`, up to `last`.
   Lsn last;
+  Generation last_generation;  // That of the record at `last`.
   SnapshotId snapshot;
   Generation generation;
   NodeId voted_for;

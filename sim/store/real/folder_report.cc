@@ -118,6 +118,7 @@ JsonValue contents_json(const LogContents& log) {
   return JsonObject{
       {"first_lsn", log.last > log.base ? log.base.next().value() : JsonValue()},
       {"last_lsn", log.last.value()},
+      {"last_generation", log.last_generation.value()},
       {"snapshot", log.snapshot.is_none() ? JsonValue() : snapshot},
       {"generation", log.generation.value()},
       {"voted_for", unless_none(log.voted_for)},
@@ -164,6 +165,9 @@ void add_contents(reports::Screen& screen, const LogContents& log) {
                                       counted(log.snapshot.size, "byte"));
   const std::string range = "LSN " + digits(log.base.next()) + " to " + digits(log.last);
   screen.verbatim("  records", log.last > log.base ? range : "none");
+  if (!log.last.is_none())
+    screen.verbatim("  ends with",
+                    "generation " + digits(log.last_generation) + ", LSN " + digits(log.last));
   if (log.restore_until > log.last)
     screen.verbatim("  lost",
                     "LSN " + digits(log.last.next()) + " to " + digits(log.restore_until));
