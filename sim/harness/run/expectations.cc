@@ -79,8 +79,8 @@ std::vector<Expectations::Miss> Expectations::misses_of(const Totals& totals) co
   const AnswerCounts& got = totals.answers;
   compare("ok", "requests answered OK", wanted.ok, got.ok);
   // Without a fixed leader, a request that runs out of time mostly ends as lost, since its client
-  // is the one that gives up. "timeout": 0 by itself must not overlook those.
-  if (scenario_.elects && !wanted.lost)
+  // is the one that gives up. "timeout": 0 by itself must not pass a run that has only those.
+  if (scenario_.elects && !wanted.lost && got.ok == 0)
     compare("timeout", "requests timed out or given up", wanted.timeout, got.timeout + given_up_);
   else
     compare("timeout", "requests timed out", wanted.timeout, got.timeout);

@@ -298,8 +298,7 @@ Fields<ExpectSpec> expect_keys() {
   return {{
       field("ok", &ExpectSpec::ok, count(), "requests answered OK or with a value"),
       field("timeout", &ExpectSpec::timeout, count(),
-            "requests whose outcome is unknown; with an elected leader and without `lost`, "
-            "also the lost ones that a client has given up"),
+            "requests whose outcome is unknown; those that a retrying client gives up are `lost`"),
       field("error", &ExpectSpec::error, count(), "requests refused: nothing has happened"),
       field("lost", &ExpectSpec::lost, count(),
             "requests without an answer: the connection broke, or the client gave up"),

@@ -85,7 +85,7 @@ TEST_CASE("expectations: a count of failures needs a request") {
   CHECK(outcome(idle, R"("ok": 0, "timeout": 0)") == "passed");
 }
 
-TEST_CASE("expectations: `timeout` by itself includes the requests that a client has given up") {
+TEST_CASE("expectations: if nothing succeeds, `timeout` by itself includes what was given up") {
   const std::string keys = kElected + R"(,
       "workload": {"operations": [{"at_ms": 500, "node": "Bob", "key": "a", "value": "1"}]},
       "faults": [{"fault": "partition", "node": "Bob", "at_ms": 490, "for_ms": 1000}])";
