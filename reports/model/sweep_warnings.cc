@@ -28,8 +28,8 @@ void add_observed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
       to.push_back({WarningName::unmet_assertion, "no run has met the assertion: " + one.text});
     if (one.kind == Observation::Kind::log_pattern && count == 0 && !sweep.stopped_early)
       to.push_back({WarningName::unmatched_pattern, "no line has matched " + one.text,
-                    "`replay --trace` shows what the nodes print. If they write the line to a "
-                    "file, name that file in log_lines.files."});
+                    "`replay --trace` shows the lines that are read, and the files that the nodes "
+                    "write. If the line goes to a file, log_lines.files must match its path."});
     if (one.is_unprovoked_abort) aborts += count;
   }
   if (aborts > 0)

@@ -174,8 +174,10 @@ bool are_logs_watched(const Call& call) {
 void report_log_lines(Call& call, int descriptor, OpenFile& file, std::string_view bytes) {
   const std::uint64_t writer =
       static_cast<std::uint64_t>(call.thread.id) << 32 | static_cast<std::uint32_t>(descriptor);
+  const DiskFile* const on_disk = file.as<DiskFile>();
+  const std::string path = on_disk == nullptr ? "" : call.disk.path_of(on_disk->file.inode);
   for (const std::string& line : file.logged.add(bytes, writer))
-    call.kernel.observer().logged(call.machine.party, line);
+    call.kernel.observer().logged(call.machine.party, path.substr(path.rfind('/') + 1), line);
 }
 
 // Like write_to_disk(). After a failed or short write the program may or may not write the rest, so

@@ -28,7 +28,8 @@ class KernelObserver {
                        std::string_view /*line*/) {}
   // A server has written a complete line to its standard output or error, or to a log file. Unlike
   // printed(), this never gets a part of a line. Called only if `watches_logs`.
-  virtual void logged(Party /*machine*/, const std::string& /*line*/) {}
+  // `file` is the log file's name without its folder, and empty for the two streams.
+  virtual void logged(Party /*machine*/, std::string_view /*file*/, const std::string& /*line*/) {}
   // Returns whether logged() is to get the lines of the file with that absolute path.
   virtual bool is_log_file(Party /*machine*/, const std::string& /*path*/) const { return false; }
   // A process has written a line to kAssertionsFile.

@@ -40,7 +40,8 @@ class RunObserver final : public GapCollector {
   void held(Party machine, const Hold& hold) override;
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;
-  void logged(Party machine, const std::string& line) override {
+  void logged(Party machine, std::string_view file, const std::string& line) override {
+    if (!file.empty()) trace_.tell_of_output(machine, CommandId(), file, line);
     run_.events.logged(NodeId(machine), line);
   }
   bool is_log_file(Party machine, const std::string& path) const override {

@@ -53,7 +53,9 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
     FirstStart::printed(machine, command, process, line);
   }
   using FirstStart::logged;
-  void logged(Party machine, const std::string& line) override { logged(NodeId(machine), line); }
+  void logged(Party machine, std::string_view /*file*/, const std::string& line) override {
+    logged(NodeId(machine), line);
+  }
   bool is_log_file(Party machine, const std::string& path) const override {
     return bed_.system.is_log_file(machine, path);
   }

@@ -52,6 +52,13 @@ TEST_CASE_FIXTURE(Printers, "log lines: conflicts are found in both streams and 
   CHECK(verdict("echo leads in 7 >other.txt") == "passed");
 }
 
+TEST_CASE_FIXTURE(Printers, "log lines: the story shows the lines of log files") {
+  make("sleep 0.$1; echo n$1 leads in 7 >node-$1.txt");
+  CHECK(run("$Q replay s.json --system system.json") == 1);
+  CHECK(says("node-1.txt| n1 leads in 7"));
+  CHECK(says("node-2.txt| n2 leads in 7"));
+}
+
 TEST_CASE_FIXTURE(Printers, "log lines: a line outlasts the warm-up, and a crash of its node") {
   CHECK(verdict("[ $1 = 2 ] || sleep 0.2; mkdir once && echo leads in 7", kRestart) ==
         "always_one_leader");
@@ -84,7 +91,8 @@ TEST_CASE_FIXTURE(Printers, "log lines: each group and each role has a log of it
   system["log_lines"] = {{"leads", "{group} leads in {term}"}};
   CHECK(verdict("echo shard-$1 leads in 7") == "passed");
   CHECK(verdict("echo shard-1 leads in 7") == "always_one_leader");
-  system.merge_patch(Json::parse(R"({"nodes": 1, "roles": {"a": {}, "b": {}}})"));
+  system.merge_patch(
+      Json::parse(R"({"nodes": 1, "clients_ask": "a", "roles": {"a": {}, "b": {}}})"));
   CHECK(verdict("echo shard-1 leads in 7") == "passed");
   system["log_lines"]["log"] = "common";
   CHECK(verdict("echo shard-1 leads in 7") == "always_one_leader");
