@@ -268,6 +268,11 @@ std::string longer_sweep(const sim::NodeKind& kind, const SweepRequest& request,
       .line();
 }
 
+void check_history_option(const sim::NodeKind& kind) {
+  check_has_history(kind);
+  warn_of_secrets(kind, "--history");
+}
+
 void announce_shrinking(const sim::SweepOptions& options, const reports::SweepResult& result) {
   const std::optional<std::int64_t> us = sim::follow_up_us(options);
   if (us && !interrupted() && result.violations > reports::known_runs(result))
@@ -338,10 +343,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   const bool is_reticent = request.report.json && request.lasts.empty();
   set_default_time(sound, request, is_reticent);
   add_known_assertions(sound, request.report.failures);
-  if (!request.history.empty()) {
-    check_has_history(sound);
-    warn_of_secrets(sound, "--history");
-  }
+  if (!request.history.empty()) check_history_option(sound);
   WaitProgress progress(is_reticent);
   const auto doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
