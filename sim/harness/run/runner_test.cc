@@ -40,7 +40,8 @@ TEST_CASE("runner: nodes without a timer are asked again after a fault whose end
                                           "s");
   const RunResult result = Runner(kind).run(scenario, 1);
   CHECK(result.ended_at > Time(60'000'000));
-  CHECK(result.answers.ok == 3);
+  CHECK(result.answers.ok == 2);
+  CHECK(result.added_answers.ok == 1);
 }
 
 TEST_CASE("runner: a run goes on after known assertions, and ends at any other") {

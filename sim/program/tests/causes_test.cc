@@ -219,7 +219,7 @@ TEST_CASE("causes: a node that waits on a dead connection, while a new one waits
   const nlohmann::json& waits = violation.at("waits");
   REQUIRE(waits.size() == 3);
   CHECK(waits[0].at("words").get<std::string>().ends_with("whose other end has not accepted it"));
-  CHECK(programs.says("node-2: node [100] has waited in read() since "));
+  CHECK(programs.says("node-2: node [203] has waited in read() since "));
   CHECK(programs.says(", for a connection with node-1 whose other end has lost power"));
   CHECK(waits[1].at("stack").at(0).get<std::string>().starts_with("main at node.c:"));
   CHECK(waits[2].at("words") ==

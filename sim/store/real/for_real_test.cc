@@ -95,6 +95,7 @@ TEST_CASE("for real: the scenarios of the folder, these can be made") {
                                   "slow_ack_500ms",
                                   "snapshot_catches_up",
                                   "snapshot_over_a_longer_tail",
+                                  "two_against_three",
                                   "two_candidates_of_one_generation",
                                   "two_competing_writes",
                                   "two_down_majority_of_all",

@@ -201,7 +201,8 @@ TEST_CASE("scenarios: each kind of fault, is in some scenario besides the swarm"
   for (const std::string& name : names())
     for (const FaultEntry& entry : read(name).faults) seen.insert(entry.fault);
   for (const FaultRow& row : kFaultRows)
-    CHECK(seen.contains(row.kind) == has_all(features_of(store_format()), row.features));
+    CHECK(seen.contains(row.kind) ==
+          has_all(features_of(store_format()) | kElectedLeader, row.features));
 }
 
 TEST_CASE("scenarios: the mistakes that a scenario is there for, are caught by it") {
