@@ -66,7 +66,7 @@ TEST_CASE_FIXTURE(Student, "own solution: expectations count the workload, and n
   CHECK(sweep_expecting(R"("ok": 5, "timeout": 0)") == 0);
   CHECK(sweep_expecting(R"("ok": 4)") == 1);
   CHECK(sweep_expecting(R"("ok": {"min": 6, "max": 99})") == 5);
-  CHECK(sweep_expecting(R"("timeout": 0)", R"({"fault": "partition", "at_ms": 30, "for_ms": 2000,
+  CHECK(sweep_expecting(R"("lost": 0)", R"({"fault": "partition", "at_ms": 30, "for_ms": 2000,
                                                "sides": [["node-1"], ["node-2", "node-3"]]})") ==
         1);
   CHECK(sweep_expecting(R"("leader": "node-1")") == 2);  // the system file has no `leader`
