@@ -56,7 +56,9 @@ class Programs : public Shell {
     const bool is_ours = source.find('/') != std::string::npos;
     const std::string file =
         is_ours ? "'" QUORATE_SOURCE_ROOT "/sim/program/" + source + "'" : source;
-    const int code = run("cc -w -pthread -o " + name + ' ' + file + ' ' + flags);
+    // Since gcc 14 these are errors despite -w, and the tests' snippets leave out headers.
+    const std::string lenient = "-w -Wno-implicit-function-declaration -Wno-int-conversion";
+    const int code = run("cc " + lenient + " -pthread -o " + name + ' ' + file + ' ' + flags);
     REQUIRE_MESSAGE(code == 0, err);
   }
   void compile_main(const std::string& body) {
