@@ -71,6 +71,7 @@ void map_violation(const JsonMapping& json, Violation& violation) {
   json["clause"].text(violation.clause);
   json["sentence"].text(violation.sentence);
   map_finding(json, violation.finding);
+  if (json.has("advice", !violation.advice.empty())) json["advice"].text(violation.advice);
   json["at_us"].integer(violation.at_us);
   json["last_lines"].texts(violation.last_lines);
   if (json.has("tier")) json["tier"].text_or_null(violation.tier);
@@ -224,7 +225,18 @@ void map_short_story(const JsonMapping& json, ShortStory& story) {
     item["what"].text(row.what);
     item["event"].count(row.event);
     item["fault"].flag(row.is_fault);
+    if (item.has("rank")) item["rank"].count(row.rank);
   });
+  if (json.has("nodes", !story.nodes.empty()))
+    json["nodes"].list(story.nodes, [](const JsonMapping& item, ShortStory::Node& node) {
+      item["name"].text(node.name);
+      item["state"].text(node.state);
+      item["value"].text_or_null(node.value);
+      item["last_line"].text_or_null(node.last_line);
+    });
+  if (json.has("conditions", !story.conditions.empty())) json["conditions"].texts(story.conditions);
+  if (json.has("advice", !story.advice.empty())) json["advice"].text(story.advice);
+  map_finding(json, story.finding);
   json["sentence"].text(story.sentence);
   json["cause"].text_or_null(story.cause);
   json["replay"].text(story.replay);

@@ -52,6 +52,7 @@ struct Violation {
   std::vector<NeededHold> needed_holds = {};  // of a test: `holds`, in the terms of its author
   std::int64_t margin_us = 0;  // the least length of a long hold that causes it; 0: it needs none
   sim::endings::Finding finding = {};  // its frames are only the user's
+  std::string advice = {};             // the setting to change, in case this is not a bug
 };
 
 // The check of `quorate test`. Such a failure belongs to one scenario, which is its test.

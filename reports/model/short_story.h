@@ -8,11 +8,12 @@
 
 #include "reports/model/clue.h"
 #include "reports/model/cycle.h"
+#include "sim/support/endings/finding.h"
 
 namespace quorate::reports {
 
 struct ShortStory {
-  static constexpr std::size_t kMostRows = 12;
+  static constexpr std::size_t kMostRows = 16;
 
   struct Row {
     std::int64_t at_us = 0;
@@ -20,9 +21,17 @@ struct ShortStory {
     std::string what;
     std::uint64_t event = 0;  // its number in the run
     bool is_fault = false;
+    std::uint64_t rank = 0;  // a view that lacks room drops the rows with the highest ranks
+  };
+  // A node at the time of the violation. What was not seen is empty.
+  struct Node {
+    std::string name;
+    std::string state;           // "down", "leads in term 2"
+    std::string value = {};      // "never received c1.7"
+    std::string last_line = {};  // that it has printed, in quotes and with its count
   };
 
-  std::vector<Row> rows;
+  std::vector<Row> rows;      // in the order of their times
   std::string sentence = {};  // of this run's violation
   std::string cause = {};     // "not synced"; empty: it is not known
   std::string replay = {};    // the command that repeats this very run
@@ -35,6 +44,11 @@ struct ShortStory {
   Cycle cycle = {};
   std::vector<Clue> waits = {};
   std::vector<Clue> holds = {};
+  sim::endings::Finding finding = {};
+  std::string advice = {};
+
+  std::vector<Node> nodes = {};
+  std::vector<std::string> conditions = {};  // the run's unusual settings: "syncs take up to 9 ms"
 };
 
 }  // namespace quorate::reports

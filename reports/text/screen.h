@@ -8,7 +8,8 @@
 
 namespace quorate::reports {
 
-inline constexpr std::size_t kScreenLines = 24;
+// A failure should take about 24 lines, but more are better than a missing cause.
+inline constexpr std::size_t kScreenLines = 32;
 inline constexpr std::size_t kScreenColumns = 100;
 
 // Returns the text as one printable line of at most `columns`, with "..." where it is cut. The
@@ -24,6 +25,8 @@ class Screen {
 
   // Adds the label, and beside it the text on at most `most_lines` lines. Ignores an empty text.
   void row(std::string_view label, std::string_view text, std::size_t most_lines = 1);
+  // Adds a row that is wrapped, and not cut unless it would fill half a screen.
+  void wrap(std::string_view label, std::string_view text) { row(label, text, kScreenLines / 2); }
   // Adds a row of items, and breaks lines only between them.
   void list(std::string_view label, const std::vector<std::string>& items);
   // Adds a row that is never cut or wrapped, such as a command or a path. Ignores an empty text.

@@ -393,13 +393,14 @@ void GuestCluster::noted(NodeId node, std::string_view line) {
 }
 
 void GuestCluster::broken(NodeId node, std::string_view why) {
-  checker().violate(AlwaysInvariant::kAbout,
-                    kWithElections.name_of(node) + ": " + std::string(why));
+  checker().violate(AlwaysInvariant::kAbout, kWithElections.name_of(node) + ": " + std::string(why),
+                    bit(node));
 }
 
 void GuestCluster::threw(NodeId node, std::string_view what) {
-  checker().violate(AlwaysAlive::kAbout, kWithElections.name_of(node) +
-                                             " has thrown an exception: " + std::string(what));
+  checker().violate(AlwaysAlive::kAbout,
+                    kWithElections.name_of(node) + " has thrown an exception: " + std::string(what),
+                    bit(node));
 }
 
 }  // namespace quorate::sim

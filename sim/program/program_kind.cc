@@ -30,6 +30,10 @@ bool draws_large_values(const Scenario& scenario) {
   return std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0;
 }
 
+std::string in_ms_or_s(std::int64_t ms) {
+  return ms < 10'000 ? reports::grouped(ms) + " ms" : reports::grouped(ms / 1000) + " s";
+}
+
 }  // namespace
 
 ProgramKind::ProgramKind(std::string program)
@@ -268,23 +272,24 @@ bool ProgramKind::allows_events(std::uint64_t count) const {
                   " events, which is its limit (max_calls)");
 }
 
+std::string ProgramKind::advice_on(const Scenario& scenario, std::uint64_t /*seed*/,
+                                   const Violated& violated) const {
+  // Beside a lost write, the limit would look like its cause.
+  const bool is_overdue = violated.waited > Duration() && !violated.is_loss;
+  if (!is_overdue && !reports::is_liveness_check(violated.check)) return violated.remedy;
+  return "the limit is " + in_ms_or_s(scenario.recover_within_ms) +
+         "; a slower system needs a higher `recover_within_ms` in its file" +
+         (violated.remedy.empty() ? "" : "; " + violated.remedy);
+}
+
 std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,
                                    const Violated& violated) const {
   std::string remark;
-  const auto seconds = [](std::int64_t ms) {
-    return ms < 10'000 ? reports::grouped(ms) + " ms" : reports::grouped(ms / 1000) + " s";
-  };
   if (violated.waited > Duration())
-    remark = "; quorate has waited " + seconds(violated.waited.us() / 1000) + " in vain";
-  // Beside a lost write, the limit would look like its cause.
-  const bool is_overdue = !remark.empty() && !violated.is_loss;
-  if (is_overdue || reports::is_liveness_check(violated.check))
-    remark += "; the limit is " + seconds(scenario.recover_within_ms) +
-              ", and the system file's `recover_within_ms` sets it";
+    remark = "; quorate has waited " + in_ms_or_s(violated.waited.us() / 1000) + " in vain";
   if (!system_.choices.empty())
     remark +=
         "; with " + words_of_choice(chosen_in(system_.choices, scenario, seed + scenario.salt));
-  if (!violated.remedy.empty()) remark += "; " + violated.remedy;
   return remark + remark_on_cache(scenario, seed) + remark_on_disk(scenario, seed);
 }
 

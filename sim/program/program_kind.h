@@ -55,6 +55,8 @@ class ProgramKind final : public NodeKind {
   // One that records each traced run, for a real run to follow.
   std::unique_ptr<Cluster> make_cluster(RunRecorder* run_recorder) const;
   bool allows_events(std::uint64_t count) const override;
+  std::string advice_on(const Scenario& scenario, std::uint64_t seed,
+                        const Violated& violated) const override;
   std::string remark_on(const Scenario& scenario, std::uint64_t seed,
                         const Violated& violated) const override;
   std::string followed_in(const std::string& sentence) const override;

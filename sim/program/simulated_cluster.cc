@@ -182,10 +182,11 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
 
 FailureDetails SimulatedCluster::failure_details() const {
   FailureDetails found;
-  if (simulated_->trace().trail()) found.trail = simulated_->trace().trail()->clues();
+  if (const auto& trail = simulated_->trace().trail()) trail->add_to(found);
   found.holds = simulated_->kernel().named_holds;
   if (const std::optional<Violated>& last = checker().verdict().violated(); last && has_hung())
-    add_waits(*simulated_, output(), last->stuck_node, found);
+    add_waits(*simulated_, output(), count_of(last->nodes) == 1 ? first_of(last->nodes) : NodeId(),
+              found);
   return found;
 }
 

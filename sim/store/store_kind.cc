@@ -147,7 +147,7 @@ std::vector<ScenarioChange> StoreKind::simplifications() const {
 
 std::span<const About> StoreKind::checks() const { return store_checks(); }
 
-std::string StoreKind::remark_on(const Scenario& scenario, std::uint64_t seed,
+std::string StoreKind::advice_on(const Scenario& scenario, std::uint64_t seed,
                                  const Violated& violated) const {
   const bool is_outage = reports::is_liveness_check(violated.check);
   if (!is_outage && !reports::is_expectation(violated.check)) return {};
@@ -158,7 +158,7 @@ std::string StoreKind::remark_on(const Scenario& scenario, std::uint64_t seed,
   // The timeouts are not to blame if the sound store gets along with them.
   const RunResult sound = Runner(StoreKind()).run(scenario, seed);
   const bool has_suffered = is_outage || has_overdue_request(scenario, sound.answers);
-  return sound.has_failed() && has_suffered ? "; " + advice : "";
+  return sound.has_failed() && has_suffered ? advice : "";
 }
 
 std::vector<std::string> StoreKind::probes_of(const std::vector<Scenario>& scenarios) const {

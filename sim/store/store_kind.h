@@ -30,7 +30,7 @@ class StoreKind final : public NodeKind {
 
   std::span<const About> checks() const override;
   // Names the timeouts that are too short, if those can explain the violation.
-  std::string remark_on(const Scenario& scenario, std::uint64_t seed,
+  std::string advice_on(const Scenario& scenario, std::uint64_t seed,
                         const Violated& violated) const override;
   std::vector<std::string> probes_of(const std::vector<Scenario>& scenarios) const override;
 

@@ -28,13 +28,14 @@ class AlwaysAppliedAlike : public Check {
           place, {done.index, done.node, std::string(done.command), std::string(line)});
     const Command& first = *place;
     if (first.text == done.command) return;
-    if (line.empty())
-      violate("command {} is {} on {} and {} on {}", done.index, shown(done.command), done.node,
-              shown(first.text), first.by);
-    else
-      violate_by_lines("different entries at one index",
-                       format("different entries were applied at index {}", done.index), first.by,
-                       first.line, done.node, line);
+    if (!line.empty())
+      return violate_by_lines("different entries at one index",
+                              format("different entries were applied at index {}", done.index),
+                              first.by, first.line, done.node, line);
+    Violated differs = violation("command {} is {} on {} and {} on {}", done.index,
+                                 shown(done.command), done.node, shown(first.text), first.by);
+    differs.subject = first.text;
+    verdict().violate(std::move(differs));
   }
 
  private:

@@ -56,10 +56,17 @@ class Check {
                                                   const auto&... parts) const {
     return fill(sentence, {text(parts)...});
   }
+  // Returns a violation with that sentence. It names the nodes among the parts, and its subject is
+  // their first LSN.
+  Violated violation(const char* sentence, const auto&... parts) const {
+    Violated violated = plain_violation(format(sentence, parts...));
+    (mention(parts, violated), ...);
+    return violated;
+  }
   // Reports a violation. The parts are passed by value, so that callers can keep them in registers.
   // NOLINTNEXTLINE(performance-unnecessary-value-param)
   [[gnu::cold, gnu::noinline]] void violate(const char* sentence, auto... parts) const {
-    verdict_->violate(about_->name, about_->clause, format(sentence, parts...), now());
+    verdict_->violate(violation(sentence, parts...));
   }
   // A violation by two lines that programs have printed. `anomaly` names its group.
   [[gnu::cold, gnu::noinline]] void violate_by_lines(const char* anomaly, const std::string& what,
@@ -72,12 +79,13 @@ class Check {
                                           first, reports::printable(first_line), second,
                                           reports::printable(second_line)),
                        .at = now(),
-                       .anomaly = anomaly});
+                       .anomaly = anomaly,
+                       .nodes = bit(first) | bit(second)});
   }
   // A violation that lets the run go on (verdict.h).
   // NOLINTNEXTLINE(performance-unnecessary-value-param)
   [[gnu::cold, gnu::noinline]] void near_miss(const char* sentence, auto... parts) const {
-    verdict_->near_miss({about_->name, about_->clause, format(sentence, parts...), now()});
+    verdict_->near_miss(violation(sentence, parts...));
   }
   // Returns a user's string, made printable and short enough for a sentence.
   static std::string shown(std::string_view words) {
@@ -86,6 +94,17 @@ class Check {
   }
 
  private:
+  [[gnu::noinline]] Violated plain_violation(std::string sentence) const {
+    return {about_->name, about_->clause, std::move(sentence), now()};
+  }
+  static void mention(NodeId node, Violated& in) {
+    if (!node.is_none() && node.value() <= kMaxNodes) in.nodes |= bit(node);
+  }
+  [[gnu::noinline]] static void mention(Lsn lsn, Violated& in) {
+    if (in.subject.empty()) in.subject = text(lsn);
+  }
+  static void mention(const auto& /*part*/, Violated& /*in*/) {}
+
   [[gnu::noinline]] std::string text(NodeId node) const {
     return evidence_->topology.name_of(node);
   }

@@ -24,8 +24,12 @@ class Checker : public Observer, public ClientListener {
   const Evidence& evidence() const { return common_; }
   const Verdict& verdict() const { return verdict_; }
   Verdict& verdict() { return verdict_; }
-  void violate(const About& check, std::string sentence) {
-    verdict_.violate(check.name, check.clause, std::move(sentence), common_.now());
+  void violate(const About& check, std::string sentence, NodeSet nodes = 0) {
+    verdict_.violate({.check = check.name,
+                      .clause = check.clause,
+                      .sentence = std::move(sentence),
+                      .at = common_.now(),
+                      .nodes = nodes});
   }
 
   // Time::never(): not yet, or no longer. The faults are over `recover_within` before that.

@@ -30,8 +30,8 @@ class EventuallyAgrees : public Check {
     const Time deadline = settling.first_deadline(evidence());
     const Duration half = microseconds(settling.within.us() / 2);
     if (!difference_.empty() && now() > std::max(deadline, evidence().answered_at + half))
-      return violate("{} within {} ms {}", difference_, settling.within.us() / 1000,
-                     kAfterFaultsAndRequests);
+      return report("{} within {} ms {}", difference_, settling.within.us() / 1000,
+                    kAfterFaultsAndRequests);
     if (std::exchange(has_changed_, false)) difference_ = difference(settling.gone);
     if (difference_.empty()) return;
     const bool has_rested =
@@ -43,7 +43,7 @@ class EventuallyAgrees : public Check {
 
   void on(const event::RunEnded& ended) const {
     if (!difference_.empty() && evidence().quorum_is_possible(ended.gone))
-      violate("there are no more events, but {}", difference_);
+      report("there are no more events, but {}", difference_);
   }
 
  private:
@@ -54,6 +54,12 @@ class EventuallyAgrees : public Check {
     const std::ptrdiff_t same = std::ranges::mismatch(state, other).in1 - state.begin();
     return same <= 2 * kContext ? shown(state)
                                 : "..." + shown({state.begin() + same - kContext, state.end()});
+  }
+
+  void report(const char* sentence, const auto&... parts) const {
+    Violated violated = violation(sentence, parts...);
+    violated.nodes = differing_;
+    verdict().violate(std::move(violated));
   }
 
   void forget(NodeId node) {
@@ -67,6 +73,7 @@ class EventuallyAgrees : public Check {
     NodeId whose;
     for (const NodeId node : evidence().nodes) {
       if (!contains(compared, node)) continue;
+      differing_ = bit(node);
       if (!world().is_up(node)) return format("{} is down", node);
       std::optional<std::string>& state = states_[node];
       if (!state) state = evidence().state(node);
@@ -75,6 +82,7 @@ class EventuallyAgrees : public Check {
         first = &*state;
         whose = node;
       } else if (*state != *first) {
+        differing_ |= bit(whose);
         return format("{} has the state {}, and {} {}", node, from_difference(*state, *first),
                       whose, from_difference(*first, *state));
       }
@@ -88,6 +96,7 @@ class EventuallyAgrees : public Check {
   NodeSet have_values_ = 0;
   bool has_changed_ = true;
   std::string difference_;            // the result of the last comparison; empty: no difference
+  NodeSet differing_ = 0;             // the nodes that `difference_` names
   Duration rest_ = milliseconds(50);  // the wait before the next write
 };
 

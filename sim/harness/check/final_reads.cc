@@ -215,7 +215,7 @@ void FinalReads::hear_of_each(const Answer& answer) {
                   format("{} does not answer {} for {} ms {}", nodes_[node_],
                          shown(text_of(tasks_.back().read)), within_.us() / 1000, kAfterFaults),
               .at = now(),
-              .stuck_node = nodes_[node_]});
+              .nodes = bit(nodes_[node_])});
     return;
   }
   ++answers_of_each_;
@@ -272,7 +272,8 @@ Violated FinalReads::disagreement(std::size_t first) const {
           .at = now(),
           .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
                                                         : "the nodes have different values",
-          .missed_value = std::string(next_.read.key.empty() ? "" : std::max(both[0], both[1]))};
+          .missed_value = std::string(next_.read.key.empty() ? "" : std::max(both[0], both[1])),
+          .nodes = bit(nodes_[first]) | bit(nodes_[first + 1])};
 }
 
 void FinalReads::report_late_agreement() {

@@ -91,7 +91,7 @@ void FinalWrites::report(NodeId node) {
                      .at = now(),
                      .requests = {probes_[node]},
                      .anomaly = "a node takes no more writes",
-                     .stuck_node = node});
+                     .nodes = bit(node)});
 }
 
 void FinalWrites::add_to(reports::Observations& to) const {

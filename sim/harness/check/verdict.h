@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "reports/model/cycle.h"
+#include "sim/harness/spec/node_set.h"
 #include "sim/support/endings/code_address.h"
 #include "sim/support/endings/finding.h"
 
@@ -50,7 +51,9 @@ struct Violated {
   endings::Finding finding = {};
   std::vector<std::vector<CodeAddress>> waiting_stacks = {};  // one for each thread of a hang
   std::string remedy = {};  // a clause that names the key which would allow it
-  NodeId stuck_node = {};   // the one node that does not serve, while others do
+  NodeSet nodes = 0;        // the nodes that the check names
+  std::string subject = {};  // the disputed record or command, as the nodes' own lines have it
+  std::string detail = {};   // a clause after the sentence, which does not affect the grouping
   std::string caveat = {};  // a clause on what the simulator has refused before the failure
 
   // Code in the simulator's own process fails with nothing but a message, such as an exception's.

@@ -630,7 +630,8 @@ void Storyteller::boost_suspects() {
     if (event.is_of_node() &&
         std::ranges::count_if(divided(event_words(event, scenario_)).numbered, is_mentioned) > 1)
       line.weight += kMentioned;
-    if (event.is_logged && event.party == violated_.stuck_node.value()) line.weight += kMentioned;
+    if (event.is_logged && event.is_of_node() && contains(violated_.nodes, NodeId(event.party)))
+      line.weight += kMentioned;
   }
 }
 

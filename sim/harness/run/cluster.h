@@ -110,7 +110,7 @@ class Cluster {
   // at the node that has last confirmed a write, which reports do not call a leader.
   virtual bool names_leader(NodeId /*node*/) const { return true; }
   // Describes a node that has begun to lead.
-  virtual std::string lead_words(Generation term) const {
+  virtual std::string lead_words(NodeId /*node*/, Generation term) const {
     return "leads in term " + std::to_string(term.value());
   }
   virtual std::string ended_words(const Request& request, const Answer& answer,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/model/clue.h"
+#include "sim/harness/spec/node_set.h"
 #include "sim/harness/world/seen_threads.h"
 
 namespace quorate::sim {
@@ -17,6 +18,8 @@ struct FailureDetails {
   std::vector<reports::Clue> trail;                // what happened to RunOptions::followed_value
   std::optional<std::vector<std::string>> output;  // lines that take the place of the story
   std::uint64_t focus = 0;  // the event at which things went wrong; 0: it is not known
+  // The nodes that have the followed value in a file at the end, and those that ever had it in one.
+  NodeSet have_value = 0, had_value = 0;
 };
 
 }  // namespace quorate::sim

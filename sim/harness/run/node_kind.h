@@ -144,6 +144,11 @@ class NodeKind {
                                 const Violated& /*violated*/) const {
     return {};
   }
+  // Returns the setting that the user may have to change, in case the violation is not a bug.
+  virtual std::string advice_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/,
+                                const Violated& /*violated*/) const {
+    return {};
+  }
   // Adds what a search can tell about a run that has failed in a sweep.
   virtual void diagnose(const Scenario& /*scenario*/, const Violated& /*seen*/,
                         reports::ReplayResult& /*story*/) const {}

@@ -51,7 +51,7 @@ void members(Packing& each, Violated& of) {
   each.all_of(of, of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly,
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
               of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy,
-              of.stuck_node, of.caveat);
+              of.nodes, of.subject, of.detail, of.caveat);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);
@@ -75,7 +75,7 @@ void members(Packing& each, Hold& of) {
 }
 void members(Packing& each, MadeHold& of) { each.all_of(of, of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {
-  each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus);
+  each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus, of.have_value, of.had_value);
 }
 
 void members(Packing& each, Coverage& of) {
@@ -86,8 +86,8 @@ void members(Packing& each, Coverage& of) {
 void members(Packing& each, RunEvent& of) {
   each.all_of(of, of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged,
               of.is_routine, of.detail, of.lesson, of.number, of.cause, of.step, of.bytes, of.fault,
-              of.lasts, of.term, of.request, of.is_write, of.outcome, of.salience, of.is_logged,
-              of.is_alarming);
+              of.lasts, of.affected, of.term, of.is_guess, of.request, of.is_write, of.value,
+              of.outcome, of.salience, of.is_logged, of.is_alarming);
 }
 void members(Packing& each, RunResult::Failed& of) {
   each.all_of(of, of.first, of.further, of.signal);

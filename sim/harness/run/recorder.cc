@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/harness/fault/targets.h"
 #include "sim/harness/run/trace.h"
 #include "sim/harness/world/node_names.h"
 #include "sim/support/endings/log_lines.h"
@@ -46,6 +47,18 @@ std::string words_of_answer(ByteSpan bytes) {
   if (scan_reply(bytes, reply).status != RespStatus::whole) return "?";
   if (reply.kind == RespKind::nil) return "nothing there";
   return reply.kind == RespKind::integer ? std::to_string(reply.integer) : std::string(reply.text);
+}
+
+NodeSet affected_by(const PlannedFault& fault, const World& world) {
+  if (fault.sides) return fault.sides->one | fault.restarted;
+  if (!fault.named_sides.empty())
+    return fault.named_sides.nodes() & ~std::ranges::max(fault.named_sides.all(), {}, count_of);
+  if (fault.client != 0 || fault.kind == FaultKind::churn || fault.kind == FaultKind::seesaw)
+    return 0;
+  const NodeSet named = named_by(fault) | fault.companions;
+  if (fault.kind == FaultKind::power_cut) return named | peers_in(world, fault);
+  if (fault.kind != FaultKind::action || fault.peer.is_none()) return named;
+  return (fault.is_shutdown ? 0 : named) | candidates_for(fault.peer);
 }
 
 }  // namespace
@@ -127,21 +140,33 @@ void Recorder::note(NodeId node, std::string text, std::string caption, NodeId p
 }
 
 void Recorder::note_logged(NodeId node, std::string_view process, std::string_view line,
-                           bool is_routine) {
+                           bool is_routine, RunEvent::Salience salience) {
   constexpr std::size_t kLongest = 1000;
   const std::string label = reports::without_timestamp(reports::log_label(line));
   RunEvent note = new_event(Type::note, node.value());
   note.text = reading::shown(std::string(process) + "| " + label, kLongest);
   note.is_routine = is_routine;
+  note.detail = reading::shown(label, kLongest);
+  // An indented line continues another, as the frames of a stack do.
+  const bool is_indented = line.starts_with("  ") || line.starts_with('\t');
+  note.salience = is_indented ? RunEvent::Salience::low : salience;
   note.is_logged = true;
-  note.is_alarming = endings::is_alarming(label);
+  note.is_alarming =
+      endings::is_alarming(label) || (endings::tells_of_error(label) && !endings::is_vague(label));
   add_of_party(std::move(note));
 }
 
-void Recorder::note_routine(NodeId node, std::string text, RunEvent::Salience salience) {
+void Recorder::note_routine(NodeId node, std::string text) {
   RunEvent note = new_event(Type::note, node.value());
   note.text = std::move(text);
-  note.is_routine = salience != RunEvent::Salience::high;
+  note.is_routine = true;
+  note.salience = RunEvent::Salience::low;
+  add_of_party(std::move(note));
+}
+
+void Recorder::note_as(RunEvent::Salience salience, NodeId node, std::string text) {
+  RunEvent note = new_event(Type::note, node.value());
+  note.text = std::move(text);
   note.salience = salience;
   add_of_party(std::move(note));
 }
@@ -180,16 +205,20 @@ void Recorder::delivery(NodeId node, NodeId from, const std::string& words) {
 void Recorder::add_role(NodeId node) {
   Known& known = known_[node];
   const Generation term = world_.leads(node);
-  const bool has_changed = std::exchange(known.term, term) != term;
+  // A program that is elected twice in a row keeps its term in the world, but prints a new one.
+  const std::string words = term.is_none() ? "" : cluster_.lead_words(node, term);
+  const bool has_new_words = std::exchange(known.lead_words, words) != words;
+  const bool has_changed = std::exchange(known.term, term) != term || has_new_words;
   if (!world_.is_up(node)) {
     if (std::exchange(known.is_up, false)) add(new_event(Type::down, node.value(), "is down"));
-  } else if (has_changed && !cluster_.names_leader(node)) {
-    if (!term.is_none()) add(new_event(Type::lead, node.value(), "confirms the writes now"));
-  } else if (has_changed) {
-    RunEvent lead = new_event(Type::lead, node.value(),
-                              term.is_none() ? "leads no longer" : cluster_.lead_words(term));
+  } else if (has_changed && cluster_.names_leader(node)) {
+    RunEvent lead = new_event(Type::lead, node.value(), term.is_none() ? "leads no longer" : words);
     lead.term = term.value();
     add(std::move(lead));
+  } else if (has_changed && !term.is_none()) {
+    RunEvent guess = new_event(Type::lead, node.value(), "confirms the writes now");
+    guess.is_guess = true;
+    add(std::move(guess));
   }
 }
 
@@ -209,11 +238,9 @@ void Recorder::add_stores(NodeId node) {
   const std::vector<ByteSpan> records = cluster_.unframed(added);
   RunEvent store =
       new_event(Type::store, node.value(), "appends " + words_of_records(records, added.size()));
-  if (!keeps_bytes_) return known.unsynced.push_back({disk.size(), add(std::move(store))});
-  for (const ByteSpan record : records) {
-    store.bytes = as_text(record);
-    add(store);
-  }
+  if (keeps_bytes_)
+    for (const ByteSpan record : records) store.bytes += as_text(record);
+  known.unsynced.push_back({disk.size(), add(std::move(store))});
 }
 
 void Recorder::add_sync(NodeId node, ByteCount up_to, std::string text) {
@@ -240,6 +267,7 @@ void Recorder::struck(const PlannedFault& fault) {
   const bool names_leader = fault.kind != FaultKind::churn || cluster_.names_leader(fault.node);
   event.text = event.caption = describe(fault, topology_of(scenario_), names_leader);
   event.fault = fault.index;
+  event.affected = affected_by(fault, world_) & world_.nodes();
   if (!fault.sides) event.lasts = fault.restart_after.value_or(fault.lasts);
   if (fault.kind != FaultKind::churn && fault.kind != FaultKind::seesaw &&
       fault.node.value() <= kMaxNodes)
@@ -270,6 +298,7 @@ RunEvent Recorder::event_of(Type type, const Request& request, std::string text)
   event.text = std::move(text);
   event.request = request.has_begun ? open_[{request.client, request.place}] : 0;
   event.is_write = request.is_write();
+  if (request.has_value()) event.value = request.value.substr(0, RunEvent::kValueBytes);
   return event;
 }
 

@@ -36,9 +36,12 @@ class Recorder final : public ClientListener {
   // For files that are not on the world's disks: a change, or else a sync.
   void used_disk(NodeId node, bool is_sync, std::string text);
   // Records a note that appears in the trace, but says little about the node's state.
-  void note_routine(NodeId node, std::string text, RunEvent::Salience salience = {});
+  void note_routine(NodeId node, std::string text);
+  // Records what the simulator has seen of a node or client.
+  void note_as(RunEvent::Salience salience, NodeId node, std::string text);
   // A line of a program's log.
-  void note_logged(NodeId node, std::string_view process, std::string_view line, bool is_routine);
+  void note_logged(NodeId node, std::string_view process, std::string_view line, bool is_routine,
+                   RunEvent::Salience salience = {});
   // Notes what the process has printed since the last time as that node's output.
   void note_output(NodeId node);
   // Returns the number of the node's last event, or 0 if it has had none.
@@ -64,6 +67,7 @@ class Recorder final : public ClientListener {
 
     bool is_up = false;
     Generation term;
+    std::string lead_words;
     std::string state;
     ByteCount size;
     ByteCount durable;

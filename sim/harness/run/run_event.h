@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 
+#include "sim/harness/spec/node_set.h"
 #include "sim/harness/workload/request.h"
 #include "sim/harness/world/pipe.h"
 
@@ -37,8 +38,15 @@ struct RunEvent {
     loss,
   };
 
-  // How important a note is for a story, if its words do not show that.
-  enum class Salience : std::uint8_t { usual, as_cause, high };
+  // What a note is to a story.
+  enum class Salience : std::uint8_t {
+    usual,    // the node's or client's own words
+    low,      // the simulator's bookkeeping, such as a connection or a partial read
+    outcome,  // a process has ended, or an action or a try of a request has failed
+    high,     // the damage that a fault has done
+  };
+
+  static constexpr std::size_t kValueBytes = 32;  // a workload's values begin with their names
 
   Type type = Type::note;
   Time at;
@@ -50,7 +58,7 @@ struct RunEvent {
   std::string caption = {};  // its words in the picture; empty: it has none
   bool is_damaged = false;   // these two as in MessageWords
   bool is_routine = false;
-  std::string detail = {};  // its words if it has no text
+  std::string detail = {};  // its words if it has no text; of a logged line, the line alone
   std::string lesson = {};  // what a student should learn from it; mostly empty
 
   std::uint64_t number = 0;  // from 1
@@ -60,10 +68,13 @@ struct RunEvent {
 
   std::uint32_t fault = 0;  // for a fault: its index in the plan
   Duration lasts = {};      // for a fault: how long it is in force
+  NodeSet affected = 0;     // for a fault: its nodes; of a partition, all but the largest side
   std::uint64_t term = 0;   // for a lead; 0: the node is not known to lead
+  bool is_guess = false;    // for a lead: the node has only confirmed a write
   // For a request or an answer: the request's number, from 1, in the order of their beginnings.
   std::uint32_t request = 0;
   bool is_write = false;
+  std::string value = {};         // for a write: the first kValueBytes of its value
   Outcome outcome = Outcome::ok;  // for an answer
   Salience salience = Salience::usual;
   bool is_logged = false;    // the note is a line that a program has printed

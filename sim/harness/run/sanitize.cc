@@ -29,6 +29,8 @@ class Sanitizer {
   void clean(Violated& violated) const {
     clean_failure(violated.anomaly, violated.sentence, violated.finding);
     clean(violated.caveat);
+    clean(violated.subject);
+    clean(violated.detail);
     for (FurtherFailure& one : violated.also) clean_failure(one.anomaly, one.sentence, one.finding);
     for (reports::CycleStep& step : violated.cycle) {
       clean(step.words);
@@ -101,7 +103,7 @@ RunResult sanitized(RunResult result, const Secrets& secrets) {
 RunEvent sanitized(RunEvent event, const Secrets& secrets) {
   using enum RunEvent::Type;
   const bool is_message = event.type == send || event.type == receive || event.type == loss;
-  for (std::string* const text : {&event.text, &event.caption, &event.detail}) {
+  for (std::string* const text : {&event.text, &event.caption, &event.detail, &event.value}) {
     if (!secrets.empty())
       *text = is_message ? secrets.hidden_in_fragment(*text) : secrets.hidden_in(*text);
     make_utf8(*text);

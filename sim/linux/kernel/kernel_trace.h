@@ -16,7 +16,6 @@ enum class Topic : std::uint8_t {
   change,  // of a disk
   sync,
   routine,
-  detail,   // it matters only if something comes of it
   trouble,  // it often is the cause of a failure
 };
 

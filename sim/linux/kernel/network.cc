@@ -147,7 +147,7 @@ void Network::note_part(Socket& reader, const Socket& writer, std::size_t count)
                            host_name_of(writer.machine, roles) + "; the other " +
                            reports::counted(writer.sent.front().bytes.size(), "byte") +
                            " will come later",
-                       is_client(reader.machine) ? Topic::routine : Topic::detail);
+                       Topic::routine);
 }
 
 // ---- addresses

@@ -378,7 +378,7 @@ void Holder::hold(Hold hold) {
 
 void Holder::tell(const Hold& hold) {
   // The longer a hold is, the more the story makes of it.
-  constexpr std::int64_t kShortUs = 200, kLongUs = 50'000;
+  constexpr std::int64_t kLongUs = 50'000;
   const bool is_at_start = hold.call == kThreadStart;
   const std::string who = hold.is_whole ? process_.name : name_of(process_, thread_);
   const std::string how = " held for " + reports::virtual_time(hold.for_us) +
@@ -386,10 +386,9 @@ void Holder::tell(const Hold& hold) {
                            : is_at_start     ? " at its start"
                                              : " after " + hold.call + "()");
   kernel_.trace().note(machine_.party, who + " is" + how,
-                       named_                   ? Topic::trouble
-                       : hold.for_us < kShortUs ? Topic::routine
-                       : hold.for_us < kLongUs  ? Topic::detail
-                                                : Topic::other);
+                       named_                  ? Topic::trouble
+                       : hold.for_us < kLongUs ? Topic::routine
+                                               : Topic::other);
   if (!named_) return;
   SeenThread seen = seen_thread(process_, thread_);
   seen.stacks = {is_at_start ? holding_.creators[thread_.id].frames

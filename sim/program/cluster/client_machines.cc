@@ -159,7 +159,7 @@ void ClientMachines::look(Party machine) {
 void ClientMachines::kill(Party machine) {
   const std::uint32_t number = machine - kFirstClient;
   const bool is_asking = clients_[number].request != nullptr;
-  run_.journal.note(machine, "is killed");
+  run_.journal.note_outcome(machine, "is killed");
   const bool may_have_left = hang_up(number);
   if (is_asking) answered(number, {may_have_left ? Outcome::lost : Outcome::error});
 }
@@ -176,7 +176,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   }
   if (reply.kind > Reply::Kind::no) {
     failing_since_ = std::min(failing_since_, client.tried_at);
-    return run_.journal.note(
+    return run_.journal.note_outcome(
         kFirstClient + request.client,
         (reply.kind == Reply::Kind::fail ? "fail: " : "unknown: ") + reply.text.value_or(""));
   }
@@ -193,7 +193,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
 void ClientMachines::has_ended(Party machine, const Exit& exit) {
   std::string& words = clients_[machine - kFirstClient].last_exit;
   words = run_.output.words_of(machine, exit);
-  run_.journal.note(machine, words);
+  run_.journal.note_outcome(machine, words);
   if (exit.status != 0)
     ++run_.observations[{Observation::Kind::client_failure, run_.output.summary_of(machine, exit)}];
   if (is_preflight_ && !run_.status.has_confirmed_write() && exit.status != 0 &&

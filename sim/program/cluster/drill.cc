@@ -86,10 +86,11 @@ void Drill::strike() {
   struck_at_ = run_.world.now();
   for (const NodeId node : EachOf{nodes_}) {
     if (kind_ == DrillKind::cut_off) {
-      run_.journal.note(node.value(), "DRILL: is cut off from all other machines, for good");
+      run_.journal.note_outcome(node.value(),
+                                "DRILL: is cut off from all other machines, for good");
       run_.machines.apply(effects::Isolate{node});
     } else {
-      run_.journal.note(node.value(), "DRILL: is killed, and loses its data");
+      run_.journal.note_outcome(node.value(), "DRILL: is killed, and loses its data");
       lives_.reset(node);
     }
   }

@@ -25,7 +25,7 @@ std::string key_that_allows(const ProcessEnd& end, const Exit& exit, Circumstanc
     key += std::to_string(WEXITSTATUS(exit.status)) + ']';
   }
   if (judge_end(end, now) != Judgement::restarts) return {};
-  return key + " is only for a role that is meant to end like this";
+  return "only if the program is meant to end like this, add " + key + " to its settings";
 }
 
 }  // namespace
@@ -98,7 +98,7 @@ void NodeLives::enter(NodeId node, NodeState state, Duration lasts) {
 }
 
 void NodeLives::halt(NodeId node, const std::string& why) {
-  run_.journal.note(node.value(), why);
+  run_.journal.note_outcome(node.value(), why);
   run_.status.enter(node, NodeState::halted);
   all_[node].due = Time::never();
   run_.world.wake(node, run_.checker);
@@ -235,6 +235,7 @@ Judgement NodeLives::judge(Party machine, const Exit& exit, const ObservedOutput
     if (judgement == Judgement::keeps_ending && end.ending == Ending::success &&
         is_error(end.ending, now) && !run_.system.settings_of(NodeId(machine)).ok_exits)
       crash.sentence += " (that is an error, as it used to serve on a socket and has not now)";
+    if (!is_client(machine)) crash.nodes = bit(NodeId(machine));
     run_.violate(judgement == Judgement::violation ? AlwaysAlive::kAbout : kEventuallyUp, crash, {},
                  is_client(machine)
                      ? ""
@@ -258,7 +259,7 @@ void NodeLives::judge_exit(Party machine, Exit exit) {
   const NodeId node(machine);
   if (owner_of(exit) == Owner::node) return end_life(node, judgement, exit);
   if (exit.is_child && judgement != Judgement::ordinary)
-    run_.journal.note(machine, "a child: " + run_.output.words_of(machine, exit));
+    run_.journal.note_outcome(machine, "a child: " + run_.output.words_of(machine, exit));
   if (judgement != Judgement::restarts) return;
   all_[node].steadiness.child_failed(run_.status.started_at(node), run_.world.now());
   all_[node].failed_at = failed_at_ = run_.world.now();
@@ -309,7 +310,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   if (!is(node, NodeState::up)) return run_.journal.note(node.value(), words);
   if (judgement == Judgement::lost_process && life.commands->size() > 1 &&
       !run_.world.disk(node).lost && std::exchange(life.bereft, {}) == exit.command) {
-    run_.journal.note(node.value(), words + "; that command is started again");
+    run_.journal.note_outcome(node.value(), words + "; that command is started again");
     run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
     return run_.machines.arm();
   }
@@ -326,7 +327,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
       judgement == Judgement::disk_error || judgement == Judgement::lost_process ||
       (judgement == Judgement::restarts && ++life.restarts <= kRestartsAsFaults))
     return halt(node, words);
-  run_.journal.note(node.value(), words);
+  run_.journal.note_outcome(node.value(), words);
   clear_for_next_life(node);
   Duration pause = microseconds(failover_.us() / 2 << std::min(life.rests++, 4));
   if (judgement == Judgement::restarts)

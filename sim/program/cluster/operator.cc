@@ -54,8 +54,10 @@ void Operator::look() {
   open_.remove_if([&](const Open& open) {
     const std::optional<Reply> reply = open.transport ? open.transport->reply() : std::nullopt;
     if (!reply) return false;
-    run_.journal.note(open.request.node.value(), "the operator's " + open.request.words.front() +
-                                                     " gets " + reply->text.value_or("an answer"));
+    run_.journal.note_result(open.request.node.value(),
+                             "the operator's " + open.request.words.front() + " gets " +
+                                 reply->text.value_or("an answer"),
+                             reply->kind == Reply::Kind::ok);
     open.transport->hang_up();
     const std::string text = reply->text.value_or("");
     const Result result = reply->kind == Reply::Kind::ok          ? Result::succeeded
@@ -69,7 +71,9 @@ void Operator::look() {
 }
 
 void Operator::has_ended(NodeId node, const Exit& exit) {
-  run_.journal.note(node.value(), run_.output.words_of(node.value(), exit));
+  run_.journal.note_result(node.value(),
+                           "the operator's command: " + run_.output.words_of(node.value(), exit),
+                           exit.status == 0);
   const auto open = std::ranges::find(open_, exit.command.number, &Open::number);
   if (open == open_.end()) return;
   Result result = Result::succeeded;

@@ -66,12 +66,16 @@ Checker& ProgramCluster::begin(const RunContext& run) {
         {status_->leader(role), status_->term(role)}, {}, status_->leader(role)};
   have_nodes_talked_ = has_node_answered_ = false;
   partners_ = machines_->warm_up().partners;
+  printed_terms_ = {};
   for (const WarmUp::End& end : machines_->warm_up().exits)
     lives_->judge(end.machine, end.exit, end.output);
   if (!system.chosen.empty())
     machines_->journal().note(1, "the settings are " + words_of_choice(system.chosen));
   judge_assertions();  // of the set-up and the warm-up
-  for (const LogFact& fact : machines_->warm_up().log_facts) replica_logs_->compare(fact);
+  for (const LogFact& fact : machines_->warm_up().log_facts) {
+    if (fact.aims_faults) printed_terms_[fact.node] = fact.number;
+    replica_logs_->compare(fact);
+  }
   return checker();
 }
 
@@ -223,10 +227,17 @@ void ProgramCluster::logged(NodeId node, const std::string& line) {
   const bool is_drilled = drill_->fate() != DrillFate::pending;
   for (const LogFact& fact : log_reader_.facts_in(status_->role(node), node, line)) {
     if (fact.aims_faults && (is_drilled || !replica_logs_->is_outdated(fact))) status_->leads(node);
+    if (fact.aims_faults) printed_terms_[node] = fact.number;
     if (is_drilled) continue;
     const bool is_first = replica_logs_->compare(fact);
     if (is_first && fact.kind == LogKind::leads) late_elections_->elected(node, fact.log);
   }
+}
+
+// The world's term of a program only counts the changes of leader.
+std::string ProgramCluster::lead_words(NodeId node, Generation /*term*/) const {
+  return printed_terms_[node] ? "leads in term " + std::to_string(*printed_terms_[node])
+                              : "leads now";
 }
 
 void ProgramCluster::asserted(Party machine, const std::string& process, std::string_view line) {

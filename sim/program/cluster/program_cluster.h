@@ -34,7 +34,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::string asked_words(const Request& request, bool is_try) const override;
   bool aims_clients() const override { return machines_->system().aims_clients(); }
   bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
-  std::string lead_words(Generation /*term*/) const override { return "seems to lead now"; }
+  std::string lead_words(NodeId node, Generation term) const override;
 
   HeldServer make(const ServerSettings& settings) override;
   void apply(const Effect& effect) override;
@@ -118,7 +118,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<FinalActions> final_actions_;
   std::vector<std::pair<Party, Exit>> exits_;  // these two wait for the end of the turn
   std::vector<Party> crashed_clients_;
-  PerNode<Leaders> leaders_{};  // by the first node of each role
+  PerNode<Leaders> leaders_{};                             // by the first node of each role
+  PerNode<std::optional<std::uint64_t>> printed_terms_{};  // from each node's last line `leads`
   Partners partners_;
   bool have_nodes_talked_ = false, has_node_answered_ = false;
 };

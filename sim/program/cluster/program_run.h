@@ -57,7 +57,8 @@ struct ProgramRun {
                                .also = failure.also,
                                .waited = waited,
                                .finding = failure.finding,
-                               .remedy = std::move(remedy)});
+                               .remedy = std::move(remedy),
+                               .nodes = failure.nodes});
   }
 };
 

@@ -56,10 +56,11 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
         "`ready` does not end",
         "`ready` of " + run_.status.role(node).name + " does not end",
         {.role = "ready on " + run_.status.role(node).name}};
-    run_.violate(kEventuallyUp,
-                 own.failure.value_or(hang).after(run_.system.name_of(node.value()) +
-                                                  " is not ready again within " +
-                                                  std::to_string(limit_ms) + " ms: "));
+    ObservedOutput::Failure failure = own.failure.value_or(hang).after(
+        run_.system.name_of(node.value()) + " is not ready again within " +
+        std::to_string(limit_ms) + " ms: ");
+    failure.nodes = bit(node);
+    run_.violate(kEventuallyUp, failure);
   } else if (now >= own.tries_at) {
     own.tries_at = now + milliseconds(limit_ms / 4);  // if this try hangs
     lives_.set_runs_ready(node, true);

@@ -19,6 +19,12 @@ class Journal {
 
   // Adds a line to the trace, if the run is traced.
   virtual void note(Party /*machine*/, const std::string& /*text*/) {}
+  // Adds a line that a story may show, too: a process has ended, or a request or action has failed.
+  virtual void note_outcome(Party /*machine*/, const std::string& /*text*/) {}
+  // Adds a line about the end of a command. Only a failure is an outcome.
+  void note_result(Party machine, const std::string& text, bool has_succeeded) {
+    has_succeeded ? note(machine, text) : note_outcome(machine, text);
+  }
   // A client is about to try a request, or that try has ended.
   virtual void note_try(Party /*client*/, const Request& /*request*/) {}
   virtual void note_end(Party /*client*/, TryEnd /*end*/) {}

@@ -22,6 +22,7 @@ class ObservedOutput {
     std::string group;     // begins with the program and its role: "kv (db): Aborted, in merge"
     endings::Finding finding = {};
     std::vector<FurtherFailure> also = {};
+    NodeSet nodes = 0;  // the nodes that have failed
 
     // With those words before each sentence.
     Failure after(const std::string& words) const;

@@ -87,7 +87,7 @@ std::vector<Duration> RunLinks::datagram_delays(Party from, Party to) {
       trace_.note(from,
                   "a datagram to " + run_.kernel.machines.at(to).name + how +
                       reports::virtual_time(by.us()),
-                  Topic::detail);
+                  Topic::routine);
     return delays.front() + by;
   };
   const NetworkSpec& network = world_.settings().network;
@@ -167,7 +167,7 @@ std::size_t RunLinks::takes(Party from, Party to, std::size_t size, std::size_t 
     trace_.note(
         from,
         "a socket takes only " + std::to_string(taken) + " of " + std::to_string(size) + " bytes",
-        is_client(from) ? Topic::routine : Topic::detail);
+        Topic::routine);
   return taken;
 }
 

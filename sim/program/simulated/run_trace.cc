@@ -8,6 +8,8 @@ namespace quorate::sim::program {
 
 namespace {
 
+using Salience = RunEvent::Salience;
+
 constexpr std::size_t kLongestNote = 1000;
 
 }  // namespace
@@ -22,14 +24,21 @@ RunTrace::RunTrace(KernelRun& run, const RunContext& context, bool shows_calls)
 
 void RunTrace::tell_of_output(Party machine, CommandId command, std::string_view process,
                               std::string_view line) {
-  if (is_traced && !line.empty())
-    recorder_->note_logged(NodeId(machine), process, line, command.kind == CommandKind::client);
+  if (!is_traced || line.empty()) return;
+  const bool is_own = is_client(machine) || command.kind == CommandKind::node;
+  recorder_->note_logged(NodeId(machine), process, line, command.kind == CommandKind::client,
+                         is_own ? Salience::usual : Salience::low);
+}
+
+void RunTrace::tell_of_outcome(Party machine, const std::string& text) {
+  if (is_traced)
+    recorder_->note_as(Salience::outcome, NodeId(machine), reading::shown(text, kLongestNote));
 }
 
 void RunTrace::tell_of_damage(NodeId node, const std::string& words) {
   if (!is_traced) return;
   const std::string line = reading::shown(words, kLongestNote);
-  recorder_->note_routine(node, line, RunEvent::Salience::high);
+  recorder_->note_as(Salience::high, node, line);
   follow_value(node, line, ValueTrail::Actor::damage);
 }
 
@@ -49,15 +58,14 @@ void RunTrace::note(Party machine, const std::string& text, Topic topic) {
   const NodeId node(machine);
   Recorder& recorder = *recorder_;
   switch (topic) {
-    case Topic::other: return recorder.note(node, line, "");
+    case Topic::other: return recorder.note_as(Salience::low, node, line);
     case Topic::routine: return recorder.note_routine(node, line);
-    case Topic::detail: return recorder.note_routine(node, line, RunEvent::Salience::as_cause);
     case Topic::change:
     case Topic::sync:
-      if (is_client(machine)) return recorder.note(node, line, "");
+      if (is_client(machine)) return recorder.note_as(Salience::low, node, line);
       recorder.used_disk(node, topic == Topic::sync, line);
       break;
-    case Topic::trouble: recorder.note_routine(node, line, RunEvent::Salience::high);
+    case Topic::trouble: recorder.note_as(Salience::high, node, line);
   }
   follow_value(node, line);
 }
@@ -65,7 +73,7 @@ void RunTrace::note(Party machine, const std::string& text, Topic topic) {
 void RunTrace::note_loss(Party machine, const Loss& loss, bool is_of_sync) {
   const std::string line =
       reading::shown((is_of_sync ? "fails to sync " : "loses ") + loss.words, kLongestNote);
-  recorder_->note_routine(NodeId(machine), line, RunEvent::Salience::high);
+  recorder_->note_as(Salience::high, NodeId(machine), line);
   if (trail_) trail_->add_loss(machine, loss.file, {line, last_event(machine), world_.now().us()});
   if (run_.recorder != nullptr && !is_of_sync)
     run_.recorder->recorded.changes.back().harmed.push_back(
@@ -77,7 +85,7 @@ void RunTrace::note_loss(Party machine, const Loss& loss, bool is_of_sync) {
 void RunTrace::note_connection(Party machine, Party remote, const std::string& text,
                                bool is_reset) {
   const bool is_of_nodes = !is_client(machine) && !is_client(remote);
-  note(machine, text, is_of_nodes ? Topic::detail : Topic::routine);
+  note(machine, text, Topic::routine);
   if (is_of_nodes)
     last_connections_[{machine, remote}] = {{text, last_event(machine), world_.now().us()},
                                             is_reset};

@@ -28,6 +28,7 @@ class RunTrace final : public KernelTrace {
   }
   void tell_of_output(Party machine, CommandId command, std::string_view process,
                       std::string_view line);
+  void tell_of_outcome(Party machine, const std::string& text);
   // A fault has damaged or wiped the node's disk.
   void tell_of_damage(NodeId node, const std::string& words);
   // The node has done what `words` say, which may have changed its disk.

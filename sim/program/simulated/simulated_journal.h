@@ -10,6 +10,9 @@ class SimulatedJournal final : public Journal {
   SimulatedJournal(KernelRun& run, RunTrace& trace) : run_(run), trace_(trace) {}
 
   void note(Party machine, const std::string& text) override { trace_.tell(machine, text); }
+  void note_outcome(Party machine, const std::string& text) override {
+    trace_.tell_of_outcome(machine, text);
+  }
   void note_try(Party client, const Request& request) override {
     if (trace_.trail()) trace_.trail()->hear_of(client, request);
     if (run_.recorder != nullptr) run_.recorder->began(run_.world.now(), client, request);

@@ -203,6 +203,15 @@ std::vector<reports::Clue> ValueTrail::clues() const {
   return all;
 }
 
+void ValueTrail::add_to(FailureDetails& details) const {
+  details.trail = clues();
+  for (const auto& [party, node] : nodes_) {
+    if (!node.holders.empty()) details.had_value |= bit(NodeId(party));
+    for (const auto& [id, file] : node.files)
+      if (file.held != Held::no) details.have_value |= bit(NodeId(party));
+  }
+}
+
 LossCause ValueTrail::cause() const {
   if (!is_confirmed_) return LossCause::never_confirmed;
   std::optional<Gone> first;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "reports/model/clue.h"
+#include "sim/harness/run/failure_details.h"
 #include "sim/harness/run/sought_text.h"
 #include "sim/harness/workload/request.h"
 #include "sim/linux/kernel/kernel.h"
@@ -49,8 +50,8 @@ class ValueTrail {
   void add_loss(Party node, InodeId file, const reports::Clue& event);
   // The machine's disk may have changed by `event`, whose words say what the node has done.
   void look(const Machine& machine, const reports::Clue& event, Actor actor);
-  // In the order of their times, and then what each node has in the end.
-  std::vector<reports::Clue> clues() const;
+  // Sets the trail, and the nodes that have or had the value.
+  void add_to(FailureDetails& details) const;
   // Requires that a read has shown the value to be lost. If several nodes have lost it, the first
   // loss counts: the others may be its consequence.
   LossCause cause() const;
@@ -77,6 +78,8 @@ class ValueTrail {
     std::set<InodeId> holders;  // the files that have held it
   };
 
+  // Returns the steps in the order of their times, and then what each node has in the end.
+  std::vector<reports::Clue> clues() const;
   std::optional<std::uint64_t> find(std::string_view bytes) const;
   std::optional<std::uint64_t> find(const Contents& contents) const;
   static std::string change_of(const File& before, const File& after, const std::string& deed,

@@ -2,6 +2,7 @@
 // replay of the log. Owed within the budget only (B1 to B3).
 #pragma once
 
+#include "reports/text/abbreviation.h"
 #include "sim/store/check/store_check.h"
 
 namespace quorate::sim {
@@ -35,9 +36,12 @@ class EventuallyConverges : public Diagnostic {
       if (has.sessions().size() != expected.sessions().size())
         violate("the sessions of {} differ from what the leader's log yields up to {}", node,
                 leader.last());
-      if (has.state() != expected.kv())
-        violate("the state of {} differs from what the leader's log yields up to {}", node,
-                leader.last());
+      if (has.state() == expected.kv()) continue;
+      Violated differs =
+          violation("the state of {} differs from what the leader's log yields up to {}", node,
+                    leader.last());
+      add_difference(has.state(), expected.kv(), differs);
+      verdict().violate(std::move(differs));
     }
   }
 
@@ -50,6 +54,23 @@ class EventuallyConverges : public Diagnostic {
   }
 
  private:
+  // Adds a key in which the states differ, with both values.
+  [[gnu::cold]] void add_difference(const Kv& has, const Kv& expected, Violated& to) const {
+    for (const Kv* const state : {&has, &expected})
+      for (const Kv::Entry* const entry : state->in_order()) {
+        const std::string *own = has.find(entry->key), *right = expected.find(entry->key);
+        if (own != nullptr && right != nullptr && *own == *right) continue;
+        const std::string_view missing = "missing", both[] = {own == nullptr ? missing : *own,
+                                                              right == nullptr ? missing : *right};
+        constexpr std::size_t kWidth = 32;
+        to.detail = format("{} is {}, but should be {}", shown(entry->key),
+                           shown(reports::abbreviated(both[0], both, kWidth)),
+                           shown(reports::abbreviated(both[1], both, kWidth)));
+        to.subject = entry->key;
+        return;
+      }
+  }
+
   // A sentence and its parts, which are put together only for a verdict.
   struct Lag {
     const char* what = nullptr;

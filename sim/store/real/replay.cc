@@ -78,8 +78,8 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   const sim::Course course = sim::course_of(scenario, seed);
   if (course.violated) {
     result.outcome = "broken";
-    result.broken = course.violated->sentence +
-                    sim::StoreKind().remark_on(scenario, seed, *course.violated) + " (check " +
+    const std::string advice = sim::StoreKind().advice_on(scenario, seed, *course.violated);
+    result.broken = course.violated->sentence + (advice.empty() ? "" : "; " + advice) + " (check " +
                     course.violated->check +
                     ", in the simulator; nothing was run with real processes)";
     return result;
