@@ -19,7 +19,9 @@ std::string cause_of_failure(const std::string& group, const std::optional<Repla
   if (!run || run->violations.empty()) return group;
   if (std::string obstacle = obstacle_in(*run); !obstacle.empty()) return obstacle;
   const Violation& first = run->violations.front();
-  const sim::endings::Finding& finding = first.finding;
+  const std::optional<ShortStory>& story = run->short_story;
+  const sim::endings::Finding& finding =
+      story && !story->finding.message.empty() ? story->finding : first.finding;
   if (!finding.message.empty())
     return finding.message + (finding.functions.empty() ? "" : ", in " + finding.functions.front());
   // A group such as "a stale read" says it best. A pattern, a line of code or a scenario does not.
@@ -28,7 +30,6 @@ std::string cause_of_failure(const std::string& group, const std::optional<Repla
   if (group.find('*') == group.npos && !finding.source && !is_expectation(first.check) &&
       !is_calm_outage)
     return group;
-  const std::optional<ShortStory>& story = run->short_story;
   if (story && !story->cause.empty()) return "a confirmed write was lost (" + story->cause + ')';
   return story ? story->sentence : first.sentence;
 }

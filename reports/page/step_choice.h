@@ -10,9 +10,8 @@
 
 namespace quorate::reports {
 
-// Returns the steps that explain a failure, and fit on about one screen. In order of precedence:
-// the contradicting requests, the needed faults and their damage, the clues, the causes of the
-// violation, and the short story. A short run is returned whole.
+// Returns the steps that explain a failure: the needed faults, and the rows of the short story with
+// their messages. A short run is returned whole.
 std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps);
 
 // Returns about ten screens of steps: those of the story, the faults and changes of leader, and

@@ -13,7 +13,7 @@ namespace quorate::reports {
 
 namespace {
 
-constexpr std::size_t kFewestEvents = 5;
+constexpr std::size_t kFewestEvents = 8, kLongestName = 20;
 
 // A result of an earlier release, or of an interrupted sweep, has no short story.
 ShortStory story_to_show(const ReplayResult& run) {
@@ -26,6 +26,8 @@ ShortStory story_to_show(const ReplayResult& run) {
   story.stack = first.stack;
   story.waits = first.waits;
   story.holds = first.holds;
+  story.finding = first.finding;
+  story.advice = first.advice;
   return story;
 }
 
@@ -38,78 +40,76 @@ std::vector<std::string> own_frame_lines(const sim::endings::Finding& finding) {
   return lines;
 }
 
-// Waits without a frame say less than the story. Of those, only the first and the last one stay: a
-// main thread, and any remark that follows the threads.
-void add_waits(const std::vector<Clue>& waits, Screen& to) {
-  for (const Clue& wait : waits) {
-    if (!wait.stack.empty()) {
-      to.row("  ", wait.words, 2);
-      to.row("    ", wait.stack.front());
-    } else if (&wait == &waits.front() || &wait == &waits.back()) {
-      to.row("  ", wait.words, waits.size() == 1 ? 2 : 1);
-    }
-  }
-}
-
 // Returns where the run has crashed, hangs or races, or the transactions that have no order.
-Screen clue_lines(const ShortStory& story, const sim::endings::Finding& finding,
-                  std::size_t columns) {
-  constexpr std::size_t kMostFrames = 4, kMostLines = 6;
+Screen clue_lines(const ShortStory& story, std::size_t columns) {
+  constexpr std::size_t kMostFrames = 4, kFramesOfThread = 2, kEnoughLines = 5,
+                        kEnoughWithCycle = 12;
   Screen lines(columns);
   // The innermost frames are often those of a library, and would take all the room.
-  const std::vector<std::string> own = own_frame_lines(finding);
+  const std::vector<std::string> own = own_frame_lines(story.finding);
   for (const std::string& frame : own.empty() ? story.stack : own)
     lines.row(frame.starts_with("(compile ") ? "  " : "  in ", frame);
   lines.truncate(kMostFrames);
-  lines.row("  ", symbols_advice(story.stack));
-  for (const Clue& hold : story.holds) {
-    lines.row("  ", hold.words, 2);
-    if (!hold.stack.empty()) lines.row("    ", hold.stack.front());
-  }
-  add_waits(story.waits, lines);
-  lines.truncate(kMostLines);
-  for (std::size_t i = 0; i < story.cycle.size(); ++i) {
+  lines.wrap("  ", symbols_advice(story.stack));
+  for (const std::vector<Clue>* const threads : {&story.holds, &story.waits})
+    for (const Clue& thread : *threads) {
+      if (lines.size() >= kEnoughLines) break;
+      lines.wrap("  ", thread.words);
+      for (std::size_t i = 0; i < std::min(thread.stack.size(), kFramesOfThread); ++i)
+        lines.row("    ", thread.stack[i]);
+    }
+  for (std::size_t i = 0; i < story.cycle.size() && lines.size() < kEnoughWithCycle; ++i) {
     const CycleStep& step = story.cycle[i];
-    lines.row("  " + step.name + ": ", step.words);
-    lines.row("      before " + story.cycle[(i + 1) % story.cycle.size()].name + ", as ",
-              step.reason);
+    lines.wrap("  " + step.name + ": ", step.words);
+    lines.wrap("      before " + story.cycle[(i + 1) % story.cycle.size()].name + ", as ",
+               step.reason);
   }
   return lines;
 }
 
-// The beginning sets the scene and the end is the failure, so rows go from between; faults last.
-void thin_out(std::vector<ShortStory::Row>& rows, std::size_t most) {
-  while (rows.size() > most) {
-    const auto begin = rows.begin() + kFewestEvents / 2, end = rows.end() - kFewestEvents / 2;
-    const auto plain = std::ranges::find(begin, end, false, &ShortStory::Row::is_fault);
-    rows.erase(plain == end ? begin : plain);
-  }
-}
-
-// Requires most_lines >= kFewestEvents.
-Screen event_lines(std::vector<ShortStory::Row> rows, std::size_t most_lines, std::size_t columns) {
-  constexpr std::size_t kLongestName = 20;
-  thin_out(rows, most_lines);
+Screen event_lines(const std::vector<ShortStory::Row>& rows, std::size_t columns) {
   const auto time_of = [](const ShortStory::Row& row) {
     return grouped(static_cast<double>(row.at_us) / 1000, 1) + " ms";
   };
   std::size_t time_columns = 0, name_columns = 0;
-  for (ShortStory::Row& row : rows) {
-    if (row.is_fault) row.what.insert(0, "FAULT: ");
-    row.who = fitted(row.who, kLongestName);
+  for (const ShortStory::Row& row : rows) {
     time_columns = std::max(time_columns, 2 + time_of(row).size());
-    name_columns = std::max(name_columns, 2 + columns_of(row.who));
+    name_columns = std::max(name_columns, 2 + columns_of(fitted(row.who, kLongestName)));
   }
-  const std::size_t label_columns = time_columns + name_columns + 2;
-  // Spare lines go to the long rows that are nearest to the failure.
-  std::size_t first_wrapped = rows.size();
-  for (std::size_t used = rows.size(); first_wrapped > 0 && used < most_lines;)
-    if (label_columns + columns_of(fitted(rows[--first_wrapped].what, SIZE_MAX)) > columns) ++used;
-  Screen lines(columns, label_columns);
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    const std::string time = time_of(rows[i]);
-    lines.row(std::string(time_columns - time.size(), ' ') + time + "  " + rows[i].who,
-              rows[i].what, i >= first_wrapped ? 2 : 1);
+  Screen lines(columns, time_columns + name_columns + 2);
+  for (const ShortStory::Row& row : rows) {
+    const std::string time = time_of(row);
+    lines.wrap(
+        std::string(time_columns - time.size(), ' ') + time + "  " + fitted(row.who, kLongestName),
+        (row.is_fault ? "FAULT: " : "") + row.what);
+  }
+  return lines;
+}
+
+Screen events_that_fit(std::vector<ShortStory::Row> rows, std::size_t most_lines,
+                       std::size_t columns) {
+  while (rows.size() > kFewestEvents && event_lines(rows, columns).size() > most_lines)
+    rows.erase(std::ranges::max_element(rows, {}, &ShortStory::Row::rank));
+  return event_lines(rows, columns);
+}
+
+// The cause is often the difference between the nodes, so their columns are aligned.
+Screen node_lines(const std::vector<ShortStory::Node>& nodes, std::size_t columns) {
+  if (nodes.size() < 2) return Screen(columns);
+  const auto cell = [&](const ShortStory::Node& node, std::string ShortStory::Node::*column) {
+    std::size_t width = 0;
+    for (const ShortStory::Node& other : nodes)
+      width = std::max(width, columns_of(printable(other.*column)));
+    const std::string text = printable(node.*column);
+    return width == 0 ? "" : text + std::string(width + 2 - columns_of(text), ' ');
+  };
+  Screen lines(columns);
+  for (const ShortStory::Node& node : nodes) {
+    const std::string name = "  " + cell(node, &ShortStory::Node::name);
+    const std::string facts = cell(node, &ShortStory::Node::state) +
+                              cell(node, &ShortStory::Node::value) +
+                              (node.last_line.empty() ? "" : "last: " + node.last_line);
+    lines.wrap(name, sim::trimmed(facts));
   }
   return lines;
 }
@@ -132,34 +132,35 @@ std::string remark_on_shrinking(const ShortStory& story, std::uint64_t original_
 
 std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
                            const TextOptions& options) {
-  constexpr std::size_t kSentenceLines = 4;
-  constexpr std::size_t kFrameLines = 3;  // the headline, and the empty lines around the story
+  constexpr std::size_t kFrameLines = 4;  // the headline, and the empty lines
   const std::size_t columns = options.screen_columns;
   const ShortStory story = story_to_show(run);
   Screen what(columns);
-  what.row("", obstacle_in(run), 2);
-  what.row("", story.sentence + (story.cause.empty() ? "" : " (" + story.cause + ')'),
-           kSentenceLines);
-
-  const std::size_t used = kFrameLines + what.size();
+  what.wrap("", obstacle_in(run));
+  what.wrap("", story.sentence + (story.cause.empty() ? "" : " (" + story.cause + ')'));
+  const Screen clues = clue_lines(story, columns), nodes = node_lines(story.nodes, columns);
+  const std::size_t used = kFrameLines + what.size() + clues.size() + nodes.size();
   const std::size_t room = std::max(most_lines, used + kFewestEvents) - used;
-  Screen clues = clue_lines(story, run.violations.front().finding, columns);
-  clues.truncate(room - kFewestEvents);
-  const Screen events = story.rows.empty()
-                            ? last_lines_of(run.violations.front(), room - clues.size(), columns)
-                            : event_lines(story.rows, room - clues.size(), columns);
+  const Screen events = story.rows.empty() ? last_lines_of(run.violations.front(), room, columns)
+                                           : events_that_fit(story.rows, room, columns);
+  const auto paragraph = [](const Screen& lines) {
+    return lines.size() == 0 ? "" : '\n' + lines.text();
+  };
   return painted("VIOLATED", Paint::bad, options.colour) + ": " + printable(run.scenario) +
          ", seed " + std::to_string(run.seed) + remark_on_shrinking(story, run.seed) + '\n' +
-         what.text() + clues.text() + (events.size() == 0 ? "" : '\n' + events.text()) + '\n';
+         what.text() + clues.text() + paragraph(events) + paragraph(nodes) + '\n';
 }
 
 void add_next_steps(const ReplayResult& run, Screen& to) {
+  const ShortStory story = story_to_show(run);
+  to.wrap("with", sim::join(story.conditions, ", "));
+  to.wrap("advice", story.advice);
   if (const std::size_t others = run.violations.size() - 1; others > 0)
-    to.row("also",
-           (others == 1 ? "" : grouped(others) + " more, such as: ") + run.violations[1].sentence);
-  if (run.real) to.row("real", headline_of(*run.real));
+    to.wrap("also",
+            (others == 1 ? "" : grouped(others) + " more, such as: ") + run.violations[1].sentence);
+  if (run.real) to.wrap("real", headline_of(*run.real));
   to.row("check", run.violations.front().check + " (--details prints the full report)");
-  to.verbatim("replay", shown_command(story_to_show(run).replay));
+  to.verbatim("replay", shown_command(story.replay));
   to.verbatim("shrink", shown_command(run.shrink));
   to.verbatim("page", run.page);
   if (!run.history.empty())

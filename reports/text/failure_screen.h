@@ -13,12 +13,14 @@ namespace quorate::reports {
 // The width of the labels below a story, such as "replay".
 inline constexpr std::size_t kLabelColumns = 9;
 
-// Returns the headline, the violation and its story, and an empty line. The story is thinned out so
-// that all this takes `most_lines`, but always keeps a few events. Requires a violation.
+// Returns the headline, the violation, its story, a line for each node, and an empty line. The
+// story drops its last-ranked rows until all this fits `most_lines`, but always keeps a few.
+// Requires a violation.
 std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
                            const TextOptions& options);
 
-// Adds the rows that go below the story: the check, the commands, and the files that were written.
+// Adds the rows that go below the story: conditions, advice, the check, the commands, and the files
+// that were written.
 void add_next_steps(const ReplayResult& run, Screen& to);
 
 }  // namespace quorate::reports

@@ -40,13 +40,10 @@ std::string objections_text(const Summary& summary, const TextOptions& options) 
 }
 
 std::string last_line_of(const Summary& summary, const TextOptions& options) {
-  // Only the cause of a violation is cut. That happens at the same column on every terminal.
-  const bool is_cut = !options.details && summary.word == word_for(SweepVerdict::violated);
   return painted(summary.word, summary.has_passed_so_far() ? Paint::good : Paint::bad,
                  options.colour) +
          ": " +
-         (is_cut ? fitted(summary.conclusion, kScreenColumns - summary.word.size() - 2)
-                 : printable(summary.conclusion)) +
+         (options.details ? printable(summary.conclusion) : fitted(summary.conclusion, SIZE_MAX)) +
          '\n';
 }
 

@@ -74,7 +74,7 @@ class SweepScreen {
     if (const KeptFailure* const kept = failure.kept) {
       rows.verbatim("kept", kept->file + " (" + std::string(words_for(state_of(*kept, sweep_))) +
                                 (kept->is_new ? R"(; "known": true accepts it))" : ")"));
-      rows.row("", kept->is_known ? known_text(*kept, sweep_) : nearby_text(*kept, sweep_), 3);
+      rows.wrap("", kept->is_known ? known_text(*kept, sweep_) : nearby_text(*kept, sweep_));
     }
     std::string advice;
     if (failure.failure != nullptr)
@@ -100,11 +100,10 @@ class SweepScreen {
                  one.cause});
     }
     Screen lines(options_.screen_columns);
-    for (const std::string& line : sim::split_lines(table.text(0))) lines.row("", line);
+    for (const std::string& line : sim::split_lines(table.text(0))) lines.wrap("", line);
     return lines.text();
   }
 
-  // Beside a failure, all else gets one line at most.
   std::string ending_of_failures() const {
     Screen rows(options_.screen_columns, kLabelColumns);
     std::vector<std::string> fixed_files, warnings;
@@ -113,11 +112,15 @@ class SweepScreen {
     for (const KeptFailure& kept : sweep_.kept)
       if (kept.shows_another && !adds_failure(kept, sweep_))
         rows.verbatim("kept", kept.file + " (its run now fails in another way, as above)");
-    rows.row("fixed", sim::join(fixed_files, ", "));
-    for (const Objection& objection : summary_.objections) rows.row("besides", objection.text);
+    rows.wrap("fixed", sim::join(fixed_files, ", "));
+    for (const Objection& objection : summary_.objections) rows.wrap("besides", objection.text);
     for (const Warning& warning : summary_.warnings)
-      warnings.push_back(std::string(to_text(warning.name)) + ": " + warning.text);
-    rows.row("warning", sim::join(warnings, "; "));
+      if (std::ranges::count(warnings, to_text(warning.name)) == 0)
+        warnings.emplace_back(to_text(warning.name));
+    if (summary_.warnings.size() == 1)
+      rows.wrap("warning", warnings.front() + ": " + summary_.warnings.front().text);
+    else if (!warnings.empty())
+      rows.wrap("warning", sim::join(warnings, ", ") + " (--details explains each)");
     if (sweep_.runs > 0) rows.row("digest", hex16(sweep_.digest));
     return rows.text() + '\n' + last_line_of(summary_, options_);
   }

@@ -120,6 +120,7 @@ std::string violation_text(const ReplayResult& run) {
   facts.row("virtual time", virtual_time(first.at_us));
   if (first.stalled_at_us) facts.row("progress stops", virtual_time(*first.stalled_at_us));
   if (!first.needed_speed.empty()) facts.row("needs", first.needed_speed);
+  if (!first.advice.empty()) facts.row("advice", first.advice);
   if (!run.page.empty()) facts.row("page", run.page);
   out += facts.text(2);
 

@@ -4,6 +4,7 @@
 
 #include "core/base/bad_input.h"
 #include "reports/model/sweep_result.h"
+#include "sim/harness/explain/conditions.h"
 #include "sim/harness/explain/crash_stack.h"
 #include "sim/harness/explain/fault_notices.h"
 #include "sim/harness/explain/needed_holds.h"
@@ -18,15 +19,15 @@ namespace quorate::sim {
 
 namespace {
 
-reports::ShortStory short_story_of(const reports::Violation& violation, Storyteller& storyteller,
-                                   const RunResult& run) {
-  return {.rows = storyteller.tell_briefly(violation.trail, violation.waits),
-          .sentence = violation.sentence,
-          .cause = run.violated()->cause_of_loss,
-          .stack = violation.stack,
-          .cycle = violation.cycle,
-          .waits = violation.waits,
-          .holds = violation.holds};
+// The story of a shrunk run takes the place of another run's, so it needs its own copy of these.
+void copy_to_story(const reports::Violation& violation, reports::ShortStory& story) {
+  story.sentence = violation.sentence;
+  story.stack = violation.stack;
+  story.cycle = violation.cycle;
+  story.waits = violation.waits;
+  story.holds = violation.holds;
+  story.finding = violation.finding;
+  story.advice = violation.advice;
 }
 
 endings::Finding reported(endings::Finding finding) {
@@ -46,13 +47,14 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
                      .explains_messages = true,
                      .wants_failure_details = true,
                      .followed_value = followed.empty() ? run.violated()->missed_value : followed};
-  options.records_bytes = !followed.empty();
+  options.records_bytes = !options.followed_value.empty();
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
   options.lists_build_ids = true;
   RunResult recorded = run_one(kind, scenario, result.seed, options);
   result.violations = violations_of(kind, *run.violated());
   reports::Violation& first = result.violations.front();
-  if (recorded.cannot_run().empty()) storyteller.tell(first, recorded.failure_details.focus);
+  reports::ShortStory story;
+  if (recorded.cannot_run().empty()) story = storyteller.tell(recorded.failure_details, first);
   // A death in both runs. The second one has the message in the words of explain().
   if (run.happenings == 0 && recorded.happenings == 0 && recorded.violated() &&
       recorded.died_of_signal() == run.died_of_signal() && recorded.ended_at == run.ended_at)
@@ -71,11 +73,19 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.holds = needed_holds(kind, scenario, result.seed);
   first.followed = followed;
   first.trail = recorded.failure_details.trail;
+  if (!run.violated()->detail.empty()) first.sentence += ": " + run.violated()->detail;
   first.sentence += kind.remark_on(scenario, result.seed, *run.violated());
+  first.advice = kind.advice_on(scenario, result.seed, *run.violated());
   if (!recorded.failure_details.output && first.check != reports::kTestCheck &&
-      recorded.has_failed())
-    result.short_story =
-        short_story_of(first, storyteller, run.violated()->cause_of_loss.empty() ? recorded : run);
+      recorded.has_failed()) {
+    copy_to_story(first, story);
+    story.cause =
+        (run.violated()->cause_of_loss.empty() ? recorded : run).violated()->cause_of_loss;
+    Plan plan;
+    draw_plan(scenario, result.seed, plan);
+    story.conditions = conditions_of(plan);
+    result.short_story = std::move(story);
+  }
   for (const Violated& further : run.further_violations())
     result.violations.push_back(violation_of(kind, further));
   set_commands(kind, scenario.file, result.seed, result);

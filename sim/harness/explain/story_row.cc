@@ -39,7 +39,8 @@ reports::ShortStory::Row story_row(const RunEvent& event, std::string_view words
   const bool is_fault = event.type == RunEvent::Type::fault;
   const Party party = is_fault ? event.peer : event.party;
   std::string who = party == 0 ? "" : name_of(party, scenario);
-  if (party != 0 && words.starts_with(who + (is_fault ? " " : ": ")))
+  if (party != 0 && words.starts_with(who + (is_fault ? " " : ": ")) &&
+      !words.starts_with(who + " and "))
     words.remove_prefix(words.find(' ', who.size()) + 1);
   else if (is_fault)
     who.clear();

@@ -1,17 +1,14 @@
 #include "sim/harness/explain/storyteller.h"
 
 #include <algorithm>
-#include <cctype>
-#include <charconv>
 #include <set>
 #include <utility>
 
 #include "reports/model/liveness.h"
-#include "sim/harness/check/always_alive.h"
 #include "sim/harness/explain/story_row.h"
 #include "sim/harness/run/trace.h"
+#include "sim/support/endings/groups.h"
 #include "sim/support/text/wording.h"
-#include "sim/support/text/words.h"
 
 namespace quorate::sim {
 
@@ -19,732 +16,336 @@ namespace {
 
 using Salience = RunEvent::Salience;
 
-constexpr std::size_t kRecentEvents = 2'000;  // as far back as causes are followed
-constexpr std::size_t kMostCandidates = 8'000;
-constexpr std::size_t kMostStoryLines = 24;
-constexpr std::size_t kLongestStoryLine = 240;
+constexpr std::size_t kMostKept = 2'000;  // events in each list
+constexpr std::size_t kRowsInFull = 24, kLongestRow = 240;
+constexpr int kRoundsOnScreen = 3;
+constexpr std::uint64_t kRare = 3;  // a line that a node has printed more often is not rare
 
-// Weights. Only their order and rough distances matter.
-constexpr std::int64_t kInvolved = 300;
-constexpr std::int64_t kFollowed = 200;
-constexpr std::int64_t kLikeAFollowedLine = 50;
-constexpr std::int64_t kLastTurn = 100;
-constexpr std::int64_t kLandmark = 70;  // and above: such a line is never forgotten
-constexpr std::int64_t kPerTurnBack = 18;
-constexpr std::int64_t kRarest = 40;
-constexpr std::int64_t kMentioned = 70;
-constexpr std::int64_t kFallen = 90;
-constexpr std::int64_t kReachesDisputed = 45;
-constexpr std::int64_t kNearest = 40;
-constexpr std::int64_t kStillRepeats = 45;
-constexpr std::int64_t kLastAct = 60;  // twice before the latest crash
-constexpr std::int64_t kLikeAChosenLine = 9;
-constexpr std::int64_t kLeastInShortStory = 80;
-
-bool is_in_word(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '=' || c == '-';
+template <class Item>
+void keep(std::deque<Item>& list, Item item) {
+  if (list.size() == kMostKept) list.pop_front();
+  list.push_back(std::move(item));
 }
 
-struct Divided {
-  std::string shape;               // with # for each of the others
-  std::set<std::string> numbered;  // the words that have a digit: LSN=3, k0, and "command 7"
-};
-
-Divided divided(std::string_view text) {
-  Divided parts;
-  std::string_view before;
-  while (!text.empty()) {
-    const auto size = std::ranges::find_if_not(text, is_in_word) - text.begin();
-    const std::string_view word =
-        text.substr(0, std::max(static_cast<std::size_t>(size), std::size_t{1}));
-    text.remove_prefix(word.size());
-    const bool has_digit = word.find_first_of("0123456789") != std::string_view::npos;
-    const bool is_number = word.find_first_not_of("0123456789.") == std::string_view::npos;
-    parts.shape += has_digit ? "#" : word;
-    if (has_digit)
-      parts.numbered.insert(std::string(is_number ? before : "")
-                                .append(word.substr(0, word.find_last_not_of('.') + 1)));
-    if (size > 0) before = word;
-  }
-  return parts;
+// Whether the event is something that a node or a user's test says about itself.
+bool is_own_line(const RunEvent& event) {
+  using enum RunEvent::Type;
+  return (event.type == note || event.type == state || event.type == delivery) &&
+         event.salience == Salience::usual && !event.text.empty();
 }
 
-// By the word before them: "term 3", "LSN=7".
-std::map<std::string_view, std::uint64_t> named_numbers(std::string_view text) {
-  std::map<std::string_view, std::uint64_t> numbers;
-  const auto is_letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
-  for (auto name = text.begin();
-       (name = std::find_if(name, text.end(), is_letter)) != text.end();) {
-    const auto end = std::find_if_not(name, text.end(), is_letter);
-    std::uint64_t number = 0;
-    if (end != text.end() && (*end == ' ' || *end == '=') &&
-        std::from_chars(end + 1, text.end(), number).ec == std::errc())
-      numbers.try_emplace({name, end}, number);
-    name = end;
-  }
-  return numbers;
+std::string disputed_text(const Violated& violated) {
+  return (violated.missed_value.empty() ? violated.subject : violated.missed_value)
+      .substr(0, RunEvent::kValueBytes);
 }
-
-bool is_liveness(const Violated& violated) { return reports::is_liveness_check(violated.check); }
 
 }  // namespace
 
-Storyteller::Storyteller(const Scenario& scenario, Violated violated, std::string followed)
-    : scenario_(scenario), violated_(std::move(violated)), followed_(std::move(followed)) {
-  if (!is_liveness(violated_))
-    for (const auto& [name, number] : named_numbers(violated_.sentence)) disputed_.insert(number);
-}
+Storyteller::Storyteller(const Scenario& scenario, Violated violated, const std::string& followed)
+    : scenario_(scenario),
+      violated_(std::move(violated)),
+      follows_id_(!followed.empty()),
+      is_stall_(reports::is_liveness_check(violated_.check)),
+      value_(scenario, follows_id_ ? followed : disputed_text(violated_)) {}
 
-// ---- while the run goes on
+// ---- sorting the events into lists
 
 void Storyteller::add(const RunEvent& event) {
-  is_over_ = is_over_ || event.type == RunEvent::Type::violation || event.at > violated_.at;
+  using enum RunEvent::Type;
+  is_over_ = is_over_ || event.type == violation || event.at > violated_.at;
   if (is_over_) return;
-  if (recent_.size() == kRecentEvents) recent_.pop_front();
-  recent_.push_back(event);
-  if (const std::int64_t weight = weight_of(event); weight > 0) offer(event, weight);
-  if (event.type == RunEvent::Type::fault) injected_.insert(event.fault);
-  if (event.type == RunEvent::Type::state && !event.text.empty()) compare_states(event);
-  if (event.is_of_node()) keep_standing(event);
-  if (event.is_of_node()) drop_banner(event);
-  if (event.type == RunEvent::Type::down) boost_last_acts(event.party);
-  follow_restart(event);
-  follow_text(event);
-  if (event.request != 0) follow_request(event);
-  if (lines_.size() > kMostCandidates) forget_old_lines();
+  keep(recent_, event);
+  recent_.back().bytes = std::string();
+  standings_.add(event);
+  add_sighting(event);
+  if (event.type != fault)
+    return event.is_of_node() ? add_of_node(recent_.back()) : add_of_client(event);
+  keep(faults_, {event});
+  first_fault_ = std::min(first_fault_, event.number);
 }
 
-// What its type alone is worth. 0: it is told only as the cause of something else.
-std::int64_t Storyteller::weight_of(const RunEvent& event) const {
+// The trail of a value is in the nodes' lines. That of a user's id is in all messages, too.
+void Storyteller::add_sighting(const RunEvent& event) {
+  const std::optional<std::string> words = value_.add(event);
+  if (!words || !(follows_id_ || (event.is_of_node() && is_own_line(event)))) return;
+  keep(sightings_, {recent_.back()});
+  sightings_.back().event.text = *words;
+}
+
+void Storyteller::add_of_node(const RunEvent& event) {
   using enum RunEvent::Type;
+  const NodeSet node = bit(NodeId(event.party));
   const RunEvent* const cause = recent(event.cause);
-  const bool is_by_fault = cause != nullptr && cause->type == fault;
-  switch (event.type) {
-    case fault: return injected_.contains(event.fault) ? 50 : 130;  // one may have many events
-    case lead: return !standings_[NodeId(2)].is_known ? 0 : event.term != 0 ? 90 : 30;
-    case up: return event.step == 0 ? 0 : 35;
-    case down: return is_by_fault ? 0 : 60;
-    case state: {
-      if (event.text.empty()) return 0;
-      const std::string& before = standings_[NodeId(event.party)].state;
-      if (before.empty() && event.step > 0) return 70;  // what a restart has left
-      return divided(before).shape == divided(event.text).shape ? 10 : 25;
+  if (event.salience == Salience::high || (event.type == receive && event.is_damaged) ||
+      (event.type == store && cause != nullptr && cause->type == fault))
+    keep(damage_, {event});
+  if (event.type == lead && event.term != 0 && event.step > 0) keep(leads_, {event});
+  if (event.type == down) have_restarted_ |= node;
+  if (event.type == state) {  // the states around a restart show what the node has forgotten
+    const RunEvent before = std::exchange(states_[event.party], event);
+    if ((have_restarted_ & node) != 0 && before.number != 0 && before.words() != event.words()) {
+      keep(damage_, {before});
+      keep(damage_, {event, " (after its restart)"});
     }
-    case note:
-      if (event.salience != Salience::usual) return event.salience == Salience::high ? 85 : 10;
-      return event.step == 0 || event.is_routine ? 0 : event.is_alarming ? 45 : 20;
-    case store: return is_by_fault ? 90 : event.text.empty() ? 0 : 5;  // what a crash has lost
-    case answer: return event.is_write && event.outcome != Outcome::ok ? 30 : 15;
-    case receive: return event.is_damaged ? 80 : 0;
-    case delivery: return event.is_routine ? 1 : 10;
-    case request: return event.text.empty() ? 0 : 1;
-    default: return 0;
+    have_restarted_ &= ~node;
   }
+  // Two kinds of output say nothing new: the banner of the first start, and the message and stack
+  // of the crash, which are above the story.
+  if (event.type == send) have_sent_ |= node;
+  if (event.type == send || event.type == up) print_crash_ &= ~node;
+  const std::string& crash = violated_.finding.message;
+  if (event.is_logged && !crash.empty() && event.text.find(crash) != crash.npos)
+    print_crash_ |= node;
+  const bool is_banner =
+      (have_sent_ & node) == 0 && faults_.empty() && !event.is_alarming && crash.empty();
+  if (event.is_logged ? is_banner || (print_crash_ & node) != 0 : event.step == 0) return;
+  if ((is_own_line(event) && !event.is_routine) ||
+      (event.salience == Salience::outcome && event.at < violated_.at))
+    lines_.add(event);
 }
 
-void Storyteller::compare_states(const RunEvent& event) {
-  Standing& standing = standings_[NodeId(event.party)];
-  const std::optional<RunEvent> before = std::exchange(standing.described, event);
-  if (!before) return;
-  const bool has_restarted = standing.state.empty();
-  const auto old_numbers = named_numbers(before->text);
-  if (has_restarted && before->text != event.text) line_of(*before).weight += kReachesDisputed;
-  for (const auto& [name, number] : named_numbers(event.text)) {
-    const auto old = old_numbers.find(name);
-    if (old == old_numbers.end()) continue;
-    if (number < old->second && !has_restarted) {
-      ++falls_[std::string(name)];
-      line_of(*before).fallen = line_of(event).fallen = name;
-    }
-    if (const auto next = disputed_.upper_bound(old->second);
-        next != disputed_.end() && *next <= number)
-      line_of(event).weight += kReachesDisputed;
-  }
-}
-
-void Storyteller::keep_standing(const RunEvent& event) {
+void Storyteller::add_of_client(const RunEvent& event) {
   using enum RunEvent::Type;
-  Standing& standing = standings_[NodeId(event.party)];
-  standing.is_known = true;
-  if (event.type == up) standing = {true, true, 0, {}, {}, 0, std::move(standing.described)};
-  if (event.type == up && event.step > 0) last_start_ = event.number;
-  if (event.type == down) {
-    standing.is_up = false;
-    last_down_ = event;
+  Try& attempt = tries_[event.party];
+  if (event.type == request) attempt = {event.peer};
+  if ((event.type == send || event.type == receive) && !is_client(event.peer))
+    attempt.node = event.peer;
+  const std::string asked = attempt.node == 0 || standings_.count() == 1
+                                ? ""
+                                : " (asked " + name_of(attempt.node, scenario_) + ')';
+  if (event.type == note && event.salience != Salience::low) attempt.remark = event;
+  if (event.salience == Salience::outcome) refusals_[attempt.node] = {event, asked};
+  if (is_own_line(event) && !event.is_routine) lines_.add(event);
+
+  const bool is_listed = std::ranges::count(violated_.requests, event.request - 1) > 0;
+  if (event.type == request && is_listed) unanswered_[event.request] = event;
+  if (event.type != answer) return;
+  if (event.outcome != Outcome::ok && !attempt.remark) refusals_[attempt.node] = {event, asked};
+  if (event.outcome == Outcome::ok && event.is_write) {
+    last_write_ = {event, asked};
+    refusals_.clear();
   }
-  if (event.type == lead) standing.term = event.term;
-  if (event.type == note && !event.is_routine && event.salience == Salience::usual)
-    standing.last_note = event.text;
-  if (event.type != state) return;
-  standing.state = event.words();
-  standing.changed_in = event.number;
+  if (!is_listed && !(violated_.requests.empty() && value_.is_written_by(event))) return;
+  unanswered_.erase(event.request);
+  // A client that has met an error, and still says `ok`, is the usual cause of a false loss.
+  if (attempt.remark) keep(disputed_, {*attempt.remark});
+  keep(disputed_, {event, asked});
+  if (attempt.node != 0) violated_.nodes |= bit(NodeId(attempt.node));
+  steps_of_answer_ = steps_up_to(event);
 }
 
-// The last lines before a program's first message may say what it has recovered, or why it ends.
-void Storyteller::drop_banner(const RunEvent& event) {
-  constexpr std::size_t kTellingLines = 3;
-  Standing& standing = standings_[NodeId(event.party)];
-  if (event.type == RunEvent::Type::send) standing.is_starting = false;
-  if (!standing.is_starting || !event.is_logged || event.is_alarming) return;
-  std::vector<std::uint64_t>& logged = standing.start_lines;
-  logged.push_back(event.number);
-  if (logged.size() <= kTellingLines) return;
-  if (const auto line = lines_.find(logged.front());
-      line != lines_.end() && line->second.weight < kLandmark)
-    lines_.erase(line);
-  logged.erase(logged.begin());
-}
-
-// The last requests, log lines, change and sync of a node that has just gone down.
-void Storyteller::boost_last_acts(Party node) {
-  using enum RunEvent::Type;
-  if (standings_[NodeId(node)].described) return;  // its states say more
-  // The first crash after a disputed answer may have undone it, however many others follow.
-  const RunEvent* const cause = recent(recent_.back().cause);
-  if (std::exchange(last_crash_, recent_.back().number) < last_involved_ && cause != nullptr)
-    line_of(*cause).weight += kFollowed;
-  std::map<RunEvent::Type, int> wanted{{receive, 2}, {note, 2}, {store, 1}, {sync, 1}};
-  std::vector<std::uint64_t> acts;
-  for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
-    if (event->party != node) continue;
-    if (event->type == up) break;
-    if ((event->type == note && !event->is_logged) ||
-        (event->type == receive && !is_client(event->peer)) || --wanted[event->type] < 0)
-      continue;
-    line_of(*event).weight += kLastAct;
-    acts.push_back(event->number);
-  }
-  if (!standings_[NodeId(node)].is_starting || last_acts_.empty()) last_acts_ = std::move(acts);
-}
-
-// A fault's line says that its node goes down and comes back. An exit has no such line.
-void Storyteller::follow_restart(const RunEvent& event) {
-  using enum RunEvent::Type;
-  if ((event.type != down && event.type != up) || recent_.size() < 2) return;
-  const RunEvent& before = recent_[recent_.size() - 2];
-  const bool is_announced =
-      before.type == note && before.party == event.party && before.at == event.at;
-  const RunEvent& told = is_announced ? before : event;
-  const auto is_its_fault = [&event](const RunEvent& one) {
-    return one.type == fault && (one.number == event.cause || one.at == event.at);
-  };
-  if (event.type == up) {
-    if (const auto ended = exits_.extract(event.party)) last_restart_ = {ended.mapped(), told};
-  } else if (std::ranges::none_of(recent_, is_its_fault)) {
-    exits_[event.party] = told;
-  }
-}
-
-void Storyteller::offer(const RunEvent& event, std::int64_t weight) {
-  using enum RunEvent::Type;
-  if (event.type == fault || event.type == lead) firsts_.clear();  // the same words are news again
-  if (event.type == note || event.type == delivery || event.type == request) {
-    const auto [first, is_new] = firsts_.try_emplace(event_words(event, scenario_), event.number);
-    if (const auto line = lines_.find(first->second); !is_new && line != lines_.end()) {
-      ++line->second.times;
-      line->second.last_at = event.at;
-      return;
-    }
-  }
-  line_of(event).weight = weight;
-}
-
-Storyteller::Line& Storyteller::line_of(const RunEvent& event) {
-  const auto [line, is_new] = lines_.try_emplace(event.number);
-  if (is_new) {
-    line->second = {event, divided(event.words()).shape, 0, 1, event.at};
-    line->second.is_implied = is_implied(event);
-  }
-  return line->second;
-}
-
-// Of a crash, the last request and the last lines may be all that there is to tell.
-bool Storyteller::is_implied(const RunEvent& event) const {
-  using enum RunEvent::Type;
-  const bool is_crash = violated_.check == AlwaysAlive::kAbout.name;
-  const RunEvent* const cause = recent(event.cause);
-  switch (event.type) {
-    case up: return true;
-    case down: return scenario_.offers.has_files || (cause != nullptr && cause->type == fault);
-    case lead: return event.step == 0 || (event.term == 0 && scenario_.offers.has_files);
-    case send:
-    case receive: return !is_crash && (is_client(event.party) || is_client(event.peer));
-    case note:  // the banner of the first start
-      return !is_crash && event.is_logged && !event.is_alarming && event.is_of_node() &&
-             last_start_ == 0 && standings_[NodeId(event.party)].is_starting;
-    default: return false;
-  }
-}
-
-// What follows the last progress is as close to a stall as what precedes it.
-void Storyteller::forget_old_lines() {
-  const std::uint64_t focus = is_liveness(violated_) ? last_progress() : recent_.back().number;
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> by_distance;
-  for (const auto& [number, line] : lines_) {
-    const std::uint64_t distance = std::max(number, focus) - std::min(number, focus);
-    const std::uint64_t share = line.weight >= kInvolved ? 0 : line.weight >= kLandmark ? 1 : 1000;
-    by_distance.emplace_back(distance * share, number);
-  }
-  std::ranges::sort(by_distance);
-  for (std::size_t i = kMostCandidates / 2; i < by_distance.size(); ++i)
-    lines_.erase(by_distance[i].second);
-  std::erase_if(firsts_, [this](const auto& first) { return !lines_.contains(first.second); });
-}
-
-// A socket may take a message in two parts. What is kept is too short to have the text itself.
-std::string Storyteller::with_end_of_last_send(const RunEvent& send) {
-  if (followed_.text().empty()) return {};
-  std::string& end = ends_of_sends_[{send.party, send.peer}];
-  std::string bytes = end + send.bytes;
-  end = bytes.substr(bytes.size() - std::min(bytes.size(), followed_.text().size() - 1));
-  return bytes;
-}
-
-// Such lines are not folded: that something was done twice is often the point.
-void Storyteller::follow_text(const RunEvent& event) {
-  const bool is_send = event.type == RunEvent::Type::send;
-  if (!is_send && event.type != RunEvent::Type::note) return;
-  const std::string bytes = is_send ? with_end_of_last_send(event) : "";
-  const std::optional<std::size_t> at = followed_.find_in(is_send ? bytes : event.text);
-  if (!at) return;
-  RunEvent told = event;
-  told.bytes.clear();
-  if (!followed_.find_in(event.words().substr(0, kLongestStoryLine / 2)))
-    told.text = is_send ? "sends to " + name_of(event.peer, scenario_) + ": " +
-                              followed_.excerpt(bytes, *at)
-                        : followed_.excerpt(event.text, *at);
-  firsts_.erase(event_words(event, scenario_));
-  Line& line = line_of(told);
-  line.event = std::move(told);
-  line.weight += kFollowed;
-  has_met_followed_ = line.has_followed_text = true;
-  if (!is_client(event.party) && (is_send ? !is_client(event.peer) : event.is_logged))
-    last_seen_in_ = event.number;
-}
-
-void Storyteller::follow_request(const RunEvent& event) {
-  const bool is_answer = event.type == RunEvent::Type::answer;
-  if (is_answer && event.is_write && event.outcome == Outcome::ok) last_write_ = event.number;
-  if (std::ranges::count(violated_.requests, event.request - 1) == 0) return;
-  if (!is_answer) {
-    if (!event.text.empty()) tries_[event.request] = event;
-    return;
-  }
-  last_involved_ = event.number;
-  if (const auto tried = tries_.extract(event.request)) {
-    Line& request = line_of(tried.mapped());
-    request.weight += kLastTurn + kPerTurnBack;
-    line_of(event).asked = request.event.peer;
-  }
-  for (auto& [number, line] : lines_)
-    if (line.event.request == event.request && number != event.number)
-      line.is_implied = event.outcome == Outcome::ok;
-  boost_causes(event, event.is_write ? kLastTurn - 2 * kPerTurnBack : kLastTurn);
-  line_of(event).weight += kInvolved;
-  boost_last_words_of_client(event);
-}
-
-// A client that has met an error, and still says `ok`, is the usual cause of a false loss. After a
-// request that has failed, its last note has the error.
-void Storyteller::boost_last_words_of_client(const RunEvent& answer) {
-  for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
-    if (event->party != answer.party) continue;
-    if (event->type == RunEvent::Type::request) return;
-    if (event->type != RunEvent::Type::note) continue;
-    if (!event->is_logged && answer.outcome == Outcome::ok) continue;
-    line_of(*event).weight += kFollowed;
-    return;
-  }
-}
-
-// Null: it is too long ago.
+// Returns null if the event is too long ago.
 const RunEvent* Storyteller::recent(std::uint64_t number) const {
   const auto found = std::ranges::lower_bound(recent_, number, {}, &RunEvent::number);
   return found != recent_.end() && found->number == number && number != 0 ? &*found : nullptr;
 }
 
-// The turn of that event, the turn that has sent its message or appended what it has synced, and so
-// on, each for less.
-void Storyteller::boost_causes(const RunEvent& last, std::int64_t weight) {
-  for (const RunEvent* turn = &last; turn != nullptr && weight > 0; weight -= kPerTurnBack) {
-    boost_turn(*turn, weight);
-    const RunEvent* cause = recent(turn->cause);
-    while (cause != nullptr && cause->step == turn->step && cause->party == turn->party)
-      cause = recent(cause->cause);
-    turn = cause;
-  }
-}
-
-// If the party has no words of its own for that turn, its messages stand for them.
-void Storyteller::boost_turn(const RunEvent& of, std::int64_t weight) {
-  std::vector<const RunEvent*> told, silent;
-  const auto says_little = [](const RunEvent& event) {
-    return event.is_routine && event.type == RunEvent::Type::note &&
-           event.salience == Salience::usual;
-  };
-  for (const RunEvent& event : recent_)
-    if (event.step == of.step && event.party == of.party)
-      (event.text.empty() || says_little(event) ? silent : told).push_back(&event);
-  if (told.empty())
-    for (const RunEvent* event : silent)
-      if (event->type == RunEvent::Type::receive || event == &of) told.push_back(event);
-  // The first event says what has come, and the last ones what has come of it.
-  for (std::size_t i = 0; i < told.size(); ++i) {
-    const auto from_end = static_cast<std::int64_t>(i == 0 ? 0 : told.size() - 1 - i);
-    line_of(*told[i]).weight += std::max<std::int64_t>(weight - from_end * kLikeAChosenLine, 0);
-  }
-}
-
-// ---- at its end
-
-// The last write that succeeded, or the last change of a node that has stood still since earlier.
-// Without any such write, the last restart.
-std::uint64_t Storyteller::last_progress() const {
-  std::uint64_t last = last_write_ != 0 ? last_write_ : last_start_;
-  for (Party n = 1; n <= kMaxNodes; ++n)
-    if (const Standing& standing = standings_[NodeId(n)];
-        standing.is_up && standing.changed_in != 0)
-      last = std::min(last, standing.changed_in);
-  return last;
-}
-
-void Storyteller::weigh_words() {
-  const std::set<std::string> mentioned = divided(violated_.sentence).numbered;
-  std::map<std::string, std::int64_t> shapes;
-  std::map<std::string, std::vector<Line*>> mentions;
-  for (auto& [number, line] : lines_) {
-    shapes[line.shape] += static_cast<std::int64_t>(line.times);
-    for (const std::string& word : divided(line.event.words()).numbered)
-      if (mentioned.contains(word)) mentions[word].push_back(&line);
-  }
-  for (auto& [number, line] : lines_) {
-    line.weight += 3 * kRarest / (2 + shapes[line.shape]);
-    if (!line.fallen.empty()) line.weight += 4 * kFallen / (3 + falls_[line.fallen]);
-    if (line.event.party != 0 && mentioned.contains(name_of(line.event.party, scenario_)))
-      line.weight += kLikeAChosenLine;
-  }
-  for (const auto& [word, lines] : mentions)
-    for (Line* line : lines) line->weight += 8 * kMentioned / (7 + std::ssize(lines));
-}
-
-void Storyteller::weigh_nearness(std::uint64_t focus) {
-  constexpr std::int64_t kHalfAt = 30;  // lines
-  const std::int64_t place_of_focus = std::distance(lines_.begin(), lines_.lower_bound(focus));
-  std::int64_t place = 0;
-  for (auto& [number, line] : lines_) {
-    line.weight += kNearest * kHalfAt / (kHalfAt + std::abs(place++ - place_of_focus));
-    const bool still_repeats = line.times > 2 && 2 * (violated_.at - line.last_at).us() <
-                                                     (line.last_at - line.event.at).us();
-    if (still_repeats && is_liveness(violated_)) line.weight += kStillRepeats;
-  }
-}
-
-// The heaviest one after the other. Each makes those lighter that read like it.
-std::vector<const Storyteller::Line*> Storyteller::choose(std::size_t count,
-                                                          std::int64_t least_weight) const {
-  using Weighed = std::pair<const Line*, std::int64_t>;
-  std::vector<Weighed> left;
-  for (const auto& [number, line] : lines_) left.emplace_back(&line, line.weight);
-  std::vector<const Line*> chosen;
-  while (chosen.size() < count && !left.empty()) {
-    const auto heaviest = std::ranges::max_element(left, {}, &Weighed::second);
-    if (heaviest->second < least_weight) break;
-    const Line& best = *chosen.emplace_back(heaviest->first);
-    left.erase(heaviest);
-    for (auto& [line, weight] : left)
-      if (line->shape == best.shape)
-        weight -= line->has_followed_text
-                      ? kLikeAFollowedLine
-                      : kLikeAChosenLine * (line->event.words() == best.event.words() ? 2 : 1);
-  }
-  std::ranges::sort(chosen, {}, [](const Line* line) { return line->event.number; });
-  return chosen;
-}
-
-std::vector<std::string> Storyteller::standings() const {
-  constexpr std::size_t kLongestNote = 100;
-  std::vector<std::string> lines;
-  for (Party n = 1; n <= kMaxNodes; ++n) {
-    const Standing& standing = standings_[NodeId(n)];
-    if (!standing.is_known) continue;
-    std::string line = name_of(n, scenario_);
-    if (!standing.is_up)
-      line += " (down)";
-    else if (standing.term != 0)
-      line += " (leads)";
-    else if (standing.state.empty() && standing.last_note.empty())
-      line += " (up)";
-    if (!standing.state.empty())
-      line += ": " + standing.state;
-    else if (!standing.last_note.empty())
-      line += ", last line: " + reading::shown(standing.last_note, kLongestNote);
-    lines.push_back(std::move(line));
-  }
-  return lines;
-}
-
-void Storyteller::tell(reports::Violation& violation, std::uint64_t cause) {
-  if (recent_.empty()) return;
-  for (const auto& [request, tried] : tries_) line_of(tried).weight += kInvolved;
-  for (const std::uint64_t act : last_acts_)
-    if (const auto line = lines_.find(act); line != lines_.end()) line->second.weight += kLastAct;
-  std::uint64_t focus = last_involved_;
-  if (focus == 0) {
-    const auto has_text = [](const RunEvent& event) { return !event.text.empty(); };
-    const auto told = std::find_if(recent_.rbegin(), recent_.rend(), has_text);
-    const bool is_last_step = told != recent_.rend() && told->step == recent_.back().step;
-    const RunEvent& last = is_last_step ? *told : recent_.back();
-    focus = last.number;
-    if (!is_liveness(violated_) && !has_met_followed_) boost_causes(last, kLastTurn);
-  }
-  // Unlike a crash, a loss or a repetition is noticed long after it has happened.
-  const bool opens_at_text = last_seen_in_ != 0 && violated_.check != AlwaysAlive::kAbout.name;
-  if (is_liveness(violated_) && !lines_.empty() && !opens_at_text) {
-    const auto stop = lines_.lower_bound(last_progress());
-    Line& line = (stop == lines_.end() ? std::prev(stop) : stop)->second;
-    line.weight += kInvolved;
-    focus = line.event.number;
-    violation.stalled_at_us = line.event.at.us();
-  }
-  if (cause != 0) focus = cause;
-  if (opens_at_text) focus = last_seen_in_;
-  weigh_words();
-  weigh_nearness(focus);
-  violation.event = focus;
-  violation.standings = standings();
-  for (const Line* line :
-       choose(std::min(kMostStoryLines, kMostLines - std::min<std::size_t>(
-                                                         violation.standings.size(), kMaxPeers)))) {
-    std::string text = reading::shown(trace_line(line->event, scenario_), kLongestStoryLine);
-    if (line->times > 1)
-      text += "  (" + reports::grouped(line->times) + " times, until " +
-              ms_text(line->last_at.us()) + ')';
-    violation.last_lines.push_back(std::move(text));
-    violation.story_events.push_back(line->event.number);
-  }
-}
-
-// A step of the trail says what its event has done to the value, and so replaces the event's words.
-void Storyteller::add_trail(const std::vector<reports::Clue>& trail) {
-  for (const reports::Clue& step : trail) {
-    if (step.event == 0 || !step.at_us) continue;
-    const RunEvent* const event = recent(step.event);
-    Line& line = line_of(
-        event != nullptr ? *event : RunEvent{.at = Time(*step.at_us), .number = step.event});
-    line.event.text = step.words;
-    line.is_implied = false;
-    line.weight += kLastTurn;
-  }
-}
-
-// Many lines at the very end of a crashed program are its stack, which a report has anyway.
-void Storyteller::drop_printed_stack() {
-  constexpr std::size_t kShortestStack = 3;
-  std::vector<std::uint64_t> printed;
-  Party node = 0;
-  for (auto event = recent_.rbegin(); event != recent_.rend(); ++event) {
-    if (node == 0 && event->is_of_node()) node = event->party;
-    if (event->party != node) continue;
-    if (event->is_logged)
-      printed.push_back(event->number);
-    else if (!printed.empty() && event->type != RunEvent::Type::note)
-      break;
-  }
-  if (printed.size() >= kShortestStack)
-    for (const std::uint64_t number : printed) lines_.erase(number);
-}
-
-// Its fault, and the node's states before and after it, which show what the node has forgotten.
-void Storyteller::boost_last_crash() {
+// Returns the turn of `last`, then the turn that has sent its message, and so on. Of each turn that
+// is its last line, the message that has caused it, and the line before the last.
+Storyteller::Rows Storyteller::steps_up_to(const RunEvent& last) const {
   using enum RunEvent::Type;
-  if (last_down_.number == 0) return;
-  if (violated_.check == AlwaysAlive::kAbout.name) boost_last_harm(last_down_.party);
-  Line* before = nullptr;
-  for (auto& [number, line] : lines_) {
-    if (line.event.type == fault && line.event.step == last_down_.step) line.weight += kLastTurn;
-    if (line.event.type != state || line.event.party != last_down_.party) continue;
-    if (number < last_down_.number) {
-      before = &line;
-      continue;
+  constexpr int kTurns = 4;
+  Rows rows;
+  const RunEvent* end = &last;
+  for (int turn = 0; turn < kTurns && end != nullptr; ++turn) {
+    const auto is_in_turn = [end](const RunEvent& one) {
+      return one.step == end->step && one.party == end->party;
+    };
+    std::vector<const RunEvent*> lines;
+    const RunEvent* message = nullptr;
+    for (const RunEvent& event : recent_) {
+      if (!is_in_turn(event) || !event.is_of_node()) continue;
+      const bool is_reply = event.type == send && is_client(event.peer) && !event.is_routine;
+      if (event.type == delivery || (event.type == receive && turn == 0))
+        message = &event;
+      else if ((is_own_line(event) && !event.is_logged) || (is_reply && turn == 0))
+        lines.insert(lines.begin(), &event);
     }
-    line.weight += kLastAct;
-    if (before != nullptr) before->weight += kLastAct;
-    return;
-  }
-}
-
-std::vector<Storyteller::Harm> Storyteller::immediate_harms() {
-  std::vector<Harm> harms;
-  Line* fault = nullptr;
-  for (auto& [number, line] : lines_) {
-    if (line.event.type == RunEvent::Type::fault)
-      fault = &line;
-    else if (fault != nullptr && line.event.at == fault->event.at &&
-             line.event.salience == Salience::high)
-      harms.push_back({fault, &line});
-  }
-  return harms;
-}
-
-// A node that has ended by itself may have failed to cope with it. An error of a call comes long
-// after the line of its fault.
-void Storyteller::boost_last_harm(Party node) {
-  Line *fault = nullptr, *effect = nullptr;
-  for (const Harm& harm : immediate_harms())
-    if (harm.effect->event.party == node) fault = harm.fault;
-  for (auto& [number, line] : lines_)
-    if (line.event.party == node && line.event.salience == Salience::high) effect = &line;
-  for (Line* const line : {fault, effect})
-    if (line != nullptr) line->weight += kLastTurn;
-}
-
-// A check at the end of the run may notice the first harm only many faults later.
-void Storyteller::boost_first_harm() {
-  const std::vector<Harm> harms = immediate_harms();
-  if (harms.empty()) return;
-  harms.front().fault->weight += kFollowed;
-  harms.front().effect->weight += kFollowed;
-}
-
-// The faults of a run that is hardly shrunk would leave no row for their effects.
-void Storyteller::drop_light_faults() {
-  constexpr std::size_t kFaultsTold = 4;
-  std::vector<std::pair<std::int64_t, std::uint64_t>> faults;
-  for (const auto& [number, line] : lines_)
-    if (line.event.type == RunEvent::Type::fault) faults.emplace_back(line.weight, number);
-  std::ranges::sort(faults, std::greater());
-  for (std::size_t i = kFaultsTold; i < faults.size(); ++i) lines_.erase(faults[i].second);
-}
-
-// With few rows, the last turns would crowd out what a node has made of a damaged message, and the
-// lines that have two of the names and numbers in the violation's sentence.
-void Storyteller::boost_suspects() {
-  const std::set<std::string> mentioned = divided(violated_.sentence).numbered;
-  const auto is_mentioned = [&](const std::string& word) { return mentioned.contains(word); };
-  const RunEvent* damaged = nullptr;
-  for (auto& [number, line] : lines_) {
-    const RunEvent& event = line.event;
-    if (event.type == RunEvent::Type::receive && event.is_damaged) damaged = &event;
-    if (damaged != nullptr && event.party == damaged->party && event.step == damaged->step)
-      line.weight += kLastTurn;
-    if (event.is_of_node() &&
-        std::ranges::count_if(divided(event_words(event, scenario_)).numbered, is_mentioned) > 1)
-      line.weight += kMentioned;
-    if (event.is_logged && event.is_of_node() && contains(violated_.nodes, NodeId(event.party)))
-      line.weight += kMentioned;
-  }
-}
-
-void Storyteller::insist_on(const RunEvent& event) {
-  Line& line = line_of(event);
-  line.weight += kFollowed;
-  line.is_implied = false;
-}
-
-// Those in the violation's sentence.
-std::set<Party> Storyteller::named_nodes() const {
-  const std::set<std::string> mentioned = divided(violated_.sentence).numbered;
-  std::set<Party> nodes;
-  for (Party n = 1; n <= kMaxNodes; ++n)
-    if (standings_[NodeId(n)].is_known && mentioned.contains(name_of(n, scenario_)))
-      nodes.insert(n);
-  return nodes;
-}
-
-// Of the turn in which a check has failed: what the node has got, and its last reply to a client.
-void Storyteller::boost_last_messages() {
-  using enum RunEvent::Type;
-  const RunEvent *got = nullptr, *reply = nullptr;
-  for (const RunEvent& event : recent_) {
-    if (event.step != recent_.back().step || !event.is_of_node()) continue;
-    if (event.type == delivery) got = &event;
-    if (event.type == send && is_client(event.peer) && !event.is_routine) reply = &event;
-  }
-  if (got != nullptr) boost_deliveries_like(*got);
-  if (reply != nullptr) insist_on(*reply);
-}
-
-// Nodes count messages, such as votes. So this shows from whom else the named nodes have got that
-// message, and whom it has made a leader.
-void Storyteller::boost_deliveries_like(const RunEvent& last) {
-  using enum RunEvent::Type;
-  constexpr std::size_t kMostTurns = 4;
-  const auto message_of = [](std::string_view words) { return words.substr(words.find(':') + 1); };
-  const std::set<Party> named = named_nodes();
-  std::set<std::uint64_t> turns;
-  for (auto event = recent_.rbegin(); event != recent_.rend() && turns.size() < kMostTurns;
-       ++event) {
-    if (event->type != delivery || !named.contains(event->party) ||
-        message_of(event->words()) != message_of(last.words()))
-      continue;
-    insist_on(*event);
-    line_of(*event).times = 1;  // its repeats have rows of their own
-    turns.insert(event->step);
-  }
-  for (const RunEvent& event : recent_)
-    if (event.type == lead && event.term != 0 && turns.contains(event.step)) insist_on(event);
-}
-
-// A bystander is a node from which the named nodes have had only routine messages of late.
-void Storyteller::play_down_bystanders() {
-  const std::set<Party> named = named_nodes();
-  if (named.empty()) return;
-  std::set<Party> involved = named;
-  for (const RunEvent& event : recent_)
-    if (event.type == RunEvent::Type::receive && !event.is_routine && named.contains(event.party))
-      involved.insert(event.peer);
-  for (auto& [number, line] : lines_)
-    if (line.event.is_of_node() && !involved.contains(line.event.party)) line.weight /= 2;
-}
-
-// A node's new state may already say that it leads.
-void Storyteller::merge_leads_into_states() {
-  Line* state = nullptr;
-  for (auto& [number, line] : lines_) {
-    const RunEvent& event = line.event;
-    if (event.type == RunEvent::Type::state) state = &line;
-    if (event.type != RunEvent::Type::lead || state == nullptr || state->event.step != event.step ||
-        state->event.party != event.party || !state->event.words().starts_with(event.words()))
-      continue;
-    state->weight = std::max(state->weight, line.weight);
-    line.is_implied = true;
-  }
-}
-
-std::vector<reports::ShortStory::Row> Storyteller::tell_briefly(
-    const std::vector<reports::Clue>& trail, const std::vector<reports::Clue>& waits) {
-  constexpr std::size_t kMostRowsForClues = 5;
-  // The screen also needs room for a stack, a cycle, or what programs' threads wait for.
-  std::size_t clues = violated_.finding.frames.size() + 2 * violated_.cycle.size() +
-                      std::min<std::size_t>(waits.size(), 2);
-  for (const reports::Clue& wait : waits)
-    if (!wait.stack.empty()) ++clues;
-  const std::size_t count = reports::ShortStory::kMostRows - std::min(clues, kMostRowsForClues);
-  boost_suspects();
-  boost_last_crash();
-  for (const RunEvent& event : last_restart_) insist_on(event);
-  if (!is_liveness(violated_) && violated_.requests.empty() && !has_met_followed_) {
-    boost_last_messages();
-    play_down_bystanders();
-    if (violated_.check != AlwaysAlive::kAbout.name) boost_first_harm();
-  }
-  merge_leads_into_states();
-  drop_light_faults();
-  add_trail(trail);
-  if (!violated_.finding.frames.empty()) drop_printed_stack();
-  std::erase_if(lines_, [](const auto& one) {
-    return one.second.is_implied && !one.second.has_followed_text;
-  });
-  std::vector<reports::ShortStory::Row> rows;
-  for (const Line* line : choose(count, kLeastInShortStory)) {
-    std::string& what =
-        rows.emplace_back(story_row(line->event, line->event.words(), scenario_)).what;
-    what = reading::shown(what, kLongestStoryLine);
-    if (line->asked != 0 && standings_[NodeId(2)].is_known)
-      what += " (asked " + name_of(line->asked, scenario_) + ')';
-    if (line->times > 1) what += " (" + reports::grouped(line->times) + " times)";
+    lines.resize(2);
+    for (const RunEvent* const event : {lines[0], message, lines[1]})
+      if (event != nullptr) rows.push_back({*event});
+    while (end != nullptr && is_in_turn(*end)) end = recent(end->cause);
   }
   return rows;
+}
+
+// ---- the order within each list
+
+// If the check names no node, it is about all.
+bool Storyteller::is_named(const RunEvent& event) const {
+  const NodeSet nodes = event.is_of_node() ? bit(NodeId(event.party)) : event.affected;
+  return violated_.nodes == 0 || (violated_.nodes & nodes) != 0;
+}
+
+// Returns the last event at which all seemed well. A check may fail long after it.
+std::uint64_t Storyteller::turning_point() const {
+  for (auto row = disputed_.rbegin(); row != disputed_.rend(); ++row)
+    if (row->event.is_write) return row->event.number;
+  if (!is_stall_) return recent_.back().number;
+  const std::uint64_t last_fault = faults_.empty() ? 0 : faults_.back().event.number;
+  return std::min(last_write_ ? last_write_->event.number : last_fault, standings_.oldest_state());
+}
+
+Storyteller::Rows Storyteller::nearest_first(Rows rows) const {
+  std::ranges::stable_sort(rows, {}, [this, point = turning_point()](const Row& row) {
+    const auto [earlier, later] = std::minmax(row.event.number, point);
+    return std::pair(!is_named(row.event), later - earlier);
+  });
+  return rows;
+}
+
+// What a stall disputes is the last write that has succeeded, and each node's refusal since then.
+Storyteller::Rows Storyteller::requests() const {
+  Rows rows(disputed_.rbegin(), disputed_.rend());
+  for (const auto& [request, event] : unanswered_) rows.push_back({event});
+  if (!rows.empty() || !is_stall_) return rows;
+  if (last_write_)
+    rows.push_back({last_write_->event, last_write_->suffix + "; the last confirmed write"});
+  std::set<std::string> told;
+  for (const auto& [node, refusal] : refusals_)
+    if (told.insert(endings::without_numbers(refusal.event.words())).second)
+      rows.push_back(refusal);
+  return rows;
+}
+
+// The latest first, since the value's loss ends its trail. A line that repeats stands twice: that
+// something was done again is often the point.
+Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks) const {
+  Rows rows;
+  std::map<std::pair<Party, std::string>, int> times;
+  for (const Row& row : sightings_)
+    if (++times[{row.event.party, endings::without_numbers(row.event.text)}] <= 2)
+      rows.push_back(row);
+  for (const reports::Clue& step : on_disks)
+    if (step.event != 0 && step.at_us)
+      rows.push_back({{.at = Time(*step.at_us),
+                       .party = step.node,
+                       .text = step.words,
+                       .number = step.event}});
+  std::ranges::stable_sort(rows, std::greater(), [this](const Row& row) {
+    return std::pair(is_named(row.event), row.event.number);
+  });
+  return rows;
+}
+
+// Returns the wanted lines: first those of the named nodes, and each from one node only.
+template <class Predicate>
+Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
+  std::vector<const DistinctLines::Line*> lines = lines_.latest_first();
+  std::ranges::stable_partition(lines, [this](const auto* line) { return is_named(line->event); });
+  Rows rows;
+  std::set<std::string> told;
+  for (const DistinctLines::Line* const line : lines)
+    if (is_wanted(*line) && told.insert(endings::without_numbers(line->event.words())).second)
+      rows.push_back({line->event, line->event.is_logged || is_stall_ ? line->count_text() : ""});
+  return rows;
+}
+
+// ---- the ranking
+
+Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds) const {
+  using Line = DistinctLines::Line;
+  const auto is_error = [](const Line& line) {
+    return line.event.is_alarming || line.event.salience == Salience::outcome;
+  };
+  const auto is_rare = [this](const Line& line) {
+    return line.count <= kRare && (is_named(line.event) || line.event.is_logged);
+  };
+  // A program's line that was frequent before any fault, such as its log of requests, is routine.
+  const auto is_news = [this](const Line& line) {
+    return is_named(line.event) &&
+           (!line.event.is_logged || line.first > first_fault_ || faults_.empty());
+  };
+  struct List {
+    int rows_per_round;
+    Rows rows;
+  };
+  const bool has_failed_at_step = !is_stall_ && disputed_.empty() && !follows_id_;
+  List lists[] = {{3, nearest_first(faults_)},
+                  {1, nearest_first(damage_)},
+                  {2, requests()},
+                  {2, has_failed_at_step ? steps_up_to(last_line()) : steps_of_answer_},
+                  {1, standings_.count() > 1 ? nearest_first(leads_) : Rows()},
+                  {2, trail(details.trail)},
+                  {1, printed(is_error)},
+                  {1, printed(is_rare)},
+                  {1, printed(is_news)}};
+  Rows taken;
+  std::set<std::uint64_t> numbers;
+  for (int round = 0; round < rounds; ++round)
+    for (auto& [rows_per_round, rows] : lists)
+      for (int left = rows_per_round; left > 0 && !rows.empty(); rows.pop_front()) {
+        const RunEvent& event = rows.front().event;
+        if (!numbers.insert(event.number).second) continue;
+        --left;
+        // Damage is never shown without its fault.
+        const auto next = std::ranges::upper_bound(faults_, event.number, {},
+                                                   [](const Row& row) { return row.event.number; });
+        if (next != faults_.begin() && next[-1].event.at == event.at &&
+            numbers.insert(next[-1].event.number).second)
+          taken.push_back(next[-1]);
+        taken.push_back(rows.front());
+      }
+  return taken;
+}
+
+// Returns the last event of the run's last step that has a line in the trace, or else any.
+const RunEvent& Storyteller::last_line() const {
+  for (auto event = recent_.rbegin(); event != recent_.rend() && event->step == recent_.back().step;
+       ++event)
+    if (!event->text.empty()) return *event;
+  return recent_.back();
+}
+
+// Sets the event at which the page and the debugger open.
+void Storyteller::set_focus(const Rows& story, reports::Violation& violation) const {
+  violation.event = violated_.requests.empty() || disputed_.empty() ? last_line().number
+                                                                    : disputed_.back().event.number;
+  if (follows_id_ && violated_.nodes == 0)  // a loss is noticed long after the id was last seen
+    for (auto row = sightings_.rbegin(); row != sightings_.rend(); ++row)
+      if (row->event.is_of_node() && !is_client(row->event.peer)) {
+        violation.event = row->event.number;
+        return;
+      }
+  const auto stop = std::ranges::find_if(
+      story, [point = turning_point()](const Row& row) { return row.event.number >= point; });
+  if (!is_stall_ || stop == story.end()) return;
+  violation.event = stop->event.number;
+  violation.stalled_at_us = stop->event.at.us();
+}
+
+reports::ShortStory Storyteller::tell(const FailureDetails& details,
+                                      reports::Violation& violation) const {
+  reports::ShortStory story;
+  if (recent_.empty()) return story;
+  story.nodes = standings_.lines(scenario_, lines_, value_, details);
+  violation.standings = standings_.sentences(story.nodes);
+  for (const auto& [event, suffix] : ranked(details, kRoundsOnScreen)) {
+    if (story.rows.size() == reports::ShortStory::kMostRows) break;
+    // A step of the trail says more than its event: what has become of the value.
+    const auto step =
+        std::find_if(details.trail.rbegin(), details.trail.rend(),
+                     [number = event.number](const auto& one) { return one.event == number; });
+    reports::ShortStory::Row row =
+        story_row(event, step == details.trail.rend() ? event.words() : step->words, scenario_);
+    row.what = reading::shown(row.what, kLongestRow) + suffix;
+    row.rank = story.rows.size();
+    story.rows.push_back(std::move(row));
+  }
+  std::ranges::sort(story.rows, {}, &reports::ShortStory::Row::event);
+
+  // The full report lists the trail on the disks by itself.
+  Rows full = ranked({}, kRowsInFull);
+  full.resize(std::min(full.size(), kRowsInFull));
+  std::ranges::sort(full, {}, [](const Row& row) { return row.event.number; });
+  for (const auto& [event, suffix] : full) {
+    violation.last_lines.push_back(reading::shown(trace_line(event, scenario_), kLongestRow) +
+                                   suffix);
+    violation.story_events.push_back(event.number);
+  }
+  set_focus(full, violation);
+  if (details.focus != 0 && !follows_id_) violation.event = details.focus;
+  return story;
 }
 
 }  // namespace quorate::sim

@@ -13,7 +13,7 @@ void members(sim::Packing& each, CycleStep& of) {
   each.all_of(of, of.operation, of.name, of.origin, of.words, of.edge, of.reason);
 }
 void members(sim::Packing& each, Clue& of) {
-  each.all_of(of, of.words, of.event, of.at_us, of.stack);
+  each.all_of(of, of.words, of.event, of.at_us, of.stack, of.node);
 }
 void members(sim::Packing& each, Observation& of) {
   each.all_of(of, of.kind, of.text, of.last_words, of.took_ms, of.stated_ms, of.fault,

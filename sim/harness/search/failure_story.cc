@@ -53,6 +53,12 @@ std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
   return story;
 }
 
+void use_project_paths(endings::Finding& finding) {
+  if (finding.source) finding.source->file = project_path(finding.source->file);
+  for (endings::Frame& frame : finding.frames)
+    if (frame.source) frame.source->file = project_path(frame.source->file);
+}
+
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,
                                   const Violated& failure, bool is_known,
                                   reports::ReplayResult story) {
@@ -64,13 +70,11 @@ reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario
     std::swap(own->sentence, all.front().sentence);
     std::swap(own->finding, all.front().finding);
   }
-  if (story.short_story) story.short_story->sentence = all.front().sentence;
   all.resize(std::min(all.size(), kMostViolations));
-  // The story may be merged on a machine that has the project in another folder.
-  for (reports::Violation& violation : all) {
-    if (auto& source = violation.finding.source) source->file = project_path(source->file);
-    for (endings::Frame& frame : violation.finding.frames)
-      if (frame.source) frame.source->file = project_path(frame.source->file);
+  for (reports::Violation& violation : all) use_project_paths(violation.finding);
+  if (story.short_story) {
+    story.short_story->sentence = all.front().sentence;
+    story.short_story->finding = all.front().finding;
   }
 
   const bool has_repeated = story.not_judged != reports::kTooLong && !story.repro.empty();

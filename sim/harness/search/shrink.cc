@@ -10,6 +10,7 @@
 #include "sim/harness/fault/shared_prefix.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
+#include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/fewer_holds.h"
 #include "sim/harness/search/found_scenario.h"
 #include "sim/harness/search/processor_budget.h"
@@ -19,6 +20,7 @@
 #include "sim/harness/search/shrink_steps.h"
 #include "sim/harness/search/work_budget.h"
 #include "sim/harness/spec/topology.h"
+#include "sim/support/endings/groups.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/words.h"
 #include "reports/model/liveness.h"
@@ -42,6 +44,9 @@ constexpr int kPercentForHolds = 50;
 constexpr std::uint64_t kOtherSeedsByRound[] = {0, 3, kUsualOtherSeeds};
 // The limits of a brief shrink: about a second for linked nodes, and seconds for programs.
 constexpr std::uint64_t kBriefWork = 1'000'000, kBriefCostlyWork = 600'000, kBriefCostlyRuns = 40;
+
+// A smaller cluster may fail for other reasons, so its story says how small it is.
+constexpr std::size_t kUsualNodes = 3;
 
 std::int64_t load_of(const Scenario& scenario) {
   const WorkloadSpec& work = scenario.workload;
@@ -352,9 +357,14 @@ class Shrinker {
 
   bool fails_alike(const RunResult& result) const {
     const Violated* const violated = result.violated();
-    return violated && is_same_failure(kind_, best_.scenario, *violated, best_.violated) &&
-           (!is_brief_ || failure_place(*violated, best_.scenario) ==
-                              failure_place(best_.violated, best_.scenario));
+    if (!violated || !is_same_failure(kind_, best_.scenario, *violated, best_.violated))
+      return false;
+    // Two bugs may crash in the same function, such as one that checks every error.
+    const auto identity = [this](const Violated& one) {
+      return std::pair(failure_place(one, best_.scenario),
+                       endings::without_numbers(one.finding.message));
+    };
+    return !is_brief_ || identity(*violated) == identity(best_.violated);
   }
 
   bool fails_with_all_patience(Scenario scenario) {
@@ -496,6 +506,10 @@ std::optional<reports::ShortStory> shrink_briefly(const NodeKind& kind, const Sc
   std::uint64_t faults = shrunk.faults.size();
   if (told->happenings > 0) faults = std::min<std::uint64_t>(faults, told->faults);
   story.shrunk_to = load_and_faults(shrunk, faults);
+  const auto size = topology_of(shrunk).size;
+  if ((shrunk.cluster.*size).max < (bare.cluster.*size).max && story.nodes.size() < kUsualNodes)
+    story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));
+  use_project_paths(story.finding);
   story.scenario = shrunk.file;
   story.seed = shrunk.seed;
   return story;

@@ -213,7 +213,11 @@ void Sweeper::shorten_stories(reports::SweepResult& sum,
                               const std::function<void(const std::string&)>& doing) const try {
   constexpr int kMostShrunk = 3;  // so that a sweep with many failures still ends soon
   int shrunk = 0;
-  for (reports::Failure& failure : sum.failures) {
+  std::vector<std::reference_wrapper<reports::Failure>> as_shown(sum.failures.begin(),
+                                                                 sum.failures.end());
+  std::ranges::stable_sort(as_shown, std::greater(),
+                           [](const reports::Failure& one) { return runs_of(one); });
+  for (reports::Failure& failure : as_shown) {
     if (!failure.first || !failure.first->short_story || is_known(failure, sum)) continue;
     if (is_spoiled_ || options_.jobs.is_interrupted() || ++shrunk > kMostShrunk) return;
     const PlannedRun run{failure.broken.front().scenario, failure.first->seed};

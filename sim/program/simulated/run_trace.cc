@@ -44,7 +44,7 @@ void RunTrace::tell_of_damage(NodeId node, const std::string& words) {
 
 void RunTrace::follow_value(NodeId node, const std::string& words, ValueTrail::Actor actor) {
   if (!trail_ || is_client(node.value())) return;
-  const reports::Clue event{words, last_event(node.value()), world_.now().us()};
+  const reports::Clue event{words, last_event(node.value()), world_.now().us(), {}, node.value()};
   trail_->look(run_.kernel.machines.at(node.value()), event, actor);
 }
 
@@ -74,7 +74,9 @@ void RunTrace::note_loss(Party machine, const Loss& loss, bool is_of_sync) {
   const std::string line =
       reading::shown((is_of_sync ? "fails to sync " : "loses ") + loss.words, kLongestNote);
   recorder_->note_as(Salience::high, NodeId(machine), line);
-  if (trail_) trail_->add_loss(machine, loss.file, {line, last_event(machine), world_.now().us()});
+  if (trail_)
+    trail_->add_loss(machine, loss.file,
+                     {line, last_event(machine), world_.now().us(), {}, machine});
   if (run_.recorder != nullptr && !is_of_sync)
     run_.recorder->recorded.changes.back().harmed.push_back(
         {run_.kernel.machines.at(machine).disk.path_of(loss.file), loss.kept_pages});

@@ -1,0 +1,14 @@
+// The settings of a run that are not faults, but may be what a failure needs.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/harness/fault/plan.h"
+
+namespace quorate::sim {
+
+// Returns a phrase, such as "syncs of up to 9 ms", for each setting that is far from the default.
+std::vector<std::string> conditions_of(const Plan& plan);
+
+}  // namespace quorate::sim

@@ -1,0 +1,36 @@
+// What the nodes and clients have printed in a run, with one entry for each distinct line.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "sim/harness/run/run_event.h"
+
+namespace quorate::sim {
+
+// Lines of one party that differ only in their numbers are the same line. Memory is bounded: of
+// very many distinct lines, the oldest are forgotten.
+class DistinctLines {
+ public:
+  struct Line {
+    RunEvent event;           // the first of the latest occurrences that are exactly equal
+    std::uint64_t first = 0;  // the numbers of the events of its first and last occurrence
+    std::uint64_t last = 0;
+    std::uint64_t count = 0;
+
+    // Returns " (3 times)", or " (3 such lines)" if their numbers differ, or nothing for one line.
+    std::string count_text() const;
+  };
+
+  void add(const RunEvent& event);
+  // Returns the lines by their last occurrence, the latest first. add() invalidates them.
+  std::vector<const Line*> latest_first() const;
+
+ private:
+  std::map<std::tuple<Party, Party, std::string>, Line> lines_;  // by party, peer and words
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,42 @@
+// How each node stands at a violation: whether it is up or leads, and what it has printed last.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "reports/model/short_story.h"
+#include "sim/harness/explain/distinct_lines.h"
+#include "sim/harness/explain/value_sightings.h"
+
+namespace quorate::sim {
+
+class NodeStandings {
+ public:
+  // Takes each event up to the violation.
+  void add(const RunEvent& event);
+
+  std::size_t count() const { return nodes_.size(); }
+  // Returns the event after which some running node has not changed its state, or UINT64_MAX.
+  std::uint64_t oldest_state() const;
+  // Returns one line for each node.
+  std::vector<reports::ShortStory::Node> lines(const Scenario& scenario,
+                                               const DistinctLines& printed,
+                                               const ValueSightings& value,
+                                               const FailureDetails& disks) const;
+  // Returns the same as sentences, for the full report.
+  std::vector<std::string> sentences(const std::vector<reports::ShortStory::Node>& lines) const;
+
+ private:
+  struct Standing {
+    bool is_up = false;
+    std::string lead = {};   // "leads in term 2"; empty: it is not known to lead
+    std::string state = {};  // the node's own description; programs have none
+    std::uint64_t state_event = 0;
+  };
+
+  std::map<Party, Standing> nodes_;
+};
+
+}  // namespace quorate::sim
