@@ -232,7 +232,8 @@ Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks)
 template <class Predicate>
 Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
   std::vector<const DistinctLines::Line*> lines = lines_.latest_first();
-  std::ranges::stable_partition(lines, [this](const auto* line) { return is_named(line->event); });
+  std::stable_partition(lines.begin(), lines.end(),
+                        [this](const auto* line) { return is_named(line->event); });
   Rows rows;
   std::set<std::string> told;
   for (const DistinctLines::Line* const line : lines)
