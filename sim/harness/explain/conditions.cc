@@ -20,6 +20,10 @@ std::vector<std::string> conditions_of(const Plan& plan) {
   const auto up_to = [](std::int64_t us) {
     return " up to " + std::to_string((us + 999) / 1000) + " ms";
   };
+  const auto cuts_power = [](const PlannedFault& fault) {
+    return (fault.kind == FaultKind::crash && !fault.kills) || fault.kind == FaultKind::power_cut ||
+           fault.kind == FaultKind::strand;
+  };
   const std::int64_t drift = std::max(-clock.drift_ppm.min, clock.drift_ppm.max);
   add(disk.sync.us.max >= kSlowUs, "syncs of" + up_to(disk.sync.us.max));
   add(network.delay.us.max >= kSlowUs, "network delays of" + up_to(network.delay.us.max));
@@ -34,7 +38,8 @@ std::vector<std::string> conditions_of(const Plan& plan) {
   // Without a fault, even the usual splitting of messages is a likely cause.
   add(network.split_percent > (plan.faults.empty() ? 0 : NetworkSpec().split_percent),
       "messages that arrive in parts");
-  add(disk.page_sectors > 0 && !plan.faults.empty(), "pages that reach the disk in any order");
+  add(disk.page_sectors > 0 && std::ranges::any_of(plan.faults, cuts_power),
+      "pages that reach the disk in any order");
   add(plan.value_bytes >= kLargeBytes, "values of " + reports::counted(plan.value_bytes, "byte"));
   add(plan.pipeline > 1, "pipelined requests");
   return all;

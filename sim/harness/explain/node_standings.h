@@ -18,6 +18,7 @@ class NodeStandings {
   void add(const RunEvent& event);
 
   std::size_t count() const { return nodes_.size(); }
+  bool is_up(Party node) const { return nodes_.contains(node) && nodes_.at(node).is_up; }
   // Returns the event after which some running node has not changed its state, or UINT64_MAX.
   std::uint64_t oldest_state() const;
   // Returns one line for each node.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "reports/model/liveness.h"
+#include "sim/harness/check/always_alive.h"
 #include "sim/harness/explain/story_row.h"
 #include "sim/harness/run/trace.h"
 #include "sim/support/endings/groups.h"
@@ -18,7 +19,8 @@ using Salience = RunEvent::Salience;
 
 constexpr std::size_t kMostKept = 2'000;  // events in each list
 constexpr std::size_t kRowsInFull = 24, kLongestRow = 240;
-constexpr int kRoundsOnScreen = 3;
+constexpr int kRoundsOnScreen = 2;
+constexpr Duration kJustBefore = milliseconds(10);  // a slow sync takes about this long
 constexpr std::uint64_t kRare = 3;  // a line that a node has printed more often is not rare
 
 template <class Item>
@@ -45,6 +47,7 @@ Storyteller::Storyteller(const Scenario& scenario, Violated violated, const std:
     : scenario_(scenario),
       violated_(std::move(violated)),
       follows_id_(!followed.empty()),
+      is_crash_(violated_.check == AlwaysAlive::kAbout.name),
       is_stall_(reports::is_liveness_check(violated_.check)),
       value_(scenario, follows_id_ ? followed : disputed_text(violated_)) {}
 
@@ -59,7 +62,7 @@ void Storyteller::add(const RunEvent& event) {
   standings_.add(event);
   add_sighting(event);
   if (event.type != fault)
-    return event.is_of_node() ? add_of_node(recent_.back()) : add_of_client(event);
+    return event.is_of_node() ? add_of_node(recent_.back()) : add_of_client(recent_.back());
   keep(faults_, {event});
   first_fault_ = std::min(first_fault_, event.number);
 }
@@ -72,39 +75,55 @@ void Storyteller::add_sighting(const RunEvent& event) {
   sightings_.back().event.text = *words;
 }
 
+// Besides the harm that is reported, a crash interrupts a program's work on its files. And a node's
+// states before and after its restart show what it has forgotten.
+void Storyteller::add_damage(const RunEvent& event) {
+  using enum RunEvent::Type;
+  Node& node = nodes_[event.party];
+  const RunEvent* const cause = recent(event.cause);
+  const bool is_by_fault = cause != nullptr && cause->type == fault;
+  if (event.salience == Salience::high || (event.type == receive && event.is_damaged) ||
+      (event.type == store && is_by_fault)) {
+    if (std::exchange(node.last_harm, event.words()) != event.words() || is_by_fault)
+      keep(damage_, {event});
+  } else if (event.type == store && !event.text.empty()) {
+    node.last_change = event;
+  } else if (event.type == down) {
+    if (is_by_fault && node.last_change && event.at - node.last_change->at <= kJustBefore)
+      keep(damage_, {*node.last_change});
+    node.has_restarted = true;
+  } else if (event.type == state) {
+    const RunEvent before = std::exchange(node.state, event);
+    if (!std::exchange(node.has_restarted, false) || before.number == 0 ||
+        before.words() == event.words())
+      return;
+    keep(damage_, {before});
+    keep(damage_, {event, " (after its restart)"});
+  }
+}
+
 void Storyteller::add_of_node(const RunEvent& event) {
   using enum RunEvent::Type;
-  const NodeSet node = bit(NodeId(event.party));
-  const RunEvent* const cause = recent(event.cause);
-  if (event.salience == Salience::high || (event.type == receive && event.is_damaged) ||
-      (event.type == store && cause != nullptr && cause->type == fault))
-    keep(damage_, {event});
+  Node& node = nodes_[event.party];
+  add_damage(event);
   if (event.type == lead && event.term != 0 && event.step > 0) keep(leads_, {event});
-  if (event.type == down) have_restarted_ |= node;
-  if (event.type == state) {  // the states around a restart show what the node has forgotten
-    const RunEvent before = std::exchange(states_[event.party], event);
-    if ((have_restarted_ & node) != 0 && before.number != 0 && before.words() != event.words()) {
-      keep(damage_, {before});
-      keep(damage_, {event, " (after its restart)"});
-    }
-    have_restarted_ &= ~node;
-  }
+  if (event.type == up) node.last_message.reset();
+  if (event.type == receive || event.type == delivery) node.last_message = event;
   // Two kinds of output say nothing new: the banner of the first start, and the message and stack
   // of the crash, which are above the story.
-  if (event.type == send) have_sent_ |= node;
-  if (event.type == send || event.type == up) print_crash_ &= ~node;
   const std::string& crash = violated_.finding.message;
+  node.has_sent = node.has_sent || event.type == send;
+  if (event.type == send || event.type == up) node.prints_crash = false;
   if (event.is_logged && !crash.empty() && event.text.find(crash) != crash.npos)
-    print_crash_ |= node;
-  const bool is_banner =
-      (have_sent_ & node) == 0 && faults_.empty() && !event.is_alarming && crash.empty();
-  if (event.is_logged ? is_banner || (print_crash_ & node) != 0 : event.step == 0) return;
+    node.prints_crash = true;
+  const bool is_banner = !node.has_sent && faults_.empty() && !event.is_alarming && !is_crash_;
+  if (event.is_logged ? is_banner || node.prints_crash : event.step == 0) return;
   if ((is_own_line(event) && !event.is_routine) ||
       (event.salience == Salience::outcome && event.at < violated_.at))
     lines_.add(event);
 }
 
-void Storyteller::add_of_client(const RunEvent& event) {
+void Storyteller::add_of_client(RunEvent& event) {
   using enum RunEvent::Type;
   Try& attempt = tries_[event.party];
   if (event.type == request) attempt = {event.peer};
@@ -113,23 +132,24 @@ void Storyteller::add_of_client(const RunEvent& event) {
   const std::string asked = attempt.node == 0 || standings_.count() == 1
                                 ? ""
                                 : " (asked " + name_of(attempt.node, scenario_) + ')';
+  if (event.type == answer || event.salience == Salience::outcome) event.text += asked;
   if (event.type == note && event.salience != Salience::low) attempt.remark = event;
-  if (event.salience == Salience::outcome) refusals_[attempt.node] = {event, asked};
+  if (event.salience == Salience::outcome) refusals_[attempt.node] = {event};
   if (is_own_line(event) && !event.is_routine) lines_.add(event);
 
   const bool is_listed = std::ranges::count(violated_.requests, event.request - 1) > 0;
   if (event.type == request && is_listed) unanswered_[event.request] = event;
   if (event.type != answer) return;
-  if (event.outcome != Outcome::ok && !attempt.remark) refusals_[attempt.node] = {event, asked};
+  if (event.outcome != Outcome::ok && !attempt.remark) refusals_[attempt.node] = {event};
   if (event.outcome == Outcome::ok && event.is_write) {
-    last_write_ = {event, asked};
+    last_write_ = {event};
     refusals_.clear();
   }
   if (!is_listed && !(violated_.requests.empty() && value_.is_written_by(event))) return;
   unanswered_.erase(event.request);
   // A client that has met an error, and still says `ok`, is the usual cause of a false loss.
   if (attempt.remark) keep(disputed_, {*attempt.remark});
-  keep(disputed_, {event, asked});
+  keep(disputed_, {event});
   if (attempt.node != 0) violated_.nodes |= bit(NodeId(attempt.node));
   steps_of_answer_ = steps_up_to(event);
 }
@@ -154,9 +174,12 @@ Storyteller::Rows Storyteller::steps_up_to(const RunEvent& last) const {
     std::vector<const RunEvent*> lines;
     const RunEvent* message = nullptr;
     for (const RunEvent& event : recent_) {
-      if (!is_in_turn(event) || !event.is_of_node()) continue;
+      if (!is_in_turn(event)) continue;
+      if (event.type == answer) lines.insert(lines.begin(), &event);
+      if (!event.is_of_node()) continue;
       const bool is_reply = event.type == send && is_client(event.peer) && !event.is_routine;
-      if (event.type == delivery || (event.type == receive && turn == 0))
+      if (event.type == delivery ||
+          (event.type == receive && turn == 0 && !scenario_.offers.has_files))
         message = &event;
       else if ((is_own_line(event) && !event.is_logged) || (is_reply && turn == 0))
         lines.insert(lines.begin(), &event);
@@ -194,16 +217,20 @@ Storyteller::Rows Storyteller::nearest_first(Rows rows) const {
   return rows;
 }
 
-// What a stall disputes is the last write that has succeeded, and each node's refusal since then.
+// For a crash, that is the node's last message. For a stall, it is the last write that has
+// succeeded, and each node's refusal since then.
 Storyteller::Rows Storyteller::requests() const {
   Rows rows(disputed_.rbegin(), disputed_.rend());
   for (const auto& [request, event] : unanswered_) rows.push_back({event});
+  for (const auto& [party, node] : nodes_)
+    if (is_crash_ && node.last_message && violated_.nodes == bit(NodeId(party)))
+      rows.push_back({*node.last_message});
   if (!rows.empty() || !is_stall_) return rows;
-  if (last_write_)
-    rows.push_back({last_write_->event, last_write_->suffix + "; the last confirmed write"});
+  if (last_write_) rows.push_back({last_write_->event, ", the last write to succeed"});
   std::set<std::string> told;
   for (const auto& [node, refusal] : refusals_)
-    if (told.insert(endings::without_numbers(refusal.event.words())).second)
+    if ((node == 0 || standings_.is_up(node)) &&
+        told.insert(endings::without_numbers(refusal.event.words())).second)
       rows.push_back(refusal);
   return rows;
 }
@@ -250,11 +277,15 @@ Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds)
     return line.event.is_alarming || line.event.salience == Salience::outcome;
   };
   const auto is_rare = [this](const Line& line) {
-    return line.count <= kRare && (is_named(line.event) || line.event.is_logged);
+    const auto announces = [&line](const Row& lead) {
+      return lead.event.step == line.event.step && lead.event.party == line.event.party;
+    };
+    return line.count <= kRare && (is_named(line.event) || line.event.is_logged) &&
+           std::ranges::none_of(leads_, announces);
   };
-  // A program's line that was frequent before any fault, such as its log of requests, is routine.
+  // What a program has printed before any fault, too, is routine, like its log of requests.
   const auto is_news = [this](const Line& line) {
-    return is_named(line.event) &&
+    return line.count > kRare && is_named(line.event) &&
            (!line.event.is_logged || line.first > first_fault_ || faults_.empty());
   };
   struct List {
@@ -262,14 +293,14 @@ Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds)
     Rows rows;
   };
   const bool has_failed_at_step = !is_stall_ && disputed_.empty() && !follows_id_;
-  List lists[] = {{3, nearest_first(faults_)},
-                  {1, nearest_first(damage_)},
+  List lists[] = {{4, nearest_first(faults_)},
+                  {2, nearest_first(damage_)},
                   {2, requests()},
                   {2, has_failed_at_step ? steps_up_to(last_line()) : steps_of_answer_},
-                  {1, standings_.count() > 1 ? nearest_first(leads_) : Rows()},
+                  {1, standings_.count() > 1 && scenario_.elects ? nearest_first(leads_) : Rows()},
                   {2, trail(details.trail)},
                   {1, printed(is_error)},
-                  {1, printed(is_rare)},
+                  {2, printed(is_rare)},
                   {1, printed(is_news)}};
   Rows taken;
   std::set<std::uint64_t> numbers;
@@ -302,7 +333,7 @@ const RunEvent& Storyteller::last_line() const {
 void Storyteller::set_focus(const Rows& story, reports::Violation& violation) const {
   violation.event = violated_.requests.empty() || disputed_.empty() ? last_line().number
                                                                     : disputed_.back().event.number;
-  if (follows_id_ && violated_.nodes == 0)  // a loss is noticed long after the id was last seen
+  if (follows_id_ && !is_crash_)  // a loss is noticed long after the id was last seen
     for (auto row = sightings_.rbegin(); row != sightings_.rend(); ++row)
       if (row->event.is_of_node() && !is_client(row->event.peer)) {
         violation.event = row->event.number;

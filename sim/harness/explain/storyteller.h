@@ -6,7 +6,7 @@
 //   1. faults and actions, and their damage;
 //   2. the disputed requests, and the step at which the check has failed;
 //   3. changes of leader, and the trail of the disputed value;
-//   4. the nodes' own words: errors, rare lines, and last lines.
+//   4. the nodes' own words: errors, rare lines, and lines that repeat.
 //
 // Each round takes a few rows from every list, so that no list crowds out the later ones. The
 // screen, the picture, the page and the full report all show a prefix of this one ranking.
@@ -50,7 +50,16 @@ class Storyteller {
     std::optional<RunEvent> remark = {};
   };
 
-  void add_of_client(const RunEvent& event);
+  struct Node {
+    RunEvent state;                                     // its last description of itself
+    std::optional<RunEvent> last_message, last_change;  // that it has received; of its files
+    std::string last_harm;
+    bool has_restarted = false;  // since `state`
+    bool has_sent = false, prints_crash = false;
+  };
+
+  void add_of_client(RunEvent& event);
+  void add_damage(const RunEvent& event);
   void add_of_node(const RunEvent& event);
   void add_sighting(const RunEvent& event);
   const RunEvent* recent(std::uint64_t number) const;
@@ -69,7 +78,7 @@ class Storyteller {
 
   const Scenario& scenario_;
   Violated violated_;
-  bool follows_id_, is_stall_, is_over_ = false;
+  bool follows_id_, is_crash_, is_stall_, is_over_ = false;
   ValueSightings value_;
   NodeStandings standings_;
   DistinctLines lines_;
@@ -77,10 +86,9 @@ class Storyteller {
   Rows faults_, damage_, disputed_, steps_of_answer_, leads_, sightings_;
   std::map<std::uint32_t, RunEvent> unanswered_;  // the last try of each open disputed request
   std::map<Party, Try> tries_;
-  std::map<Party, RunEvent> states_;  // each node's last description of itself
+  std::map<Party, Node> nodes_;
   std::map<Party, Row> refusals_;  // how each node has last failed a request, since `last_write_`
   std::optional<Row> last_write_;  // the last that has succeeded
-  NodeSet have_restarted_ = 0, have_sent_ = 0, print_crash_ = 0;
   std::uint64_t first_fault_ = UINT64_MAX;
 };
 

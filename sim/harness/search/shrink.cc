@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include "sim/harness/check/always_repeats.h"
+#include "sim/harness/explain/conditions.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/fault/shared_prefix.h"
 #include "sim/harness/run/runs.h"
@@ -42,8 +43,8 @@ constexpr int kPercentForHolds = 50;
 
 // Where each run counts, a change is tried with this many other seeds in each round.
 constexpr std::uint64_t kOtherSeedsByRound[] = {0, 3, kUsualOtherSeeds};
-// The limits of a brief shrink: about a second for linked nodes, and seconds for programs.
-constexpr std::uint64_t kBriefWork = 1'000'000, kBriefCostlyWork = 600'000, kBriefCostlyRuns = 40;
+// The limits of a brief shrink: a few seconds.
+constexpr std::uint64_t kBriefWork = 3'000'000, kBriefCostlyWork = 600'000, kBriefCostlyRuns = 40;
 
 // A smaller cluster may fail for other reasons, so its story says how small it is.
 constexpr std::size_t kUsualNodes = 3;
@@ -196,6 +197,19 @@ class Shrinker {
       if (is_within(1, 1) || (seeds > 0 && size() == before && is_within(kFewFaults, kFewWrites)))
         break;
     }
+    if (is_brief_) drop_needless_conditions();
+  }
+
+  void drop_needless_conditions() {
+    const auto has_conditions = [this] {
+      Plan plan;
+      draw_plan(best_.scenario, best_.scenario.seed, plan);
+      return !conditions_of(plan).empty();
+    };
+    const std::uint64_t most_events = std::max(best_.events + worthwhile_events(), kReadable);
+    for (std::size_t first = 0;
+         !is_over() && has_conditions() && step(kPlainerConditions.front(), most_events, first);)
+      first = steps_.back().copy;
   }
 
   void shorten() {

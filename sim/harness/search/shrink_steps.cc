@@ -19,7 +19,7 @@ namespace {
 // Returns the steps in the order of their letters.
 std::vector<const Simplification*> lettered_steps() {
   std::vector<const Simplification*> all;
-  for (const auto* const list : {&kReductions, &kShortenings})
+  for (const auto* const list : {&kReductions, &kShortenings, &kPlainerConditions})
     for (const Simplification& one : *list) all.push_back(&one);
   return all;
 }

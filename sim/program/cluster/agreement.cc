@@ -176,7 +176,8 @@ ObservedOutput::Failure Agreement::disagreements() const {
   for (const Role& role : run_.system.roles) {
     const std::string sentence = disagreement(role);
     if (sentence.empty() || is_cut_short(role)) continue;
-    if (!run_.system.has_roles) return {sentence, ""};
+    const NodeSet nodes = odd_nodes(role);
+    if (!run_.system.has_roles) return {.sentence = sentence, .group = "", .nodes = nodes};
     const bool has_outputs = std::ranges::all_of(
         statements_of(role), [](const auto& one) { return one.second->error == ""; });
     const auto group_of = [&](const std::string& text) {
@@ -187,11 +188,23 @@ ObservedOutput::Failure Agreement::disagreements() const {
     endings::Finding finding{.role = role.name};
     if (group != group_of(sentence)) finding.former_group = group_of(sentence);
     if (all.sentence.empty())
-      all = {sentence, group, finding};
+      all = {sentence, group, finding, {}, nodes};
     else
       all.also.push_back({group, sentence, {}, finding});
   }
   return all;
+}
+
+// Returns the nodes whose command has failed, or has printed something else than most have.
+NodeSet Agreement::odd_nodes(const Role& role) const {
+  const Statements all = statements_of(role);
+  NodeSet odd = 0;
+  for (const auto& [node, statement] : all) {
+    const auto equal = std::ranges::count(all, statement->output,
+                                          [](const auto& one) { return one.second->output; });
+    if (statement->error != "" || 2 * equal <= std::ssize(all)) odd |= bit(NodeId(node));
+  }
+  return odd;
 }
 
 // Empty: there is none.

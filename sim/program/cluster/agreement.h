@@ -49,6 +49,7 @@ class Agreement {
   void begin_round();
   Statements statements_of(const Role& role) const;
   ObservedOutput::Failure disagreements() const;
+  NodeSet odd_nodes(const Role& role) const;
   std::string disagreement(const Role& role) const;
   bool is_cut_short(const Role& role) const;
   void count_agreement();

@@ -97,8 +97,9 @@ void NodeLives::enter(NodeId node, NodeState state, Duration lasts) {
   run_.world.set_alarm(all_[node].due, World::kBackendAlarm);
 }
 
+// `why` is empty if the node has only obeyed a SIGTERM.
 void NodeLives::halt(NodeId node, const std::string& why) {
-  run_.journal.note_outcome(node.value(), why);
+  run_.journal.note_result(node.value(), why.empty() ? "has ended" : why, why.empty());
   run_.status.enter(node, NodeState::halted);
   all_[node].due = Time::never();
   run_.world.wake(node, run_.checker);
@@ -194,8 +195,7 @@ void NodeLives::look() {
       const bool runs = run_.facts.is_running(node);
       if (is_due && runs)
         run_.remark("a node still ran ten failovers after SIGTERM, and was killed");
-      if (is_due || !runs)
-        halt(node, runs ? "is killed, as it has not ended after SIGTERM" : "has ended");
+      if (is_due || !runs) halt(node, runs ? "is killed, as it has not ended after SIGTERM" : "");
     }
   }
 }
