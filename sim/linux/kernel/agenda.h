@@ -1,4 +1,5 @@
-// The kernel's time, what is to happen, and which machines have news for their waiting threads.
+// The kernel's clock and its queue of future events. It also records which machines have news: a
+// change that a waiting thread may be waiting for.
 #pragma once
 
 #include <quorate/units.h>
@@ -14,10 +15,10 @@ namespace quorate::sim::program {
 
 struct Due {
   enum class Kind : std::uint8_t {
-    turn,       // of a machine
-    news,       // for a machine: one of its timers expires
-    segment,    // of a socket: the oldest that it has sent arrives
-    keepalive,  // of a socket
+    turn,       // the machine `whose` runs its threads
+    news,       // a timer of the machine `whose` expires
+    segment,    // the oldest segment that the socket `whose` has sent is due
+    keepalive,  // a keepalive or timeout of the socket `whose` is due
     datagram,
   };
 
@@ -33,14 +34,15 @@ struct Due {
 
 class Agenda {
  public:
-  // During a turn this is the time of that machine, which runs ahead of the others.
+  // During a machine's turn this is that machine's time, which runs ahead of the others.
   Time now;
 
   void add(Time at, Due::Kind kind, std::uint64_t whose) {
     if (at != Time::never()) queue_.push({at, ++added_, kind, whose});
   }
   Time next_at() const { return next().at; }
-  // A turn stays due until end_turn().
+  // Removes and returns the next event, and sets `now` to its time. A turn is removed only by
+  // end_turn().
   Due take() {
     const Due due = next();
     if (due.kind != Due::Kind::turn) queue_.pop();
@@ -48,7 +50,7 @@ class Agenda {
     return due;
   }
 
-  // Does nothing if the machine has a turn by then, or has one now.
+  // Schedules a turn at `at`, unless the machine has one by then or is taking one now.
   void give_turn(Party machine, Time at) {
     Due& turn = slot(machine).turn;
     if (at >= turn.at) return;
@@ -81,7 +83,7 @@ class Agenda {
     return slots_[machine];
   }
 
-  // Turns are not in it: most are timeouts, which an earlier turn replaces.
+  // All events but turns. Most turns are timeouts, which an earlier turn replaces.
   std::priority_queue<Due> queue_;
   Due first_turn_;
   std::uint64_t added_ = 0;

@@ -7,10 +7,11 @@
 
 namespace quorate::sim::program {
 
-// In hexadecimal, as `readelf -n` shows it. Of a file that has none: a digest of its bytes.
+// Returns the id in hexadecimal, as `readelf -n` shows it. If the file has none, returns "digest:"
+// and a hash of its bytes.
 std::string build_id_of(const InstalledFile& file);
 
-// "ID PATH" for each of those files, and for the code of the kernel's processes.
+// Returns "ID PATH" for each of `paths`, and for each file of code that a process has mapped.
 std::vector<std::string> build_ids_in(const Kernel& kernel, std::set<std::string> paths);
 
 }  // namespace quorate::sim::program

@@ -13,13 +13,14 @@ struct [[gnu::packed]] CodeSite {
   char first_byte = 0;
 };
 
-// In the order of their offsets. A program in Go has none in its standard library.
+// Returns the file's sites, sorted by offset. Go's standard library has none.
 std::span<const CodeSite> code_sites_in(const InstalledFile& file, bool only_atomic);
 
-// "libraft.so+0x1a2b"
+// Returns a name such as "libraft.so+0x1a2b".
 std::string name_of_site(const std::string& path, std::uint64_t offset);
-// By such a name, or by that of a function, which means its entry. With kAnyInstruction after that,
-// `noise` chooses one of the function's. Nothing: it is not in this file.
+// Returns the site called `name`, or nullopt if it is not in this file. `name` is a result of
+// name_of_site(), or a function's name, which means its first site. If kAnyInstruction follows the
+// function's name, `noise` chooses among its sites.
 std::optional<CodeSite> site_named(const InstalledFile& file, const std::string& name,
                                    std::uint64_t noise);
 

@@ -18,7 +18,7 @@ class Contents {
   std::uint64_t size() const { return size_; }
   const std::map<std::uint64_t, std::shared_ptr<Page>>& pages() const { return pages_; }
 
-  // Requires that all of it lies within the file.
+  // Requires that the whole range lies within the file.
   void read(std::uint64_t offset, std::span<char> to) const;
   // Does not find bytes that lie across two pages.
   bool has_in_a_page(std::string_view bytes) const;
@@ -27,7 +27,8 @@ class Contents {
   void resize(std::uint64_t size);
 
  private:
-  // One that no copy shares. Null: it is a hole, and `makes` is false.
+  // Returns the page at `start` for writing, and copies it first if it is shared. For a hole,
+  // allocates a page if `makes`, and otherwise returns null.
   Page* own_page(std::uint64_t start, bool makes);
 
   std::uint64_t size_ = 0;

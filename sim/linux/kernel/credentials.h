@@ -1,4 +1,5 @@
-// Who a process is. Only on a machine with an image can it be root, or become another user.
+// The user and groups of a process. Only on a machine with an image can a process be root, or
+// become another user.
 //
 // Linux keeps this for each thread, but the C library and Go change all threads together.
 #pragma once
@@ -19,8 +20,8 @@ struct Credentials {
 
   Ids user, group;
   std::vector<std::uint32_t> further_groups;
-  bool is_privileged = false;    // it has the capabilities of a container's root, or else none
-  bool keeps_privilege = false;  // when it becomes another user: PR_SET_KEEPCAPS
+  bool is_privileged = false;    // has the capabilities of a container's root; false: has none
+  bool keeps_privilege = false;  // stays privileged after a change of user: PR_SET_KEEPCAPS
 
   FileOwner owner() const { return {user.effective, group.effective}; }
   bool is_in(std::uint32_t id) const {
@@ -32,7 +33,7 @@ struct Credentials {
                                                           : S_IWOTH;
     return is_privileged || (mode & bit) != 0;
   }
-  // At execve().
+  // Updates the saved ids and the privilege, as execve() does.
   void renew() {
     user.saved = user.effective;
     group.saved = group.effective;

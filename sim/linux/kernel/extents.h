@@ -1,4 +1,5 @@
-// The ranges of a file that have room on the disk. Ranges are in bytes, and exclude their end.
+// The ranges of a file for which disk space is allocated. Ranges are in bytes, and exclude their
+// end.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,7 @@ class Extents {
  private:
   using Ranges = std::map<std::uint64_t, std::uint64_t>;
 
-  // The first range that ends after that byte, or just before it.
+  // Returns the first range whose end is at least `offset`.
   Ranges::const_iterator first_reaching(std::uint64_t offset) const;
 
   Ranges ends_;  // by begin; no two ranges touch

@@ -27,7 +27,7 @@ namespace quorate::sim::program {
 
 using InodeId = std::uint32_t;  // 0: none
 
-inline constexpr std::uint32_t kUser = 1000;  // and group, on a machine without an image
+inline constexpr std::uint32_t kUser = 1000;  // the user and group id on a machine without an image
 
 // The files of /dev, /proc and /sys that are not plain text.
 enum class Special : std::uint8_t {
@@ -37,8 +37,8 @@ enum class Special : std::uint8_t {
   full,
   random,
   assertions,
-  generated,  // a file or link whose name says what it holds, or a directory that never changes
-  // Directories with a name for each number.
+  generated,  // a file or link whose text is computed, or a directory that never changes
+  // Directories with an entry for each process id, thread id or descriptor.
   processes,
   threads,
   descriptors,
@@ -47,26 +47,26 @@ enum class Special : std::uint8_t {
 struct Inode {
   struct Change {
     Time at;
-    std::uint64_t offset = 0;  // or the new size
+    std::uint64_t offset = 0;  // where `bytes` are written; for a resize, the new size
     std::string bytes;
     bool is_resize = false;
-    bool is_journaled = false;  // it changes more than the bytes
-    std::uint64_t number = 0;   // among all changes of the file system
+    bool is_journaled = false;  // the file's size or blocks change too
+    std::uint64_t number = 0;   // the position among all changes of the file system
     bool needs_blocks = false;
-    bool has_new_time = true;  // the file's time moves on only with the ticks of the kernel
+    bool has_new_time = true;  // the file's timestamp changes, at most once per kernel tick
   };
   using Entries = std::map<std::string, InodeId, std::less<>>;
 
   std::uint32_t mode = 0;
   FileOwner owner{kUser, kUser};
   std::uint32_t links = 0;
-  InodeId number = 0;  // that programs see; unlike an id it is used again
-  InodeId parent = 0;  // these two: of its latest name
+  InodeId number = 0;  // the inode number that programs see; unlike an id, it is reused
+  InodeId parent = 0;  // the directory that has `name`, the file's latest name
   std::string name;
   std::uint64_t named_by = 0;    // the number of the last change to one of its names
-  std::uint64_t created_by = 0;  // and of the first
+  std::uint64_t created_by = 0;  // the number of the change that gave it its first name
   std::int64_t modified_ns = 0;  // by the wall clock, since the simulated epoch
-  std::int64_t accessed_ns = 0;  // likewise; reading leaves it, as with the option noatime
+  std::int64_t accessed_ns = 0;  // on the same clock; reads do not update it, as with noatime
   Special special = Special::none;
   std::string target;  // of a symbolic link
 
@@ -77,23 +77,26 @@ struct Inode {
   bool is_rewritten = false;  // truncated to nothing, and not closed since
   Extents extents;
   std::shared_ptr<Mirror> mirror;
-  // Open files, by their numbers: the last to map it, and those not yet told of a failed sync.
+  // Numbers of open files: the last one that was mapped with MAP_SHARED, and those that have yet to
+  // report a failed sync.
   std::uint64_t mapped_by = 0;
   std::set<std::uint64_t> untold;
 
   Entries entries, durable_entries;
-  const InstalledFile* under = nullptr;   // a real directory, whose names show where it has none
-  const InstalledFile* origin = nullptr;  // that it is a copy of, and whose number it shows
-  bool is_in_memory = false;              // as in /run: takes no room, and goes with the power
-  bool is_mount_point = false;            // it stays when the tmpfs above it is emptied
-  bool copies_on_write = false;           // so the files of `under` can be changed
+  // A real directory whose files show, unless `entries` hides them.
+  const InstalledFile* under = nullptr;
+  const InstalledFile* origin = nullptr;  // the real file that was copied; programs see its number
+  bool is_in_memory = false;     // as in /run: takes no disk space, and is lost at a power loss
+  bool is_mount_point = false;   // it stays when the tmpfs above it is emptied
+  bool copies_on_write = false;  // the files of `under` may be changed, which copies them
   std::set<std::string, std::less<>> copied;  // names of `under` that no longer show
 
-  // A file on the disk that a program has written, unlike those that a machine begins with.
+  // Returns whether this is a regular file on the disk that a program has written, unlike those
+  // that a machine begins with.
   bool is_stored() const {
     return S_ISREG(mode) && modified_ns != 0 && !is_in_memory && special == Special::none;
   }
-  // What a write of those bytes needs room for: whole pages, except at the end of the file.
+  // Returns the range that a write needs allocated: whole pages, except at the end of the file.
   std::pair<std::uint64_t, std::uint64_t> extent_of(std::uint64_t offset, std::size_t size) const {
     return {page_down(offset),
             std::min(page_up(offset + size), std::max(data.size(), offset + size))};
@@ -124,7 +127,7 @@ class FileSystem {
 
   struct Scope {
     bool is_data_only = false;                  // as for fdatasync()
-    std::uint64_t begin = 0, end = UINT64_MAX;  // the pages that hold these bytes
+    std::uint64_t begin = 0, end = UINT64_MAX;  // the sync covers the pages that hold this range
   };
   // What a sync is to make durable when it is complete: the changes up to these numbers.
   struct Mark {
@@ -132,7 +135,7 @@ class FileSystem {
     std::uint64_t changes = 0;
     std::uint64_t journal = 0;
     Scope scope = {};
-    std::uint64_t opened_as = 0;  // the number of the open file that asks for it
+    std::uint64_t opened_as = 0;  // the number of the open file that is being synced
     Time began_at = {};
     bool is_doomed = false;  // a fault has chosen it to fail
   };
@@ -142,17 +145,18 @@ class FileSystem {
   const Inode& at(InodeId id) const {
     return is_shared(id) ? (*shared_)[id - kSharedRoot] : *inodes_[id];
   }
-  // Its own ids run from kRoot to below this. An inode stays when its last name is gone.
+  // The ids of unshared inodes are in [kRoot, end()). An inode stays when its last name is gone.
   InodeId end() const { return static_cast<InodeId>(inodes_.size()); }
-  // For what is durable at once: modes and times.
+  // Returns the inode for changes that are durable at once, such as modes and times.
   Inode& edit(InodeId id);
   std::string path_of(InodeId id) const;
 
   // ---- names. These check nothing.
 
-  // Without a name. It is shared if `directory` is.
+  // Creates an inode without a name. The inode is shared if `directory` is.
   InodeId create(std::uint32_t mode, InodeId directory = 0);
-  // For one that has lost its last name, and is not open. Its room and its number are free again.
+  // Frees the disk space and, where that is safe, the number of an inode. Requires that the inode
+  // has no name and is not open.
   void release(InodeId id);
   void link(InodeId directory, const std::string& name, InodeId id, Time now);
   void unlink(InodeId directory, const std::string& name, Time now);
@@ -163,14 +167,15 @@ class FileSystem {
 
   // ---- real files
 
-  // Makes that inode show a real folder's files, or have a real file's bytes.
+  // Makes inode `id` show the files of the folder `real`, or have the bytes of the file `real`.
   void mount(InodeId id, const InstalledFile& real, bool copies_on_write);
-  // The inode that stands for that file. 0: none does.
+  // Returns the inode that is the copy or mount of `real`, or 0.
   InodeId copy_of(const InstalledFile& real) const;
-  // Likewise, or else for the nearest folder above it.
+  // Returns copy_of() for `real` or else for the nearest folder above it that has one, or 0.
   InodeId nearest_copy(const InstalledFile& real) const;
   bool may_change(const InstalledFile& real) const;
-  // Replaces it, and the folders above it, by durable copies. 0: it may not change.
+  // Replaces `real` and the folders above it by durable copies. Returns the copy of `real`, or 0 if
+  // the file is read-only.
   InodeId copy_up(const InstalledFile& real);
   const std::vector<InodeId>& mounts() const { return mounts_; }
 
@@ -178,7 +183,8 @@ class FileSystem {
 
   using SharedFiles = std::deque<Inode>;
   static bool is_shared(InodeId id) { return id >= kSharedRoot; }
-  // Gives that folder a name. All that share it must have the same id for `directory`.
+  // Links the shared folder into `directory` as `name`. `directory` must be the same id on all
+  // machines that share `files`.
   void share(std::shared_ptr<SharedFiles> files, InodeId directory, const std::string& name);
   bool has_shared_files() const { return shared_ != nullptr; }
 
@@ -188,7 +194,8 @@ class FileSystem {
   // Throws CannotRun beyond kMostWritten.
   void write(InodeId id, std::uint64_t offset, std::string bytes, Time now);
   void resize(InodeId id, std::uint64_t size, Time now);
-  // Keeps only that many bytes of the file's last change, a write. `before`: the file without it.
+  // Keeps only `kept` bytes of the file's last change, which must be a write. `before` is the
+  // file's contents before that write.
   void shorten_last_write(InodeId id, std::uint64_t kept, Contents before);
   // Does not change the size.
   void fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now);
@@ -199,25 +206,27 @@ class FileSystem {
   bool has_mirrors() const { return has_mirrors_; }
   // Turns the stores to mappings into changes, which are then written back in time.
   void collect_stores(Time stored_at);
-  // Likewise, for when no process is left.
+  // Collects the stores, and frees the mirrors. Call it when no process is left.
   void drop_mirrors(Time stored_at);
-  // Undoes what other copies have written to them. Requires that this one was copied right after
-  // sync_all().
+  // Undoes what other copies of the file system have written to the mirrors. Requires that this
+  // copy was made right after sync_all().
   void reset_mirrors() const;
 
   // ---- durability
 
   Mark mark(InodeId id, Scope scope, Time now);
   void sync(const Mark& up_to);
-  // What a write with O_DIRECT sends to the drive. Call it right after that write.
+  // Returns what a write with O_DIRECT sends to the drive. Call it right after that write.
   Mark mark_direct(InodeId id, std::uint64_t offset, std::uint64_t size) const;
-  // That write has reached the drive's cache.
+  // Records that a write with O_DIRECT has reached the drive's cache.
   void complete_direct(const Mark& write, Time now);
   void close(InodeId id, Time now);
-  // Readers still see these changes, but only a later write to their page takes them to the disk.
+  // Fails a sync. Readers still see its changes, but only a later write to the same page takes them
+  // to the disk.
   void fail_sync(const Mark& up_to);
-  // Puts what the disk has in place of those changes: into bytes that were read from that offset,
-  // or for all readers, as when the cache drops those pages.
+  // These two replace the pages of failed syncs by what the disk has. show_disk() does so in
+  // `bytes`, which were read from `offset`. drop_failed_pages() does so for all readers, as when
+  // the cache evicts the pages.
   void show_disk(InodeId id, std::uint64_t offset, std::span<char> bytes) const;
   void drop_failed_pages(InodeId id, Scope scope);
   void sync_all(Time now);
@@ -229,16 +238,16 @@ class FileSystem {
  private:
   static constexpr InodeId kSharedRoot = 1 << 30;
 
-  // Takes a name away, gives one, or both at once. Or neither: then it changes a file's size or
-  // blocks.
+  // An entry of the journal. It removes a name, adds one, or does both. If it does neither, it
+  // changes a file's size or blocks.
   struct Record {
     std::uint64_t number = 0;
     Time at;
     InodeId id = 0;
     InodeId from = 0, to = 0;  // directories
     std::string old_name, new_name;
-    std::optional<Mark> data = {};  // is durable when the record is
-    InodeId exchanged = 0;          // gets the old name
+    std::optional<Mark> data = {};  // file data that becomes durable with the record
+    InodeId exchanged = 0;          // in an exchange: the inode that gets `old_name`
     bool writes_out = false;        // ext4 has only begun to write `data`
     bool is_overtaken = false;      // see overtake_write_outs()
   };
@@ -258,8 +267,9 @@ class FileSystem {
   void reopen(InodeId directory);
 
   std::vector<std::shared_ptr<Inode>> inodes_;
-  std::vector<Record> journal_;                // unsynced
-  std::map<std::uint64_t, Mark> drive_cache_;  // direct overwrites, by the number of their end
+  std::vector<Record> journal_;  // unsynced
+  // Completed overwrites with O_DIRECT, by the value of `changes_made_` at their completion.
+  std::map<std::uint64_t, Mark> drive_cache_;
   std::set<InodeId> free_numbers_;
   std::map<std::uint64_t, InodeId> copies_;  // by InstalledFile::number
   std::vector<InodeId> mounts_;

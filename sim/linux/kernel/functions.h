@@ -9,19 +9,19 @@
 namespace quorate::sim::program {
 
 struct FunctionRange {
-  std::uint64_t at = 0, size = 0;  // as it is linked
+  std::uint64_t at = 0, size = 0;  // `at` is a link-time address
 };
 
-// From unwind tables, symbols and Go's table, in no order, and perhaps more than once. Those of a
-// damaged file may be anywhere. Throws CallFails.
+// Returns the functions that unwind tables, symbols and Go's table list, unsorted and perhaps with
+// duplicates. In a damaged file the ranges may be anywhere. Throws CallFails.
 std::vector<FunctionRange> functions_of(const InstalledFile& file);
-// Likewise, but a program in Go has only those in Go that are not of its standard library.
+// Like functions_of(), but for a Go program returns only Go functions outside the standard library.
 std::vector<FunctionRange> own_functions_of(const InstalledFile& file);
-// Likewise, by the name that a stack shows.
+// Returns the functions that a stack trace would show as `name`. Throws CallFails.
 std::vector<FunctionRange> functions_named(const InstalledFile& file, std::string_view name);
 
-// Returns the name of the function at an address as it is linked, without its parameters. Empty if
-// there is no symbol. Throws CallFails.
+// Returns the name of the function at a link-time address, without its parameters. Empty if there
+// is no symbol. Throws CallFails.
 std::string symbol_at(const InstalledFile& file, std::uint64_t address);
 
 }  // namespace quorate::sim::program

@@ -15,14 +15,14 @@ struct GoCall {
 
 struct GoFrame {
   std::vector<GoCall> inlined;  // the innermost first
-  GoCall call;                  // of the function that has the code
-  std::uint64_t bytes = 0;      // that it has taken of the stack there
+  GoCall call;                  // the compiled function, which contains the inlined calls
+  std::uint64_t bytes = 0;      // the size of the stack frame at this address
 };
 
-// Addresses are as they are linked. Each function throws CallFails.
+// All addresses are link-time addresses. Each function throws CallFails.
 class GoTable {
  public:
-  // Empty if the file has none.
+  // The table is empty if the file has no .gopclntab of a known format.
   explicit GoTable(const InstalledFile& file);
 
   std::size_t size() const {
@@ -60,7 +60,7 @@ class GoTable {
   const InstalledFile& file_;
   Elf64_Shdr section_;
   Header header_{};
-  mutable std::optional<std::optional<std::uint64_t>> function_data_;  // once it has been sought
+  mutable std::optional<std::optional<std::uint64_t>> function_data_;  // caches function_data()
   std::vector<std::uint32_t> words_;  // for each function: its offsets in the code and in the table
 };
 

@@ -40,8 +40,8 @@ class LinkModel {
                            std::size_t /*in_flight*/) {
     return 0;
   }
-  // How many bytes a socket that has room for all takes from a write that must not wait. `queued`
-  // earlier bytes are still in the socket.
+  // Returns how many of `size` bytes a non-blocking write sends, although the socket has room for
+  // all. `queued` earlier bytes are still in the socket.
   virtual std::size_t takes(Party /*from*/, Party /*to*/, std::size_t size,
                             std::size_t /*queued*/) {
     return size;
@@ -55,7 +55,7 @@ class DiskModel {
   virtual ~DiskModel() = default;
 
   virtual Duration sync_time(Party /*machine*/) { return microseconds(200); }
-  // What a call takes in addition for each name that it makes or removes.
+  // Returns the extra time that a call takes for each name that it creates or removes.
   virtual Duration name_time() { return {}; }
   // Asked at the end of a sync. `is_doomed`: fails_call() has chosen this sync.
   virtual bool fails_sync(Party /*machine*/, bool /*is_doomed*/) { return false; }
@@ -76,7 +76,7 @@ class DiskModel {
   virtual bool takes_room(Party /*machine*/, std::uint64_t /*bytes*/) { return true; }
   virtual void gives_room(Party /*machine*/, std::uint64_t /*bytes*/) {}
 
-  bool may_tear_writes = false;  // so machines keep their Machine::last_write
+  bool may_tear_writes = false;  // if true, machines record Machine::last_write
 };
 
 // When a machine may run, and what its wall clock shows.
@@ -89,7 +89,8 @@ class TimeModel {
   virtual Duration wall_step(Party /*machine*/) const { return {}; }
   // Whether a machine whose time has run ahead to `at` must let others act before its next call.
   virtual bool interrupts(Time /*at*/) const { return false; }
-  // False: a limit of time is running, which the naps of a busy wait (idleness.h) must not use up.
+  // Returns false while a time limit is running that the naps of a busy wait (idleness.h) must not
+  // use up.
   virtual bool may_skip_time() const { return true; }
 };
 

@@ -14,41 +14,43 @@
 
 namespace quorate::sim::program {
 
-// Go aligns stacks to this, so only the rest of a stack pointer tells the depth of the stack.
+// Go aligns stacks to this, so only the stack pointer modulo this value shows the stack's depth.
 inline constexpr std::uint64_t kStackAlignment = 2048;
 
 struct Holding {
   struct Listed {
     Hold hold;
-    std::uint32_t nth = 0;  // in its fault
-    bool is_named = false;  // in a report
+    std::uint32_t nth = 0;  // the index among the fault's holds
+    bool is_named = false;  // the report describes this hold
     std::int64_t times = 0;
-    std::map<std::uint64_t, std::set<Address>> points = {};  // of its code, by Process::memory
+    // The addresses of `hold.code`, by Process::memory.
+    std::map<std::uint64_t, std::set<Address>> points = {};
   };
 
   Time began_at, until;
-  std::uint32_t fault = 0;  // its place in the plan
+  std::uint32_t fault = 0;  // the fault's index in the plan
   Duration longest;
   std::int64_t made = 0;
   bool is_drawn = true;
-  std::multimap<Time, Listed> listed;  // that are still to happen, by their earliest time
+  std::multimap<Time, Listed> listed;  // the listed holds still to be made, by their earliest time
   std::map<int, Stack> creators;       // for a report: by new thread, where it was started
 
   // The rest is for drawn holds.
   Sites sites = Sites::many;
-  bool has_site = false;    // it holds threads only there,
-  bool is_at_site = false;  // and the machine's last call was
-  std::uint64_t salt = 0;   // of the choices that are the same throughout the run
+  bool has_site = false;    // the fault holds threads only at one site
+  bool is_at_site = false;  // the machine's last call was at that site
+  std::uint64_t salt = 0;   // seeds the choices that stay the same throughout the run
   std::uint64_t draws = 0;
-  Duration covered;                // by at least one hold, or no longer saved for one
-  std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that it aims at
+  Duration covered;  // the budget used: time covered by holds, plus budget that has expired
+  std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that the fault aims at
   Time aim_seen_at;
-  std::optional<LongHoldAim> long_hold;  // it makes only that one, whatever its sites
+  // If set, the fault makes only this hold, and ignores `sites`.
+  std::optional<LongHoldAim> long_hold;
 };
 
-// Likewise of a machine on which computing takes time, for scheduler/computing.h.
+// The state of a machine on which computing takes time, on which scheduler/computing.h acts.
 struct Computing {
-  std::uint64_t salt = 0;  // of the sample of instructions
+  std::uint64_t salt = 0;  // seeds the sample of instructions
   Time paid_at;            // when its budget will be full again
 };
 

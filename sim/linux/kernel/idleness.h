@@ -16,14 +16,15 @@ enum class Activity : std::uint8_t {
   progress,  // it has moved bytes, or got something new
   idle,      // it has read the clock, looked at a file, printed a line
   poll,      // it has asked whether something has happened, or has yielded
-  pause,     // it has polled with the instruction of that name
+  pause,     // it has executed the instruction PAUSE
   loop,      // it has made a pass of a loop without a call
 };
 
 class Idleness {
  public:
   static constexpr std::int64_t kFreeCalls = 100'000;  // in a row, without progress
-  static constexpr std::int64_t kFreePolls = 30'000;   // beyond the microseconds that it has waited
+  // The polls before the first nap. Each microsecond of waiting cancels one poll.
+  static constexpr std::int64_t kFreePolls = 30'000;
   static constexpr Duration kLongestNap = milliseconds(1);
 
   void has_waited(Time from, Time to) {
@@ -31,8 +32,9 @@ class Idleness {
     in_a_row_ = 0;
     busy_us_ = 0;
   }
-  // Adds real processor time, and returns the sum since the thread has last waited. A thread that
-  // makes calls often enough to earn naps begins a new sum now and then, as its run will end.
+  // Adds real processor time, and returns the sum since the thread last waited. The sum also
+  // restarts after kFreeCalls calls in the kernel: a thread that makes calls gets naps, so its run
+  // will end.
   std::int64_t has_computed(std::int64_t us, std::uint64_t calls_of_kernel) {
     if (busy_us_ == 0 || calls_of_kernel - busy_since_call_ > kFreeCalls) {
       busy_us_ = 0;
@@ -45,7 +47,8 @@ class Idleness {
     if (in_a_row_ == 0) pauses_ = 0;
     in_a_row_ += times;
   }
-  // A wait ends at most a sixteenth later than it would have without the naps.
+  // Records the activity, and returns how long the thread may nap. A wait ends at most a sixteenth
+  // later than it would have without the naps.
   Duration nap_after(Activity activity, Time now) {
     if (in_a_row_ == 0) since_ = now;
     if (in_a_row_ == 0) pauses_ = 0;
@@ -57,9 +60,9 @@ class Idleness {
     const std::int64_t us = waits ? (now - since_).us() / 16 : (in_a_row_ - kFreeCalls) / 1024;
     return std::clamp(microseconds(us), Duration(), kLongestNap);
   }
-  // How long it may nap, if a hold of another thread has that long to go. All of it once the thread
-  // has polled for longer than locks do before they sleep. Each pause costs a real signal, so those
-  // get slower long before that.
+  // Returns how long the thread may nap while another thread is held for `hold` more. That is all
+  // of `hold` once it has polled for longer than locks spin before they sleep. Each PAUSE costs a
+  // real signal, so naps between those begin much earlier.
   Duration nap_during(Duration hold, Activity last) const {
     constexpr std::int64_t kLongSpin = 2000, kLongLoop = 16, kQuickPauses = 16;
     if (last == Activity::pause)
@@ -72,8 +75,8 @@ class Idleness {
 
  private:
   std::int64_t in_a_row_ = 0;
-  Time since_;               // the first of those
-  std::int64_t pauses_ = 0;  // among those
+  Time since_;               // when the steps that `in_a_row_` counts began
+  std::int64_t pauses_ = 0;  // how many of those steps were a PAUSE
   std::int64_t polls_ = 0;
   std::int64_t busy_us_ = 0;
   std::uint64_t busy_since_call_ = 0;

@@ -27,30 +27,31 @@ class InstalledFile {
   using Entries = std::map<std::string, const InstalledFile*>;
 
   static const InstalledFile& root();
-  // A real file or folder as the top of a tree of its own, whose numbers do not tell where the host
-  // has it. `label` tells the trees of one machine apart. Null: there is none.
+  // Returns the real file or folder at `path` as the root of a separate tree, or null if there is
+  // none. The tree's inode numbers do not depend on `path`. `label` tells the trees of one machine
+  // apart.
   static const InstalledFile* top(const std::string& path, const std::string& label,
                                   const std::shared_ptr<const ContainerImage>& image = {});
-  // By its `path` or its host_path(). Null: there is none.
+  // Returns the file with this `path` or host_path(), or null.
   static const InstalledFile* at(std::string_view path);
   // While the result is held, all processes that are forked from now on see the same files.
   static std::shared_ptr<void> share();
-  // Throws CannotRunAny if one that is watched has changed since it was first seen.
+  // Throws CannotRunAny if a watched file has changed since it was first seen.
   static void require_unchanged();
   // Returns the paths that the processes which share the files have looked at, even in vain. A
   // folder that they have listed is also there with a slash at its end.
   static std::vector<std::string> seen_paths();
-  // Returns whether programs would see no change in any of those.
+  // Returns whether all of seen_paths() still look the same to programs.
   static bool are_as_first_seen();
-  // From now on the runs depend on the real file. Throws likewise.
+  // Adds this file to those that require_unchanged() checks. The first call also checks the file.
   void watch() const;
-  // Of a directory. Null: there is none of that name.
+  // Returns this directory's entry `name`, or null.
   const InstalledFile* find(std::string_view name) const;
-  // Of a directory: all of them. Skip those that are null.
+  // Returns all entries of this directory. The caller must skip those that are null.
   const Entries& entries() const;
-  // Of a regular file. Returns how many bytes there were. Throws CallFails.
+  // Reads from this regular file, and returns the number of bytes read. Throws CallFails.
   std::size_t read(std::uint64_t offset, std::span<char> to) const;
-  // As many of them as the file has. Throws CallFails.
+  // Reads `count` items at `offset`, or fewer if the file ends. Throws CallFails.
   template <class Item>
   std::vector<Item> items(std::uint64_t offset, std::uint64_t count) const {
     std::vector<Item> all(std::min(count, size / sizeof(Item)));
@@ -60,27 +61,27 @@ class InstalledFile {
   }
   // Empty unless it is an ELF file. Throws CallFails.
   std::vector<Elf64_Phdr> segments() const;
-  // Of size 0 if there is none of that name. Throws CallFails.
+  // Returns the header of the ELF section `name`, with size 0 if there is none. Throws CallFails.
   Elf64_Shdr section(std::string_view name) const;
-  // Calls `make` only if no process that shares the files has done so for that key.
+  // Returns the result of `make`, cached by file and `key` for all processes that share the files.
   std::string_view derived(const std::string& key, const std::function<std::string()>& make) const;
 
   std::string name() const { return without_folder(path); }
-  // Without symbolic links; empty for the root.
+  // Returns the path on the host, without symbolic links; empty for the root.
   std::string host_path() const;
 
-  std::string path;                       // where this process finds it: that, or within a pack
+  std::string path;  // where this process finds the file: at host_path(), or within a pack
   const InstalledFile* parent = nullptr;  // null: it is the top of its tree
-  std::optional<FileOwner> owner;         // in its image
+  std::optional<FileOwner> owner;         // set only for the files of an image
   std::uint32_t mode = 0;
   std::uint64_t size = 0;
-  std::uint64_t number = 0;     // in place of its inode's
-  std::int64_t modified_s = 0;  // Python compares it with what its compiled files say
+  std::uint64_t number = 0;     // the inode number that programs see
+  std::int64_t modified_s = 0;  // Python compares this time with that in its .pyc files
   std::string target;           // of a link
 
  private:
   struct Tree {
-    std::size_t top_size = 0;  // of the path of its top
+    std::size_t top_size = 0;  // the length of the path of the tree's root
     std::string label = {};
     std::shared_ptr<const ContainerImage> image = {};
   };

@@ -1,4 +1,4 @@
-// All simulated machines as one value: their processes, files and sockets, and what is to happen.
+// All simulated machines as one value: their processes, files, sockets and future events.
 //
 // A copy shares the processes' address spaces with the original; snapshot.h makes one that doesn't.
 // The system calls (sim/linux/calls) and the scheduler act on this state.
@@ -20,7 +20,7 @@ namespace quorate::sim::program {
 
 struct FileLock {
   FileRef file;
-  bool is_flock = false;    // those and record locks don't see each other
+  bool is_flock = false;    // locks of flock() never conflict with record locks
   std::uint64_t owner = 0;  // a pid, or a FileNumber + kOfOpenFile
   std::uint64_t begin = 0, end = 0;
   bool is_exclusive = false;
@@ -41,7 +41,7 @@ struct LastWrite {
   InodeId file = 0;
   std::uint64_t offset = 0, size = 0;
   Contents before;
-  std::uint64_t calls = 0, slices = 0;  // of the kernel, then
+  std::uint64_t calls = 0, slices = 0;  // Kernel::calls and Kernel::slices at the time of the write
   FileNumber advanced = 0;              // the open file whose position it has moved, if any
 };
 
@@ -52,7 +52,7 @@ struct IoNotice {
   unsigned events = 0;
 };
 
-// The most that the processes of a node have done with a socket of their own.
+// How far the processes of a node have got towards serving connections.
 enum class Serving : std::uint8_t { nothing, listens, accepts };
 
 struct Machine {
@@ -66,38 +66,38 @@ struct Machine {
   std::map<FileNumber, OpenFile> files;
   std::map<std::uint64_t, Pipe> pipes;
   std::vector<FileLock> locks;
-  std::map<int, FileLock> wanted_locks;  // by thread: the last one that it has waited for
-  bool has_watches = false;              // of inotify or F_NOTIFY, ever
+  std::map<int, FileLock> wanted_locks;  // by thread: the last lock that it has waited for
+  bool has_watches = false;              // a program has used inotify or F_NOTIFY
   std::map<FileNumber, IoNotice> io_notices;
   std::map<InodeId, SharedSegment> segments;
   std::uint64_t numbers_given = 0;
-  unsigned first_window = 0, end_of_windows = 0;  // those for its processes
+  unsigned first_window = 0, end_of_windows = 0;  // the address windows that its processes may use
   int last_pid = 0;
   int pid_offset = 0;                  // its process ids begin at Kernel::kFirstPid + pid_offset
-  int starts = 0;                      // of its node
-  bool has_written = false;            // to its disk, since the set-up
+  int starts = 0;                      // how often its node has been started
+  bool has_written = false;            // a program has changed the disk since the set-up
   bool has_data = false;               // it has written more than scratch files
   Serving serving = Serving::nothing;  // since the last start of its node
   Serving earlier_serving = Serving::nothing;
   std::optional<LastWrite> last_write;
-  std::optional<Time> refused_option_at;  // of a socket, as it is not simulated
+  std::optional<Time> refused_option_at;  // when a socket option was last refused as not simulated
   std::set<FileNumber> untold_of_disk;    // open files through which syncfs() reports a failed sync
   std::uint64_t lines_printed = 0, bytes_printed = 0;
   std::map<int, std::string> unfinished_assertions;  // by pid
 
-  // Its clock shows the kernel's time until `drifts_from`.
+  // The machine's clock shows the kernel's time until `drifts_from`.
   Time drifts_from;
   SimClock drift;
   Time booted_at;                      // by its clock
-  Time busy_until;                     // with its last turn
-  Time next_timer_at = Time::never();  // of its processes' signal timers and AIO, at the earliest
+  Time busy_until;                     // the end of its last turn
+  Time next_timer_at = Time::never();  // no signal timer or AIO request is due before this
   bool has_used_network = false;       // it has made a socket that can reach other machines
   bool has_new_socket = false;         // it has made a network socket since this was last cleared
-  bool has_dozers = false;             // see the scheduler
-  bool has_priorities = false;         // the scheduler has given its threads priorities
+  bool has_dozers = false;      // a thread only sleeps repeatedly: see dozes() in scheduler.cc
+  bool has_priorities = false;  // the scheduler has given its threads priorities
   Duration call_time = microseconds(1);
   Holding stall, preemption;
-  std::optional<Computing> computing;  // nothing: it takes no time
+  std::optional<Computing> computing;  // nullopt: computing takes no time
   Time held_until;                     // the end of its last hold of a thread
   std::int64_t computed_us = 0;        // real processor time in the code of its programs
   std::uint64_t draws = 0;
@@ -117,14 +117,14 @@ struct Machine {
   }
 };
 
-// What holds for all machines of a kernel.
+// The settings that all machines of a kernel share.
 struct MachineSettings {
   std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
   std::uint64_t memory_bytes = 2 * kGiB;
-  std::int64_t most_calls = kMostEvents;            // of all machines together
-  std::int64_t most_held_percent = 100;             // of the time, by the drawn holds of one fault
+  std::int64_t most_calls = kMostEvents;  // the limit for all machines together
+  std::int64_t most_held_percent = 100;  // the share of time that one fault's drawn holds may cover
   std::optional<Duration> longest_short_hold = {};  // if set, a longer hold is a long hold
-  // A command that ends well and leaves a descendant has started a daemon, which takes its place.
+  // If a command exits with 0 and leaves a descendant, that daemon becomes its main process.
   bool follows_daemons = true;
   // The real processor time for which a thread may compute without waiting (scheduler/runaways.h),
   // and what messages call that limit.
@@ -137,8 +137,9 @@ struct MachineSettings {
   bool backdates_files = false;
 };
 
-// A counting loop that other processes of that program need not find again. Each new primary of
-// MongoDB would cost two seconds, and a second attempt at the run.
+// A CountingLoop (scheduler/scheduler.h) that other processes of the same program need not find
+// again. Otherwise each new primary of MongoDB would cost two seconds, and a second attempt at the
+// run.
 struct SharedLoop {
   std::string program, file;
   std::uint64_t offset = 0;
@@ -174,18 +175,18 @@ class Kernel {
   void release(Machine& machine, FileNumber file);
   // Frees the inode's disk space if it has no name and is not open.
   void release_if_unused(Machine& machine, InodeId id);
-  // Wakes those who may wait for a lock of that machine.
+  // Wakes the threads that may be waiting for a file lock of `machine`.
   void locks_changed(const Machine& machine);
   // Returns the poll() events for which the file is ready.
   unsigned poll(Machine& machine, const Thread& asking, OpenFile& file);
-  // Changes whenever epoll has an edge to report.
+  // Returns a value that changes whenever epoll has an edge to report for the file.
   std::uint64_t news_of(Machine& machine, const Thread& asking, OpenFile& file);
   // The events that an epoll has to report for that interest, whose file must be open.
   unsigned due_events(Machine& machine, const Thread& asking, FileNumber file,
                       const Epoll::Interest& interest);
-  // Bytes for a node's standard output.
+  // Appends to a node's standard output, and passes each complete line to the observer.
   void print(Machine& machine, const Process& process, Log& log, std::string_view bytes) const;
-  // Bytes for kAssertionsFile. Each process has lines of its own.
+  // Appends to kAssertionsFile. Lines are assembled separately for each process.
   void write_assertions(Machine& machine, const Process& process, std::string_view bytes) const;
 
   // ---- threads and processes. What has ended stays in its map until bury() is called.
@@ -203,7 +204,7 @@ class Kernel {
   // Ends all processes of the machine at once; none of them is reported to the observer.
   void kill_all(Machine& machine);
   void lose_power(Machine& machine, const PowerLoss& loss);
-  // Its wall clock has been set: moves the deadlines that refer to that clock.
+  // Moves the deadlines that refer to the machine's wall clock, which has just jumped by `step`.
   void follow_wall_clock(Machine& machine, Duration step);
 
   Agenda agenda;
@@ -214,15 +215,16 @@ class Kernel {
   Mechanics mechanics;
   MachineSettings settings;
   std::uint64_t calls = 0;
-  std::uint64_t installed_bytes_read = 0;           // such as scripts and classes
-  std::uint64_t slices = 0;                         // the times that a thread has run
-  std::map<std::uint64_t, Address> counting_loops;  // by the slice that gets into each
-  std::uint64_t counted_passes = 0;                 // of those
+  std::uint64_t installed_bytes_read = 0;  // such as scripts and classes
+  std::uint64_t slices = 0;                // the times that a thread has run
+  // The address of each CountingLoop, by the number of the slice that enters it.
+  std::map<std::uint64_t, Address> counting_loops;
+  std::uint64_t counted_passes = 0;  // the iterations of counting loops so far
   std::vector<SharedLoop> shared_loops;
   std::vector<MadeHold> holds;
   std::vector<HeldThread> named_holds;  // only in a run that is traced
-  std::uint64_t missed_holds = 0;       // that faults list, and that have not happened yet
-  // If it is set, it gets the files of code that processes have had when they ended.
+  std::uint64_t missed_holds = 0;  // the holds that faults list, and that have not happened yet
+  // If set, collects the files of code that each process has mapped when it ends.
   std::optional<std::set<std::string>> code_of_ended;
 
  private:

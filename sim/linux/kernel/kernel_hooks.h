@@ -7,7 +7,7 @@
 
 namespace quorate::sim::program {
 
-// None is null or owned. The defaults are a calm world that watches nothing.
+// The pointers are never null, and own nothing. The defaults inject no faults and record nothing.
 struct KernelHooks {
   LinkModel* links = calm<LinkModel>();
   DiskModel* disks = calm<DiskModel>();

@@ -19,10 +19,11 @@ class KernelObserver {
 
   // A machine has sent that many bytes to another one.
   virtual void sent(Party /*from*/, Party /*to*/, std::size_t /*size*/) {}
-  // Moment::append: it has changed a file or a name. Moment::truncation, besides: it has renamed,
-  // removed or shortened a file. Moment::syncing, Moment::sync: a sync has begun, or is complete.
+  // Reports disk activity. Moment::append: the machine has changed a file or a name.
+  // Moment::truncation, in addition: it has renamed, removed or shortened a file. Moment::syncing:
+  // a sync has begun. Moment::sync: a sync is complete.
   virtual void did(Party /*machine*/, Moment /*what*/) {}
-  // A thread is held. If that is after a call, it is the last one that the machine has made.
+  // A thread is held. A hold after a call refers to the machine's most recent call.
   virtual void held(Party /*machine*/, const Hold& /*hold*/) {}
   virtual void printed(Party /*machine*/, CommandId /*command*/, std::string_view /*process*/,
                        std::string_view /*line*/) {}
@@ -36,9 +37,9 @@ class KernelObserver {
   virtual void asserted(Party /*machine*/, const std::string& /*process*/,
                         std::string_view /*line*/) {}
   virtual void exited(Party /*machine*/, const Exit& /*exit*/) {}
-  // Another process than a command's main one has crashed, or has exited with an error.
+  // A process other than a command's main process has crashed, or has exited with an error.
   virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
-  // A process that a command's main one has started itself has ended, in any way.
+  // A direct child of a command's main process has ended, in any way.
   virtual void direct_child_ended(const Exit& /*exit*/) {}
   // Nothing listens where a program has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
@@ -55,7 +56,7 @@ class KernelObserver {
   virtual void misses(const std::string& /*call*/) {}
   // The simulator lacks this path below /proc or /sys. A process's number is written as "PID".
   virtual void misses_path(const std::string& /*path*/) {}
-  // A program has been denied what Linux would have given, and goes on. `limit` says what it has
+  // A program has been denied what Linux would have given, and continues. `limit` says what it has
   // asked for, as in "more than 15 TiB of addresses". Limits that end the run are in limits.h.
   virtual void exceeds(const std::string& /*limit*/) {}
   // Like exceeds(), but the program gets a fatal signal, and no error that it could handle.

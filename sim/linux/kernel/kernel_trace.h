@@ -13,11 +13,11 @@ struct Loss;
 // What a line of the trace is about.
 enum class Topic : std::uint8_t {
   other,
-  change,  // of a disk
+  change,  // a change to a disk
   sync,
   routine,
-  detail,   // it matters only if something comes of it
-  trouble,  // it often is the cause of a failure
+  detail,   // an event that matters only if it has consequences
+  trouble,  // an event that often causes a failure
 };
 
 // Its functions may be called only if `is_traced`.
@@ -27,7 +27,7 @@ class KernelTrace {
 
   // Adds a line.
   virtual void note(Party /*machine*/, const std::string& /*text*/, Topic /*topic*/) {}
-  // A failed sync, or else a power loss, has harmed a file.
+  // A file has lost changes: by a failed sync if `is_of_sync`, and otherwise by a power loss.
   virtual void note_loss(Party /*machine*/, const Loss& /*loss*/, bool /*is_of_sync*/) {}
   // A connection between two machines has been made, or has ended.
   virtual void note_connection(Party machine, Party /*remote*/, const std::string& text,

@@ -13,7 +13,8 @@ void check_output_and_files(const Machine& machine);
 void check_room_for_thread(const Machine& machine);
 void check_memory(const Kernel& kernel, const Machine& machine);
 
-// Space::run(), within the machine's memory, and at the cost of the process's program.
+// Calls Space::run(), enforces the machine's memory limit, and adds the real processor time to
+// `process.cost`.
 inline Stop run_within_limit(const Kernel& kernel, const Machine& machine, const Process& process,
                              Registers& registers, ClockReadings& clock,
                              std::span<const Address> loops = {}) {

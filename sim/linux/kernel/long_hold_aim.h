@@ -10,10 +10,10 @@
 namespace quorate::sim::program {
 
 struct LongHoldAim {
-  // The kinds of point. One point may be of several.
+  // The kinds of point. One point may be of several kinds.
   enum Kind : std::uint8_t {
     kEndOfSleep,   // the thread's own sleep or timeout has run out
-    kBesideTimer,  // that of another thread will run out soon
+    kBesideTimer,  // a sleep or timeout, usually of another thread, will run out soon
     kWakeUp,       // the thread has just been started or woken, or has woken another
     kAnywhere,
     kKinds
@@ -25,12 +25,12 @@ struct LongHoldAim {
     Time last;
   };
 
-  // The hold comes when the points of this kind weigh more than `weight`. By default that is never.
+  // The hold is made once met[kind] > weight. By default that is never.
   Kind kind = kAnywhere;
   std::int64_t weight = INT64_MAX;
   Duration length;
 
-  Weights met{};                                // of all points so far
+  Weights met{};  // by kind: the total weight of the points passed so far
   std::map<std::uint64_t, Visits> visits = {};  // by place and kind
   std::map<int, bool> has_runtime_stack = {};   // by thread, once it has waited
 };

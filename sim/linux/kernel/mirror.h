@@ -1,6 +1,7 @@
 // The real memory of a simulated file that programs have mapped with MAP_SHARED.
 //
-// They write to it without a call, so it is compared with the file whenever that matters.
+// Programs write to this memory without a system call, so it is compared with the file whenever
+// that matters.
 #pragma once
 
 #include <functional>
@@ -11,7 +12,7 @@
 
 namespace quorate::sim::program {
 
-// Each function throws CannotRun if this machine has no memory for it.
+// Each function throws CannotRun if the host has no memory for the mirror.
 class Mirror {
  public:
   explicit Mirror(const Contents& contents);
@@ -27,7 +28,8 @@ class Mirror {
   void write(std::uint64_t offset, std::string_view bytes) const;
   void resize(std::uint64_t size) const;
   void assign(const Contents& contents) const;
-  // Calls `found` with the offset and the bytes of each page that differs. It may change `from`.
+  // Calls `found` with the offset and the bytes of each page that differs from `from`. `found` may
+  // change `from`.
   void find_changes(const Contents& from,
                     const std::function<void(std::uint64_t, std::string_view)>& found) const;
 

@@ -25,10 +25,10 @@ using FileNumber = std::uint64_t;  // of an OpenFile; never used twice on a mach
 
 struct Datagram {
   Endpoint from;
-  Endpoint to;  // of UDP
+  Endpoint to;  // set only for UDP
   std::string bytes;
-  int sender = 0;                      // on a Unix socket: its pid,
-  std::vector<FileNumber> files = {};  // and what it passes
+  int sender = 0;                      // on a Unix socket: the sender's pid
+  std::vector<FileNumber> files = {};  // on a Unix socket: the files passed with SCM_RIGHTS
 };
 
 using SocketNumber = std::uint64_t;  // 0: none
@@ -36,7 +36,7 @@ using SocketNumber = std::uint64_t;  // 0: none
 struct Socket {
   enum class State : std::uint8_t { fresh, listening, connecting, open, broken };
 
-  // It represents all segments of a write that arrive together.
+  // One Segment represents all TCP segments of a write that arrive together.
   struct Segment {
     enum class Kind : std::uint8_t { dial, answer, confirm, data, end, reset };
 
@@ -44,15 +44,15 @@ struct Socket {
     Time arrives_at;
     std::string bytes = {};
     std::uint64_t ticket = 0;
-    std::size_t offset = 0, write_size = 0;  // its place in the write
+    std::size_t offset = 0, write_size = 0;  // where `bytes` begin in their write, and its size
     bool is_on_link = true;                  // false: it has not left its machine yet
-    bool is_urgent = false;                  // its last byte is
+    bool is_urgent = false;                  // the last byte was sent with MSG_OOB
   };
 
   // The last byte that was sent with MSG_OOB, until the reader has gone past it.
   struct UrgentByte {
     std::size_t offset = 0;  // in `in`
-    bool is_read = false;    // with MSG_OOB
+    bool is_read = false;    // the byte has been read with MSG_OOB
   };
 
   // Bytes of `in` that one call has sent on a Unix socket, as a record or with files.
@@ -63,10 +63,10 @@ struct Socket {
 
   SocketNumber number = 0;
   Party machine = 0;
-  int pid = 0;  // that has made it, or last let it listen or connect
+  int pid = 0;  // the process that created the socket, or last called listen() or connect()
   bool is_unix = false;
   bool is_netlink = false;  // otherwise like a Unix socket for datagrams
-  bool is_ipv6 = false;     // its family; it may speak IPv4 all the same
+  bool is_ipv6 = false;     // the family is AF_INET6; the socket may still use IPv4
   bool is_stream = true;
   bool keeps_records = false;  // SOCK_SEQPACKET; otherwise like a Unix stream
   State state = State::fresh;
@@ -79,7 +79,7 @@ struct Socket {
   std::optional<UrgentByte> urgent;
   std::vector<Parcel> parcels;
   std::vector<Datagram> datagrams;
-  std::size_t charged = 0;  // UDP: the bytes of SO_RCVBUF that those take
+  std::size_t charged = 0;  // UDP: the bytes of SO_RCVBUF that `datagrams` take
   std::vector<SocketNumber> backlog;
   std::size_t most_backlog = 0;
   int error = 0;              // not reported yet
@@ -88,17 +88,19 @@ struct Socket {
   bool has_told_connection = false;  // connect() has returned 0
   std::uint64_t news = 0;            // counts what epoll calls an edge
 
-  std::vector<Segment> sent;  // and not arrived
+  std::vector<Segment> sent;  // the segments in flight, oldest first
   std::size_t sent_bytes = 0;
-  Time held_since = Time::never();    // the first of those can't get through
-  Time resumes_at;                    // and its timer lets it through then, after a partition
-  Time unacknowledged_since;          // the way back is cut: ...
-  Time acknowledged_at;               // ... and it hears of its bytes only then
-  Time gives_up_at = Time::never();   // by TCP_USER_TIMEOUT, as the peer's window is closed
-  Time heard_at;                      // while it connects: when it began to
-  Time keepalive_at = Time::never();  // while it connects: when it looks for the answer
+  Time held_since = Time::never();   // since when the oldest segment can't get through
+  Time resumes_at;                   // when that segment is retransmitted after a partition
+  Time unacknowledged_since;         // since when data arrives but its ACKs are blocked
+  Time acknowledged_at;              // when the ACK for that data gets through
+  Time gives_up_at = Time::never();  // when TCP_USER_TIMEOUT expires on the peer's closed window
+  Time heard_at;  // the last contact with the peer; while connecting, the start of the attempt
+  // The next keepalive probe; while connecting, the next check for a lost answer.
+  Time keepalive_at = Time::never();
   int unanswered_probes = 0;
-  // It only finishes sending, and resets what arrives. So does one whose handshake is incomplete.
+  // A closed socket only finishes sending, and answers data with a reset. The server's end also
+  // counts as closed until its handshake is complete.
   bool is_closed = false;
   bool has_lost_power = false;
   bool is_accepted = false;  // it has the port of a listener
@@ -113,11 +115,11 @@ struct Socket {
     local.versions = IpVersions::both;
   }
   int option(int level, int name, int otherwise = 0) const;
-  int tcp_option(int name) const;             // with Linux's default
-  Duration patience() const;                  // with a segment that does not get through
-  std::optional<int> linger_seconds() const;  // nothing: SO_LINGER is off
+  int tcp_option(int name) const;  // returns Linux's default if the option is not set
+  Duration patience() const;       // how long a segment is retried before the connection fails
+  std::optional<int> linger_seconds() const;  // nullopt: SO_LINGER is off
   std::size_t buffer_size(int name) const;    // SO_SNDBUF or SO_RCVBUF
-  std::size_t largest_record() const;         // or datagram, of a Unix socket
+  std::size_t largest_record() const;  // the size limit of a Unix socket's records and datagrams
   // Whether `in` has an urgent byte that ordinary reads leave out.
   bool has_byte_out_of_band() const;
   bool skips_first_byte() const { return has_byte_out_of_band() && urgent->offset == 0; }
@@ -132,11 +134,11 @@ class Network {
   // The ports that a machine could not bind because of a closed connection, and has not bound
   // since.
   std::set<std::pair<Party, std::uint16_t>> refused_ports;
-  // The seed draws ports, who gets a connection to a shared port, and the exact room of TCP's
-  // buffers. Otherwise all runs have the same.
+  // If true, the seed draws port numbers, the socket that gets a connection to a shared port, and
+  // the exact size of TCP's buffers. Otherwise these are the same in all runs.
   bool is_drawn = false;
   std::uint32_t nodes = 0;
-  Roles roles;  // the system's, which name the nodes
+  Roles roles;  // the system's roles, which give the nodes their host names
 
   Socket& operator[](SocketNumber number) { return sockets_.at(number); }
   Socket& open(Party machine, bool is_unix, bool is_stream);
@@ -145,7 +147,7 @@ class Network {
   void listen(Socket& socket, int backlog);
   // Begins to connect. False: a Unix listener has no room.
   bool connect(Socket& socket, const Endpoint& to);
-  Socket* accept(Socket& listener);  // null: nobody is there
+  Socket* accept(Socket& listener);  // returns null if no connection is waiting
   void shut_down(Socket& socket, bool reading, bool writing);
   void close(Socket& socket);
   // Closes a socket that has failed to connect, and returns one that can try again.
@@ -153,19 +155,20 @@ class Network {
   void options_changed(Socket& socket);
 
   unsigned poll(const Socket& socket) const;
-  // Counts the socket's news, and its close. It is quicker to look up than the socket.
+  // Returns a count that rises with Socket::news and at the close. It is quicker to look up than
+  // the socket.
   std::uint32_t changes_of(SocketNumber number) const { return changes_[number]; }
-  void tell(Socket& socket);  // that it has news
+  void tell(Socket& socket);  // counts a change of the socket, and wakes its machine
   std::size_t room(const Socket& socket) const;
-  // Of TCP: the bytes that are on their way, or that the peer's own buffer has no room for.
+  // Returns the bytes of a TCP socket that are in flight, or that exceed the peer's receive buffer.
   std::size_t unacknowledged(const Socket& socket) const;
-  // Requires an open stream that has room for it.
+  // Requires an open stream that has room for `bytes`.
   void send(Socket& socket, std::string bytes, std::vector<FileNumber> files = {},
             bool is_urgent = false);
   // False: a Unix receiver has no room.
   bool send_datagram(Socket& socket, const Endpoint& to, std::string bytes,
                      std::vector<FileNumber> files);
-  // The reader has taken that many bytes of a stream, or a datagram.
+  // Removes what the reader has taken: `count` bytes of a stream, or one datagram.
   void consume(Socket& socket, std::size_t count);
 
   // ---- for the kernel
@@ -175,11 +178,11 @@ class Network {
   std::vector<FileNumber> take_unreceived() { return std::exchange(unreceived_, {}); }
   // Returns whether there was a connection to break.
   bool cut(Party a, Party b);
-  // When the last connection that a partition has held up sends again.
+  // Returns the time by which all connections that a partition has delayed send again.
   Time resumes_at() const;
-  // As after a reboot, no closed connection keeps a port of that machine.
+  // Frees the ports that the machine's closed connections still occupy, as a reboot does.
   void free_ports(Party machine);
-  // Before its processes end.
+  // Call it before ending the machine's processes.
   void lose_power(Party machine);
   void power_on(Party machine) { unpowered_ &= ~(1U << machine); }
 
@@ -206,7 +209,8 @@ class Network {
 
   std::uint64_t draw(Drawn what, std::uint64_t nth) const;
   Party route(const Socket& socket, const Endpoint& to) const;
-  // Of those that share a port, `from` chooses one.
+  // Returns the socket that receives at `endpoint`, or null. If several share the port, the source
+  // address `from` selects one.
   Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
                    const Endpoint& from = {});
   bool is_taken(const Endpoint& place, const Socket& socket) const;  // by another socket
@@ -247,9 +251,9 @@ class Network {
   // Hands bytes to a link, which may damage them. Returns a ticket for the trace, or 0.
   std::uint64_t enter_link(Party from, Party to, std::string& bytes) const;
 
-  // If a fault is aimed at the oldest segment, which is due, only a part of it stays due.
+  // If a fault is aimed at the oldest segment, which is due, splits it and delays the second part.
   void tear_oldest(Socket& from);
-  // Returns the size of some of the segments that carry those bytes, but never of all.
+  // Draws how many of `bytes` get through: a whole number of segments, but never all of them.
   std::size_t draw_prefix(const Socket& from, std::size_t bytes) const;
   // The link has failed: delivers the bytes that were already past the point of failure.
   void deliver_prefix(Socket& from);
@@ -264,12 +268,13 @@ class Network {
   std::map<SocketNumber, Socket> sockets_;
   std::vector<std::uint32_t> changes_;
   std::map<std::uint64_t, Flying> flying_;
-  std::map<std::tuple<bool, std::uint16_t, Ip>, Party> owners_;  // of the shared localhost's ports
+  // With `shares_localhost`: the machine that has bound each port.
+  std::map<std::tuple<bool, std::uint16_t, Ip>, Party> owners_;
   std::map<SocketNumber, KeptPort> kept_ports_;
   std::vector<FileNumber> unreceived_;
   std::uint64_t made_ = 0;
   std::uint32_t ports_given_ = 0;
-  std::map<std::uint64_t, std::uint64_t> port_steps_;  // their sum so far, by destination
+  std::map<std::uint64_t, std::uint64_t> port_steps_;  // by destination: the sum of the drawn steps
   std::uint32_t unpowered_ = 0;                        // a bit for each node
 };
 

@@ -16,19 +16,19 @@
 
 namespace quorate::sim::program {
 
-// What F_NOTIFY has asked to be told about a directory.
+// A request with F_NOTIFY for signals about a directory.
 struct DirectoryNotice {
-  int pid = 0;                    // that gets the signal
+  int pid = 0;                    // the process that gets the signal
   std::uint32_t events = 0;       // DN_...
-  std::uint32_t last_cookie = 0;  // of a rename that has taken a name from it
+  std::uint32_t last_cookie = 0;  // the cookie of the last rename, to match its two events
 };
 
 // A regular file, a directory or a device.
 struct DiskFile {
   FileRef file;
   std::uint64_t position = 0;
-  std::string text = {};  // of a special file in /proc, as it was when it was opened
-  std::shared_ptr<const Listing> listing = {};  // of a directory, likewise
+  std::string text = {};  // a special file's text, as it was when the file was opened
+  std::shared_ptr<const Listing> listing = {};  // a snapshot of a directory's entries
   DirectoryNotice notice = {};
 };
 
@@ -39,12 +39,13 @@ struct Log {
 
 struct Pipe {
   static constexpr std::size_t kUsualSize = 64 << 10;
-  static constexpr std::size_t kLargestSize = 1 << 20;             // fs.pipe-max-size
-  static constexpr std::uint64_t kNamed = std::uint64_t{1} << 63;  // + its inode: its number
+  static constexpr std::size_t kLargestSize = 1 << 20;  // fs.pipe-max-size
+  // A named pipe's number is kNamed + its inode.
+  static constexpr std::uint64_t kNamed = std::uint64_t{1} << 63;
 
   Buffer bytes;
   int readers = 0, writers = 0;
-  std::uint64_t readers_ever = 0, writers_ever = 0;  // of a named one
+  std::uint64_t readers_ever = 0, writers_ever = 0;  // how often each end has been opened
   std::uint64_t news = 0;
   std::size_t size = kUsualSize;
 
@@ -53,7 +54,8 @@ struct Pipe {
 };
 struct PipeEnd {
   std::uint64_t pipe = 0;
-  // Of a named pipe whose other end was not open: how often that had been opened before.
+  // Set if a named pipe was opened while its other end was closed: that end's `readers_ever` or
+  // `writers_ever` at the time.
   std::optional<std::uint64_t> lonely_after = {};
 };
 
@@ -67,14 +69,14 @@ struct EventCounter {
   std::uint64_t news = 0;
 };
 
-// Also for the timers that send signals. Times are the kernel's.
+// A timerfd, and the base of the timers that send signals. Times are the kernel's.
 struct Timer {
   int clock = 0;
   Time expires_at = Time::never();
   Duration interval = {};
   bool follows_wall_clock = false;
 
-  // Returns how often it has expired, and sets it for the next time.
+  // Returns how often the timer has expired, and schedules its next expiry.
   std::uint64_t take_expirations(Time now) {
     if (now < expires_at) return 0;
     const std::int64_t count = interval.us() == 0 ? 1 : 1 + (now - expires_at).us() / interval.us();
@@ -96,10 +98,10 @@ struct Epoll {
   struct Interest {
     std::uint32_t events = 0;
     std::uint64_t data = 0;
-    std::uint64_t news_told = 0;  // + 1; for EPOLLET
-    std::uint64_t told_as = 0;    // the files that were told longest ago go first
-    // A socket that had nothing to report, and Network::changes_of() it then. That spares most
-    // lookups, a tenth of a run of etcd.
+    std::uint64_t news_told = 0;  // for EPOLLET: 1 + Kernel::news_of() at the last report
+    std::uint64_t told_as = 0;    // Epoll::told at the last report; the lowest is reported first
+    // A socket that had nothing to report, and its Network::changes_of() at that time. This saves
+    // most lookups, a tenth of a run of etcd.
     SocketNumber quiet_socket = 0;
     std::uint32_t quiet_at = 0;
   };
@@ -108,7 +110,7 @@ struct Epoll {
   std::uint64_t told = 0;
 };
 
-// Of inotify.
+// An inotify instance.
 struct Watcher {
   struct Watch {
     FileRef file;
@@ -128,11 +130,11 @@ struct OpenFile {
   What what;
   int flags = 0;  // as F_GETFL gives them
   FileNumber number = 0;
-  int descriptors = 0;  // and messages that pass it, and calls that wait for it
+  int descriptors = 0;  // counts references: descriptors, messages that pass it, waiting calls
 
   LineAssembler logged = {};  // for KernelObserver::logged()
 
-  // Null if it is something else.
+  // Returns null if the file is of another kind.
   template <class Kind>
   Kind* as() {
     return std::get_if<Kind>(&what);

@@ -20,7 +20,8 @@ inline constexpr std::string_view kAnyNumber = "0";
 struct FileRef {
   InodeId inode = 0;
   const InstalledFile* installed = nullptr;
-  // In /proc all processes share their inodes: whose it is, and of which thread or descriptor.
+  // In /proc all processes share their inodes. So `pid` identifies the process, and `item` the
+  // thread or descriptor.
   int pid = 0, item = 0;
 
   explicit operator bool() const { return inode != 0 || installed != nullptr; }
@@ -36,7 +37,7 @@ struct Found {
 
 using Listing = std::vector<std::pair<std::string, FileRef>>;
 
-// What a process brings to a look-up.
+// The context in which a process resolves a path.
 struct Viewpoint {
   FileRef directory;  // where a relative path begins
   int pid = 0;
@@ -45,20 +46,21 @@ struct Viewpoint {
   FileRef root{FileSystem::kRoot};     // where an absolute path begins
 };
 
-// `follows`: whether a symbolic link at the end is followed. Throws CallFails for what is wrong
-// before the last part. A link of /proc/PID/fd to something without a path leads to itself.
+// `follows`: whether a symbolic link at the end is followed. A missing last component is no error;
+// other failures throw CallFails. A link in /proc/PID/fd to something without a path resolves to
+// itself.
 Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view path, bool follows);
 
 std::uint32_t mode_of(const FileSystem& disk, FileRef file);
 std::uint64_t size_of(const FileSystem& disk, FileRef file);
 FileOwner owner_of(const FileSystem& disk, FileRef file);
 std::string path_of(const FileSystem& disk, FileRef file);
-// Where the machine sees a file that the host has at that path.
+// Returns the path at which the machine sees the host's file `real`.
 std::string path_of_real(const FileSystem& disk, const std::string& real);
 std::string target_of(const FileSystem& disk, FileRef link, const Viewpoint& from);
 // The open file that a link in /proc/PID/fd refers to. Null for any other file.
 const OpenFile* opened_as(const FileSystem& disk, FileRef link, const Viewpoint& from);
-// Returns how many bytes there were.
+// Returns the number of bytes read.
 std::size_t read_file(const FileSystem& disk, FileRef file, std::uint64_t offset,
                       std::span<char> to);
 // Without "." and "..". Sorted.

@@ -26,7 +26,7 @@ constexpr SignalSet only(int signal) { return SignalSet{1} << (signal - 1); }
 struct Signal {
   int number = 0;
   int code = 0;
-  int sender = 0;           // its pid, or the id of a timer
+  int sender = 0;           // the sender's pid, or the id of a timer
   std::uint64_t value = 0;  // an address, a child's status, or what the sender has queued
 };
 
@@ -54,14 +54,16 @@ using HeldFiles = std::array<HeldFile, 2>;
 // What a call keeps from one try to the next.
 struct Wait {
   bool has_begun = false;
-  bool follows_wall_clock = false;  // its deadline does
-  bool fails_at_stop = false;       // with EINTR, as epoll_wait() does after SIGSTOP and SIGCONT
-  bool has_failed = false;          // in that way
-  bool wants_news = false;          // otherwise only its deadline, a signal or a futex wakes it
+  bool follows_wall_clock = false;  // `deadline` moves when the wall clock is set
+  // SIGSTOP and SIGCONT make the call fail with EINTR, as in epoll_wait().
+  bool fails_at_stop = false;
+  bool has_failed = false;  // such a stop has happened, so the next try returns EINTR
+  // Any change on the machine wakes the thread, not only its deadline, a signal or a futex.
+  bool wants_news = false;
   bool is_sleep = false;  // its deadline is a timer of the program's, and nothing else is awaited
   Time deadline = Time::never();
   Time began_at = {};
-  std::uint64_t progress = 0;  // bytes, or a child's pid
+  std::uint64_t progress = 0;  // depends on the call: bytes transferred, a child's pid, ...
   FileSystem::Mark mark = {};
   FutexKey futex = {};
   std::uint32_t futex_bits = 0;
@@ -70,20 +72,20 @@ struct Wait {
 
 struct Thread {
   enum class State : std::uint8_t {
-    runs,   // from its registers
-    calls,  // its call is to be tried
-    waits,  // to try it again
-    naps,   // and runs at the deadline of its wait, or at any news
+    runs,   // ready to continue from its registers
+    calls,  // ready to try its system call
+    waits,  // blocked in a system call, which is tried again later
+    naps,   // skips time in a busy wait (idleness.h), until `wait.deadline` or any news
     ended,
   };
-  // A signal's handler runs.
+  // A signal handler that has been entered and has not returned.
   struct Interruption {
     Address frame = 0;
     VectorRegisters vectors;
     bool is_abandoned = false;  // the thread has made a call above its frame, as after longjmp()
   };
 
-  // What the scheduler looks through comes first.
+  // The fields that the scheduler scans come first.
   State state = State::runs;
   bool has_slept = false;     // its last call was a nanosleep()
   std::uint8_t priority = 0;  // 0: it has none
@@ -91,23 +93,23 @@ struct Thread {
   int id = 0;
   int pid = 0;
   Time held_until;             // by the fault `stall` or `preemption`
-  bool has_long_hold = false;  // these two: see interpreter_lock.h
+  bool has_long_hold = false;  // for this and `rest_of_hold`, see scheduler/interpreter_lock.h
   Duration rest_of_hold;
   Wait wait;
   Registers registers;
   Idleness idleness;
-  Duration skipped;                 // by its naps, and not in the trace yet
-  Address loop = 0;                 // in which it has waited since its last call (cpu/loops.h)
-  bool has_looped = false;          // since its last call
-  std::optional<std::string> name;  // nothing: that of its process
-  int nice = 0;                     // these two are only kept for the program to read
+  Duration skipped;         // the time spent in naps that the trace does not show yet
+  Address loop = 0;         // the loop in which it has waited since its last call (cpu/loops.h)
+  bool has_looped = false;  // it has been in a counting loop since its last call
+  std::optional<std::string> name;  // nullopt: the name of its process
+  int nice = 0;                     // this and `processors` are only kept for the program to read
   std::uint8_t processors = 0b11;
   std::uint64_t waits_after = 0;  // in a run that is traced: the event before its wait
   Address cleared_at_exit = 0;
-  Address robust_mutexes = 0;  // the list of those that it holds
+  Address robust_mutexes = 0;  // the head of the list of robust mutexes that it holds
 
   SignalSet blocked = 0;
-  std::optional<SignalSet> blocked_after_call;  // during ppoll() and its kin
+  std::optional<SignalSet> blocked_after_call;  // the mask to restore after a call such as ppoll()
   std::vector<Signal> pending;
   Address signal_stack = 0;
   std::uint64_t signal_stack_size = 0;  // 0: it has none
@@ -122,7 +124,8 @@ struct Descriptor {
 struct SignalTimer : Timer {
   Signal signal;   // number 0: it sends none
   int thread = 0;  // 0: any
-  // Of a timer of processor time, whose `expires_at` is only its next sample. 0: it is not set.
+  // For a timer of processor time: the time until it expires, or 0 if it is not set. Its
+  // `expires_at` is only the time of its next sample.
   Duration left = {};
 };
 
@@ -130,8 +133,8 @@ struct AioContext {
   struct Request {
     Time ends_at;
     std::array<std::uint64_t, 4> event{};    // struct io_event
-    FileSystem::Mark mark;                   // without a file: it syncs nothing
-    std::optional<FileSystem::Mark> direct;  // of a write with O_DIRECT that does not sync
+    FileSystem::Mark mark;                   // what the request syncs; nothing if `mark.file` is 0
+    std::optional<FileSystem::Mark> direct;  // set for a write with O_DIRECT that does not sync
     FileNumber counter = 0;                  // an eventfd
     bool has_ended = false;
   };
@@ -145,38 +148,40 @@ struct Limit {
 
 struct Process {
   static constexpr int kInit = 1;
-  // The ids of the timers of setitimer() count down from here. The others are of processor time.
+  // The id of ITIMER_REAL in `timers`. ITIMER_VIRTUAL and ITIMER_PROF have the next lower ids.
   static constexpr int kRealTimer = -1;
 
   int pid = 0;
   int parent = kInit;
   int group = 0;
   int session = 0;
-  CommandId command;          // among those of its machine: the one that it descends from
+  CommandId command;          // the command from which the process descends
   bool is_main = false;       // its end is the end of that command
-  bool is_heir = false;       // it has become that as a daemon, when its parent had exited
+  bool is_heir = false;       // it is a daemon that has taken over as the main process
   bool is_dismissed = false;  // the main process of its command has told it to end
-  bool has_listened = false;  // on a socket; or an ancestor had, before the fork
+  bool has_listened = false;  // it has called listen(), or an ancestor had before the fork
   std::optional<int> status;  // as wait() gives it, once it has ended
   Stack crash, crash_of_child;
   std::string own_words;                            // as in Exit
-  Exit::Hidden hidden;                              // of a main process, for its Exit
+  Exit::Hidden hidden;                              // in a main process: becomes Exit::hidden
   std::vector<std::pair<int, Time>> ended_threads;  // only in a run that is traced
   int exit_signal = 0;
   int parent_death_signal = 0;
   bool is_subreaper = false;  // it adopts the orphans among its descendants
   bool is_stopped = false;
-  std::optional<int> change;  // its last stop or continuation as wait() gives it, until that has
+  // The status of its last stop or continuation, until wait() reports it.
+  std::optional<int> change;
   int barriers = 0;           // the commands of membarrier() that it has used
-  bool holds_parent = false;  // the child of a vfork()
+  bool holds_parent = false;  // it is the child of a vfork(), and its parent is still suspended
 
   std::shared_ptr<Space> space;
-  std::uint64_t memory = 0;                     // names that space
-  std::optional<std::uint32_t> preempted_by;    // the fault that has set its switch points
-  std::multimap<Time, Address> resting_points;  // by the time at which they are set again
+  std::uint64_t memory = 0;                   // identifies `space` on this machine
+  std::optional<std::uint32_t> preempted_by;  // the fault that has set its switch points
+  // Disabled switch points, by the time at which they are enabled again.
+  std::multimap<Time, Address> resting_points;
   std::vector<Address> counting_loops;
-  std::size_t shared_loops_seen = 0;  // of Kernel::shared_loops
-  bool tries_addresses = false;       // it has been told that one is taken, and has gone on
+  std::size_t shared_loops_seen = 0;  // how many of Kernel::shared_loops it has looked at
+  bool tries_addresses = false;       // an mmap() with MAP_FIXED_NOREPLACE has failed with EEXIST
   Address relocations = 0;  // the beginning of the RELRO segment, if its addresses are fixed
   std::string program;      // its path
   std::string name;
@@ -186,19 +191,19 @@ struct Process {
   Credentials credentials;
   FileRef root{FileSystem::kRoot};
   FileRef directory;
-  bool has_listed_its_folder = false;  // that of its Python script
+  bool has_listed_its_folder = false;  // it is Python, and has listed the folder of its script
   std::uint32_t umask = 022;
   std::vector<Descriptor> descriptors;
-  std::map<int, Limit> limits;  // that it has changed
+  std::map<int, Limit> limits;  // by resource; only the limits that were changed
 
   std::array<SignalAction, kSignals + 1> actions{};
   std::vector<Signal> pending;
   std::map<int, SignalTimer> timers;
-  bool has_resting_timers = false;  // of processor time; they go on after its next call
+  bool has_resting_timers = false;  // its timers of processor time are paused until its next call
   std::map<Address, AioContext> aio;
 };
 
-// "postgres [107]"
+// Returns a name such as "postgres [107]".
 inline std::string name_of(const Process& process, const Thread& thread) {
   return process.name + " [" + std::to_string(thread.id) + ']';
 }

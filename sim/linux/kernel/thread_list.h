@@ -13,7 +13,7 @@ namespace quorate::sim::program {
 class ThreadList {
  public:
   ThreadList() = default;
-  // A copy is for another map.
+  // A copy starts empty, since it belongs to another map of threads.
   ThreadList(const ThreadList& /*other*/) {}
   ThreadList& operator=(const ThreadList& other) {
     if (this != &other) forget();

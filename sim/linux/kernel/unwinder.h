@@ -9,10 +9,10 @@
 
 namespace quorate::sim::program {
 
-// As far as it can be followed. Within the handler of a crash it begins at the code that has
-// crashed first: a handler that ends its process, or crashes itself, only passes that on.
-// Frames of Go have their places, with folders. A call that Go has inlined is a frame with the
-// address of its caller, and without a file.
+// Returns the thread's stack, as far as it can be unwound. Within the handler of a crash, the stack
+// begins at the code that crashed first: a handler that ends its process, or crashes itself, is not
+// the cause. Go frames have their source path and line. A call that Go has inlined is a frame with
+// the address of its caller, and without a file.
 Stack stack_of(const Process& process, const Thread& thread, std::size_t most_frames = 48);
 
 }  // namespace quorate::sim::program

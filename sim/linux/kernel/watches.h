@@ -9,10 +9,10 @@
 
 namespace quorate::sim::program {
 
-// Tells those who watch that inode. `name`: of the entry that it is about, if it is a directory.
+// Sends an event to the watchers of `watched`. For a directory, `name` is the affected entry.
 void notify(Kernel& kernel, Machine& machine, InodeId watched, std::uint32_t mask,
             std::string_view name = {}, std::uint32_t cookie = 0);
-// Tells those who watch the file, or the directory of its latest name.
+// Sends an event to the watchers of the file, and of the directory that has its latest name.
 void notify_of_file(Kernel& kernel, Machine& machine, InodeId file, std::uint32_t mask);
 void end_watch(Watcher& watcher, int number);
 
