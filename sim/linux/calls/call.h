@@ -1,4 +1,4 @@
-// One try of one system call: who makes it, access to their memory and descriptors, and waiting.
+// One try of a system call: the calling thread, access to its memory and descriptors, and waiting.
 //
 // A call returns its result, or throws CallFails. One that can't finish returns what wait() gives
 // it, and is tried again from its beginning; what it needs to remember goes into Thread::wait.
@@ -17,19 +17,19 @@ namespace quorate::sim::program {
 // Results that no program sees.
 inline constexpr long kWaits = -5000;
 inline constexpr long kRestarts = -5001;       // EINTR, unless the handler has SA_RESTART
-inline constexpr long kSetsRegisters = -5002;  // the thread does not continue behind the call
+inline constexpr long kSetsRegisters = -5002;  // the thread does not continue after the call
 
 // An argument that points to a path. The trace shows it as text.
 enum class Path : Address {};
 
 // What ends a wait, besides its deadline.
 enum class Until : std::uint8_t {
-  news,            // anything on its machine changes; a signal restarts the call
-  news_or_signal,  // likewise, but a signal always gives EINTR
-  news_or_stop,    // likewise, and so does a stop of its process
-  wake,            // a futex; a signal restarts the call
-  signal,          // which gives EINTR
-  deadline,        // not even a signal
+  news,            // any change on the machine; a signal gives kRestarts
+  news_or_signal,  // like `news`, but a signal always gives EINTR
+  news_or_stop,    // like `news_or_signal`, and a stop of the process gives EINTR too
+  wake,            // a wake-up of the futex; a signal gives kRestarts
+  signal,          // only a signal, which gives EINTR
+  deadline,        // nothing, not even a signal
   news_despite_signal,
 };
 
@@ -64,28 +64,30 @@ class Call {
     read(from, {reinterpret_cast<char*>(values.data()), count * sizeof(Value)});
     return values;
   }
-  // A value with padding must have been zeroed: what a program gets is never left to chance.
+  // The padding of `value` must be zeroed, so that the program gets the same bytes in every run.
   template <class Value>
   long put(Address to, const Value& value) const {
     static_assert(std::is_trivially_copyable_v<Value>);
     write(to, {reinterpret_cast<const char*>(&value), sizeof value});
     return 0;
   }
-  // Does nothing if `to` is null.
+  // Like put(), but does nothing if `to` is null.
   template <class Value>
   long offer(Address to, const Value& value) const {
     return to == 0 ? 0 : put(to, value);
   }
-  // A mapping may reach beyond the end of its file, where an access would end the simulator.
+  // Fails if the range is mapped beyond the end of a file, where an access would crash the
+  // simulator.
   void require_within_files(Address at, std::size_t size) const;
-  // Up to a zero byte.
+  // Reads a zero-terminated string. Fails with `if_longer` if it exceeds `longest` bytes.
   std::string text(Address from, std::size_t longest, int if_longer) const;
   std::string text(Path path) const;
 
   // ---- descriptors and paths
 
   OpenFile* find_file(int descriptor) const;
-  // EBADF. A call that waits holds the last two files that it has got here, and gets them again.
+  // Returns the descriptor's file, or fails with EBADF. A call that waits keeps the last two such
+  // files open, and its later tries get the same ones.
   OpenFile& file(int descriptor) const;
   template <class Kind>
   Kind& file_as(int descriptor, int otherwise) const {
@@ -111,27 +113,28 @@ class Call {
 
   // ---- time
 
-  // What that clock shows, in nanoseconds. EINVAL.
+  // Returns the time of `clock` in nanoseconds. Fails with EINVAL for an unknown clock.
   std::int64_t clock_ns(int clock) const;
-  // The kernel's time after so long by this machine's clock.
+  // Returns the kernel's time at which `duration` will have passed on this machine's clock.
   Time after(Duration duration) const;
   Time after_ms(int timeout) const;  // negative: never
   // `timeout` points to a timespec, or is null for never.
   Time after(Address timeout) const;
-  // Likewise, for a wait until that clock shows the timespec.
+  // Returns the kernel's time at which `clock` reaches the timespec at `shown`; never if that is
+  // null.
   Time when(int clock, Address shown) const;
-  Duration duration_of(const timespec& time) const;  // EINVAL
+  Duration duration_of(const timespec& time) const;  // fails with EINVAL if `time` is invalid
   Duration left_until(Time deadline) const;
 
   // Returns `expired` once the deadline of the first try has passed, -EINTR or kRestarts for a
   // signal, and otherwise kWaits.
   long wait(Until until, Time deadline = Time::never(), long expired = 0) const;
-  // For ppoll() and its kin. `set` may be null.
+  // Replaces the signal mask for the duration of the call, as ppoll() does. `set` may be null.
   void block_during_call(Address set, std::size_t size) const;
 
   // ---- for the reports
 
-  // For what the simulator does not have: has it named, and fails.
+  // Reports to the observer that the simulator lacks `what`, and fails with `error`.
   [[noreturn]] void lacks(const std::string& what, int error) const;
   bool is_traced() const { return kernel.trace().is_traced; }
   void note(const std::string& what, Topic topic = Topic::change) const;
@@ -142,8 +145,8 @@ class Call {
   Process& process;
   Thread& thread;
   FileSystem& disk;
-  bool is_idle = false;  // a positive result is no progress
-  bool polls = false;    // it only asks whether something has happened
+  bool is_idle = false;  // the call does not count as progress, even with a positive result
+  bool polls = false;    // the call only asks whether something has happened
   bool yields = false;
 
  private:
@@ -154,7 +157,7 @@ bool is_wall_clock(int clock);
 
 timespec timespec_of(std::int64_t ns);
 
-// For the thread that runs next on that machine.
+// Returns the next `count` readings of the machine's clock, for the thread that runs next.
 ClockReadings clock_readings(const Kernel& kernel, const Machine& machine, std::int64_t count);
 
 }  // namespace quorate::sim::program

@@ -8,8 +8,8 @@
 
 namespace quorate::sim::program {
 
-// The files that the message passes on that socket. If it has credentials, they must be the
-// caller's.
+// Returns the files that the message passes with SCM_RIGHTS. Fails with EPERM if the message has
+// credentials that are not the caller's.
 std::vector<FileNumber> get_passed_files(const Call& call, const Socket& socket,
                                          const msghdr& message);
 
@@ -18,7 +18,8 @@ std::vector<FileNumber> get_passed_files(const Call& call, const Socket& socket,
 void put_control_messages(const Call& call, const Socket& socket, msghdr& message,
                           const Receipt& receipt, bool closes_at_exec);
 
-// Of a process of the caller's machine.
+// Returns the credentials of process `pid` on the caller's machine. If that process is gone, uses
+// the caller's user and group.
 ucred credentials_of(const Call& call, int pid);
 
 }  // namespace quorate::sim::program

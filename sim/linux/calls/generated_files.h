@@ -7,7 +7,7 @@
 
 namespace quorate::sim::program {
 
-// As it is now. Fails with ENOENT if its process is gone.
+// Returns the file's current text. Fails with ENOENT if its process is gone.
 std::string generated_text(Call& call, FileRef file);
 
 }  // namespace quorate::sim::program

@@ -14,7 +14,7 @@ inline constexpr std::uint32_t kNetlinkPort = 1;
 
 // The datagram that answers a request of NETLINK_ROUTE or NETLINK_SOCK_DIAG.
 std::string answer_to_netlink(const Call& call, std::string_view request);
-// SIOCGIFCONF and its kin. Nothing: it is another request.
+// Performs SIOCGIFCONF or a related ioctl(). Returns nullopt for any other request.
 std::optional<long> ask_about_interface(const Call& call, unsigned request, Address argument);
 
 }  // namespace quorate::sim::program

@@ -5,7 +5,8 @@
 
 namespace quorate::sim::program {
 
-inline constexpr std::uint64_t kSharedFile = std::uint64_t{1} << 63;  // + its inode: Region::shared
+// The value of Region::shared for a mapped file is kSharedFile + its inode.
+inline constexpr std::uint64_t kSharedFile = std::uint64_t{1} << 63;
 
 void map_shared(Call& call, InodeId file, std::uint64_t offset, Address at, std::uint64_t size,
                 int protection, bool stays_read_only = false);

@@ -24,7 +24,7 @@ struct CallRow {
   long number = 0;
   long (*perform)(Call&) = nullptr;
   std::size_t arguments = 0;
-  unsigned paths = 0;  // a bit for each argument that is one
+  unsigned paths = 0;  // a bit for each argument that is a Path
   Support support = Support::complete;
   const char* note = "";  // unless it is complete: how it differs from Linux's call
 };
@@ -63,7 +63,8 @@ inline CallRow with_gaps(CallRow of, const char* note) {
   return of;
 }
 
-// For a call that has nothing to do here, and one that Linux may lack: programs do without it.
+// Implements a call that only returns `kResult`: it has nothing to do in the simulator, or Linux
+// may lack it too, so that programs do without it.
 template <long kResult>
 long returns(Call& call) {
   call.is_idle = true;
@@ -93,12 +94,12 @@ CallRows transfer_calls();
 CallRows user_calls();
 CallRows watch_calls();
 
-const CallRow* row_of_call(long number);  // null: it has none
+const CallRow* row_of_call(long number);  // returns null if the call has no row
 // Tries the call whose number is in the thread's rax. Returns its result or -errno, or one of the
-// constants of call.h. No call reaches the real kernel: one without a row is named, and fails.
+// constants of call.h. No call reaches the real kernel: one without a row is reported, and fails.
 long perform(Call& call);
 std::string name_of_call(long number);
-// Before it is performed: `openat(-100, "wal", 66, 420)`.
+// Returns text such as `openat(-100, "wal", 66, 420)`. Call it before perform().
 std::string words_of_call(const Call& call);
 
 }  // namespace quorate::sim::program

@@ -1,18 +1,18 @@
-// What happens to a process without a call, for the scheduler.
+// The timers and asynchronous I/O of a process, which the scheduler drives between system calls.
 #pragma once
 
 #include "sim/linux/kernel/kernel.h"
 
 namespace quorate::sim::program {
 
-// These two return when they are next due.
+// The next two functions return the time at which they must be called again.
 
 // Completes the asynchronous requests that are due.
 Time finish_due_aio(Kernel& kernel, Machine& machine, Process& process);
-// Sends the signals of its timers that are due.
+// Sends the signals of the process's timers that are due.
 Time fire_due_timers(Kernel& kernel, Machine& machine, Process& process);
 
-// For a process that computes again: see Process::has_resting_timers.
+// Resumes the timers of processor time that were paused while the process was idle.
 void wake_resting_timers(const Kernel& kernel, Machine& machine, Process& process);
 
 }  // namespace quorate::sim::program

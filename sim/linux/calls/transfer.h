@@ -1,4 +1,4 @@
-// What the families of calls share to move bytes: scattered buffers, and the way to sockets.
+// What the families of calls share to move bytes: scattered buffers, and socket I/O.
 #pragma once
 
 #include <optional>
@@ -13,12 +13,13 @@ namespace quorate::sim::program {
 class Buffers {
  public:
   Buffers(const Call& call, Address at, std::size_t size);
-  Buffers(const Call& call, std::string_view own);  // bytes of the kernel's, to gather from
-  static Buffers into(const Call& call, std::span<char> own);  // likewise, to scatter to
+  Buffers(const Call& call, std::string_view own);  // wraps the kernel's own bytes, for gather()
+  // Wraps a kernel buffer, for scatter().
+  static Buffers into(const Call& call, std::span<char> own);
   static Buffers of_vector(const Call& call, Address iovecs, long count);
 
   std::size_t size() const { return size_; }
-  // Both require that it has so many bytes after `from`.
+  // Both require that the range lies within size().
   std::string gather(std::size_t from, std::size_t count) const;
   void scatter(std::size_t from, std::string_view bytes) const;
 
@@ -39,12 +40,12 @@ class Buffers {
   std::size_t size_;
 };
 
-// What is known of received bytes besides.
+// The metadata of received bytes.
 struct Receipt {
   Endpoint from, to;              // of a datagram
   std::size_t whole_size = 0;     // of a datagram or a record
-  int sender = 0;                 // on a Unix socket: its pid,
-  std::vector<FileNumber> files;  // and what it has passed, which the caller must release
+  int sender = 0;                 // on a Unix socket: the sender's pid
+  std::vector<FileNumber> files;  // the files passed with SCM_RIGHTS, which the caller must release
 };
 
 // `flags` are MSG_... Without a receipt, files that were passed are closed.
