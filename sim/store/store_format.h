@@ -24,8 +24,8 @@ inline std::string write_scenario(const Scenario& scenario) {
   return write_scenario(store_format(), scenario);
 }
 
-// The key whose time is over before the next heartbeat comes, so that a sound cluster breaks its
-// own connections or holds one election after the other. Empty: there is none.
+// Returns the key of a timeout that does not exceed `heartbeat_ms`, or an empty string. With such a
+// timeout, a sound cluster breaks its own connections or holds one election after the other.
 std::string_view shorter_than_a_heartbeat(const Scenario& scenario);
 
 }  // namespace quorate::sim

@@ -12,7 +12,7 @@ namespace quorate::sim {
 
 class StoreKind final : public NodeKind {
  public:
-  // `rules` must outlive it. `mistake` names what they have wrong.
+  // `rules` must outlive this object. `mistake` is the name of their bug, if they have one.
   explicit StoreKind(const Rules& rules = sound_rules(), std::string mistake = {});
   explicit StoreKind(const Mistake& mistake)
       : StoreKind(*mistake.rules, std::string(mistake.name)) {}
@@ -42,9 +42,9 @@ class StoreKind final : public NodeKind {
   const Rules* rules_;
 };
 
-// The command that plays the shortest of these scenarios, each with its own seed, in which a check
-// catches the mistake; or else the first run of its swarm that does. Nothing where neither is found
-// within some thousand runs.
+// Returns the command that replays the shortest of `scenarios`, each with its own seed, in which a
+// check catches the mistake. Failing that, it uses the first such run of the mistake's swarm.
+// Returns nullopt if a few thousand seeds find none.
 std::optional<std::string> command_that_shows(const Mistake& mistake,
                                               std::span<const Scenario> scenarios);
 

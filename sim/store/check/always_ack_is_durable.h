@@ -18,7 +18,7 @@ struct AlwaysAckIsDurable : Guarantee {
       violate("{} reported that its log ends at {}, but only {} was ever durable there", node,
               frame.log_end, ever_durable);
     if (!said.acknowledges()) return;
-    // An ack may have waited for room in its socket while the node went on, and cut its log.
+    // An ack may have waited for room in its socket while the node truncated its log.
     if (elects && frame.generation < log(node).generation() && frame.lsn <= ever_durable) return;
     if (log(node).is_broken())
       violate("{} acknowledged {} before it had recovered its damaged log", node, frame.lsn);

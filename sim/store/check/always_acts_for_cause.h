@@ -1,4 +1,4 @@
-// Asks for the reason of each costly step. The cluster gets over a needless stop, election or
+// Checks that each costly step has a cause. The cluster recovers from a needless stop, election or
 // write, so no other check would notice.
 //
 // S22: A node stops only after an I/O error, or if it has no disk space for the generation that it
@@ -26,7 +26,7 @@ class AlwaysActsForCause : public Diagnostic {
     const bool needs_generation = evidence().is(kFixedLeader)
                                       ? down.node == kLeader
                                       : contains(evidence().bit_flipped, down.node);
-    // A fixed leader may need another one, to overtake what damage has left on a follower.
+    // A fixed leader may need a further generation, to overtake one that damage left on a follower.
     const bool has_it =
         life.has_generation && (evidence().is(kElectedLeader) || evidence().bit_flipped == 0);
     if (!needs_generation || has_it || disk.full_until < life.began_at)
@@ -60,7 +60,7 @@ class AlwaysActsForCause : public Diagnostic {
  private:
   struct Life {
     Time began_at;
-    bool has_generation = false;  // it has written one since
+    bool has_generation = false;  // the node has written a generation record since `began_at`
   };
 
   PerPeer<Life> lives_{};

@@ -1,6 +1,6 @@
-// Finds answers that come out of turn. On the wire an answer does not say whose it is, so it is
-// seen where it does not fit: it is of another kind, it comes before its request, or it shows
-// another state than the requests before it have left.
+// Finds answers that are out of order. An answer does not name its request, so the check looks for
+// one that does not fit: it is of the wrong kind, comes before its request, or shows a state that
+// the earlier requests did not leave.
 #pragma once
 
 #include <algorithm>
@@ -51,7 +51,7 @@ class AlwaysAnswersInOrder : public Guarantee {
   }
 
  private:
-  struct OwnWrite {  // a client's newest to a key that was answered OK
+  struct OwnWrite {  // a client's newest confirmed write to a key
     Lsn lsn;
     Time ok_at;
   };
@@ -80,7 +80,7 @@ class AlwaysAnswersInOrder : public Guarantee {
       violate("a read of \"{}\" showed a later del on the same connection", shown(key));
   }
 
-  // What had ended before the read began is for always_linearizable to judge.
+  // Writes that had ended before the read began are left to always_linearizable.
   [[gnu::noinline]] void judge_by_history(const Request& read, const RespReply& reply,
                                           const OwnWrite& own) const {
     if (read.tries == 1 && evidence().registers.history.found_own_later(read))

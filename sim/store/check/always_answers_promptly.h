@@ -1,5 +1,6 @@
-// Counts the round trips and syncs that a try may take once it is the first of its connection. It
-// sees nodes that are busy without getting on, which are never at rest (L4).
+// Limits the round trips and syncs that a try may take once it is the oldest on its connection.
+// This finds nodes that are busy without making progress, which L4 misses since they are never at
+// rest.
 //
 // L5: A healthy leader that is in touch with a quorum of healthy, up-to-date followers answers
 // within a few round trips and syncs, unless one of these nodes is taking a snapshot.
@@ -18,7 +19,7 @@ class AlwaysAnswersPromptly : public Diagnostic {
       "a leader with a healthy quorum answers within a few round trips and syncs"};
 
   void on(const event::Decided<FactKind::serving>& fact) { leader_ = fact.node; }
-  // Records that are dropped close the window until they are acknowledged.
+  // Records that a snapshot has dropped keep the send window closed until they are acknowledged.
   void on(const event::Decided<FactKind::snapshot_taken>& fact) { upset(fact.node, now()); }
   void on(const event::Decided<FactKind::stood>& fact) { upset(fact.node, now()); }
   void on(const event::Decided<FactKind::mismatch_heard>& fact) { upset(fact.peer, now()); }
@@ -40,9 +41,9 @@ class AlwaysAnswersPromptly : public Diagnostic {
  private:
   struct Try {
     Time began_at;
-    NodeId leader = {};  // none: nobody served then
+    NodeId leader = {};  // none: no leader was serving at `began_at`
     Lsn committed = {};
-    NodeSet caught_up = 0;  // the followers that had acknowledged that
+    NodeSet caught_up = 0;  // the followers that had acknowledged `committed`
   };
 
   void upset(NodeId node, Time until) { upset_until_[node] = std::max(upset_until_[node], until); }
@@ -87,8 +88,8 @@ class AlwaysAnswersPromptly : public Diagnostic {
            1 + std::ranges::count_if(evidence().nodes, helps) >= evidence().quorum;
   }
 
-  // A round, one more for each window of records, an earlier ack that is still on its way, and the
-  // way to the leader and back.
+  // Returns the time allowed: one round, one more for each window of records, a hop for an earlier
+  // ack in flight, and two hops if the request is forwarded to the leader.
   Duration allowance(NodeId asked, const Try& tried) const {
     const DiskLog& own = log(tried.leader);
     const ByteCount from =
@@ -99,7 +100,7 @@ class AlwaysAnswersPromptly : public Diagnostic {
   }
 
   NodeId leader_ = kLeader;      // the last node that began to serve
-  PerPeer<Time> upset_until_{};  // its stream of records was interrupted
+  PerPeer<Time> upset_until_{};  // until when the node's stream of records is interrupted
   std::vector<Try> tries_;       // by client
 };
 

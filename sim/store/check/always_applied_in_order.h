@@ -1,5 +1,5 @@
-// Follows what each node reports as applied. What is too early for elected nodes,
-// always_mark_is_backed says.
+// Follows the records that each node reports as applied. With elections, always_mark_is_backed
+// checks that none is applied too early.
 #pragma once
 
 #include <algorithm>
@@ -29,7 +29,7 @@ class AlwaysAppliedInOrder : public Diagnostic {
     applied_[fact.node] = std::min(applied_[fact.node], fact.lsn);
   }
 
-  // Facts come after their turn, which may have cut what it had applied.
+  // Facts are reported after their turn, in which the node may have cut records that it applied.
   void on(const event::LogShrank& shrank) { shrank_at_[shrank.node] = now(); }
 
   void on(const event::Decided<FactKind::applied>& fact) {

@@ -50,7 +50,8 @@ class AlwaysAsksFirst : public Diagnostic {
     return would_elect_[candidate][proposed];
   }
 
-  // Of all its campaigns: a request may leave late, to a peer that has not read for long.
+  // The pre-votes granted to each candidate. Those of earlier campaigns are kept, since a vote
+  // request may leave late if its peer has not read for a long time.
   PerPeer<std::map<Generation, NodeSet>> would_elect_;
   PerPeer<Time> may_stand_at_{};
 };

@@ -56,7 +56,7 @@ class AlwaysBuffersBounded : public Diagnostic {
  private:
   struct Stream {
     Lsn acked;
-    bool flows = false;  // or else the leader probes, with one frame from anywhere in its log
+    bool flows = false;  // false: the leader probes, with one frame from anywhere in its log
   };
   void probes(NodeId leader, NodeId follower) { streams_[leader][follower].flows = false; }
 

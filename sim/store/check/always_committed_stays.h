@@ -18,8 +18,8 @@ class AlwaysCommittedStays : public Guarantee {
     if (added.op != Op::cut && !(added.op == Op::snapshot && added.installs)) return;
     const Lsn first = added.record->lsn.next();
     if (first > added.cut_last || !ledger().is_committed(first, added.first_taken)) return;
-    // It obeys a deposed leader, and is no part of the majority that has committed the record
-    // since.
+    // The cut is allowed if the node follows a deposed leader, and a majority without it has
+    // committed the record in a later generation.
     if (first > ledger().committed_before(log(node).generation().next())) return;
     if (added.op == Op::cut)
       violate("{} truncated its log and lost {}, which was committed", node, first);
@@ -36,7 +36,8 @@ class AlwaysCommittedStays : public Guarantee {
   void on(const event::Started& started) { snapshot_[started.node] = Lsn(); }
 
  private:
-  // The node can't know whether what it gives up is committed.
+  // A snapshot must not replace a log that already has its last record: the node can't know whether
+  // the records that it gives up are committed.
   [[gnu::noinline]] void must_advance(NodeId node, const DiskLog::Added& note) {
     const Lsn before = std::exchange(snapshot_[node], note.snapshot.lsn);
     if (note.snapshot.lsn <= before || note.first_taken != 0)
@@ -44,7 +45,7 @@ class AlwaysCommittedStays : public Guarantee {
                 note.snapshot.lsn);
   }
 
-  PerPeer<Lsn> snapshot_{};  // the newest since its start
+  PerPeer<Lsn> snapshot_{};  // the LSN of each node's newest snapshot since its start
 };
 
 }  // namespace quorate::sim

@@ -61,7 +61,7 @@ class AlwaysCountsWhatWasSent : public Diagnostic {
   using Ack = std::pair<Generation, Lsn>;
   struct Sent {
     Ack ack;                   // the greatest
-    Lsn held;                  // by its last hello
+    Lsn held;                  // the end of the sender's log, according to its last hello
     std::uint64_t ticket = 0;  // the greatest since the receiver's last hello
   };
   struct Campaign {
@@ -83,7 +83,8 @@ class AlwaysCountsWhatWasSent : public Diagnostic {
   }
 
   PerPeer<PerPeer<Sent>> sent_{};  // by sender and receiver
-  PerPeer<NodeSet> has_lost_{};    // by leader, until their next ack
+  // By leader: the followers that have withdrawn acks, until their next ack.
+  PerPeer<NodeSet> has_lost_{};
   PerPeer<Generation> generation_{};
   PerPeer<Campaign> campaign_{};
 };

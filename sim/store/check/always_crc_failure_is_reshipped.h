@@ -1,5 +1,5 @@
-// Waits for the ship that must follow a reported CRC failure, for as long as that connection
-// stands. A follower whose disk is full is owed nothing until the leader tries again.
+// Waits for the ship that must follow a reported CRC failure, while that connection is open. A
+// follower whose disk is full need not get one until the leader tries again.
 //
 // S8: If a follower reports a CRC failure, the leader ships that record again at once, as long as
 // the connection is up and the leader runs.
@@ -98,7 +98,7 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
   std::vector<Records> owed_;
   std::vector<Records> shipped_;  // in this turn
   PerPeer<Time> half_open_until_{};
-  NodeSet full_ = 0;  // their disks are, and nothing was shipped to them since
+  NodeSet full_ = 0;  // the followers that reported a full disk, and got no ship since
 };
 
 }  // namespace quorate::sim

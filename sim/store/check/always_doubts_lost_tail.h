@@ -1,5 +1,5 @@
-// Watches a node whose disk has lost the end of its log. What it forgot does harm only if the other
-// copy is away at the right moment, so the steps that could are checked by themselves.
+// Watches a node whose disk has lost the end of its log. The loss does harm only if the other copy
+// is unreachable at just the right moment, so each risky step is checked directly.
 //
 // S30: Until it has caught up with a leader, a node that has lost its tail decides no election from
 // which another node is missing, and backs no leader before it has heard from each of its peers. A
@@ -65,12 +65,12 @@ class AlwaysDoubtsLostTail : public Diagnostic {
     if (vote.proposed < election.generation) return;
     if (vote.proposed > election.generation) election = {vote.proposed};
     election.answers |= bit(voter);
-    // The facts of a turn are told after its frames, so the doubt may have just ended.
+    // The facts of a turn are reported after its frames, so the doubt may have just ended.
     if (!log(voter).has_lost_tail() || has_decided(voter, FactKind::doubt_ended))
       election.intact |= bit(voter);
   }
 
-  PerPeer<NodeSet> heard_{};  // Since its start.
+  PerPeer<NodeSet> heard_{};  // The peers whose hello the node has received since its start.
   PerPeer<Election> elections_{};
 };
 

@@ -1,5 +1,5 @@
-// Looks at nodes whose logs have been at rest for a while. A log that is never compacted, or a node
-// that never goes to sleep, does no harm in a run of seconds and much in a week.
+// Checks nodes whose logs have not changed for a while. A log that is never compacted, or a node
+// that never becomes idle, is harmless in a run of seconds, but not after a week.
 //
 // S29: Once its log stops changing, a node finishes its background work and drops the records that
 // a snapshot has replaced. It closes the connections of silent peers, and of clients that have
@@ -89,12 +89,12 @@ class AlwaysGivesBack : public Diagnostic {
                            node, std::clamp(health().running_since(node), in.heard_at, now()),
                            limit + kInterval);
       };
-      // A connection that it has accepted is timed only from the hellos on.
+      // A connection that the node has accepted is timed only from the hellos on.
       if (!is_client(pipe.ends[0]) && (end == 0 || out.written > 0) &&
           is_silent_for(cluster_config().peer_silence))
         near_miss("{} keeps its connection to {}, which has been silent for {} ms", node,
                   NodeId(pipe.ends[1 - end]), (now() - in.heard_at).us() / 1000);
-      // It may first answer the requests that it has read, and then those that it had no room for.
+      // The node may first answer the requests that it has read, then those it had no room for.
       if (in.ends && in.ended && !out.writer_waits &&
           is_silent_for(kWaitsInARow * cluster_config().write_timeout))
         near_miss("{} keeps a socket whose other end was closed {} ms ago", node,

@@ -1,4 +1,4 @@
-// Judges each visit of the stranger to a node that has been running all that time.
+// Checks each visit of the Stranger (nodes/stranger.h) to a node that ran throughout the visit.
 //
 // S21: A node answers `PING`, `INFO` and unknown commands at once and in order. It closes a
 // connection after a malformed request, and that of a peer that is no member.

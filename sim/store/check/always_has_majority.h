@@ -1,5 +1,5 @@
-// Times the answers that a leader gets. One that leads on without a majority serves a past that the
-// others have left.
+// Times the answers that a leader gets. A leader that continues without a majority has a stale
+// state.
 //
 // S17: A leader steps down if no majority has answered for `election_timeout_ms` +
 // `peer_silence_ms` + 400 ms. The 400 ms allow for answers in flight and slow clocks.
@@ -42,8 +42,8 @@ class AlwaysHasMajority : public Diagnostic {
     PerPeer<Time> times = answered_at_[node];
     const auto completes_majority = times.begin() + (evidence().quorum - 2);
     std::nth_element(times.begin(), completes_majority, times.end(), std::greater());
-    // What arrived while it stood still, it has heard when it ran again.
-    // Its votes may have come one by one, over a long time.
+    // A paused leader receives its answers only when it resumes. And its votes may have come one by
+    // one, over a long time.
     const Time since =
         std::max({*completes_majority, world().paused_until(node), health().leading_since(node)});
     const Duration silence = leader->config().peer_silence + leader->config().election_timeout;
@@ -54,7 +54,7 @@ class AlwaysHasMajority : public Diagnostic {
   }
 
   PerPeer<PerPeer<Time>> answered_at_{};  // by leader and peer
-  PerPeer<Time> may_lead_until_{};        // at least, as last counted
+  PerPeer<Time> may_lead_until_{};        // a lower bound, from the last count_answers()
 };
 
 }  // namespace quorate::sim

@@ -1,5 +1,5 @@
-// Asks for the reason of each hang-up. Nodes dial again and go on, so a frame that one of them
-// writes or reads wrongly would otherwise only cost time.
+// Checks that each closed connection has a cause. Nodes reconnect and continue, so a frame that is
+// encoded or decoded wrongly would otherwise only cost time.
 //
 // S20: A node never reports damage in a frame that arrived intact, and does not close a working
 // connection without a reason.
@@ -32,7 +32,7 @@ class AlwaysHearsSoundPeers : public Diagnostic {
   void on(const event::Decided<FactKind::peer_connected>& fact) { explain(fact.node, fact.peer); }
   void on(const event::Decided<FactKind::stale_refused>& fact) { explain(fact.node, fact.peer); }
   void on(const event::Decided<FactKind::disk_refused>& fact) { explain(fact.node, NodeId()); }
-  // A fixed leader that overtakes a generation which damage has left on a follower.
+  // A fixed leader may hang up when it overtakes a generation that damage has left on a follower.
   void on(const event::Decided<FactKind::generation_entered>& fact) {
     if (evidence().is(kFixedLeader) && fact.node == kLeader && evidence().bit_flipped != 0)
       explain(fact.node, NodeId());
@@ -47,7 +47,7 @@ class AlwaysHearsSoundPeers : public Diagnostic {
   }
 
  private:
-  // A connection on which no hello has arrived yet is nobody's, and may be closed to make room.
+  // A connection without a hello belongs to no peer yet, and may be closed to make room.
   [[gnu::cold]] void judge(NodeId node) {
     const bool stops = driver_on(node) != nullptr && driver_on(node)->halted();
     for (const NodeId peer : evidence().nodes)
@@ -57,7 +57,7 @@ class AlwaysHearsSoundPeers : public Diagnostic {
     explain(node, NodeId());
   }
 
-  // No peer: it is not known which, or all are meant.
+  // Returns all nodes if `peer` is none, which means an unknown peer or every peer.
   static NodeSet set_of(NodeId peer) { return peer.is_none() ? ~NodeSet() : bit(peer); }
   void explain(NodeId node, NodeId peer) {
     unexplained_[node] &= ~set_of(peer);
@@ -70,8 +70,8 @@ class AlwaysHearsSoundPeers : public Diagnostic {
 
   NodeSet forged_ = 0;
   PerPeer<NodeSet> corrupted_from_{};
-  PerPeer<NodeSet> unexplained_{};  // the peers that it has hung up on in this turn ...
-  PerPeer<NodeSet> gone_{};         // ... and had known by name
+  PerPeer<NodeSet> unexplained_{};  // the peers that the node has hung up on in this turn
+  PerPeer<NodeSet> gone_{};         // those of `unexplained_` for which it has reported peer_gone
 };
 
 }  // namespace quorate::sim

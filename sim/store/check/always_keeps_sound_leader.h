@@ -1,5 +1,6 @@
-// Asks for the cause whenever a node gives up on its leader, a leader on its office, or either on a
-// connection. The cluster recovers from each of these, so a needless one would only cost time.
+// Checks that there is a cause whenever a node gives up on its leader, a leader steps down, or
+// either closes a connection. The cluster recovers from each of these, so a needless one would only
+// cost time.
 //
 // L7: A node that is in touch with the leader neither becomes a candidate nor supports one,
 // and a leader steps down only for a cause. A follower does depose a leader that has been unable to
@@ -98,7 +99,7 @@ class AlwaysKeepsSoundLeader : public Diagnostic {
            log(peer).generation() == log(leader).generation();
   }
 
-  PerPeer<NodeId> source_{};  // of the log that it adopts
+  PerPeer<NodeId> source_{};  // by leader: the node whose log it adopts
   std::int64_t reigns_ = 0;
 };
 

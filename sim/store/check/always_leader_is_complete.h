@@ -1,4 +1,4 @@
-// Looks at the log before the first entry of each generation.
+// Checks that a leader has all committed records when it writes the first entry of its generation.
 #pragma once
 
 #include "core/protocol/founding.h"

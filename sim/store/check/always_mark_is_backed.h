@@ -46,7 +46,7 @@ class AlwaysMarkIsBacked : public Diagnostic {
               ledger().committed());
   }
 
-  PerPeer<PerPeer<Lsn>> marks_{};  // sent since its start, by peer
+  PerPeer<PerPeer<Lsn>> marks_{};  // by node and peer: the last mark sent since the node's start
 };
 
 }  // namespace quorate::sim

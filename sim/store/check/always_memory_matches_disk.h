@@ -1,5 +1,6 @@
-// Compares a node's own picture of its log with the evidence, after each turn that did more than
-// append records. Where the file has become hard to read, it also rehearses a power cut.
+// Compares a node's log in memory with the evidence, after each turn that did more than append
+// records. After a cut, damage or an installed snapshot, which complicate recovery, it also
+// rehearses a power cut (rehearsal.h).
 //
 // S25: Its log in memory ends at the same record as its file, and is in the file's generation. It
 // never treats a record as durable or committed before it is. It remembers its last vote and which
@@ -60,9 +61,9 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
   static constexpr std::uint64_t kRehearsedBytesPerRun = 32 << 10;
 
   struct Known {
-    Generation voted_in;  // its newest vote on any wire
+    Generation voted_in;  // the generation of the newest vote that the node has sent
     NodeId voted_for;
-    Lsn held;              // committed, and durable there before a restart
+    Lsn held;              // the last committed LSN that was durable on the node before a restart
     bool has_cut = false;  // since its last snapshot
     bool is_rehearsal_due = false;
   };

@@ -1,5 +1,6 @@
-// Rehearses damage to one of the last records of a file, soon after a note was written there. The
-// fault itself (F12) takes a restart and a repair, so a run has only one or two.
+// Rehearses (rehearsal.h) damage to one of the last records of a file, soon after the node has
+// written a record other than data. The real fault (F12) needs a restart and a repair, so a run has
+// only one or two.
 #pragma once
 
 #include <algorithm>
@@ -61,8 +62,8 @@ class AlwaysNoticesDamage : public Diagnostic {
     if (!wal.is_damaged() && (wal.last_lsn() != own.last() ||
                               wal.last_generation() != own.record(own.last()).generation))
       would("take another log for its own");
-    // Before a chunk or beside other damage it has to guess, and a dropped head may end inside a
-    // value.
+    // Before a chunk or beside other damage, recovery has to guess how many records are lost. And a
+    // dropped head may end inside a value.
     if (reached > ledger().highest() &&
         !contains(evidence().has_chunks | evidence().bit_flipped, node))
       would(format("believe that its log reached to {}, which no node has written", reached));

@@ -33,7 +33,7 @@ class AlwaysOneLeaderByVotes : public Guarantee {
               votes, world().node_count());
   }
 
-  PerPeer<Generation> led_{};  // last
+  PerPeer<Generation> led_{};  // the last generation that each node has led
   std::map<Generation, NodeId> leaders_;
 };
 

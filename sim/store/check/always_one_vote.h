@@ -26,8 +26,8 @@ class AlwaysOneVote : public Guarantee {
       violate("{} votes for {} in {}, but has already voted for {}", said.node, vote.candidate,
               vote.generation, before.candidate);
   }
-  // It may repeat a generation in which its vote came to nothing. AlwaysOneLeaderByVotes still
-  // counts the votes that it has lost.
+  // A node that has lost its tail may vote again in a generation in which its vote elected nobody.
+  // AlwaysOneLeaderByVotes still counts the lost votes.
   void on(const event::Damaged& damage) {
     if (!log(damage.node).has_lost_tail()) return;
     last_vote_[damage.node] = {};
@@ -51,7 +51,8 @@ class AlwaysOneVote : public Guarantee {
   }
 
   PerPeer<Ballot> last_vote_{};
-  PerPeer<PerPeer<Generation>> spoke_in_{};  // by peer: messages to two may leave in any order
+  // The last generation sent, by node and peer: messages to different peers may leave in any order.
+  PerPeer<PerPeer<Generation>> spoke_in_{};
 };
 
 }  // namespace quorate::sim

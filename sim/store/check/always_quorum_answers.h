@@ -1,5 +1,5 @@
-// Follows the acks that the leader has counted. That it counts right is for always_ok_is_on_quorum
-// to say.
+// Follows the acks that the leader has counted. always_ok_is_on_quorum checks that the count is
+// right.
 //
 // S10: A write succeeds if the acks of a quorum reach the leader in time and the leader's own copy
 // is durable. Other followers that are slow or permanently down do not delay it. An ack no longer
@@ -27,13 +27,13 @@ class AlwaysQuorumAnswers : public Diagnostic {
     if (evidence().is(kElectedLeader)) return must_commit(fact);
     counted_[fact.peer] = std::max(counted_[fact.peer], fact.lsn);
   }
-  // A follower says where its log ends: what it had acknowledged beyond that has rotted away.
+  // A follower's hello says where its log ends. Any acknowledged records after that are lost.
   void on(const event::Decided<FactKind::peer_connected>& fact) {
     if (fact.node == kLeader) counted_[fact.peer] = std::min(counted_[fact.peer], fact.lsn);
   }
 
-  // What counts is what was heard when the first byte left. If the socket was full until now, the
-  // answer may have been decided earlier still.
+  // Counts the acks that the leader had when the answer's first byte left. If the socket was full
+  // until now, the answer may have been decided earlier, and is not checked.
   void on(const event::AnswerBegins& answer) {
     const Lsn lsn = answer.exchange.lsn;
     if (answer.line.partial.bytes()[0] != '-' || lsn.is_none() || lsn > log(kLeader).durable_lsn())
@@ -65,7 +65,7 @@ class AlwaysQuorumAnswers : public Diagnostic {
   }
 
   PerPeer<Lsn> counted_{};
-  std::vector<Lsn> had_quorum_;  // and were answered with an error
+  std::vector<Lsn> had_quorum_;  // the writes that got an error although they had a quorum
 };
 
 }  // namespace quorate::sim

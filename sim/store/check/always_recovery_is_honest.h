@@ -1,4 +1,4 @@
-// Compares what a node makes of its file with an independent reading of it.
+// Compares the log that a node recovers from its file with an independent reading of the file.
 #pragma once
 
 #include <algorithm>
@@ -29,13 +29,13 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
   void on(const event::Decided<FactKind::damage_found>& fact) const {
     if (damages_[fact.node] == 0)
       violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
-    // Before a chunk, it has to assume as many records as fit into the damage; elsewhere, one for
-    // each further damaged record.
+    // Before a chunk, recovery has to assume as many records as fit into the damage; elsewhere, one
+    // for each further damaged record.
     const std::uint64_t assumed = contains(evidence().has_chunks, fact.node)
                                       ? fact.a / record_format::kFixed
                                       : damages_[fact.node] - 1;
     const Lsn most(ledger().highest().value() + assumed);
-    // A dropped head may end inside a value, and nothing tells a record in there from the log's.
+    // A dropped head may end inside a value, whose bytes may look just like a record of the log.
     if (Lsn(fact.b) > most && !contains(has_dropped_, fact.node) &&
         !log(fact.node).has_lost_framing())
       violate("{} believes that its damaged log reached to {}, which no node has written",

@@ -31,19 +31,19 @@ class AlwaysRefusalHasCause : public Diagnostic {
     if (driver != nullptr && driver->most_buffered() + kSocketBuffer >= kMostBytes)
       backed_up_at_[said.peer] = now();
   }
-  // A leader that gathers may serve already in a turn that is not over, and not yet reported.
+  // A leader that handles several events in one turn may serve before that turn is reported.
   void on(const event::Decided<FactKind::elected>& fact) { changed_at_[fact.node] = Time::never(); }
   void on(const event::Decided<FactKind::serving>& fact) { changed_at_[fact.node] = now(); }
   void on(const event::Decided<FactKind::leader_found>& fact) { changed_at_[fact.node] = now(); }
 
-  // Only now is all known that the node has learnt in the turn of its answer.
+  // All that the node has learnt in the turn of its answer is known only at the end of that turn.
   void on(const event::TurnOver& turn) {
     if (const Time since = leaderless_since_[turn.node]; since != Time())
       look_for_leader(turn.node, since);
   }
 
  private:
-  // Of the requests that a follower passes on, and of what a leader buffers for a follower.
+  // The limit for the requests that a follower forwards, and for a leader's buffer to a follower.
   static constexpr std::size_t kMostBytes = std::size_t{1} << 20;
 
   [[gnu::noinline]] void refused(const event::Answered& answered) {
@@ -106,10 +106,11 @@ class AlwaysRefusalHasCause : public Diagnostic {
               node, leader);
   }
 
-  PerPeer<Time> changed_at_{};        // when it last began to serve, or to follow
-  PerPeer<Time> corrupted_at_{};      // a frame from or to it
-  PerPeer<Time> backed_up_at_{};      // its last answer from a leader whose buffers have been full
-  PerPeer<Time> leaderless_since_{};  // the arrival of a request that it refused so in this turn
+  PerPeer<Time> changed_at_{};    // when the node last began to serve, or to follow
+  PerPeer<Time> corrupted_at_{};  // when a frame from or to the node was last damaged
+  PerPeer<Time> backed_up_at_{};  // when a leader with full buffers last answered the node
+  // The arrival time of a request that the node refused in this turn for lack of a leader.
+  PerPeer<Time> leaderless_since_{};
 };
 
 }  // namespace quorate::sim

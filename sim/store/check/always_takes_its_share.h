@@ -25,7 +25,7 @@ class AlwaysTakesItsShare : public Diagnostic {
     waits_for(fact.node, ++forwards_[fact.node]);
   }
 
-  // The rest is of a fixed leader, whose records name their requests.
+  // The remaining handlers are for a fixed leader, whose records name their requests.
   void on(const event::Decided<FactKind::serving>& fact) { settled_ = fact.lsn; }
   void on(const event::Decided<FactKind::quorum_reached>& fact) {
     settled_ = std::max(settled_, fact.lsn);

@@ -1,5 +1,5 @@
 // Compares each refused vote with the voter's disk. Few runs have an election after a node has
-// healed, so at the end a copy of each such node is put through one.
+// recovered, so at the end each such node is put through a MockElection.
 //
 // L6: A node whose log is intact connects to its peers, and becomes a candidate when it hears no
 // leader. It refuses a vote only for a reason that its disk confirms, or because it hears a leader.
@@ -50,11 +50,11 @@ class AlwaysTakesPart : public Diagnostic {
  private:
   struct Campaign {
     Generation proposed;
-    Generation last_generation;  // of the candidate's log: the oldest that it has asked with
+    Generation last_generation;  // the oldest log generation in the campaign's requests
   };
 
   [[gnu::noinline]] void judge_refusal(const event::Decided<FactKind::vote_refused>& fact) const {
-    // Only if the disk is what the voter knew of it then: the rest of the turn may have changed it.
+    // The refusal can be checked only if the rest of the turn has not changed the voter's disk.
     const Node* voter = running_on(fact.node);
     if (voter == nullptr || !health().is_whole(fact.node) ||
         !voter->log().is_durable(voter->log().wal().end()) ||
@@ -87,7 +87,7 @@ class AlwaysTakesPart : public Diagnostic {
     return nullptr;
   }
 
-  // Between followers they are needed only for the next election.
+  // Followers need their connections to each other only for the next election.
   void look_at_connections(NodeId node) const {
     for (const NodeId peer : evidence().nodes)
       if (peer < node && health().connected_since(node, peer) > now() &&
@@ -104,7 +104,7 @@ class AlwaysTakesPart : public Diagnostic {
     if (!mock.votes()) near_miss("{} has recovered, but would not vote", id);
   }
 
-  NodeSet had_trouble_ = 0;  // with damage or a full disk, or needed a snapshot
+  NodeSet had_trouble_ = 0;  // the nodes that had damage or a full disk, or installed a snapshot
   PerPeer<Campaign> campaigns_{};
 };
 

@@ -1,5 +1,5 @@
-// Remembers the writes that timed out: "unknown" is neither a yes nor a no. Only a crash before the
-// sync, or damage at rest, may take one.
+// Checks that the record of a write that timed out stays in the log. Only a crash before the sync,
+// or damage at rest, may remove it.
 #pragma once
 
 #include <vector>

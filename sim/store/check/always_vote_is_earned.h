@@ -1,5 +1,5 @@
 // Compares each vote, and each pre-vote, with the request for it and with the voter's disk. Few
-// elections fall within a repair, so a copy of the node is put through one at each of its stages.
+// elections fall within a repair, so the node is put through a MockElection at each stage of one.
 //
 // S26: A node that has lost records neither votes nor becomes a candidate, not even in a pre-vote.
 // A vote reports all records that the voter has acknowledged. Under `most_up_to_date`, a node never
@@ -65,7 +65,7 @@ class AlwaysVoteIsEarned : public Diagnostic {
       best_offer_[node] = std::max(best_offer_[node], claimed);
       return;
     }
-    // A vote waits for a sync, which may make more of the voter's log durable than it judged by.
+    // A vote waits for a sync, so it may report a longer durable log than the voter compared.
     Position least = frame.is_pre ? claimed : Position();
     const auto [acked_in, acked] = acked_[node];
     if (frame.generation == own.generation() && acked_in < frame.generation &&
@@ -81,8 +81,9 @@ class AlwaysVoteIsEarned : public Diagnostic {
   }
 
   PerPeer<Stage> stage_{};
-  PerPeer<Position> acked_{};       // the newest ack, with the generation in which it was sent
-  PerPeer<Position> best_offer_{};  // of all its requests: a vote may answer an old one
+  PerPeer<Position> acked_{};  // the newest ack, with the generation in which it was sent
+  // The newest log in any of the candidate's requests, since a vote may answer an old request.
+  PerPeer<Position> best_offer_{};
 };
 
 }  // namespace quorate::sim

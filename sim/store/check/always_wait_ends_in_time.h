@@ -1,5 +1,5 @@
-// Times each try from its arrival, by the node's clock. A node that stands still answers when it
-// runs again, one whose socket is full when there is room, and one that goes down owes nothing.
+// Times each try from its arrival, by the node's clock. A paused node must answer when it resumes,
+// and a node with a full socket when there is room. A node that goes down need not answer.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Looks at the cluster whenever only a timer can move it on. Two nodes are at rest if no byte is on
-// its way between them and no sync runs: then neither may be waiting for the other. This needs no
+// Checks the cluster whenever only timers are pending. Two nodes are at rest if no byte is in
+// flight between them and no sync runs: then neither may be waiting for the other. This needs no
 // time bound, and so holds with any timeouts and under any fault.
 //
 // L4: If nothing is in flight between a leader and a connected follower, and the follower has no
@@ -90,7 +90,7 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
     if (evidence().is(kFixedLeader)) return health().is_whole(leader) && health().is_idle(leader);
     return own.record(own.last()).generation == own.generation();
   }
-  // Whatever the disk of `node` is doing.
+  // Whether `peer` is idle, with nothing in flight to or from `node`. `node` itself may be syncing.
   bool is_at_rest(NodeId peer, NodeId node) const {
     if (evidence().is(kElectedLeader) && health().doubts_tail(peer)) return false;
     return peer != node && health().is_idle(peer) && health().is_drained(peer, node) &&
@@ -110,7 +110,7 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
                 node);
   }
 
-  // A leader that has to get its log from others first.
+  // Checks a leader that has to fetch its log from other nodes before it serves.
   [[gnu::noinline]] void look_at_fetch(NodeId leader) const {
     if (!health().is_idle(leader) || world().disk(leader).full_until > entered_at_[leader]) return;
     const NodeSet resting = at_rest_with(leader);
@@ -145,7 +145,7 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
     }
   }
 
-  // A leader drops them while the socket is backed up; the follower asks again at a heartbeat.
+  // A leader drops chunks while the socket is backed up; the follower asks again at a heartbeat.
   bool may_miss_chunks(NodeId peer, NodeId leader) const {
     return running_on(peer)->transfer() == Transfer::incoming &&
            health().backed_up_at(peer, leader) >= wanted_at_[peer];
@@ -190,19 +190,20 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
            1 + std::ranges::count_if(evidence().nodes, has_all) >= evidence().quorum;
   }
 
-  NodeSet active_ = 0;  // may be leaders or candidates
-  // They have stood in vain, or had no room for a newer generation, and find their leader again by
-  // its heartbeats.
+  NodeSet active_ = 0;  // the nodes that may be leaders or candidates
+  // The nodes that have lost an election, or had no room for a newer generation. They find their
+  // leader again by its heartbeats.
   NodeSet strayed_ = 0;
-  NodeSet fetched_from_ = 0;  // by a fixed leader; its fetches may reach the wire in any order
-  bool has_news_ = false;     // some node has had a turn since the last lull
+  // The peers that a fixed leader has asked for records; its fetches may leave in any order.
+  NodeSet fetched_from_ = 0;
+  bool has_news_ = false;  // some node has had a turn since the last lull
   bool may_have_requests_ = false;
-  PerPeer<NodeSet> refused_by_{};  // in its present campaign
-  PerPeer<NodeId> source_{};       // of the log that it adopts
-  PerPeer<Time> entered_at_{};     // its generation
-  PerPeer<Time> wanted_at_{};      // a part of a snapshot, as its leader saw it
+  PerPeer<NodeSet> refused_by_{};  // by candidate, in its current campaign
+  PerPeer<NodeId> source_{};       // by leader: the node whose log it adopts
+  PerPeer<Time> entered_at_{};     // when the node entered its generation
+  PerPeer<Time> wanted_at_{};      // when the node was last given a part of a snapshot
   PerPeer<Time> withheld_until_{};
-  PerPeer<Time> retry_at_{};  // after its disk was full
+  PerPeer<Time> retry_at_{};  // when the leader retries a follower whose disk was full
 };
 
 }  // namespace quorate::sim

@@ -18,7 +18,7 @@ namespace quorate::sim {
 class Backlog {
  public:
   Backlog() = default;
-  // With room for a slow clock.
+  // A wait may last 1.5 × `write_timeout`, to allow for a slow clock.
   explicit Backlog(Duration write_timeout) : longest_wait_(write_timeout.us() * 3 / 2) {}
 
   void sent(const Request& request) {
@@ -41,9 +41,9 @@ class Backlog {
 
   // The tries that are certainly over by now.
   std::uint64_t settled() const { return settled_; }
-  // The tries that may have waited at some time since settled() returned that.
+  // Returns how many tries may have been waiting since settled() returned `settled_then`.
   std::uint64_t since(std::uint64_t settled_then) const { return sent_ - settled_then; }
-  // Of the key and values of any one request or answer.
+  // Returns an upper bound on the bytes of key and values in any one request or answer.
   std::size_t largest_bytes() const {
     return std::min(largest_bytes_ + appended_bytes_, record_format::kMaxRecord);
   }

@@ -18,8 +18,8 @@ struct Exchange {
   const Request* request = nullptr;  // null once it is answered or given up
   Lsn ok_before = {};                // the greatest LSN that was OK'd when it was sent
   bool has_reached = false;          // its last byte is at the node's machine ...
-  Time reached_at = {};              // ... since then, or since the node could read it
-  bool was_behind = false;           // earlier ones were not answered yet when it came
+  Time reached_at = {};              // ... since this time, or since the node could read it
+  bool was_behind = false;           // it arrived while earlier requests were unanswered
   bool may_be_unread = false;        // the node need not have read it then (S6)
   Time answered_at = Time::never();  // when the first byte of the answer left
   Lsn lsn = {};                      // where a fixed leader has appended it; none: not yet
@@ -27,27 +27,27 @@ struct Exchange {
   std::uint64_t settled_before = 0;  // Backlog::settled() when it arrived
 };
 
-// What begins anew with each connection.
+// The part of a ClientLine that is reset for each connection.
 struct LineState {
-  NodeId node = {};  // none: it has gone down, and owes no answer
+  NodeId node = {};  // none: the node has gone down, and need not answer
   std::uint32_t pipe = 0;
   SocketId socket = {};    // the node's end; none: nothing has arrived there yet
-  std::uint64_t sent = 0;  // requests, as are the next three
+  std::uint64_t sent = 0;  // this and the next three fields count requests
   std::uint64_t reached = 0;
   std::uint64_t appended = 0;
   std::uint64_t answered = 0;
-  std::uint64_t answered_bytes = 0;  // of the requests that are answered
-  Lsn ok_lsn = {};                   // the greatest LSN that was OK'd on it
-  bool timed_out_last = false;       // the last answer was a timeout, of a request that was behind
+  std::uint64_t answered_bytes = 0;  // the total size of the answered requests
+  Lsn ok_lsn = {};                   // the greatest LSN that was OK'd on this connection
+  bool timed_out_last = false;       // the last answer was a timeout, of a try with `was_behind`
   // While the node's socket takes less than it is given, an answer that is ready can't leave.
   bool is_blocked = false;
   Time blocked_since = Time::never();
   Time blocked_until = {};
-  Time closed_at = Time::never();  // by the client: no answer can reach it after that
+  Time closed_at = Time::never();  // when the client closed the connection
 };
 
 struct ClientLine : LineState {
-  // Requires that it is one of the last that were sent.
+  // Requires that request `nth` is among the last ring.size() that were sent.
   Exchange& exchange(std::uint64_t nth) { return ring[nth & (ring.size() - 1)]; }
   const Exchange& exchange(std::uint64_t nth) const { return ring[nth & (ring.size() - 1)]; }
   void connect(NodeId to, std::uint32_t by_pipe) {
@@ -55,8 +55,8 @@ struct ClientLine : LineState {
     partial.clear();
   }
 
-  std::vector<Exchange> ring;  // a power of two, no smaller than the pipeline
-  Buffer partial;              // what has left of an answer that is not whole yet
+  std::vector<Exchange> ring;  // its size is a power of two, no smaller than the pipeline
+  Buffer partial;              // the bytes sent so far of an incomplete answer
 };
 
 }  // namespace quorate::sim

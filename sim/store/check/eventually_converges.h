@@ -1,5 +1,5 @@
 // Keeps a run going until the cluster has recovered, and then compares the nodes' states with a
-// replay of the log. Owed within the budget only (B1 to B3).
+// replay of the log. This is guaranteed only within the fault budget (B1 to B3).
 #pragma once
 
 #include "sim/store/check/store_check.h"
@@ -41,7 +41,7 @@ class EventuallyConverges : public Diagnostic {
     }
   }
 
-  // What is missing, in words; empty: nothing.
+  // Describes what the cluster is waiting for. Returns an empty string if it has recovered.
   std::string waits_for(NodeSet gone) const {
     const Lag lag = first_lag(gone);
     if (lag.what == nullptr) return {};

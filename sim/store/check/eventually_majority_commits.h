@@ -1,7 +1,7 @@
 // Times each stall: no node serves, or the leader has a write that it can't commit or store.
 //
-// Elections are drawn and logs can be of any length, so no bound holds for a whole recovery. Each
-// of its steps has one: the clock starts anew with a vote, a change of leader, or a node that
+// Elections are random and logs can be of any length, so a whole recovery has no time bound. But
+// each of its steps has one: the clock restarts with a vote, a change of leader, or a node that
 // catches up.
 #pragma once
 
@@ -42,7 +42,7 @@ class EventuallyMajorityCommits : public Diagnostic {
     if (fact.lsn > log(fact.node).snapshot()) put_off_at_ = now();
   }
 
-  // Nobody knows whether a disk is still full until the next write, so that one is judged.
+  // Only the next write shows whether a disk is still full, so each refused write is checked.
   void on(const event::Decided<FactKind::disk_refused>& fact) {
     if (fact.node != seen_.leader || now() == put_off_at_) return;
     look();
@@ -98,8 +98,8 @@ class EventuallyMajorityCommits : public Diagnostic {
                                : leader.has_long_work();
   }
 
-  // The longest that one step takes. A follower may have to stand twice, an election timeout apart:
-  // the first time the others have not given up on their leader yet.
+  // Returns the longest time that one step takes. A follower may have to campaign twice, an
+  // election timeout apart: the first time, the others have not given up on their leader yet.
   Duration patience() const {
     const NodeConfig& config = cluster_config();
     Duration timers = config.no_space_pause + 3 * config.heartbeat;
@@ -154,10 +154,10 @@ class EventuallyMajorityCommits : public Diagnostic {
 
   Time look_at_;
   Standing seen_;
-  Lsn longest_;  // of all logs, before the stall
+  Lsn longest_;  // the end of the longest log before the stall
   Time stalled_at_ = Time::never();
   Time refused_at_ = Time::never();
-  Time put_off_at_;  // a snapshot found no room, which is no reason to hand over
+  Time put_off_at_;  // when a snapshot last found no room, which is no reason to step down
   PerPeer<Time> stood_at_{};
   NodeSet have_led_ = 0;
   std::int64_t reigns_ = 0;

@@ -1,4 +1,5 @@
-// Looks at the requests that come late enough. Owed within the budget only (B1 to B3).
+// Checks the requests that are sent after the cluster must have recovered. Their success is
+// guaranteed only within the fault budget (B1 to B3).
 #pragma once
 
 #include "sim/store/check/store_check.h"
@@ -19,7 +20,7 @@ struct EventuallyWritesSucceed : Guarantee {
               request.client + 1);
   }
 
-  // An elected leader has committed an entry of its own by now; a fixed one has to be asked.
+  // An elected leader has committed an entry of its own by now; a fixed one needs a final write.
   void on(const event::Settling& settling) const {
     using Next = event::Settling::Next;
     if (settling.next == Next::end && evidence().is(kFixedLeader) && settling.had_faults &&

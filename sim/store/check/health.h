@@ -19,11 +19,12 @@ class Health {
  public:
   explicit Health(const StoreEvidence& evidence) : evidence_(&evidence) {}
 
-  // ---- the longest that it takes without a fault
+  // ---- the longest durations without a fault
   Duration hop() const { return longest_hop(world().settings().network.delay); }
   // A ship and its ack, with a sync that has to wait for the one before it.
   Duration round() const { return 2 * (hop() + microseconds(world().settings().disk.sync.us.max)); }
-  // A node's timer, and the same on the slowest clock of all.
+  // These return how much of the world's time `timer` takes on the node's clock, and on the
+  // slowest.
   Duration on_clock(NodeId node, Duration timer) const;
   Duration on_any_clock(Duration timer) const;
   // Whether heartbeats come often enough to keep an idle connection open.
@@ -33,23 +34,23 @@ class Health {
   Time running_since(NodeId node) const;  // up, done reading its log, and not paused
   Time healthy_since(NodeId node) const;  // also: its log is whole, its disk neither slow nor full
   Time leading_since(NodeId node) const;  // if it leads, or has just stepped down
-  // It has lost no records, and has found no damage that could hide some.
+  // Whether the node has lost no records, and has found no damage that could hide some.
   bool is_whole(NodeId node) const {
     return !evidence_->logs[node].is_broken() && !nodes_[node].doubts && !doubts_tail(node);
   }
   bool doubts_tail(NodeId node) const { return trusts_tail_since(node) == Time::never(); }
   Time trusts_tail_since(NodeId node) const { return nodes_[node].trusts_tail_since; }
-  // Whether it runs, and has no sync or long work under way.
+  // Whether the node is running, and has no sync or long work under way.
   bool is_idle(NodeId node) const;
 
-  // Since when it has that peer's hello.
+  // Returns when `node` received the hello of `peer`, or Time::never() if it has no connection.
   Time knows_since(NodeId node, NodeId peer) const { return peers_[node][peer].connected_at; }
 
   // ---- links, both ways
   Time on_time_since(NodeId a, NodeId b) const;    // nothing late, lost or damaged
   Time clear_since(NodeId a, NodeId b) const;      // also: no partition
   Time connected_since(NodeId a, NodeId b) const;  // each has the other's hello
-  Time in_touch_since(NodeId a, NodeId b) const;   // all that, and both run
+  Time in_touch_since(NodeId a, NodeId b) const;   // clear, connected, and both are running
   // When a socket between them was last full.
   Time backed_up_at(NodeId a, NodeId b) const {
     return std::max(world().link(a.value(), b.value()).full_at,
@@ -67,7 +68,7 @@ class Health {
     return of.acked_to == leader && of.most_acked >= lsn &&
            of.acked_in == evidence_->logs[leader].generation();
   }
-  // Whether that last ack itself does.
+  // Like has_vouched(), but the last ack itself must cover `lsn`.
   bool vouches(NodeId follower, NodeId leader, Lsn lsn) const {
     return nodes_[follower].acked >= lsn && has_vouched(follower, leader, lsn);
   }
@@ -130,7 +131,7 @@ class Health {
     Time started_at, healed_at, elected_at, trusts_tail_since;
     Generation elected_in;
     bool doubts = false;
-    NodeId acked_to;  // none: its last ack was no success, or it has stood since
+    NodeId acked_to;  // none: its last ack was not a success, or it has campaigned since
     Generation acked_in;
     Lsn acked, most_acked;
   };

@@ -1,10 +1,10 @@
 // Every record that any node has written, kept once; which of them are committed; and the state
 // that they add up to. All of it comes from the disks alone.
 //
-// A record is committed when a majority holds it, and all before it, durably, each since it lived
-// in the record's own generation: then whoever is elected later has it (Raft 5.4). A copy that came
-// under a later leader doesn't count (figure 8). Records are identified by their chains
-// (disk_log.h).
+// A record is committed when a majority has it durably, with all records before it, and each copy
+// became durable while its node was in the record's own generation. Then every later leader has it
+// (Raft 5.4). A copy that came under a later leader doesn't count (figure 8). Records are
+// identified by their chains (disk_log.h).
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ class Ledger {
     Generation generation;
     std::uint64_t chain = 0;
     std::uint64_t sequence = 0;
-    std::size_t at = 0;       // of its bytes
+    std::size_t at = 0;       // the offset of the record in `bytes_`
     std::uint32_t older = 0;  // the entry before it with the same LSN; 0: none
     NodeSet holders = 0;
   };
@@ -35,7 +35,7 @@ class Ledger {
 
   // `empty`: the state before the first record.
   void begin(std::uint32_t members, StateMachine empty);
-  // Right after begin(): all up to that record is committed, and has left the state empty.
+  // Treats all records up to `base` as committed, with an empty state. Call it right after begin().
   void begin_after(const DiskRecord& base) {
     applied_ = base_ = base.lsn;
     base_commit_ = {base.chain, base.generation, base.generation};
@@ -50,11 +50,11 @@ class Ledger {
     add(added);
     return known == 0 ? Writing::first : Writing::contradicts;
   }
-  // A node's log has become durable after `before`. False: that commits something that contradicts
-  // an earlier commit.
+  // Counts the records after `before` that have become durable in the node's log. Returns false if
+  // that commits a record which contradicts an earlier commit.
   bool durable(NodeId node, const DiskLog& log, Lsn before);
 
-  // What these return is good until the next record is written.
+  // The results of these functions are valid until the next record is written.
   const Entry& entry(std::uint32_t index) const { return entries_[index]; }
   RecordView content(const Entry& of) const { return read_record(ByteSpan(bytes_).subspan(of.at)); }
   // The entries for that key in the order of writing, which within one log is that of their LSNs.
@@ -78,12 +78,12 @@ class Ledger {
     return up_to <= log.base() || log.has(up_to, chain(up_to));
   }
 
-  // What the committed records, and after them those of `log`, add up to by the sound rules. Good
-  // until the next call; quick if LSNs are asked for in their order.
+  // Returns the state at `lsn`, by applying the committed records and then those of `log` with the
+  // sound rules. Valid until the next call; quick if the LSNs of successive calls ascend.
   const StateMachine& state_at(Lsn lsn, const DiskLog& log) const;
   // The committed writes of sessions that have taken effect, in their order.
   std::vector<Once> effective_writes() const;
-  // The snapshot of that state. Requires 1 <= lsn <= committed().
+  // Returns the id of a snapshot of state_at(lsn, log). Requires 1 <= lsn <= committed().
   SnapshotId snapshot_at(Lsn lsn, const DiskLog& log) const;
 
  private:
@@ -93,7 +93,7 @@ class Ledger {
     Generation committed_in;  // its own, or that of the later record with which it was committed
   };
 
-  // 0 stands for all up to base(), where only a node with a mistake writes.
+  // Returns 0 for all LSNs up to base(), where only a node with a mistake writes.
   std::size_t place_of(Lsn lsn) const { return lsn > base_ ? lsn.value() - base_.value() : 0; }
   const Commit& commit_at(Lsn lsn) const {
     return lsn > base_ ? commits_[place_of(lsn) - 1] : base_commit_;
@@ -111,15 +111,15 @@ class Ledger {
   int majority_ = 0;
   Lsn base_;
   Commit base_commit_;
-  std::vector<Entry> entries_;         // the first one stands for none
+  std::vector<Entry> entries_;         // index 0 is a dummy, which means "no entry"
   std::vector<std::uint32_t> newest_;  // by place_of()
   Bytes bytes_;
   std::vector<Commit> commits_;  // by place_of() - 1
 
-  // Brought up to date when somebody asks.
+  // Caches, which are updated on demand.
   mutable TextNumbers keys_;
   mutable std::vector<std::vector<std::uint32_t>> by_key_;
-  mutable std::uint32_t indexed_ = 0;  // entries
+  mutable std::uint32_t indexed_ = 0;  // the first entry that `by_key_` does not cover yet
   mutable StateMachine state_;
   mutable Lsn applied_;
   mutable std::vector<SnapshotId> snapshots_;

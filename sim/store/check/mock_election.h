@@ -1,5 +1,5 @@
-// An election that does not happen: a copy of a node whose leader has been silent for long is asked
-// for its vote, by a peer with the same log, or is left to stand itself.
+// An election on a copy of a node, which does not affect the run. After a long silence of the
+// leader, a peer with the same log asks the copy for its vote, or the copy may become a candidate.
 #pragma once
 
 #include <algorithm>

@@ -162,7 +162,7 @@ inline constexpr std::size_t kProbes = std::size(probe_table::kTable);
 // The number of a row.
 enum class ProbeId : std::uint8_t {};
 
-// The probe whose name is "sometimes_" and `what`. An unknown name does not compile.
+// Returns the probe named "sometimes_" + `what`. An unknown name does not compile.
 consteval ProbeId sometimes(std::string_view what) {
   constexpr std::size_t kPrefix = std::string_view("sometimes_").size();
   std::uint8_t row = 0;
@@ -170,14 +170,14 @@ consteval ProbeId sometimes(std::string_view what) {
   return ProbeId{row};
 }
 
-// Can this come up in that profile?
+// Returns whether the probe's situation can occur in `profile`.
 bool is_of(ProbeId probe, Profile profile);
 
 std::string_view probe_name(ProbeId probe);       // sometimes_...
 std::string_view probe_about(ProbeId probe);      // what has come up, in a sentence
 std::span<const std::string_view> probe_names();  // in the order of the table
 
-// Whether every write brings that fact about. No probe counts these.
+// Returns whether every write causes a fact of this kind. No probe counts these.
 constexpr bool is_routine(FactKind kind) {
   switch (kind) {
     case FactKind::appended:
@@ -203,7 +203,7 @@ class Probes {
   std::uint64_t count(ProbeId probe) const { return counts_[static_cast<std::size_t>(probe)]; }
   std::span<const std::uint64_t> counts() const { return counts_; }
 
-  // What a node has decided.
+  // Counts the probes that this one fact shows.
   void decided(NodeId node, const Fact& fact);
 
  private:
@@ -212,7 +212,7 @@ class Probes {
 
   std::optional<Profile> profile_;
   std::array<std::uint64_t, kProbes> counts_{};
-  std::uint32_t damaged_at_ = 0;  // by node: it has said that a record came damaged
+  std::uint32_t damaged_at_ = 0;  // a bit for each node that has reported a damaged record
 };
 
 }  // namespace quorate::sim

@@ -1,5 +1,6 @@
-// A restart that does not happen: the core recovers a copy of a node's file, which may be torn or
-// damaged first. It reads the copy through a view, as a real node reads its mapped log.
+// A trial restart that does not affect the run: the core recovers a copy of a node's file, which
+// may be torn or damaged first. It reads the copy through a view, as a real node reads its mapped
+// log.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +20,9 @@ class Rehearsal final : private StoredLog {
 
   // Appends a part of the record that would follow in that log.
   void tear(const Wal& log, std::uint64_t drawn);
-  // Changes one bit of the record that lies there; half of the time in one of its lengths.
+  // Flips one bit of the record in [begin, end); half of the time in one of its length fields.
   void damage(ByteCount begin, ByteCount end, std::uint64_t drawn);
-  // The log must not outlive this.
+  // The returned log must not outlive this object.
   Wal recover(const Rules& rules, WalRecovery& found);
 
  private:

@@ -34,7 +34,7 @@ class Diagnostic : public Guarantee {
   const Health& health() const { return *evidence().health; }
   const Driver* driver_on(NodeId node) const { return driver_of(world(), node); }
   const Node* running_on(NodeId node) const { return running_node(world(), node); }
-  // In the turn that is being told.
+  // Returns whether the node's current or last turn has a fact of this kind.
   bool has_decided(NodeId node, FactKind kind) const {
     return std::ranges::count(evidence().servers->decided(world(), node), kind, &Fact::kind) > 0;
   }

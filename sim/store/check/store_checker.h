@@ -11,7 +11,7 @@
 
 namespace quorate::sim {
 
-// In the order of the list.
+// Returns the descriptions of the checks, in the order of StoreChecks.
 std::span<const About> store_checks();
 // The titles of the clauses that the store guarantees. A test compares them with the manual.
 std::span<const Clause> store_clauses();
@@ -20,17 +20,18 @@ class StoreChecker final : public Checker, public StoreObserver {
  public:
   // A node reads this many bytes of requests that wait for their turn (S6).
   static constexpr std::uint64_t kReadAhead = std::uint64_t{1} << 20;
-  // It reads nothing while this many are open.
+  // A node stops reading from a connection that has this many unanswered requests.
   static constexpr std::uint64_t kMostOpen = 128;
 
   StoreChecker();
   ~StoreChecker() override;
 
-  // Begins anew. World and servers must stay until the run is over. A client has at most
-  // `pipeline` requests open.
+  // Starts a run. `world` and `servers` must outlive the run. A client has at most `pipeline`
+  // requests open.
   void begin(const World& world, const StoreServers& servers, std::uint32_t clients,
              std::uint32_t pipeline);
-  // Right after begin(): every disk holds that file, a snapshot of the empty state up to `base`.
+  // Records that every disk starts with `file`, a snapshot of the empty state up to `base`. Call it
+  // right after begin().
   void begin_with(ByteSpan file, Lsn base);
   void visited(const VisitReport& report);
 

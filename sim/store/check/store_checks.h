@@ -1,7 +1,7 @@
 // The list of the store's checks. The checker, the tables in the manual and the tests read it.
 //
-// They hear each event in this order, and the first violation is the verdict: so a cause stands
-// before its consequences, and a wrong answer before a late one.
+// The checks get each event in this order, and the first violation is the verdict. So a cause is
+// listed before its consequences, and a wrong answer before a late one.
 #pragma once
 
 #include <tuple>

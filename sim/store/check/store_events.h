@@ -16,38 +16,38 @@ namespace quorate::sim::event {
 struct Appended {  // any record
   NodeId node;
   const DiskLog::Added& added;
-  Ledger::Writing writing;  // of a sound data record
+  Ledger::Writing writing;  // meaningful only for a sound data record
 };
-struct Malformed {  // what it has appended is no continuation of its log
+struct Malformed {  // the node has appended bytes that do not continue its log
   NodeId node;
 };
 struct BecameDurable {
   NodeId node;
   bool contradicts_commit;
 };
-struct LogShrank {  // or may have: by a cut, or by a crash
+struct LogShrank {  // a cut or a crash may have shortened the log
   NodeId node;
   bool crashed;
 };
-struct Truncates {  // its file, before the evidence has it
+struct Truncates {  // the node truncates its file; not yet in the evidence
   NodeId node;
   ByteCount size;
 };
-struct DropsHead {  // likewise
+struct DropsHead {  // the node drops the start of its file; not yet in the evidence
   NodeId node;
   ByteCount before;
 };
-struct Synced {  // likewise
+struct Synced {  // a sync is complete; not yet in the evidence
   NodeId node;
   ByteCount up_to;
 };
-struct Damaged {  // at rest
+struct Damaged {  // the node's file was damaged at rest
   NodeId node;
 };
 struct WentDown {
   NodeId node;
 };
-struct Started {  // its process; Decided<FactKind::started> says that it has read its log
+struct Started {  // the process has started; Decided<FactKind::started>: it has read its log
   NodeId node;
 };
 
@@ -72,18 +72,18 @@ struct ForeignerSaid {  // In place of Said, if the node runs on another cluster
   NodeId peer;
   TappedKind kind;
 };
-struct Corrupted {  // a frame, on its way
+struct Corrupted {  // a frame from `node` to `peer` was damaged in transit
   NodeId node;
   NodeId peer;
 };
 struct Forged {  // a frame with another sender's name, on connections from that node
   NodeId node;
 };
-struct HungUp {  // on a connection that works
+struct HungUp {  // the node has closed a working connection
   NodeId node;
   NodeId peer;
 };
-// Told when the turn is over, and so after what the node wrote and said in it.
+// Reported at the end of the turn, and so after the turn's writes and frames.
 template <FactKind>
 struct Decided : Fact {
   NodeId node;
@@ -91,33 +91,33 @@ struct Decided : Fact {
 struct Lull {};  // nothing more happens until a timer or an alarm goes off
 // ---- clients
 
-struct Reached {  // its last byte is at the node's machine
+struct Reached {  // a request's last byte has arrived at the node's machine
   const Exchange& exchange;
 };
-struct RequestLogged {  // by a fixed leader, before the line has it
+struct RequestLogged {  // a fixed leader has appended the request; `line` is not updated yet
   const ClientLine& line;
   const Exchange& exchange;
   const RecordView& record;
 };
-struct AnswerBegins {  // its first byte has left
+struct AnswerBegins {  // an answer's first byte has left the node
   const ClientLine& line;
   const Exchange& exchange;
 };
-struct Answered {  // its last byte has left, before the line has it
+struct Answered {  // an answer's last byte has left the node; `line` is not updated yet
   NodeId node;
   const ClientLine& line;
   const Exchange& exchange;
   const Request& request;
   const RespReply& reply;
   Outcome outcome;
-  Time deadline;  // Time::never() for a success that is far from it
+  Time deadline;  // Time::never() for a success long before the deadline
 };
-struct ClosedByNode {  // as the client learns
+struct ClosedByNode {  // the client learns that the node has closed the connection
   const ClientLine& line;
 };
 struct ExchangeEnded : RequestEnded {
   const Exchange* unanswered;   // its last try, if that is still open
-  const Ledger::Entry* record;  // of an OK'd write with a session, if it is committed
+  const Ledger::Entry* record;  // the committed record of an OK'd write with a session, or null
 };
 struct Visited {
   const VisitReport& report;

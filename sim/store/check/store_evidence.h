@@ -21,7 +21,7 @@ namespace quorate::sim {
 
 class Health;
 
-inline constexpr NodeId kLeader = NodeConfig::leader();  // where it is fixed
+inline constexpr NodeId kLeader = NodeConfig::leader();  // in the profile with a fixed leader
 
 // The part of the evidence that is plain numbers, which each run resets.
 struct RunTotals {
@@ -32,10 +32,10 @@ struct RunTotals {
   NodeSet starting = 0;          // down, or still reading their logs
   NodeSet restarted = 0;         // have been down since they last entered a generation
   NodeSet has_chunks = 0;        // have written a chunk of a snapshot
-  NodeSet bit_flipped = 0;       // at rest, whether or not a record was lost
+  NodeSet bit_flipped = 0;       // were damaged at rest, whether or not a record was lost
   NodeSet damaged = 0;           // have lost records to damage at rest
   NodeSet uncounted = 0;         // have records that the ledger counts only with their next ack
-  bool damages_overlap = false;  // one was damaged before another had its log back
+  bool damages_overlap = false;  // a node was damaged before another had its log back
 };
 
 struct StoreEvidence : Evidence, RunTotals {
@@ -46,13 +46,13 @@ struct StoreEvidence : Evidence, RunTotals {
   workload::Registers registers;  // its history is kept only where leaders are elected
   std::vector<ClientLine> lines;  // by client
 
-  // Begins anew, in the storage of the run before.
+  // Starts a run, and reuses the memory of the previous one.
   void begin(const World& of, const StoreServers& of_store, std::uint32_t clients,
              std::uint32_t pipeline);
 
   const NodeConfig& config() const { return servers->config(); }
   NodeId leader() const { return is(kFixedLeader) ? kLeader : world->who_leads(); }
-  // When the node's own clock has run for that long.
+  // Returns the world's time at which the node's clock has advanced by `duration` from `since`.
   Time after(NodeId node, Time since, Duration duration) const {
     return world->clock(node).when(world->clock(node).shows(since) + duration);
   }
@@ -62,8 +62,8 @@ struct StoreEvidence : Evidence, RunTotals {
   Lsn committed() const;
   Lsn last_lsn() const;  // the leader's
 
-  // Where the nodes of `gone` never come back.
-  bool may_refuse_for_ever(NodeSet gone) const;  // more is damaged than B3 allows
+  // Returns whether more is damaged than B3 allows, given that the nodes of `gone` never come back.
+  bool may_refuse_for_ever(NodeSet gone) const;
   NodeSet still_damaged() const;
 
   // ---- where the leader is fixed
@@ -73,27 +73,28 @@ struct StoreEvidence : Evidence, RunTotals {
       count += logs[node].holds(lsn, chain) ? 1 : 0;
     return count;
   }
-  bool is_on_quorum(Lsn lsn) const;  // the leader's record there
+  bool is_on_quorum(Lsn lsn) const;  // asks about the leader's record at `lsn`
 
-  // What the key holds after that record of the leader's log. Good until the next is written.
+  // Returns the key's value after record `lsn` of the leader's log. Valid until the next record is
+  // written.
   linear::StringValue value_at(std::string_view key, Lsn lsn) const;
 
   // A read's answer, compared with the writes to its key in the leader's log.
   struct Reading {
     bool is_right = false;
-    Lsn missed = {};     // the write that it should have shown at least
-    Lsn too_early = {};  // it shows this one, which is not on a quorum
-    Lsn too_late = {};   // it shows this one, which is not before `before`
+    Lsn missed = {};     // a write that the answer should have included
+    Lsn too_early = {};  // the write that the answer shows, if it is not on a quorum
+    Lsn too_late = {};   // the write that the answer shows, if it is not before `before`
   };
-  // It must show the state at `from` or later, and before `before` (none: there is no such limit).
+  // The reply is right if it shows the state at an LSN in [from, before). `before` may be none.
   Reading reading(std::string_view key, const RespReply& reply, Lsn from, Lsn before) const;
 };
 
 constexpr bool is_update(Op op) { return op == Op::incr || op == Op::append; }
 // Whether the record is what the request asks for.
 bool is_record_of(const RecordView& record, const Request& request);
-// Whether that is the answer to a read right after the record has taken effect. Requires one
-// that is no update.
+// Whether `reply` is what a read returns right after the record has taken effect. Requires
+// !is_update(record.op).
 bool shows(const RespReply& reply, const RecordView& record);
 
 }  // namespace quorate::sim

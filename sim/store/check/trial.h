@@ -46,7 +46,7 @@ inline RespReply count_reply(bool changed) { return {RespKind::integer, {}, chan
 class Trial : public StoreWorld {
  public:
   static constexpr Duration kTimeout = milliseconds(300);
-  static constexpr std::uint64_t kRequestBytes = 100;  // whatever is asked
+  static constexpr std::uint64_t kRequestBytes = 100;  // the size of every request
 
   struct Who : NodeId {  // a node, or its number
     Who(NodeId node) : NodeId(node) {}
@@ -70,8 +70,8 @@ class Trial : public StoreWorld {
     return encoded({Generation(what.generation), Lsn(lsn), ClientId(socket_of(0).value()),
                     what.sequence == 0 ? lsn : what.sequence, what.op, what.key, value});
   }
-  // "a@1": k = a, in generation 1. "a@1/2.7": by session 2, as its write 7. "+@2": a leader's
-  // first.
+  // Encodes a record from a short form. "a@1": k = a, in generation 1. "a@1/2.7": the same, as
+  // write 7 of session 2. "+@2": the first entry of the leader of generation 2.
   static Bytes record_of(std::uint64_t lsn, const std::string& word) {
     const auto after = [&word](char mark) {
       const std::size_t found = word.find(mark);
@@ -90,7 +90,7 @@ class Trial : public StoreWorld {
   Trial& write(Who node, std::uint64_t lsn, const What& what = {}) {
     return append(node, record(lsn, what));
   }
-  // "a@1 b@1", after what is there.
+  // Appends a record for each word, as in "a@1 b@1".
   Trial& write(Who node, const std::string& words) {
     std::istringstream in(words);
     for (std::string word; in >> word;) append(node, record_of(log(node).last().value() + 1, word));
@@ -112,7 +112,7 @@ class Trial : public StoreWorld {
     for (const NodeId node : evidence().nodes) hold(node, words);
     return *this;
   }
-  // It enters that generation, with its vote for that node (0: for nobody), not durable yet.
+  // The node enters the generation and votes for node `vote` (0: for nobody), without a sync.
   Trial& enter(Who node, std::uint64_t generation, std::uint32_t vote = 0) {
     return append(node, encoded({Generation(generation),
                                  log(node).last(),
@@ -126,7 +126,7 @@ class Trial : public StoreWorld {
     for (const NodeId node : evidence().nodes) enter(node, generation, vote).sync(node);
     return *this;
   }
-  // The node takes back all after `keep`, by a record of its log.
+  // The node appends a cut record, which removes all records after `keep`.
   Trial& cut_log(Who node, std::uint64_t keep, std::uint64_t restore_until = 0) {
     Byte value[8];
     store_le(value, restore_until);
@@ -139,7 +139,7 @@ class Trial : public StoreWorld {
     checker.cut(node, ByteCount(bytes));
     return *this;
   }
-  // It loses power, and with it what was not durable, and starts again.
+  // The node loses power and its unsynced bytes, and starts again.
   Trial& crash(Who node) { return crash_with(node, log(node).durable_bytes().value()); }
   Trial& crash_with(Who node, std::size_t bytes_left) {
     files_[node].resize(bytes_left);
@@ -205,7 +205,7 @@ class Trial : public StoreWorld {
 
   // ---- requests on the wire to node 1, of clients 0 and 1
 
-  // The client's nth request on its connection (with 1 it begins a new one) is sent ...
+  // Sends the client's nth request on its connection. Request 1 opens a new connection.
   Trial& send(std::uint64_t nth, OperationKind op = OperationKind::set,
               const std::string& key = "k", const std::string& value = "",
               std::uint32_t client = 0) {
@@ -220,7 +220,7 @@ class Trial : public StoreWorld {
     checker.sent(request);
     return *this;
   }
-  // ... and has arrived, with all before it, but for `but` bytes.
+  // Delivers all requests up to the nth, except for the last `but` bytes.
   Trial& come(std::uint64_t nth, std::uint64_t but = 0, std::uint32_t client = 0) {
     checker.reached(kLeader, {client, client, socket_of(client), nth * kRequestBytes - but},
                     world.now());
@@ -238,12 +238,12 @@ class Trial : public StoreWorld {
     checker.answered(kLeader, client, as_bytes(answer + "\r\n"), true);
     return *this;
   }
-  // These bytes of an answer, or of several, have left, and its socket takes no more.
+  // The node sends these bytes of one or more answers, and then its socket is full.
   Trial& tell_part(const std::string& bytes, std::uint32_t client = 0) {
     checker.answered(kLeader, client, as_bytes(bytes), false);
     return *this;
   }
-  // The client's nth request, or its last one, is over.
+  // Ends the client's nth request, or its last one if `nth` is 0.
   Trial& end(Outcome outcome, std::uint32_t client = 0, std::uint64_t nth = 0) {
     return end(client + 1, outcome, {}, nth == 0 ? evidence().lines[client].sent : nth);
   }
@@ -283,12 +283,12 @@ class Trial : public StoreWorld {
     return *this;
   }
 
-  // ---- what came of it; "" if all is sound
+  // ---- the violation; "" if there is none
 
   std::string verdict() const { return violated().check; }
   std::string clause() const { return violated().clause; }
   std::string sentence() const { return violated().sentence; }
-  // No node runs, so none is waited for.
+  // Ends the run, and returns the verdict. All nodes count as gone, so none has to recover.
   std::string at_the_end() {
     checker.end(~NodeSet());
     return verdict();

@@ -9,10 +9,10 @@
 
 namespace quorate::sim {
 
-// Where the mistakes of the replicated log are looked for.
+// The profile in which the mistakes of the replicated log are looked for.
 inline constexpr Profile kElected = Profile::replicated_log;
 
-// The one of its kind: it has no state, and lives as long as the process.
+// Returns the single instance of `Wrong`, which has no state and lives as long as the process.
 template <class Wrong>
 WrongRules wrong(std::string_view rule) {
   static const Wrong rules;
@@ -34,7 +34,7 @@ Answer answer_of(Answer (Rules::*rule)(Parameters...) const);
   }()
 // NOLINTEND(bugprone-macro-parentheses)
 
-// The sound verdict, but for one reason to refuse.
+// Decides on a vote as the sound rules do, but ignores the reason `kForgotten`.
 template <VoteRefusal kForgotten>
 struct RefusesNotFor final : Rules {
   std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const override {
@@ -72,7 +72,7 @@ struct AcksUnverified final : Rules {
 struct ServesAtOnce final : Rules {
   bool waits_for_quorum_at_start() const override { return false; }
 };
-// Starts as if nothing were lost when it finds that loss.
+// Starts as if nothing were lost when it finds the loss `kIgnored`.
 template <TailLoss kIgnored>
 struct IgnoresLoss final : Rules {
   TailLoss assumed_loss(TailLoss found) const override {

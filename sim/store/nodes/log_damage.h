@@ -29,7 +29,7 @@ class LogDamage {
   struct Change {
     NodeId node;
     std::size_t byte = 0;
-    Byte bits = 0;  // Those that have flipped.
+    Byte bits = 0;  // The mask of the flipped bits.
   };
 
   std::vector<Place> targets(const SimDisk& disk, const PlannedFault& fault) const;

@@ -16,7 +16,8 @@ class StoreFaults final : public FormatFaults {
   // A run begins.
   void reset() { damage_.reset(); }
 
-  // The store is safe under any damage that it can see, but under hidden damage only of a minority.
+  // The store is safe under any damage that it can detect. Hidden damage is safe only on a
+  // minority.
   Cost cost_of(FaultKind kind) const override {
     const bool loses_data = kind == FaultKind::damage_disk || kind == FaultKind::wipe_disk;
     return loses_data && servers_.hides_damage() ? Cost::vote : Cost::none;

@@ -8,10 +8,10 @@ namespace quorate::sim {
 
 extern const ValueFormat kStoreValues;
 
-// Of the profile ack_quorum.
+// For the profile ack_quorum.
 inline constexpr Manners kPlainManners{
     .only_node = NodeId(1), .patience = milliseconds(2000), .pause = milliseconds(10)};
-// Of the profile replicated_log.
+// For the profile replicated_log.
 inline constexpr Manners kSessionManners{
     .retry = Retry::with_session, .longest_pause = milliseconds(160), .has_readers = true};
 

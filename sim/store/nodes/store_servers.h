@@ -1,7 +1,7 @@
 // The store's drivers as the servers of a world.
 //
-// It reads their frames (wire_tap.h), records and facts, tells them to a StoreObserver, and sets
-// off the faults that wait for them.
+// StoreServers decodes their frames (wire_tap.h), records and facts, reports these to a
+// StoreObserver, and triggers the faults that wait for them.
 #pragma once
 
 #include <array>
@@ -18,7 +18,7 @@
 
 namespace quorate::sim {
 
-// Hears what only a reader of the store's formats can tell. decided() replaces
+// Receives the events that require knowledge of the store's formats. decided() replaces
 // Observer::turn_ended().
 class StoreObserver {
  public:
@@ -50,23 +50,24 @@ class StoreServers final : public Servers, public Tap {
   // The successful acks that one node has sent to another.
   struct Acks {
     AckFrame newest;
-    Generation generation;    // of the newest
-    std::uint32_t dials = 0;  // of their link when the newest was sent
-    AckFrame older;           // the last one of the generation before
+    Generation generation;    // the generation of `newest`
+    std::uint32_t dials = 0;  // the link's count of dials when `newest` was sent
+    AckFrame older;           // the last ack of the generation before
   };
 
-  // A run begins. Completes `world`; the rules and the observer must stay until the run is over.
+  // Starts a run, and fills in the store's part of `world`. `rules` and `observer` must outlive the
+  // run.
   void reset(const StoreSettings& settings, const Rules& rules, StoreObserver& observer,
              WorldSettings& world);
 
   StoreObserver& observer() const { return *observer_; }
-  // What all nodes have in common, and all of one node.
+  // The settings that all nodes share, and the complete settings of one node.
   const NodeConfig& config() const { return common_; }
   const NodeConfig& config(NodeId node) const { return nodes_[node.value() - 1].config; }
   Lsn base() const { return base_; }
   bool hides_damage() const { return hides_damage_; }
-  // What the node finds beside its log when it restarts. It is as old as can be, unless a fault
-  // has set it, and then it stays until the node has resolved its doubt.
+  // Returns the sync mark that the node finds when it restarts. By default it is the oldest
+  // possible. A mark that a fault has set stays until the node has resolved its doubt.
   const SyncMark& mark(NodeId node) const { return nodes_[node.value() - 1].mark; }
   void set_mark(NodeId node, const SyncMark& mark);
   const Acks& acks(NodeId from, NodeId to) const {
@@ -83,7 +84,7 @@ class StoreServers final : public Servers, public Tap {
 
   HeldServer make(const ServerSettings& settings) override;
   Tap& tap() override { return *this; }
-  void started(World& /*world*/, NodeId /*node*/) override {}  // a fact says when it has
+  void started(World& /*world*/, NodeId /*node*/) override {}  // FactKind::started reports this
   TurnEnd end_turn(World& world, NodeId node, Server& server, Observer& observer) override;
   void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) override;
   void sent_in_vain(World& world, NodeId from, NodeId to, const Stream& stream,
@@ -97,7 +98,7 @@ class StoreServers final : public Servers, public Tap {
  private:
   struct Member {
     NodeConfig config;
-    std::size_t facts_done = 0;             // of a turn that is cut short
+    std::size_t facts_done = 0;             // the number of facts when its turn was cut short
     std::array<Acks, kMaxPeers> acks = {};  // by receiver - 1
     SyncMark mark = {};
     bool has_started = false;
@@ -107,7 +108,7 @@ class StoreServers final : public Servers, public Tap {
     TappedKind kind = TappedKind::hello;
     NodeId to;
     Lsn lsn;                   // as in TappedFrame
-    std::uint64_t client = 0;  // instead: the socket of one that was answered
+    std::uint64_t client = 0;  // for an answer to a client: the client's socket
   };
 
   bool moments_matter(World& world) const {
@@ -131,12 +132,12 @@ class StoreServers final : public Servers, public Tap {
   NodeConfig common_;
   Lsn base_;
   bool hides_damage_ = false;
-  NodeSet marked_ = 0;  // their marks are not the default
+  NodeSet marked_ = 0;  // the nodes whose mark is not the default
   NodeSet foreign_ = 0;
   std::map<NodeId, ForeignFolder> next_folders_;
   std::vector<Member> nodes_;
   std::vector<Said> said_;
-  Facts done_;  // of the turn that was cut short last
+  Facts done_;  // the facts that took effect in the last turn that was cut short
 };
 
 // Null while the node is down or runs on a foreign folder. Requires a world of StoreServers.
@@ -145,7 +146,7 @@ inline const Driver* driver_of(const World& world, NodeId node) {
   return static_cast<const Driver*>(world.server(node));
 }
 
-// Null while it is down or reads its log.
+// Returns null if driver_of() does, and while the node reads its log.
 inline const Node* running_node(const World& world, NodeId node) {
   const Driver* const driver = driver_of(world, node);
   return driver == nullptr ? nullptr : driver->node();

@@ -40,18 +40,19 @@ inline Profile profile_of(const Scenario& scenario) {
 }
 
 struct StoreSettings {
-  NodeConfig node;                      // the same for all, but for the id and the next two
-  std::vector<Duration> stands_after;   // by node; those after its end draw theirs
+  NodeConfig node;  // the same for all nodes, except for the id and the next two fields
+  std::vector<Duration> stands_after;   // by node; a node without an entry draws its own
   Range election_timeout_ms{300, 300};  // each node draws its own
   bool gathers = false;
   bool hides_damage = false;
-  Lsn base;  // every log begins after it
+  Lsn base;  // every log begins after this LSN
 };
 
 StoreSettings draw_store_settings(const Scenario& scenario, std::uint32_t nodes,
                                   std::uint64_t seed);
-// The file with which a node begins whose first record follows `base`, which is not 0: a snapshot
-// of the empty state. Its generation is as high as its LSN, so that both are tried at that size.
+// Returns the initial file of a node whose first record follows `base`, which must not be 0. The
+// file is a snapshot of the empty state. Its generation equals `base`, so that large generations
+// are tested too.
 Bytes first_file(Lsn base);
 
 // Writes what was drawn into the scenario, so that every seed draws the same.

@@ -9,8 +9,8 @@
 
 namespace quorate::sim {
 
-// Of the frame with which these bytes begin; 0: it is not whole yet. What is no frame counts as
-// one.
+// Returns the size of the frame at the start of `bytes`, or 0 if it is incomplete. Malformed bytes
+// all count as one frame.
 std::size_t frame_size(ByteSpan bytes);
 MessageWords frame_words(ByteSpan bytes);
 

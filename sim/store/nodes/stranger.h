@@ -1,5 +1,5 @@
-// A party that is neither a member nor one of the workload's clients. It pays the nodes one visit
-// after the other (visits.h), for as long as the run lasts.
+// A party that is neither a member nor one of the workload's clients. Throughout the run it
+// connects to one node at a time, and sends unusual input (visits.h).
 #pragma once
 
 #include <cstdint>
@@ -16,15 +16,15 @@ struct VisitReport {
   NodeId node;
   Time began_at;
   Buffer heard;
-  bool was_closed = false;  // by the node; otherwise the stranger has given up waiting
+  bool was_closed = false;  // the node closed the connection; false: the stranger timed out
 };
 
 class Stranger {
  public:
   // With a pause of zero there are no visits. The world must stay until the run is over.
   void begin(World& world, const StoreServers& servers, Duration mean_pause);
-  // Requires World::is_of_stranger(). Returns the visit if it has just ended, good until the next
-  // call.
+  // Handles an event for which World::is_of_stranger() is true. If that ends a visit, returns its
+  // report, which is valid until the next call. Otherwise returns null.
   const VisitReport* happened(const Happening& event);
 
  private:
@@ -40,7 +40,7 @@ class Stranger {
   const StoreServers* servers_ = nullptr;
   Duration mean_pause_;
   std::uint64_t visits_ = 0;
-  Time due_at_;  // the next visit, or the end of its patience; one alarm is always set
+  Time due_at_;  // when the next visit starts or this one times out; an alarm is always set
   bool is_visiting_ = false;
   bool reads_ = false;
   std::uint32_t pipe_ = 0;

@@ -15,9 +15,9 @@ struct Visit {
   const char* about = "";  // completes "a stranger that sent ..."
   Port port = Port::clients;
   std::string says = {};
-  std::string answer = {};      // all that the node sends; '~' stands for one or more bytes
+  std::string answer = {};      // all that the node must send; '~' matches one or more bytes
   bool is_turned_away = false;  // the node hangs up; otherwise the stranger shuts its side first
-  bool reads_late = false;      // only when the node has stopped sending
+  bool reads_late = false;      // the stranger reads only when the node has stopped sending
 
   bool is_answered_by(std::string_view heard) const;
 };

@@ -1,9 +1,9 @@
 // The clients that send the requests of a course to a real cluster, and their history.
 //
 // They behave like the simulated ones (sim/harness/client). Each has one request at a time, and
-// tries one node after the other until it is answered or its patience ends. With a session it
-// repeats a failed request under the same number; without one it never sends a request twice. A
-// request that names a node gets one try, there. One thread: poll() moves them on.
+// tries one node after the other until it is answered or times out. With a session it repeats a
+// failed request under the same number; without one it never sends a request twice. A request that
+// names a node gets one try, at that node. There are no threads: poll() drives all clients.
 #pragma once
 
 #include <functional>
@@ -28,7 +28,7 @@ class CourseClients {
  public:
   struct Settings {
     std::vector<std::string> addresses;  // of node 1, 2, ...; they need not listen yet
-    Duration patience;                   // with one request
+    Duration patience;                   // the timeout of one request, including its retries
     const std::atomic<bool>* interrupted = nullptr;
   };
   // Gets the outcome of each request, in the words of decided.h.
@@ -52,8 +52,8 @@ class CourseClients {
     bool is_idle = true;
     std::optional<RespClient> connection;
     std::size_t node = 0;            // index of the address
-    bool is_sent = false;            // and not answered
-    bool may_have_happened = false;  // in an earlier try
+    bool is_sent = false;            // the current try is waiting for its answer
+    bool may_have_happened = false;  // an earlier try may have taken effect
     Time tries_at;
     Time gives_up_at;
 

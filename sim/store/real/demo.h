@@ -1,4 +1,4 @@
-// What all demos share: a local cluster whose story is told while a script drives it.
+// The base of all demos: a local cluster whose events are printed while a script drives it.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ class Demo {
  public:
   virtual ~Demo() = default;
 
-  // Tells the introduction and plays the script. An unexpected outcome is the result's `failure`.
+  // Prints the introduction and runs the script. An unexpected outcome is the result's `failure`.
   // Throws Interrupted, PosixError, and what the sink throws.
   reports::DemoResult play(const std::vector<std::string>& about, const std::string& scenario);
 
@@ -32,7 +32,7 @@ class Demo {
   void stop(NodeId node);
   void restart(NodeId node);
 
-  // The story goes on during all waits.
+  // These waits keep printing the cluster's events.
   RespAnswer await_answer(RespClient& client);
   void await_loss(NodeId observer, NodeId gone);
   void settle();

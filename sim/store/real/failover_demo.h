@@ -1,8 +1,9 @@
 // `quorate demo --failover`: three nodes elect a leader, which is killed while an entry is on its
 // disk alone. The others elect the next leader, and the old one truncates the entry on its return.
 //
-// Who leads is chance, the outcome is not: relays hold back what the leader sends before the kill.
-// If the machine is so slow that the leader changes by itself, the story tells it and goes on.
+// The leader is random, but the outcome is not: relays hold back what the leader sends before the
+// kill. If the machine is so slow that the leader changes by itself, the demo says so and
+// continues.
 #pragma once
 
 #include <atomic>

@@ -1,8 +1,8 @@
 // Injects a scenario's faults into a real cluster: with a relay on each link concerned, with
 // signals, and with a bit flipped in a file.
 //
-// A real fault is to do what sim/docs/faults.md says of it; what can't be made is not asked for
-// (sim/store/real/for_real.h). One thread.
+// Each fault must act as sim/docs/faults.md specifies. Callers must not pass faults that can't be
+// injected for real (sim/store/real/for_real.h). Not thread-safe.
 #pragma once
 
 #include <map>
@@ -19,17 +19,17 @@ namespace quorate::cli {
 
 class FaultInjector {
  public:
-  // Puts the relays in their places: before the cluster starts, which outlives this.
+  // Creates the relays. Requires that `cluster` has not started yet, and outlives this object.
   FaultInjector(LocalCluster& cluster, std::vector<sim::PlannedFault> faults);
 
-  // The cluster runs: what is made on the wire waits there from now on.
+  // Arms the faults that the relays inject by themselves. Call it once the cluster is running.
   void begin();
   void strike(std::size_t index, Time now);
   void end(std::size_t index);
   void restart(std::size_t index);
-  // What comes again and again.
+  // Drives the faults that repeat, which are those of kind `wake_up`.
   void poll(Time now);
-  // Everything that has been made, and does not end by itself, is over.
+  // Ends all delays, partitions, pauses and wake-ups.
   void end_all();
 
  private:
@@ -59,7 +59,7 @@ class FaultInjector {
   std::map<std::tuple<NodeId, NodeId, sim::FaultKind>, std::set<std::size_t>> in_force_;
   std::map<NodeId, std::set<std::size_t>> pauses_;
   std::vector<bool> has_struck_;      // by fault: crashes that took a node down
-  std::vector<std::size_t> damages_;  // that wait for their node's next start
+  std::vector<std::size_t> damages_;  // the `damage_disk` faults that wait for their node's restart
   std::vector<WakeUp> wake_ups_;
 };
 

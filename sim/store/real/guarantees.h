@@ -1,7 +1,7 @@
 // The guarantees that are checked on a real cluster with elections, whoever has led.
 //
-// Each function returns a sentence on the violation, without a period, or nothing. The clauses are
-// those of sim/docs/store/guarantees.md.
+// Each function returns a sentence on the violation, without a period, or an empty string. The
+// clauses are those of sim/docs/store/guarantees.md.
 #pragma once
 
 #include <span>

@@ -17,10 +17,10 @@ struct DemoPlan {
   std::uint32_t followers = 2;
   std::uint32_t writes = 5;
   QuorumRule quorum = QuorumRule::followers_majority;
-  std::uint32_t kill = 0;  // so many of the last followers, before the first write
-  NodeId delayed;          // whose acks come late; none
+  std::uint32_t kill = 0;  // how many of the last followers are killed before the first write
+  NodeId delayed;          // the follower whose acks are late by `delay`, or none
   Duration delay;
-  bool corrupt = false;  // one record on its way to follower-1
+  bool corrupt = false;  // one record is damaged on its way to follower-1
   bool rejoin = false;   // the last follower is away for all writes but the first
   const std::atomic<bool>* interrupted = nullptr;
 

@@ -25,13 +25,13 @@
 namespace quorate::cli {
 
 struct ClusterSettings {
-  NodeConfig node;  // of each, as far as cluster_file.h can say it: times in whole milliseconds
-  std::vector<Duration> election_timeouts;  // by node; overrides the one above
+  NodeConfig node;  // for all members; only what a cluster file can express, in whole milliseconds
+  std::vector<Duration> election_timeouts;  // by node; overrides node.election_timeout
   std::vector<Duration> stands_after;       // by node; zero: the node draws it
   bool synced = true;
   bool every_fact = true;  // false: only changes of state are reported, which costs no speed
-  Duration patience = milliseconds(20'000);  // of waits that name no time
-  std::string parent_folder;                 // empty: the one for temporary files
+  Duration patience = milliseconds(20'000);  // the timeout of waits that have none of their own
+  std::string parent_folder;                 // empty: the system's folder for temporary files
   std::string program = kThisProgram;
   const std::atomic<bool>* interrupted = nullptr;  // once set, waits throw Interrupted
 };
@@ -56,7 +56,7 @@ class LocalCluster {
 
   const std::string& clients_of(NodeId node) const { return at(node).clients.address(); }
   const std::string& peers_of(NodeId node) const { return at(node).peers.address(); }
-  // Of the nodes that take requests: the fixed leader, or all.
+  // Returns the client addresses of the nodes that take requests: the fixed leader, or all.
   std::vector<std::string> serving_addresses() const;
   RespClient connect(NodeId node) const {
     return RespClient(clients_of(node), settings_.interrupted);
@@ -82,7 +82,7 @@ class LocalCluster {
   void start(NodeId node);
   void kill(NodeId node);   // SIGKILL
   Ended stop(NodeId node);  // SIGTERM, also if it is paused
-  // Returns a sentence on a member that did not exit cleanly, or nothing.
+  // Returns a sentence about a member that did not exit cleanly, or an empty string.
   std::string stop_all();
   void set_paused(NodeId node, bool paused);  // SIGSTOP, SIGCONT
   bool runs(NodeId node) const { return at(node).child != nullptr; }
@@ -140,9 +140,9 @@ class LocalCluster {
   FactFile facts_;
   std::function<void(const NodeFact&)> listener_;
   NodeId leader_;
-  std::uint64_t generation_ = 0;  // of that leader
+  std::uint64_t generation_ = 0;  // the generation of `leader_`
   std::vector<NodeId> nodes_;
-  std::vector<Seat> seats_;  // last: the children end before the folder goes
+  std::vector<Seat> seats_;  // declared last, so the children end before the folder is removed
 };
 
 }  // namespace quorate::cli

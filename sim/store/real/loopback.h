@@ -8,10 +8,9 @@
 
 namespace quorate::cli {
 
-// A port that is bound and never listened on. As long as this object lives the kernel gives the
-// port to nobody else, neither to who binds port 0 nor to who dials; and a child may listen on it,
-// again and again, because both ends say SO_REUSEADDR. Who dials it while no child listens is
-// refused at once.
+// A port that is bound and never listened on. While this object lives, the kernel does not choose
+// the port for a bind() to port 0 or for a connect(). A child may listen on it repeatedly, because
+// both sockets set SO_REUSEADDR. While no child listens, connections are refused at once.
 class OwnPort {
  public:
   // On 127.0.0.1. Throws PosixError.
@@ -24,8 +23,8 @@ class OwnPort {
   Fd fd_;
 };
 
-// A blocking socket; or none, and errno says why. On loopback the kernel accepts or refuses at
-// once; a listener with a full backlog is given up after kVanishedMs.
+// Returns a connected, blocking socket. On failure, returns none and sets errno. On loopback the
+// kernel accepts or refuses at once; if the backlog is full, the attempt ends after kVanishedMs.
 Fd dial_loopback(const Address& address);
 
 }  // namespace quorate::cli

@@ -18,8 +18,8 @@ namespace quorate::cli {
 
 struct RespAnswer {
   RespKind kind = RespKind::nil;
-  std::string text;          // of simple, error and bulk
-  std::int64_t integer = 0;  // of an array: the number of its elements
+  std::string text;          // set for the kinds simple, error and bulk
+  std::int64_t integer = 0;  // for an array: the number of its elements
 
   RespReply view() const { return {kind, text, integer, 0}; }
   bool is_ok() const { return kind == RespKind::simple && text == "OK"; }
@@ -42,7 +42,7 @@ class RespClient {
 
   // Sends a request and waits for its answer.
   RespAnswer ask(std::initializer_list<std::string_view> words, Time until);
-  // The two halves of it.
+  // The two halves of ask().
   void send(std::initializer_list<std::string_view> words, Time until);
   void send_encoded(ByteSpan request, Time until);
   RespAnswer receive(Time until);

@@ -20,7 +20,7 @@ class ScriptedNode {
   explicit ScriptedNode(std::deque<std::string> replies) : replies_(std::move(replies)) {}
 
   const std::string& address() const { return port_.address(); }
-  // "SET k v; GET k; "
+  // Returns the requests so far, as in "SET k v; GET k; ".
   const std::string& requests() const { return requests_; }
 
   // Serves the newest connection. Requests must be short enough to arrive in one piece.

@@ -28,7 +28,7 @@ using LineSink = std::function<void(const std::string& line)>;
 
 class Story {
  public:
-  // The state of a node since its last start, as far as it has been told.
+  // The state of a node since its last start, according to the facts that the story has processed.
   struct Node {
     std::deque<Fact> untold;
     bool runs = true;
@@ -38,7 +38,8 @@ class Story {
     std::set<NodeId> lost_peers;
     Lsn appended, durable;
 
-    // The newest generation in which it did so:
+    // The newest generation in which the node did each of these. To canvass is to ask for
+    // pre-votes.
     std::uint64_t canvassed_in = 0, stood_in = 0, elected_in = 0;
     std::uint64_t would_vote_in = 0, voted_in = 0, follows_in = 0;
 
@@ -49,8 +50,8 @@ class Story {
 
     // As a follower:
     NodeId follows;
-    Lsn acked;     // to its present leader
-    Lsn ack_told;  // to any leader
+    Lsn acked;     // the greatest LSN acknowledged to its present leader
+    Lsn ack_told;  // the greatest LSN acknowledged to any leader
     bool awaits_reship = false;
   };
 
@@ -60,9 +61,10 @@ class Story {
   void hear(NodeId node, const Fact& fact);
   void ended(NodeId node);
   void restarted(NodeId node);
-  // A request is about to be sent to that node: its forwarding is told before the leader's work.
+  // Call it before a request is sent to `node`, so that its forwarding is printed before the
+  // leader's work.
   void asks(NodeId node) { at(node).is_asked = !at(node).serves; }
-  // From now on that node's appends and syncs get lines, too. None: nobody's.
+  // From now on the appends and syncs of `node` get lines, too. NodeId() turns that off.
   void watch_disk(NodeId node) { watched_ = node; }
 
   // ---- what has been told so far
@@ -73,7 +75,7 @@ class Story {
   Generation generation() const { return generation_; }
   // There is a leader, and all running nodes follow it and have acknowledged its whole log.
   bool is_replicated() const;
-  // That, and the whole log is committed.
+  // Returns whether is_replicated(), and the whole log is committed.
   bool is_settled() const;
   // The newest write with a final answer. A timeout is final only with a fixed leader, whose
   // clients don't repeat writes.
@@ -96,7 +98,7 @@ class Story {
   LineSink sink_;
   std::vector<Node> nodes_;
   NodeId watched_;
-  NodeId winner_;  // of the newest generation
+  NodeId winner_;  // the leader of the newest generation
   Generation generation_;
   Lsn answered_;
   std::size_t reads_ = 0;

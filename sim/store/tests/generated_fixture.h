@@ -39,7 +39,7 @@ inline Kinds kinds_with(std::string_view name, Features needed) {
 
 inline Kinds kinds_with(const reading::KeyShape& key) {
   if (key.key == "profile") return {true, true, false, false};
-  const bool names_fault = key.key == "fault";  // whose one word is the kind
+  const bool names_fault = key.key == "fault";  // this key's only allowed word is the fault's kind
   return kinds_with(names_fault ? key.shape.words.front() : key.key, key.use.scope);
 }
 
