@@ -13,8 +13,8 @@ namespace quorate::sim {
 // three nodes. Zero: in one of them there was no second leader, or the nodes crashed.
 Duration measure_failover(const NodeKind& kind);
 
-// The election timeout that such a failover suggests. It is `usual_ms` wherever that is near
-// enough, and otherwise has one significant digit: a small change of the nodes should not change
+// Estimates the nodes' election timeout from `failover`. Returns `usual_ms` if that is near enough,
+// and otherwise rounds to one significant digit: a small change of the nodes should not change
 // every run.
 std::int64_t election_timeout_ms(Duration failover, std::int64_t usual_ms);
 

@@ -51,19 +51,19 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
 
  private:
   struct Member {
-    std::uint64_t dice = 0;  // of what its code draws from the system
-    Time clock;              // what it showed last ...
-    Duration wall_step;      // ... and how far its wall clock had been set
+    std::uint64_t dice = 0;  // the state of the generator behind rand() and similar functions
+    Time clock;              // the last reading of the node's clock
+    Duration wall_step;      // the offset of its wall clock at that reading
     std::uint64_t asked_sometimes = 0;
-    ReplicaServer* server = nullptr;  // of a Replica; stale while it is down
+    ReplicaServer* server = nullptr;  // set only for a Replica; dangles while the node is down
   };
 
   // The messages that replicas send in reaction to messages.
   struct Reactions {
     std::uint64_t count = 0;
     std::uint64_t bytes = 0;
-    std::uint64_t surplus = 0;  // over those that have arrived; lost ones make it too high
-    bool has_arrived = false;   // the message of this call has, just now; else it is a late copy
+    std::uint64_t surplus = 0;  // sent minus arrived; lost messages make it too high
+    bool has_arrived = false;   // this call's message has just arrived, and is not a late copy
   };
 
   std::string state_of(NodeId node) override;
@@ -116,7 +116,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   std::uint64_t appends_ = 0;
   std::uint64_t appended_bytes_ = 0;
   bool is_exiting_ = false;
-  bool is_ending_ = false;  // the replica under way is being destroyed
+  bool is_ending_ = false;  // the current call is the replica's destructor
 };
 
 }  // namespace quorate::sim

@@ -13,7 +13,8 @@ namespace quorate::sim {
 
 class GuestKind final : public NodeKind {
  public:
-  // `program`: as it was called. `source`: where it calls test_main(). Throws BadInput.
+  // `program`: the name by which the test program was started. `source`: the line that calls
+  // test_main(). Throws BadInput.
   GuestKind(Testing testing, std::string program, std::optional<reports::SourceLine> source = {});
 
   std::unique_ptr<Cluster> make_cluster() const override;

@@ -22,14 +22,14 @@ class MessageFaults {
   void change_dice(std::uint64_t by);
   LatePost& post_of(NodeId node) { return nodes_[node].post; }
 
-  // The node has just been paused for that long.
+  // Call it when the node has just been paused for `lasts`.
   void freeze(NodeId node, Duration lasts);
-  // Its process has ended, and so has its pause.
+  // Ends the freeze. Call it when the node's process ends.
   void thaw(NodeId node) { nodes_[node].frozen_until = Time(); }
 
-  // The message is about to be sent. True: it is not to go by the network.
+  // Called before a message is sent. Returns true if the message must not enter the network.
   bool diverts(NodeId from, NodeId to, std::string_view message);
-  // The message has arrived. Returns why it is not delivered now, in words; null: it is.
+  // Called when a message arrives. Returns why it is not delivered now, or null if it is.
   const char* withholds(NodeId from, NodeId to, std::string_view message);
 
  private:
@@ -37,7 +37,9 @@ class MessageFaults {
     LatePost post;
     std::uint64_t drawn = 0;
     Time frozen_until;
-    Time repeated_from;  // by then the others have mostly elected somebody else
+    // When its messages begin to be repeated; by then the other nodes have usually elected a
+    // leader.
+    Time repeated_from;
     Duration longest_gap;
   };
 
@@ -46,7 +48,8 @@ class MessageFaults {
 
   World* world_ = nullptr;
   PerPeer<Node> nodes_;
-  // Until then, seven in eight messages from the leaders of later terms are lost.
+  // Until `muted_until_`, seven in eight messages from leaders of terms after `muted_after_` are
+  // lost.
   Time muted_until_;
   Generation muted_after_;
 };

@@ -1,4 +1,4 @@
-// Functions of the C library's that this program has under its own names.
+// Helpers for the stand-ins with which a test program overrides functions of the C library.
 #pragma once
 
 #include <dlfcn.h>
@@ -9,13 +9,14 @@ namespace quorate::sim {
 
 inline bool in_turn() { return simulated_system.dice != nullptr; }
 
-// The next function of that name: the C library's, or a sanitizer's, which calls that.
+// Returns the overridden function `name`: the C library's, or a sanitizer's wrapper of it.
 template <class Function>
 Function* next(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
-// Ends the process if it is a replica's turn. `why` is a literal: "called ...".
+// Aborts the process during a replica's turn, and otherwise does nothing. `why` must be a string
+// literal that completes "a replica ...".
 void refuse(const char* why);
 
 }  // namespace quorate::sim

@@ -1,17 +1,15 @@
 // During a replica's turn the system's clock and its random numbers are the simulated ones.
 //
-// Code that asks the real ones would give another run each time. So a program that links this file
-// has functions of its own under the names of the C library's, and the linker takes them for all:
-// the program, static and shared libraries. clock_gettime(), time(), rand(), getrandom() and their
-// like, and what stands on them (std::chrono, std::random_device), answer from the turn while there
-// is one, and are the real ones else.
+// Code that uses the real ones would give a different run each time. So a program that links this
+// file overrides the C library's functions, for itself and for its static and shared libraries.
+// clock_gettime(), time(), rand(), getrandom() and similar functions, and the code built on them
+// (std::chrono, std::random_device), are simulated during a turn, and real at all other times.
 //
-// The clock stands still during a turn: CLOCK_MONOTONIC is its `now_us`, CLOCK_REALTIME is as far
-// from the first of January 2000, plus `wall_step_us`. What sets a generator's seed, like srand(),
-// does nothing.
+// The clock does not advance during a turn: CLOCK_MONOTONIC is `now_us`, and CLOCK_REALTIME is
+// 2000-01-01 + `now_us` + `wall_step_us`. Functions that set a seed, such as srand(), do nothing.
 //
-// A thread, a process, a socket and a sleep are refused: the process aborts and says on stderr, and
-// in its CallSite, what was called.
+// Creating a thread, a process or a socket, or sleeping, aborts the process. The refused call is
+// reported on stderr and in the CallSite.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +19,9 @@ namespace quorate::sim {
 inline constexpr std::int64_t kFirstWallSecond = 946'684'800;  // in seconds since 1970
 
 struct SimulatedSystem {
-  std::uint64_t* dice = nullptr;  // null: it is nobody's turn
+  std::uint64_t* dice = nullptr;  // the state of the replica's generator; null outside of a turn
   std::int64_t now_us = 0;
-  std::uint64_t clock_asked = 0;  // how often in this turn
+  std::uint64_t clock_asked = 0;  // the number of clock readings in this turn
   std::int64_t wall_step_us = 0;
 };
 

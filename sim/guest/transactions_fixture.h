@@ -75,7 +75,7 @@ class Store final : public Replica {
 
   struct Version {
     std::string value;
-    std::size_t commits;  // the length of the log with it
+    std::size_t commits;  // the length of the log after this version's commit
   };
   struct Transaction {
     RequestId id;
@@ -89,7 +89,7 @@ class Store final : public Replica {
   struct Commit {
     RequestId id;
     std::string answer;
-    std::size_t needs;  // this much of the log on a majority
+    std::size_t needs;  // the length of log that a majority must have before the answer
   };
 
   // False when the transaction is over.
@@ -139,7 +139,7 @@ class Store final : public Replica {
   }
 
   void commit(Host& host, Transaction& transaction) {
-    // A key that the transaction has locked was tested then.
+    // A key that the transaction has locked was validated when it was locked.
     const auto is_outdated = [&](const std::string& key) {
       return !transaction.appended.contains(key) && has_changed(transaction, key);
     };

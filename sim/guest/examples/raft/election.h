@@ -35,7 +35,8 @@ class Election {
     restart_timer();
   }
 
-  // Leases rest on this. A leader that asks for a transfer has given up its own.
+  // Returns whether the node must ignore the request, because it leads or has recently heard a
+  // leader. Leases rely on this. A transfer is exempt: its leader has given up the lease.
   bool is_bound_to_leader(const AskVote& ask) const {
     if (ask.ballot == Ballot::transfer) return false;
     if (me_.leader == me_.self) return true;
@@ -116,7 +117,7 @@ class Election {
   Member& me_;
   Duration deadline_{};
   Duration promised_until_ = Duration::min();
-  std::optional<Ballot> ballot_;  // none: it is no candidate
+  std::optional<Ballot> ballot_;  // empty unless the node is a candidate
   NodeSet voted_;
   int votes_ = 0;
 };

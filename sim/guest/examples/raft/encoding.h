@@ -1,4 +1,4 @@
-// Values as bytes, for messages and records. A struct takes part by its fields(), which ties its
+// Encodes values as bytes, for messages and records. A struct needs a fields() that ties its
 // members. The host checks that bytes arrive undamaged, so the reader trusts them.
 #pragma once
 

@@ -69,7 +69,8 @@ class Follower {
   }
 
  private:
-  // Where the logs may still agree, if they don't at `index`: before all entries of that term.
+  // Returns where the logs may still agree if they differ at `index`: before all uncommitted
+  // entries of the conflicting term.
   Index retry_after(Index index) const {
     if (index > log_.last_index()) return log_.last_index();
     const Term conflicting = log_.position(index).term;

@@ -35,7 +35,7 @@ class Leader {
     replication_.send_to_all();
   }
 
-  // It has been removed, or no majority has answered for long.
+  // True if the leader's removal is committed, or no majority has answered for a long time.
   bool should_step_down() const {
     if (!log_.config().voters.has(me_.self) && log_.config_index() <= me_.commit) return true;
     const Duration since = me_.host.now() - 4 * kElectionTimeout;
@@ -121,8 +121,8 @@ class Leader {
     replication_.propose({log_.term(), config});
   }
 
-  // Voters break their promises for the successor, whenever this message reaches it. So the lease
-  // is gone for the rest of the term.
+  // Tells the successor to take over once it has caught up. Voters break their promises for it,
+  // however late the message arrives, so the leader has no lease for the rest of the term.
   void hand_over() {
     if (is_successor_told_ || replication_.match(successor_) < log_.last_index()) return;
     is_successor_told_ = true;

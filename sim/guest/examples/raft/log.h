@@ -42,7 +42,7 @@ class Log {
 
   Index last_index() const { return snapshot_.last.index + slots_.size(); }
   Position last() const { return position(last_index()); }
-  // Requires an index after the snapshot's last one. For position() it may also be that one.
+  // at() requires an index after the snapshot. position() also accepts the snapshot's last index.
   const Entry& at(Index index) const { return slots_.at(index - snapshot_.last.index - 1).entry; }
   Position position(Index index) const {
     return index == snapshot_.last.index ? snapshot_.last : Position{at(index).term, index};
@@ -83,7 +83,7 @@ class Log {
 
   const Snapshot& snapshot() const { return snapshot_; }
 
-  // `state` is that after the entry `index`. The later entries stay.
+  // Replaces the entries up to `index` by a snapshot of `state`, their result. Later entries stay.
   void compact(Index index, std::string state) {
     Config config = bug("snapshot_has_newest_config") ? config_ : config_at(index);
     if (bug("snapshot_loses_config") && config_index_at(index) == 0)
@@ -134,7 +134,7 @@ class Log {
     host_.replace_log(records);
   }
 
-  // Of the newest configuration up to `index`; 0 if that is the snapshot's.
+  // Returns the index of the newest configuration up to `index`; 0 if that is the snapshot's.
   Index config_index_at(Index index) const {
     for (; index > snapshot_.last.index; --index)
       if (std::holds_alternative<Config>(at(index).content)) return index;

@@ -14,8 +14,8 @@ namespace raft {
 using namespace std::chrono_literals;
 
 inline constexpr Duration kHeartbeat = 30ms;
-// A node stands for election after one to two of these without a leader. Each ack is a promise to
-// vote for nobody else during one of them.
+// A node becomes a candidate after one to two election timeouts without a leader. Each ack is a
+// promise to vote for nobody else for one election timeout.
 inline constexpr Duration kElectionTimeout = 100ms;
 // Shorter than that promise, so that clocks may run up to 10 % fast or slow.
 inline constexpr Duration kLease = 80ms;
@@ -55,7 +55,8 @@ struct Member {
   Index commit = 0;
   Index applied = 0;
   Node leader = 0;  // 0: not known
-  // A leader's own clients take the same path as a follower's. These are handled within the call.
+  // Messages from the node to itself, which are handled within the same call. They let a leader's
+  // own clients take the same path as a follower's.
   std::vector<Message::Body> to_self;
 };
 

@@ -13,8 +13,8 @@
 namespace raft {
 
 using Term = std::uint64_t;
-using Index = std::uint64_t;   // of an entry: 1, 2, ...
-using Ticket = std::uint64_t;  // of a client's request, given by the node that received it
+using Index = std::uint64_t;   // the position of an entry in the log: 1, 2, ...
+using Ticket = std::uint64_t;  // identifies a client's request; chosen by the node that received it
 using Duration = quorate::Host::Duration;
 
 // Of two logs, the one that ends at the greater position is more up to date.
@@ -30,7 +30,7 @@ struct Position {
 // A leader's first entry. It commits what earlier terms have left.
 struct NewLeader {};
 
-// It is also the message that takes a write to the leader.
+// A client's write: both an entry of the log, and the message that forwards it to the leader.
 struct Write {
   Ticket ticket = 0;
   std::string command;
@@ -43,7 +43,7 @@ struct Entry {
   auto fields() { return std::tie(term, content); }
 };
 
-// It stands for all entries up to `last`.
+// Replaces all entries up to `last`.
 struct Snapshot {
   Position last;
   Config config;

@@ -64,7 +64,8 @@ class Raft final : public quorate::Replica {
     finish_call();
   }
 
-  // The process ends, since others may hold entries of its term that its own disk has lost.
+  // Returns false, which ends the process: other nodes may have entries of its term that its own
+  // disk has lost.
   bool on_disk_error(Host&, std::uint64_t appends) override {
     const Log& log = me_->log;
     if (bug("ignores_failed_append") && !is_leader() && log.is_vote_durable()) return true;
@@ -202,7 +203,7 @@ class Raft final : public quorate::Replica {
     me_->host.wake_after(deadline - me_->host.now());
   }
 
-  // From start() on.
+  // These are set by start().
   std::optional<Member> me_;
   std::optional<Election> election_;
   std::optional<Leader> leader_;

@@ -45,10 +45,10 @@ class Replication {
       peer.match = std::max(peer.match, ack.index);
       peer.sent = std::max(peer.sent, peer.match);
       advance_commit();
-    } else if (ack.stamp.number > peer.rewound_at) {  // the others fail for the same reason
+    } else if (ack.stamp.number > peer.rewound_at) {  // earlier messages fail for the same reason
       peer.sent = std::max(peer.match, ack.index);
       peer.rewound_at = stamps_;
-      if (ack.index < peer.match) return;  // it denies what it has acknowledged: don't hurry
+      if (ack.index < peer.match) return;  // contradicts an earlier ack: don't resend at once
       return send_to(from);
     }
     if (peer.sent < log_.last_index() && is_peer(from)) send_to(from);
@@ -74,7 +74,7 @@ class Replication {
     if (node != me_.self) return std::min(peers_[node].match, log_.last_index());
     return bug("counts_own_unsynced") ? log_.last_index() : log_.durable_index();
   }
-  // Only then does a leader know all that is committed.
+  // A leader knows all committed entries only once this is true.
   bool has_committed_in_term() const { return log_.position(me_.commit).term == log_.term(); }
   // Every later message has a greater number.
   std::uint64_t last_stamp() const { return stamps_; }
@@ -130,7 +130,8 @@ class Replication {
     transmit(to, std::move(append));
   }
 
-  // The only voter leads before its term is durable, and might lead in it again after a crash.
+  // Waits for the sync only while the term is not durable. A sole voter leads before that, and
+  // might lead the same term again after a crash.
   void transmit(Node to, Message::Body body) {
     if (log_.is_vote_durable()) return me_.send_before_sync(to, std::move(body));
     me_.send(to, std::move(body));

@@ -19,7 +19,8 @@ namespace raft {
 
 class Service {
  public:
-  // Answers and entries that are meant for an earlier process of this node may still arrive.
+  // Tickets start at a random number, since answers and entries that are meant for an earlier
+  // process of this node may still arrive.
   explicit Service(Member& member)
       : me_(member),
         last_ticket_(bug("tickets_restart") ? Ticket{me_.self} << 32 : me_.host.random() >> 16) {}
@@ -48,13 +49,13 @@ class Service {
         if (!other.read.empty() && !other.read_index) other.read_index = read.index;
   }
 
-  // Applies what is committed, and answers whom it can.
+  // Applies the committed entries, and answers the requests that are ready or have timed out.
   void catch_up() {
     while (me_.applied < me_.commit) apply(me_.log.at(++me_.applied));
     std::erase_if(requests_, [this](const auto& one) { return try_to_answer(one.second); });
   }
 
-  // Only for a bug: tells the clients that wait that nothing has happened.
+  // Only for a bug: tells all waiting clients that their requests had no effect.
   void refuse_all() {
     for (const auto& [ticket, request] : std::exchange(requests_, {}))
       me_.host.answer_elsewhere(request.id);
