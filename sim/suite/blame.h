@@ -6,8 +6,9 @@
 
 namespace quorate::sim::program {
 
-// A failure gets the same name whether its test has run alone or with the others. Adds the failed
-// tests of which the output tells nothing. Requires one that is seen, and returns at least one.
+// Returns the `seen` failures with their tests, and adds the failed tests that printed no message.
+// A failure gets the same name whether its test has run alone or with the others. Requires that
+// `seen` is not empty, and returns at least one failure.
 std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
                                   const std::vector<SeenFailure>& seen);
 

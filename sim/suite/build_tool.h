@@ -1,7 +1,7 @@
 // `go test` and `cargo test` as the command of `quorate test`.
 //
 // The tool runs outside of the simulator, with `quorate test --note-in` as its runner. So it builds
-// as it always does, and each test program gets the arguments, folder and variables that it would.
+// as it always does, and each test program gets its usual arguments, folder and variables.
 #pragma once
 
 #include "sim/suite/invocation.h"
@@ -9,7 +9,7 @@
 namespace quorate::sim::program {
 
 struct BuiltProgram {
-  std::string prefix;  // of the names of its tests: "store/wal." or "shop/orders::"
+  std::string prefix;  // begins the name of each of its tests: "store/wal." or "shop/orders::"
   Invocation invocation;
 };
 
@@ -20,13 +20,14 @@ struct Built {
 
 bool is_build_tool(const Arguments& words);
 
-// Requires that. The programs are sorted by their prefixes, which differ. Throws BadInput.
+// Requires is_build_tool(). The programs are sorted by their unique prefixes. Throws BadInput.
 Built build_tests(const Invocation& tool);
 
-// As the tool's runner: leaves a note of the program in that folder, and returns.
+// Acts as the tool's runner: records the program's invocation in the folder `notes`. A doctest that
+// rustdoc builds separately is run with run_natively() instead.
 void note_program(const std::string& notes, const Arguments& words);
 
-// Replaces this process. Throws BadInput if it can't.
+// Replaces this process with the command `words`. Throws BadInput if it can't.
 [[noreturn]] void run_natively(const Arguments& words);
 
 }  // namespace quorate::sim::program

@@ -7,7 +7,7 @@
 namespace quorate::sim::program {
 
 // For NodeKind::diagnose() of a kind whose scenarios have TestKeys. A failure that needs more than
-// the `demands` is marked as tolerated. That of a long hold takes about a dozen runs.
+// the `demands` is marked as tolerated. Diagnosing a long hold takes about a dozen runs.
 void diagnose_test(const NodeKind& kind, const Demands& demands, const Scenario& scenario,
                    const Violated& seen, reports::ReplayResult& story);
 

@@ -15,31 +15,31 @@ struct DeclaredTest {
   bool should_fail = false;
   bool speaks_tap = false;                      // its output is in the Test Anything Protocol
   int skip_exit_code = 0;                       // 0: it has none
-  std::vector<std::string> skip_patterns = {};  // for lines of its output
+  std::vector<std::string> skip_patterns = {};  // the test is skipped if a line of output matches
   std::uint32_t timeout_ms = 0;                 // 0: it has none
 };
 
 struct Invocation {
-  // With the folder and the variables of this process. Throws BadInput.
+  // Returns `words` with the folder and the variables of this process. Throws BadInput.
   static Invocation here(Arguments words);
 
-  // Copies a program that its build tool will remove to where it stays, under that name. A replay
-  // needs it at the same path. Throws BadInput.
+  // Copies the program into the cache as `name`, and makes `words` refer to the copy. Its build
+  // tool will remove the original, and a replay needs the same path. Throws BadInput.
   void keep_program(const std::string& name);
   // Keeps the variables that say where files are or choose the locale, and those in `also`. Each
   // other one gives way to a filler of the same size, so that the program's memory stays as it was.
   // Returns the names of those that are kept.
   std::vector<std::string> hide_variables(const std::vector<std::string>& also);
-  // Tells whether the variables are the same, and nothing about their values.
+  // Returns a short hash of the variables, which shows a change without revealing their values.
   std::string fingerprint() const;
-  // Writes $NAME for each value that is long enough to be recognised, except Cargo's facts on the
-  // package.
+  // Returns `text` with $NAME for each variable's value that is long enough to be recognised,
+  // except for Cargo's variables about the package.
   std::string without_values(std::string text) const;
 
   Arguments words;
   std::string folder;
   TextsByName variables = {};
-  bool has_moved = false;  // a build tool has started it, in another folder than its own caller's
+  bool has_moved = false;         // a build tool has started it outside the user's working folder
   bool is_of_build_tool = false;  // `go test` or Cargo
   std::optional<DeclaredTest> declared = {};
 };

@@ -12,11 +12,11 @@
 
 namespace quorate::sim::program {
 
-// As `ulimit -n` shows it. A run may depend on it: Go and Node raise theirs if they can.
+// RLIMIT_NOFILE. A run may depend on it: Go and Node raise their limit if they can.
 struct OpenFilesLimit {
   static constexpr std::uint64_t kMost = 1 << 20;  // Linux's usual fs.nr_open
 
-  std::uint64_t soft = 1024, hard = 65536;  // those of a cluster's nodes
+  std::uint64_t soft = 1024, hard = 65536;  // the defaults are the limits of a cluster's nodes
 
   static OpenFilesLimit of_caller() {
     rlimit own{};
@@ -29,14 +29,14 @@ struct OpenFilesLimit {
 
 struct LoneCommand {
   std::vector<std::string> words;
-  std::string folder;  // a real one, in which it starts
+  std::string folder;  // the working folder, which exists on the host
   std::uint64_t seed = 1;
   std::uint64_t memory_mib = 2048;
-  // The next bytes of its standard input; empty: the end. Called only when the command waits for
-  // them, unless the input is at hand.
+  // Returns the next bytes of standard input, or an empty string at its end. Unless
+  // `is_input_at_hand`, it is called only when the command waits for input.
   std::function<std::string()> read = {};
   bool is_input_at_hand = false;
-  // Bytes of its standard output (1) or error (2). False: nobody reads them any more.
+  // Receives standard output (1) or error (2). Returns false if nobody reads them any more.
   std::function<bool(int, std::string_view)> write;
   OpenFilesLimit open_files = OpenFilesLimit::of_caller();
 };
@@ -46,8 +46,8 @@ struct LoneResult {
   std::vector<std::string> missing;  // Gaps::lacking()
 };
 
-// In this process, whose signal handlers it takes over. Throws ScenarioError and CannotRun; the
-// latter also if the command fails after a crash at a limit of the simulator.
+// Runs the command in this process, and takes over its signal handlers. Throws ScenarioError and
+// CannotRun; the latter also if the command fails after a crash at a limit of the simulator.
 LoneResult run_alone(const LoneCommand& lone);
 
 }  // namespace quorate::sim::program

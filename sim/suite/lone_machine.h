@@ -1,4 +1,4 @@
-// One simulated machine with one command, whose standard files lead to the caller.
+// One simulated machine with one command, whose standard streams are connected to the caller.
 #pragma once
 
 #include <unistd.h>
@@ -19,7 +19,8 @@ struct Exchanged {
   std::map<std::uint64_t, Address> counting_loops;
 };
 
-// It shows `folder`, those of the files that the command names, and `others`.
+// Returns a disk that shows these host folders: `folder`, `others`, and the folders of the files
+// that the command names.
 FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
                      std::vector<std::string> others = {});
 
@@ -33,7 +34,7 @@ class LoneMachine : public LinkModel,
   struct Image {
     Snapshot snapshot;
     Gaps gaps;
-    std::array<std::uint64_t, 3> pipes{};  // the numbers of those of its output, by descriptor
+    std::array<std::uint64_t, 3> pipes{};  // by descriptor: the numbers of the output pipes
   };
 
   // `exchanged` must outlive it.
@@ -44,19 +45,20 @@ class LoneMachine : public LinkModel,
 
   // Throws CannotRun.
   void start(const SystemCommand& command, FileSystem disk);
-  // As wait() gives it, once the command has ended. A child that it leaves behind does not count.
+  // Returns the command's wait() status once it has ended, even if a child of it still runs.
   std::optional<int> status() const { return status_; }
   // Requires Snapshot::is_possible(), and that the input has ended. Throws CannotRun.
   Image image();
-  // In place of start(). From here on the run draws from its own seed.
+  // Continues from `image`, in place of start(). From here on the run draws from its own seed.
   void resume(const Image& image);
-  // Gives the command the input that it waits for. Time::never(): nothing will wake any thread.
+  // Gives the command any input that it waits for, and returns the time of the next event.
+  // Time::never() means that nothing will wake any thread.
   Time next_at();
   // Throws CannotRun, and RunAgain if the run must start over on a new machine.
   void advance();
 
   void exited(Party /*machine*/, const Exit& exit) override { status_ = exit.status; }
-  // So that output and errors keep their order.
+  // Ends the turn after each write to standard output or error, so that the two keep their order.
   bool interrupts(Time /*at*/) const override {
     return !pipes_[STDOUT_FILENO]->bytes.empty() || !pipes_[STDERR_FILENO]->bytes.empty();
   }
@@ -65,7 +67,7 @@ class LoneMachine : public LinkModel,
   Machine& machine() const { return *machine_; }
 
  private:
-  // All of its output, in each attempt.
+  // Receives all of the command's output, including what an earlier attempt has already printed.
   virtual void hear(int /*descriptor*/, std::string_view /*bytes*/) {}
   KernelHooks hooks() {
     return {.links = this, .disks = this, .timing = this, .observer = this, .trace = this};
@@ -78,7 +80,7 @@ class LoneMachine : public LinkModel,
   Exchanged& exchanged_;
   Kernel kernel_;
   Machine* machine_ = nullptr;
-  std::array<Pipe*, 3> pipes_{};  // by descriptor; it holds their other ends
+  std::array<Pipe*, 3> pipes_{};  // by descriptor; this object is at the other end of each
   std::array<std::uint64_t, 3> drained_{};
   FileNumber input_ = 0;
   std::size_t pieces_fed_ = 0;

@@ -6,8 +6,8 @@
 
 namespace quorate::sim::program {
 
-// The outermost folder around that one which has a mark such as .git or go.mod; or else that one.
-// The search ends at `below`.
+// Returns the outermost ancestor of `folder` that has a marker such as .git or go.mod, or else
+// `folder` itself. The search stops before it reaches `below`.
 std::filesystem::path project_of(const std::filesystem::path& folder,
                                  const std::filesystem::path& below = "/");
 

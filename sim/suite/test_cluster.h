@@ -6,7 +6,7 @@
 
 namespace quorate::sim::program {
 
-// Both must outlive it.
+// `kind` and `weights` must outlive the cluster.
 std::unique_ptr<Cluster> make_test_cluster(const TestKind& kind, RunTiming::WeightsByTest& weights);
 
 }  // namespace quorate::sim::program

@@ -12,7 +12,8 @@ class TestKind final : public NodeKind {
   // Builds and lists the tests. `stored`: the tests that kept failures or --test name. Returns what
   // the user should be told. Throws BadInput, ScenarioError and CannotRun.
   std::vector<std::string> load(const Arguments& words, const std::set<std::string>& stored);
-  // In place of that: one of the programs that load() has found. `prefix`: as for TestProgram.
+  // In place of load(): loads only one of the programs that an earlier load() has found. `prefix`
+  // begins the names of its tests.
   void load_program(Invocation program, std::string prefix);
 
   const Invocation& invocation() const { return *invocation_; }
@@ -21,7 +22,7 @@ class TestKind final : public NodeKind {
   const Test& test_of(const Scenario& scenario) const;
   // Returns an empty string for a kept run of a release that had only one date.
   std::string date_of(const Scenario& scenario) const;
-  // Of the first failure that diagnose() has seen in that test; otherwise 0.
+  // Returns the seed of the first failure that diagnose() has seen in `test`, or 0.
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
 
   reports::ShellCommand arguments() const override;
@@ -57,7 +58,7 @@ class TestKind final : public NodeKind {
   std::map<std::string, const Test*> tests_;  // by name
   std::string scenario_text_;
   std::shared_ptr<void> installed_files_;
-  mutable RunTiming::WeightsByTest weights_;  // of this worker: each run has a new cluster
+  mutable RunTiming::WeightsByTest weights_;  // kept here, since each run has a new cluster
   mutable std::map<std::string, std::uint64_t> failed_seeds_;
   mutable std::optional<bool> passes_as_typed_;
 };

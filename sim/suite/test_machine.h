@@ -22,43 +22,43 @@ struct TestImage {
 struct SeenFailure {
   std::string anomaly, sentence;  // as in Violated
   std::string test = {};          // as the output names it
-  bool is_check = false;          // otherwise it is the end of the process
+  bool is_check = false;  // a check has failed; false: the failure is the end of the process
   endings::Finding finding = {};
-  std::string secret_anomaly = {};  // before values were hidden in it; empty: it has none
+  std::string secret_anomaly = {};  // `anomaly` before values were hidden in it; may be empty
 };
 
 class TestMachine final : public LoneMachine {
  public:
   static constexpr std::size_t kLongestLine = 4000;
 
-  // All three must outlive it.
+  // `invocation` and `exchanged` must outlive the machine.
   TestMachine(const Invocation& invocation, std::uint64_t seed, const TestOptions& options,
               Exchanged& exchanged);
 
-  // Call one of these two, and then draw_settings(). An image gets only the files of the launch.
+  // Call one of these two, and then draw_settings(). resume() uses only `launch.files`.
   void start(const Launch& launch, FileSystem disk);
   void resume(const TestImage& image, const Launch& launch);
   void draw_settings(const Speed& speed);
 
-  // A process waits for the choice of a test.
+  // Returns whether a process has stopped, as it does to wait for the choice of a test.
   bool has_stopped() const;
-  // Nothing unless it has stopped, and can be copied.
+  // Returns a snapshot, or nullopt if the command has ended or the machine can't be copied.
   std::optional<TestImage> image();
 
-  // Only the last of a long output is kept.
+  // Only the end of a long output is kept.
   std::string_view printed_so_far() const { return output_; }
   Outputs outputs() const;
-  // Its disk, without what quorate and the framework have exchanged.
+  // Returns the machine's disk without kExchangeFolder.
   FileSystem users_files() const;
-  // Of a command that has ended.
+  // Requires that the command has ended.
   ProcessEnd process_end() const;
-  // Of a command that has failed: at least one, and the gravest first. `usual_exit_code`: as
-  // FrameworkTraits::failure_exit_code.
+  // Returns at least one failure, the most severe first. Requires that the command has failed.
+  // `usual_exit_code` is FrameworkTraits::failure_exit_code.
   std::vector<SeenFailure> failures(int usual_exit_code, FailureDetails& failure_details) const;
-  // These two are of a command that has not ended.
+  // The next two functions are for a command that has not ended.
   std::vector<SeenFailure> failed_checks() const;
-  // Adds all stacks, and returns whether the command is deadlocked. Go programs end by that, as
-  // they are made to print their goroutines.
+  // Adds all stacks to `to`, and returns whether the command is deadlocked. This ends Go programs,
+  // since they get SIGQUIT to print their goroutines.
   bool examine_hang(FailureDetails& to);
 
   // Returns what the simulator lacks, and may have made the command fail. Programs look for many
@@ -85,7 +85,7 @@ class TestMachine final : public LoneMachine {
   std::string without_hidden_bytes(std::string text) const;
   endings::Lines lines_of(const std::string& output) const;
   endings::Lines lines() const { return lines_of(output_); }
-  // Returns the lines around that one, as a report may show them.
+  // Returns the lines around all[line], in the form that a report may show.
   std::vector<std::string> excerpt_at(const endings::Lines& all, std::size_t line) const;
   // failures(), for one process with that output and end.
   std::vector<SeenFailure> failures_of(const endings::Lines& all, const Exit& exit,
@@ -99,7 +99,7 @@ class TestMachine final : public LoneMachine {
   std::string output_;
   std::string tap_;  // as in Outputs
   Exit exit_;
-  std::vector<Exit> children_;  // the direct ones of a declared test, in the order of their ends
+  std::vector<Exit> children_;  // the exits of a declared test's direct children, in order
 };
 
 }  // namespace quorate::sim::program

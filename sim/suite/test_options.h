@@ -11,19 +11,19 @@
 
 namespace quorate::sim::program {
 
-// Of virtual time. A run that takes longer has no verdict.
+// The default limit of virtual time. A run that takes longer has no verdict.
 inline constexpr Duration kUsualTimeLimit = milliseconds(3'600'000);
 
 struct TestOptions {
   bool is_whole = false;                    // the command is one test
-  bool runs_together = true;                // beside the single tests
+  bool runs_together = true;                // the tests also run all together, not only one by one
   FaultKindSet without = 0;                 // the kinds of holds that are not drawn
-  std::optional<Duration> time_limit = {};  // the user's, beyond which a test fails
+  std::optional<Duration> time_limit = {};  // set by the user; a test that exceeds it fails
   std::uint64_t memory_mib = LoneCommand().memory_mib;
   OpenFilesLimit open_files = OpenFilesLimit::of_caller();
-  std::string date = {};  // of new runs
+  std::string date = {};  // the simulated date of new runs
   Demands demands = {};
-  WorkerSettings workers = {};  // for runs beside the sweep's
+  WorkerSettings workers = {};  // for auxiliary runs, such as the one that lists the tests
   std::string pack = {};        // the file from which the test is loaded, if any
 
   // These are for a single run.

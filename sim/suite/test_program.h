@@ -16,19 +16,19 @@ struct Test {
   enum class Scope : std::uint8_t {
     selected,  // one of several tests
     only,      // the only test in the list; the command needs no narrowing
-    together,  // the whole command, beside the tests of its list
+    together,  // the whole command, in addition to its single tests
     whole,     // the whole command, whose tests are not known
   };
 
-  std::string name;  // of the scenario: printable, and unique
+  std::string name;  // the scenario's name: printable, and unique
   Scope scope = Scope::whole;
   const TestProgram* program = nullptr;
   ListedTest listed = {};
 
   bool is_listed() const { return scope == Scope::selected || scope == Scope::only; }
-  // The number of tests that it runs together, or else 0.
+  // Returns the number of tests if the scope is `together`, and otherwise 0.
   std::uint64_t together_of() const;
-  // Whether that is the name under which its framework reports it.
+  // Returns whether the framework reports this test under the name `reported`.
   bool is_reported_as(const std::string& reported) const {
     return listed.name == reported || listed.name.starts_with(reported + '/');
   }
@@ -43,40 +43,42 @@ struct DatedSeed {
 
 class TestProgram {
  public:
-  // `prefix`: of the names of its tests. `options` must outlive it. Throws ScenarioError.
+  // `prefix` begins the name of each test. `options` must outlive this object. Throws
+  // ScenarioError.
   TestProgram(Invocation invocation, std::string prefix, const TestOptions& options);
   TestProgram(const TestProgram&) = delete;
   TestProgram& operator=(const TestProgram&) = delete;
 
   // Call one of these two. Both throw BadInput and CannotRun.
   void take_as_one_test();
-  // Leaves no test if a build tool has started a program that has none. `may_select_none`: nor if
-  // the user's filter selects none.
+  // tests() stays empty if a build tool has started a program without tests. With
+  // `may_select_none`, it also stays empty if the user's filter selects none.
   void list_tests(bool may_select_none);
 
-  // Those of its list, and then the one that runs them together.
+  // Returns the listed tests, followed by the one that runs them together, if there is one.
   const std::vector<Test>& tests() const { return tests_; }
   const Framework* framework() const { return framework_; }  // null: only its exit status is known
   const Invocation& invocation() const { return invocation_; }
   const std::string& prefix() const { return prefix_; }
   std::string file_name() const;
-  // Of the whole program, as `go test` gives it by default, or as CTest declares it.
+  // Returns the whole program's limit: the default of `go test`, or the one that CTest declares.
   std::optional<Duration> time_limit() const { return time_limit_; }
-  // The name of the scenario, also for a test that is missing from the list.
+  // Returns the scenario's name for the test `reported`, even if it is missing from the list.
   std::string name_of(const std::string& reported) const;
   const FileSystem& disk() const;
 
-  // A machine on which the test is about to run. Requires that no other one exists.
+  // Returns a machine on which the test is about to run. Requires that no other machine exists.
   std::unique_ptr<TestMachine> start(const Test& test, const DatedSeed& run, const Speed& speed,
                                      Exchanged& exchanged) const;
 
-  // Likewise for a run that nobody sees, at the usual speed and always with the same seed.
+  // Like start(), but shows no output, and always uses the usual speed and the same seed.
   std::unique_ptr<TestMachine> start_quietly(const Test& test, const std::string& date,
                                              Exchanged& exchanged) const;
 
-  // Of `go test -cover`: the file that it expects, which may be none. Nothing without -cover.
+  // Returns the profile that `go test -cover` expects, or an empty string if it expects none.
+  // Returns nullopt without -cover.
   const std::optional<std::string>& cover_profile() const { return cover_profile_; }
-  // The whole command without holds, in a new process. `first`: a further argument.
+  // Runs the whole command without holds, in a new process, with `first` before its arguments.
   Outputs run_calmly_with(const std::string& first) const;
   // Returns whether the whole command exits with 0 in such a run, without a further argument.
   bool passes_calmly() const { return run_calmly(launch_).status == 0; }

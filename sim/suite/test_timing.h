@@ -19,10 +19,10 @@ namespace quorate::sim::program {
 // A drawn fault of a test whose `by_us` is more than this makes one long hold.
 inline constexpr Duration kLongestShortHold = milliseconds(4);
 
-// The delays that a test must stand. A failure that needs more does not fail the sweep.
+// The delays that a test must tolerate. A failure that needs more does not fail the sweep.
 struct Demands {
   bool any_speed = false;
-  Duration hold = kLongestShortHold;  // never less
+  Duration hold = kLongestShortHold;  // at least kLongestShortHold
 };
 
 // ---- the scenario
@@ -39,8 +39,8 @@ std::string test_scenario_text(const TestScenarioShape& shape);
 struct TestKeys {
   std::string test;
   std::string speed;           // empty: the seed draws it
-  std::string variables;       // the fingerprint of those with which it has failed
-  std::string date;            // on which it has failed
+  std::string variables;       // Invocation::fingerprint() of the failed run
+  std::string date;            // the simulated date of the failed run
   bool is_preemptible = true;  // false: no seed draws a speed that needs switch points
   friend bool operator==(const TestKeys&, const TestKeys&) = default;
 };
@@ -53,19 +53,19 @@ ScenarioFormat::Keys test_keys();
 
 // For NodeKind::pin(): writes down the speed.
 void pin_timing(Scenario& scenario);
-// For NodeKind::simplifications(), too.
+// Sets the scenario's speed to "usual". It is also one of NodeKind::simplifications().
 void set_usual_speed(Scenario& scenario);
 // Whether the fault draws one long hold.
 bool draws_long_hold(const FaultEntry& fault);
 
 // ---- the machine
 
-// A run draws each time once.
+// A speed of the machine. A run draws one value from each range.
 struct Speed {
   std::string_view name;
-  std::int64_t share_without_holds, share_with_short_holds;  // of such seeds
+  std::int64_t share_without_holds, share_with_short_holds;  // in percent of such seeds
   Range call_us, name_us, sync_us, loopback_us;
-  const char* extreme = nullptr;  // for reports; null for a speed that every test must stand
+  const char* extreme = nullptr;  // for reports; null if every test must tolerate the speed
   bool computing_takes_time = false;
 };
 // Computing mostly takes no time, so calls take longer than real ones. Linux delays loopback only
@@ -96,18 +96,19 @@ class RunTiming {
 
   using WeightsByTest = std::map<std::pair<std::string, FaultKind>, LongHoldAim::Weights>;
 
-  // `weights` must outlive it. It keeps what the plain runs have told, for all later runs.
+  // `weights` caches the results of the plain runs for all later runs, and must outlive this
+  // object.
   RunTiming(Demands demands, WeightsByTest& weights) : demands_(demands), weights_(weights) {}
 
-  // While no other machine exists. A test's first run with a long hold of each kind is preceded by
-  // a plain run, which tells where the hold can be. That is given up at `limit`, by its kernel's
-  // clock. Throws FaultySystem.
+  // Prepares a run. Requires that no other machine exists. A test's first run with a long hold of
+  // each kind is preceded by a plain run, which finds the possible points of the hold. The plain
+  // run ends at the kernel's time `limit` at the latest. Throws FaultySystem.
   void begin(const Scenario& scenario, const Plan& plan, const std::string& date, Time limit,
              const StartPlainRun& start_plain_run);
   const Speed& speed() const { return *speed_; }
-  // For a fault that takes `holds`.
+  // Injects a fault that has the key `holds`.
   void strike(Kernel& kernel, Machine& machine, const PlannedFault& fault) const;
-  // Whether the run has had a delay that the test need not stand.
+  // Whether the run has had a delay that the test need not tolerate.
   bool is_extreme(const Kernel& kernel) const;
 
  private:
@@ -117,7 +118,7 @@ class RunTiming {
   const Demands demands_;
   Time limit_;
   WeightsByTest& weights_;
-  std::string test_;  // with the date, on which its weights depend, too
+  std::string test_;  // the test's name and the date, since the weights depend on both
   const Speed* speed_ = nullptr;
   bool is_plain_ = false;
 };

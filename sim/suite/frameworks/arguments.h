@@ -10,14 +10,14 @@ namespace quorate::sim::program {
 
 using Arguments = std::vector<std::string>;  // the first one is the program
 
-// Removes each `NAME=VALUE` and `NAME VALUE`, and returns the last value. "-name" also stands for
-// "--name".
+// Removes each `NAME=VALUE` and `NAME VALUE`, and returns the last value. The name "-x" also
+// matches "--x".
 std::string take_option(Arguments& words, const std::string& name);
 
-// Removes the words that are no options. `valued`: the options that take the next word.
+// Removes the arguments that are not options. `valued`: the options that take the next word.
 void remove_positionals(Arguments& words, StringList valued);
 
-// The first word that is no option, or else words.size(). `valued`: as above.
+// Returns the index of the first argument that is not an option, or else words.size().
 std::size_t first_positional(const Arguments& words, StringList valued);
 
 }  // namespace quorate::sim::program

@@ -28,26 +28,26 @@ struct Launch {
   std::map<std::string, std::string> files = {};  // by their names in kExchangeFolder
 };
 
-// What it has left behind.
+// What a test program has left behind.
 struct Outputs {
   int status = 0;  // as wait() gives it
   endings::Lines lines = {};
   std::map<std::string, std::string> files = {};  // as in Launch
   std::string tap = {};  // its standard output alone, if it is declared to print TAP
 
-  // Empty if there is none.
+  // Returns the contents of the file `name`, or an empty string.
   std::string_view file(const std::string& name) const;
 };
 
 struct ListedTest {
   std::string name;              // as the framework has it: any bytes, and perhaps not unique
-  std::string selector = {};     // for Framework::select(), if the name does not do
+  std::string selector = {};     // for Framework::select(), if the name is not enough
   std::string skip_reason = {};  // if the list already says that it will not run
   bool has_failed = false;       // in the run that has listed it
 };
 
 struct TestResult {
-  enum class State : std::uint8_t { skipped, passed, running, failed };  // the gravest last
+  enum class State : std::uint8_t { skipped, passed, running, failed };  // in rising severity
 
   std::string name;  // empty: the framework has only counted it
   State state = State::passed;
@@ -58,12 +58,12 @@ struct TestResults {
   std::vector<TestResult> tests;  // without subtests
   bool is_complete = false;       // the framework has come to its end
 
-  // The entry of that name. A new one is running.
+  // Returns the result of the test `name`. If there is none, adds one in the state `running`.
   TestResult& operator[](const std::string& name);
-  // By the framework's summary, after all else. Adds nameless tests; if it is 0, removes named
-  // ones.
+  // Applies a count from the framework's summary: adds nameless tests until `count` are in `state`,
+  // or removes all tests in `state` if `count` is 0. Call it after all other changes.
   void set_count(TestResult::State state, std::uint64_t count);
-  // Of the parts of one test, such as the rows of a table: the gravest counts.
+  // Adds one part of a test, such as a row of a table. The most severe part is the test's result.
   void add_part(const TestResult& part);
 
  private:
@@ -71,16 +71,17 @@ struct TestResults {
 };
 
 struct FrameworkTraits {
-  // Up to 0.4.0 such a command was one test, named after its program.
+  // A kept failure may refer to the whole command as one test, named after its program, as releases
+  // up to 0.4.0 did.
   bool was_one_test = false;
   bool may_be_empty = false;  // its build tool also starts programs that have no tests
-  int failure_exit_code = 1;  // if checks have failed, and nothing else; 0: it may be any
+  int failure_exit_code = 1;  // the exit code if only checks have failed; 0: it may be any
   // A name may select further tests. Then results() has each of them.
   bool selects_by_pattern = false;
-  // With these it refuses its arguments, if it has started no test.
+  // The exit codes that mean "bad arguments", provided that no test has started.
   std::vector<int> usage_exit_codes = {};
-  int nothing_ran_exit_code = 0;       // if it has skipped all that it was asked to run
-  std::string_view hidden_bytes = {};  // that mark lines for results(), and that no user should see
+  int nothing_ran_exit_code = 0;       // the exit code if all selected tests were skipped
+  std::string_view hidden_bytes = {};  // bytes that mark lines for results(), hidden from users
   // It can wait for the choice of a test: see Framework::wait_for_choice().
   bool can_wait = false;
 };
@@ -97,7 +98,7 @@ class Framework {
   virtual std::vector<ListedTest> list(Launch launch, const Lister& run) const = 0;
   // Makes the command leave what results() needs. It runs the same tests as before.
   virtual void ask_for_results(Launch& launch) const = 0;
-  // After that: narrows it to one of the listed tests.
+  // Narrows the command to one of the listed tests. Call it after ask_for_results().
   virtual void select(Launch& launch, const ListedTest& test) const = 0;
   virtual TestResults results(const Outputs& outputs) const = 0;
 
@@ -105,7 +106,7 @@ class Framework {
   // must be given the files that select() adds. `switches_often`: its runtime then lets another
   // thread run as soon as one wants to.
   virtual void wait_for_choice(Launch& /*launch*/, bool /*switches_often*/) const {}
-  // The user's arguments ask for the list of tests, and for no run.
+  // Returns whether the user's arguments ask only for the list of tests.
   virtual bool only_lists(const Arguments& /*words*/) const { return false; }
 
   const FrameworkTraits traits;
@@ -115,7 +116,7 @@ class Framework {
   std::vector<ListedTest> list_by_running(Launch launch, const Lister& run) const;
 };
 
-// `contents`: of the file that is executed. Null: no framework is recognised.
+// Returns the command's framework, or null. `contents` are the bytes of the executed file.
 const Framework* framework_of(const Launch& launch, std::string_view contents);
 
 }  // namespace quorate::sim::program

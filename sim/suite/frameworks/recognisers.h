@@ -1,4 +1,4 @@
-// The rows of framework_of(). Each returns its framework if the command is one of its own.
+// The tests that framework_of() tries. Each returns its framework if the command uses it, or null.
 #pragma once
 
 #include "sim/suite/frameworks/framework.h"

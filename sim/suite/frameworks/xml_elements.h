@@ -1,6 +1,6 @@
 // Reads the XML that test frameworks write.
 //
-// It checks nothing, since a crash leaves such a file unfinished, and what it has by then counts.
+// It does not validate: a crash leaves such a file unfinished, and the finished part still counts.
 #pragma once
 
 #include <map>
@@ -15,11 +15,11 @@ struct XmlElement {
   std::map<std::string, std::string> attributes = {};
   std::string text = {};  // without that of its children
 
-  // Empty if it has none.
+  // Returns the attribute's value, or an empty string.
   std::string operator[](const std::string& attribute) const;
 };
 
-// In the order in which they begin.
+// Returns all elements, at any depth, in the order of their start tags.
 std::vector<XmlElement> xml_elements(std::string_view xml);
 
 }  // namespace quorate::sim::program

@@ -25,7 +25,7 @@ class Suites : public Programs {
     return text;
   }
 
-  // The last one that the report prints.
+  // Returns the last `quorate run` command in the report, with `options` added.
   std::string printed_command(const std::string& options = "") const {
     const std::size_t at = out.rfind(" --test ");
     REQUIRE_MESSAGE(at != out.npos, out, err);
