@@ -21,17 +21,19 @@ inline constexpr std::size_t kMostCombinations = 6;
 Choices read_choices(const reading::JsonValue* given, const reading::Place& at);
 std::string text_of_choice(const reading::JsonValue& value, const reading::Place& at);
 
-// Of all that there are, but at most a billion.
+// Returns the number of possible combinations, capped at a billion.
 std::uint64_t count_combinations(const Choices& choices);
 
-// All of them if they are few, and otherwise some that have each value, and many of the pairs. The
-// first has the first values. Without choices there is one, which is empty.
+// Returns up to kMostCombinations combinations. If there are more, the result covers each value and
+// many pairs of values. The first combination has the first values. Without choices, returns one
+// empty combination.
 std::vector<TextsByName> combinations_of(const Choices& choices);
 
 // One value for each name: that of `chosen`, or else its first.
 TextsByName with_first_values(const Choices& choices, const TextsByName& chosen);
 
-// What that seed draws, unless the scenario has named the value. `seed` includes the salt.
+// Returns the values that `seed` draws, overridden by those that the scenario names. `seed`
+// includes the salt.
 TextsByName chosen_in(const Choices& choices, const Scenario& scenario, std::uint64_t seed);
 
 // "threshold = 2, sync = always"

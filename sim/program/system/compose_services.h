@@ -10,7 +10,7 @@
 
 namespace quorate::sim::program {
 
-// Compose writes each dollar sign twice.
+// Replaces each $$, which is how Compose writes a dollar sign, by $.
 std::string with_single_dollars(std::string text);
 
 std::int64_t replicas_in(const reading::JsonValue* service);
@@ -28,8 +28,8 @@ struct ComposeServices {
   // Guesses whether the service is a one-time job, although no other waits for its end.
   bool looks_like_job(const std::string& service) const;
   bool is_one_time(const std::string& service) const;
-  // Returns the services that differ in a final number, and have the same image and restart
-  // policy: in the order of their numbers, by the rest of their name.
+  // Returns the groups of services whose names differ only in a final number, and that have the
+  // same image and restart policy. The key is the rest of the name; each group is sorted by number.
   std::map<std::string, std::vector<std::string>> clusters() const;
 
   reading::JsonObject all;

@@ -7,8 +7,8 @@
 
 namespace quorate::sim::program {
 
-// `key` gives the machine's value of each. `folder` is that of the system file. Nothing: the
-// machine has no image. Throws ScenarioError.
+// `key` looks up the machine's value of a key. `folder` contains the system file. Returns nullopt
+// if the machine has no image. Throws ScenarioError.
 std::optional<Container> read_container(const std::function<Given(const char*)>& key,
                                         const std::filesystem::path& folder,
                                         std::set<std::string>& warnings);

@@ -15,7 +15,7 @@ struct DrillScenario {
   std::optional<Swarm> patient = {};  // see PlannedDrill
 };
 
-// Those of the whole system come first. `calm` is the system's scenario without faults.
+// The drills of the whole system come first. `calm` is the system's scenario without faults.
 std::vector<DrillScenario> drill_scenarios(const System& system, const Swarm& calm);
 
 }  // namespace quorate::sim::program

@@ -11,8 +11,9 @@
 
 namespace quorate::sim::program {
 
-// Of HOST[:PORT]. Nothing unless the host is 127.x.y.z, localhost, a node or a role, and there is a
-// port. A role means the node at `preferred` if that has the role, and otherwise its first node.
+// Resolves HOST[:PORT]. Returns nullopt unless the host is 127.x.y.z, localhost, a node or a role,
+// and a port is known. A role means the node at `preferred` if that has the role, and otherwise its
+// first node.
 std::optional<Endpoint> endpoint_of(const std::string& authority, Roles roles, Ip preferred,
                                     long default_port = 0);
 
@@ -20,11 +21,12 @@ struct HttpRequest {
   std::string method, body;  // body and target may have {key} and {value}, for filled_late()
   std::string authority = {}, target = {};
   Endpoint server = {};
-  std::map<std::string, std::string> headers = {};  // the user's, likewise with {key}
+  std::map<std::string, std::string> headers = {};  // from the user; they may have {key} too
 
-  // The URL may be relative to the present one. False: it is not that of a simulated server.
+  // Points the request at `url`, which may be relative to the current URL. Returns false if `url`
+  // does not name a simulated server.
   bool go_to(std::string url, Roles roles = {});
-  std::string content_type() const;  // unless a header gives it
+  std::string content_type() const;  // guessed from the body; used unless a header gives the type
   std::string bytes(std::string_view key, std::string_view value) const;
 };
 

@@ -17,32 +17,33 @@ namespace quorate::sim::program {
 
 class Placeholders {
  public:
-  // The system must outlive it, and have its roles before filled() is called.
+  // `system` must outlive this object, and have its roles before filled() is called.
   Placeholders(const System& system, std::string folder)
       : system_(system), folder_(std::move(folder)) {}
 
-  // For that node. Throws ScenarioError. The result needs completed(), which is a step of its own
-  // because {here} and secrets may have blanks and quotes that a command must not be split at.
+  // Fills in `text` for node `id`. Throws ScenarioError. Pass the result to completed(), which adds
+  // {here} and secrets: they may have blanks and quotes, at which a command must not be split.
   std::string filled(std::string_view text, int id, const reading::Place& at);
   std::string completed(std::string text) const;
 
-  bool lists_spares = false;       // in {each} and {addresses}
-  bool has_used_own_role = false;  // some address was not of a role that its placeholder names
-  int subject = 0;                 // of the action that is being read; 0: none is
-  reading::Words late;             // names that filled() leaves to filled_late()
-  const Container* container = nullptr;  // of the machine that is being read
+  bool lists_spares = false;  // {each} and {addresses} include the spares
+  // A placeholder of addresses has defaulted to the node's own role.
+  bool has_used_own_role = false;
+  int subject = 0;      // the node that the action being read acts on; 0 outside of an action
+  reading::Words late;  // names that filled() leaves to filled_late()
+  const Container* container = nullptr;  // the container of the machine being read, if it has one
   bool has_shared_folder = false, has_used_shared_folder = false;
-  std::set<std::filesystem::path> programs;  // that {folder_of:NAME} has found
+  std::set<std::filesystem::path> programs;  // the programs that {folder_of:NAME} has found
   std::set<std::string> used_choices;
-  std::set<std::string> near_misses;  // a sentence each
+  std::set<std::string> near_misses;  // warnings about placeholders that seem misspelled
 
  private:
   std::optional<std::string> value_of(std::string_view name, int id, const reading::Place& at);
-  // The role or machine that has this name in small letters; empty: there is none.
+  // Returns `name` in lower case if that is a role or a machine, and otherwise an empty string.
   std::string machines_like(std::string_view name) const;
   void warn_of_near_miss(std::string_view name);
   std::string address_named(std::string_view whose, const Role& own, const reading::Place& at);
-  // Nothing: `name` is no form of {each} or {addresses}.
+  // Expands a form of {each} or {addresses}. Returns nullopt for any other `name`.
   std::optional<std::string> list_of(std::string_view name, const Role& own,
                                      const reading::Place& at);
 
@@ -50,7 +51,7 @@ class Placeholders {
   std::string folder_;
 };
 
-// The text in a form that filled() turns into that text again.
+// Escapes all placeholders, so that filled() turns the result into `text` again.
 std::string without_placeholders(std::string text);
 
 // Gives one of Placeholders::late its value: in a text, or in a command's words and variables.

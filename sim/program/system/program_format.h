@@ -17,7 +17,8 @@ class ProgramFormat final : public ScenarioFormat {
   // The system must outlive it. `warn` gets each sentence once.
   ProgramFormat(const System& system, std::function<void(const std::string&)> warn);
 
-  // Of `cluster`, `network`, `disk`, `clock` and `workload`: "disk.sync".
+  // Returns the keys of `cluster`, `network`, `disk`, `clock` and `workload` that can have an
+  // effect on programs, such as "disk.sync".
   static const reading::Words& keys_read();
 
   // Whether that key has an effect on this system.

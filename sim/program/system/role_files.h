@@ -8,8 +8,8 @@
 
 namespace quorate::sim::program {
 
-// The system file with those keys in place of each `from`. `folder` is that of the file, which may
-// have any shape. Throws ScenarioError.
+// Returns the system file `whole` with each `from` replaced by the keys that it refers to. `whole`
+// need not have been validated. `folder` contains the system file. Throws ScenarioError.
 reading::JsonValue with_role_files(reading::JsonValue whole, const reading::Place& at,
                                    const std::filesystem::path& folder);
 

@@ -18,20 +18,20 @@ struct Given {
     return {value == nullptr ? nullptr : find(*value->object(), key), at.key(key)};
   }
   Given or_else(const Given& other) const { return value != nullptr ? *this : other; }
-  // Of one text, or a list of them. Empty if it is missing.
+  // Returns the strings of a value that is one string or a list of them. Empty if it is missing.
   std::vector<std::string> texts() const;
 };
 
 // The role's own value of that key, or else the one at the top.
 Given key_of_role(const Given& file, const Role& role, std::string_view key);
 
-// Sets the system's roles, and makes room for its nodes. Requires its promises. `founders`: of a
-// file without roles.
+// Sets the system's roles, and sizes its `nodes`. Requires that its promises have been read.
+// `founders` is the number of initial members in a file without roles.
 void read_roles(const Given& file, std::int64_t founders, System& system);
 
-// By its characters.
+// Returns whether `name` has the syntax of a role's name.
 bool is_role_name(std::string_view name);
-// Also by its meaning in scenarios.
+// Like is_role_name(), but also refuses names that would be ambiguous, such as "leader" or "db-1".
 bool can_name_role(const std::string& name);
 const Role& role_called(std::string_view name, Roles roles, const reading::Place& at);
 

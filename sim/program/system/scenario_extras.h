@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 struct ScenarioExtras {
   std::string drill;       // empty: none
   std::string drill_role;  // empty: the whole system
-  TextsByName chosen;      // of the system's `choose`; the seed draws the others
+  TextsByName chosen;      // fixed values for the system's `choose`; the seed draws the others
   bool checks_each_node = false;
 
   friend bool operator==(const ScenarioExtras&, const ScenarioExtras&) = default;

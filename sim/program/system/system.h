@@ -39,10 +39,10 @@ inline constexpr std::array kSystemPromises{"survives_minority", "serves_without
 struct DeclaredLines {
   std::map<LogKind, std::string> patterns;  // each is valid as a LogPattern
   std::string log;                          // roles with the same name here are compared
-  bool is_inherited = false;                // the key stands at the top of the file
+  bool is_inherited = false;                // the key is at the top of the file, not in the role
 };
 
-// What only programs know of a role.
+// The settings of a role that exist only for programs.
 struct RoleSettings {
   std::string leader;    // a POSIX extended regular expression
   std::string refusals;  // a POSIX extended regular expression
@@ -64,7 +64,7 @@ struct RoleSettings {
 
 // A value that reports leave out.
 struct Secret {
-  std::string file;  // the real one that has the value
+  std::string file;  // the host's file that contains the value
   std::string value;
 };
 
@@ -89,11 +89,12 @@ struct System {
     std::string host_name;  // empty: it calls itself by name_of()
     // The `files` of `log_lines`: absolute paths, which may have a shell's wildcards.
     std::vector<std::string> log_files;
-    // By name, one for each subject in its role. One without a path is a request.
+    // By the action's name: one command for each node of the role that it can act on. A command
+    // without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
     Endpoint server;  // where built-in clients reach it
     HttpRequest http_write, http_read;
-    std::optional<Container> container;  // nothing: it sees the host's files
+    std::optional<Container> container;  // nullopt: the node sees the host's files
 
     const SystemCommand& main() const { return (run.empty() ? init : run).front(); }
   };
@@ -101,20 +102,22 @@ struct System {
   std::vector<Node> nodes;  // with the spares, which are the last of their role
   std::vector<Role> roles;  // a file without the key has the one role "node"
   std::map<std::string, RoleSettings> role_settings;  // by name
-  // The file has that key. Then every run has all nodes, and the next three count no spares.
+  // The file has the key `roles`. Then every run has all nodes, so `spares` and `most_spares` are
+  // 0, and `sizes` is the total number of nodes.
   bool has_roles = false;
   std::int64_t spares = 0;
-  // What the file allows. As it is read, a system has the fewest founders, and no spares.
+  // The numbers of founders and spares that the file allows. read_system() returns a system with
+  // the fewest founders, and no spares.
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
   std::map<std::string, Secret, std::less<>> secrets;  // by name
   SystemSecrets all_secrets;
   Choices choices;
-  TextsByName chosen;  // as it is read: the first value of each
+  TextsByName chosen;  // the value of each choice; read_system() takes the first
   // See resized().
   std::function<System(std::int64_t founders, std::int64_t spares, const TextsByName& chosen)>
       read_again;
-  // With roles, the `init` at the top: for the first node that clients ask.
+  // With roles: the top-level `init`, which runs on the first node that clients ask.
   std::vector<SystemCommand> last_init;
   std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that
 
@@ -124,9 +127,10 @@ struct System {
   std::optional<SystemCommand> finally;
   bool has_shared_folder = false;
   std::optional<Container> client_container;  // for all commands on clients' machines
-  std::vector<std::string> folders;           // real ones that its programs are in
-  bool shares_localhost = false;              // it names no node's address
-  bool has_requests = false;                  // among its actions
+  std::vector<std::string> folders;           // the host's folders that contain its programs
+  // All machines share 127.0.0.1, since the file names no node's address.
+  bool shares_localhost = false;
+  bool has_requests = false;  // some action is a request, not a command
   bool has_cas = false;
   bool has_deletes = false;
   bool corrupts = false;
@@ -134,32 +138,34 @@ struct System {
   std::optional<bool> fsync_keeps_name;
   std::int64_t max_clients = 4;
   std::int64_t max_writes = 3000;
-  std::int64_t max_value_bytes = 0;  // 0: it is tried out
+  std::int64_t max_value_bytes = 0;  // 0: trial runs find the limit
   std::int64_t memory_mib = 2048;    // of each machine
   std::int64_t max_calls = kMostEvents;
   std::int64_t max_busy_ms = 20'000;
   std::int64_t failover_ms = 300;
   std::int64_t recover_within_ms = 0;  // 0: each scenario has its own
   std::int64_t warm_up_ms = 0;
-  std::string date = "2026-01-01";  // on which the machines start,
-  std::int64_t date_seconds = 0;    // and its midnight as time() gives it
+  std::string date = "2026-01-01";  // the day on which the machines start
+  std::int64_t date_seconds = 0;    // the beginning of `date`, as time() gives it
 
   std::string workload = "registers";
-  workload::Promises promises;  // with those that they imply
-  bool is_linearizable = true;  // of registers. False: clients read only at the end
+  workload::Promises promises;  // including the implied promises
+  bool is_linearizable = true;  // for registers; false: clients read only at the end
   bool survives_minority = false;
   bool serves_without_minority = false;
   bool survives_damage = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
   std::vector<std::string> allowed_warnings;
-  Offers offers;  // by the `without` at the top, which decides the faults of clients
+  Offers offers;  // from the top-level `without`; decides the faults of clients
 
-  bool starts_early = false;  // before time 0: it has roles, an image, a warm-up, `init` or `ready`
-  std::set<std::string> warnings;  // for its author, a sentence each
-  std::set<std::string> hints;     // likewise, but only if the system does not work
-  std::string hint_on_reads;       // likewise, but only once a write has been confirmed
+  // The nodes start before time 0: the system has roles, an image, a warm-up, `init` or `ready`.
+  bool starts_early = false;
+  std::set<std::string> warnings;  // for the file's author, a sentence each
+  std::set<std::string> hints;     // shown only if the system does not work
+  std::string hint_on_reads;       // a hint that is shown only once a write has been confirmed
 
-  // `values`: of `choose`; a name that it lacks gets its first one.
+  // Returns this system with the given numbers of founders and spares, and with `values` for
+  // `choose`. A name that `values` lacks gets its first value.
   System resized(std::int64_t founders, std::int64_t with_spares,
                  const TextsByName& values = {}) const;
   std::string name_of(Party machine) const { return host_name_of(machine, roles); }
@@ -201,7 +207,7 @@ struct System {
   bool is_log_file(Party node, const std::string& path) const;
   bool has_test() const { return !tests.empty(); }
   bool has_own_checks() const { return has_test() || finally || has_agree(); }
-  // Null: it sees the host's files.
+  // Returns null if the machine has no image, and so sees the host's files.
   const Container* container_of(Party machine) const {
     const auto& own = is_client(machine) ? client_container : nodes[machine - 1].container;
     return own ? &*own : nullptr;
@@ -210,7 +216,7 @@ struct System {
     return client_container ||
            std::ranges::any_of(nodes, [](const Node& node) { return node.container.has_value(); });
   }
-  // The files that it begins with, by absolute path, besides kSettingsFiles.
+  // Returns the machine's initial files by absolute path, except for kSettingsFiles.
   TextsByName files_of(Party machine) const;
   // `by_default`: what the scenario asks for.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
@@ -223,12 +229,12 @@ System read_system(const reading::JsonValue& file, const std::string& name,
 // The names that leave_out() knows.
 std::vector<std::string_view> faults_to_leave_out();
 
-// Leaves out the faults of those names, and all that can lead to one of them: of some nodes, or of
-// all roles and the clients. Throws ScenarioError.
+// Leaves out the named faults, and all that can lead to one of them. The first form changes one set
+// of offers, the second those of all roles and the clients. Throws ScenarioError.
 void leave_out(const std::vector<std::string>& names, const reading::Place& at, Offers& offers);
 void leave_out(const std::vector<std::string>& names, const reading::Place& at, System& system);
 
-// Whether the keys of `network` may lose, repeat and reorder its datagrams.
+// Whether the keys of `network` may lose, repeat and reorder the role's datagrams.
 inline bool has_lossy_udp(const Role& role) {
   return role.offers.has_fault(FaultKind::drop) && role.offers.has_fault(FaultKind::partition);
 }

@@ -7,9 +7,9 @@
 namespace quorate::sim::program {
 
 // The bits of a key's KeyUse::scope.
-inline constexpr reading::Scope kOfNode = 1;      // it may also stand within "node-1"
-inline constexpr reading::Scope kWithClient = 2;  // it is refused without "client"
-inline constexpr reading::Scope kOfRole = 4;      // within a role, as all of kOfNode may
+inline constexpr reading::Scope kOfNode = 1;      // the key is also allowed within "node-1"
+inline constexpr reading::Scope kWithClient = 2;  // the key is refused without "client"
+inline constexpr reading::Scope kOfRole = 4;      // allowed within a role, as all kOfNode keys are
 
 // The keys at the top; "node-1" stands for the keys of all nodes. The table itself reads numbers,
 // flags and plain texts into a System, and leaves all that has placeholders to read_system().

@@ -13,7 +13,7 @@ struct System;
 
 struct SystemSecrets {
   Secrets values;
-  std::set<std::string> files;  // that have them: paths of the host, or of a machine
+  std::set<std::string> files;  // the files with secrets: paths of the host, or of a machine
 };
 
 // Requires the system's `secrets` and `nodes`.
