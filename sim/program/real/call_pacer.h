@@ -1,7 +1,7 @@
-// Decides when the trapped calls of nodes go on: by anchors, holds, and the faults of disks.
+// Decides when the trapped calls of nodes continue: by anchors, holds, and the faults of disks.
 //
 // Before a fault, a node's calls beyond those of the anchor are held, and the clock waits for the
-// anchor's calls. If all machines then come to rest, the held calls go on one by one.
+// anchor's calls. If all machines then become idle, the held calls are released one by one.
 #pragma once
 
 #include "sim/harness/world/world.h"
@@ -13,7 +13,7 @@ namespace quorate::sim::program::real {
 // An anchor that a run has not reached.
 struct Miss {
   Party node = 0;
-  std::optional<CallClass> awaited;  // nothing: answers were missing
+  std::optional<CallClass> awaited;  // the missing call; nullopt if answers were missing
   std::uint32_t made = 0, wanted = 0;
   std::optional<CallClass> instead = {};  // the first call beyond the simulated ones
 };
@@ -21,10 +21,10 @@ void members(auto& each, Miss& of) { each(of.node, of.awaited, of.made, of.wante
 
 // The calls that a node has made from the beginning of an anchor until its fault.
 struct Arrival {
-  std::size_t anchor = 0;  // of the plan
+  std::size_t anchor = 0;  // an index into RealPlan::anchors
   Party node = 0;
   FileCalls calls = {};
-  // How many of those lead up to the anchor, or else to the call that is nearest to it.
+  // How many of `calls` lead up to the anchor, or else to the call that is nearest to it.
   std::size_t nearest = 0;
 
   bool has_overrun() const { return nearest > 0 && nearest < calls.size(); }
@@ -38,29 +38,29 @@ struct Course {
 };
 void members(auto& each, Course& of) { each(of.arrivals, of.miss); }
 
-// Hears of each call on a file as it is made, or made to fail with that error.
+// Called for each call on a file. `error` is the injected errno, or 0.
 using CallListener = std::function<void(Party node, const CallClass& call, int error)>;
 
 class CallPacer {
  public:
-  // All must outlive it.
+  // `plan`, `world`, `rack` and `events` must outlive the pacer.
   CallPacer(const RealPlan& plan, Duration patience, World& world, Rack& rack,
             MachineEvents& events, CallListener listener);
 
   void take(const TrappedCall& call);
-  // Lets go on what is due. Returns the time until more may be.
+  // Resumes the calls and threads that are due. Returns the time until more may be due.
   Duration release();
-  // The time that the clock must not pass. It has not moved for `stood`.
+  // Returns the time that the clock must not pass. `stood`: the real time for which it has waited.
   Time limit(const ClientsNeed& clients, Duration stood);
-  // The fault `stall` lasts until then.
+  // Records that the fault `stall` lasts on `node` until `until`.
   void stall(NodeId node, Time until) {
     stalled_until_[node] = std::max(stalled_until_[node], until);
   }
-  // The fault `fail_call`.
+  // Injects the fault `fail_call`: the node's next call of the recorded class fails.
   void fail_next(const PlannedFault& fault);
   // The process that has made the node's last call on a file; 0: none has.
   pid_t last_caller(NodeId node) const { return last_callers_[node]; }
-  // Its processes are gone.
+  // Drops the node's waiting calls and its counts. Call it when its processes are gone.
   void forget(Party node);
 
   std::set<pid_t> held_threads() const;
@@ -79,19 +79,19 @@ class CallPacer {
   struct Waiting {
     TrappedCall call;
     Deadline due;
-    Duration returns_after;  // once it is made
+    Duration returns_after;  // how long the thread is stopped after the call
     bool is_held = false;    // by an anchor
   };
 
   struct Trouble {
     int error = 0;  // 0: none
-    long room = 0;  // with ENOSPC: the bytes that a write may still put
+    long room = 0;  // with ENOSPC: the bytes of a write that still fit
   };
 
   Aim* aim_at(Party node);
   bool must_hold(const TrappedCall& call);
   void perform(const Waiting& waiting);
-  // Lets a fault of the disk strike the call.
+  // Applies the faults of the disk to the call, and returns the error that it gets, if any.
   Trouble trouble_for(const TrappedCall& call);
   void fail_sync(const TrappedCall& call);
   void hold_after(const TrappedCall& call);
@@ -110,14 +110,16 @@ class CallPacer {
   MachineEvents& events_;
   const CallListener listener_;
   std::list<Aim> aims_;
-  std::list<std::pair<RecordedRun::HeldCall, std::uint32_t>> holds_;  // with the calls so far
+  // Each hold, with the number of matching calls so far.
+  std::list<std::pair<RecordedRun::HeldCall, std::uint32_t>> holds_;
   std::list<Waiting> waiting_;
   std::list<std::pair<pid_t, Deadline>> stopped_;
   PerNode<Time> stalled_until_{};
   std::list<std::pair<Party, RecordedRun::FailedCall>> failing_;
-  // Processes and their descriptors, whose next sync learns of one that has failed.
+  // The descriptors, with their processes, whose next sync reports an earlier failed sync.
   std::set<std::pair<pid_t, int>> untold_;
-  PerNode<Time> filled_until_{};  // the full disk whose last room a write has taken
+  // The end of the `disk_full` fault whose remaining space a short write has used up.
+  PerNode<Time> filled_until_{};
   PerNode<pid_t> last_callers_{};
   Time last_call_at_;  // in real time
   NodeSet writers_ = 0;

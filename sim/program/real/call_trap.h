@@ -6,21 +6,23 @@
 
 namespace quorate::sim::program::real {
 
-// Traps these calls of this process and its descendants. Then it stops itself, so that its
-// parent can take the listener, which is its lowest free descriptor. Throws CannotRun.
+// Traps `calls` in this process and its descendants. The process then stops itself, so that its
+// parent can take the listener, which has got the lowest free descriptor. Throws CannotRun.
 void install_trap(const std::set<long>& calls);
 
 struct TrappedCall {
-  // For a listener that is readable. Nothing: the thread has left its call, or only truncates
-  // kAssertionsFile, as some SDKs do. A pipe would refuse that, so it is answered here.
+  // Takes the next call from a readable listener. Returns nullopt if the thread has left its call,
+  // or only truncates kAssertionsFile, as some SDKs do. That file is a pipe and would refuse the
+  // truncation, so this function reports success to the thread.
   static std::optional<TrappedCall> take(const Fd& listener, Party node);
 
-  // The kernel makes the call, unless it is to fail with that error.
+  // Lets the kernel make the call. With a nonzero `error`, the call fails with that errno instead.
   void resume(int error = 0) const;
-  // Before resume(): makes its thread, or all of its process, stop after the call. Returns them.
+  // Makes the thread, or with `is_whole` all threads of its process, stop after the call. Returns
+  // those threads. Call it before resume().
   std::vector<pid_t> stop_after(bool is_whole) const;
-  // In place of resume(), for write() and pwrite(): writes fewer bytes than the program has asked
-  // for, and at most that many. False: it is another call, or too short, and is still waiting.
+  // In place of resume(), for write() and pwrite(): makes a short write of at most `most` bytes.
+  // Returns false, and leaves the call waiting, if it is another call or can't be shortened.
   bool write_part(std::size_t most) const;
   // Returns whether a slow disk would delay it: it is a sync, a write with O_DSYNC, or an
   // io_submit() that may block.
@@ -39,7 +41,7 @@ struct TrappedCall {
   int descriptor() const { return static_cast<int>(arguments[0]); }
 };
 
-// False: the thread has yet to stop.
+// Resumes a thread that stop_after() has returned. Returns false if it has not stopped yet.
 bool release_thread(pid_t thread);
 
 }  // namespace quorate::sim::program::real

@@ -24,16 +24,17 @@ class ClientPacer {
   // Returns when that message may leave.
   Time sent(Time now, Party from, Party to);
   void on_answer(Party client) { clients_[client].has_answer = true; }
-  // The test must not see what the client has received before then.
+  // Returns the earliest time at which the test may see the client's answer.
   Time answer_due(Party client) const;
 
-  // Gives up a try for which the clock has stood too long.
+  // Returns what the clock must wait for. `stood` is the real time for which it has waited; if that
+  // is too long, the awaited try is no longer paced.
   ClientsNeed need(Time now, Duration stood);
 
  private:
   struct Client {
     Dialogue dialogue;
-    const RecordedRun::Try* model = nullptr;  // null: it has no try, or runs freely
+    const RecordedRun::Try* model = nullptr;  // the simulated try that it follows; null: not paced
     bool has_answer = false;
   };
 

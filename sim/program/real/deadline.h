@@ -13,7 +13,7 @@ class Deadline {
  public:
   Deadline(Time begin, Duration lasts) : begin_(begin), lasts_(lasts) {}
 
-  // Zero or less: it has passed.
+  // Returns the remaining time, which is zero or less once the deadline has passed.
   Duration left(Time now) {
     if (now < begin_) return begin_ + lasts_ - now;
     const Duration grace = std::min(lasts_ + lasts_, kLongestGrace);
@@ -22,7 +22,7 @@ class Deadline {
   }
 
  private:
-  static constexpr Duration kLongestGrace = milliseconds(200);  // of that longer real time
+  static constexpr Duration kLongestGrace = milliseconds(200);  // the most extra real time
 
   Time begin_;
   Duration lasts_;

@@ -9,7 +9,8 @@ namespace quorate::sim::program::real {
 // Its functions throw CannotRun.
 class Disk {
  public:
-  // Mounts an empty one. ext4 needs root. `top`: its folder that is the machine's /; empty: itself.
+  // Mounts an empty disk at `folder`. ext4 needs root. `top` is the subfolder that is the machine's
+  // /; if it is empty, `folder` itself is.
   Disk(fs::path folder, bool is_ext4, const std::string& top = {});
 
   // Whether this user may use loop devices.
@@ -17,24 +18,24 @@ class Disk {
 
   const fs::path& folder() const { return folder_; }
   void sync() const;
-  // Does what the kernel may do at any time: writes all files but those named like these, and
-  // commits the journal.
+  // Does what the kernel may do at any time: writes back all files, and commits the journal. Skips
+  // files that have the path_pattern() of one in `except`.
   void write_back(const HarmedFiles& except) const;
-  // Mounts a copy of what has reached the image. Files that are open stay on the old one. The
-  // power fails while the drive writes the `torn` files, so they have their kept and appended
-  // pages.
+  // Mounts a copy of what has reached the image. Open files stay on the old mount. The power fails
+  // while the drive writes the `torn` files, so their `kept_pages` and `appended_pages` survive.
   void lose_power(const HarmedFiles& torn = {});
-  // What a failed write-back leaves of that open file: clean pages, which the image lacks.
+  // Imitates a failed write-back: the file's dirty pages become clean, but the image lacks them.
   void drop_dirty_pages(const Fd& file) const;
-  // Repeats it at the same bytes in a file of the same pattern, or else at the same offset.
+  // Repeats the simulated damage `model` in a file with the same path_pattern(): where that file
+  // has the same bytes, or else at the same offset.
   void damage(Damage how, const FileDamage& model) const;
   void save() const;
-  // Leaves only the files that it had at save().
+  // Resets the disk's files to their state at save().
   void restore() const;
 
  private:
   void mount_image();
-  std::vector<std::pair<fs::path, std::string>> files() const;  // with their patterns
+  std::vector<std::pair<fs::path, std::string>> files() const;  // each with its path_pattern()
 
   fs::path folder_;
   std::string top_;  // absolute

@@ -1,4 +1,4 @@
-// Small uses of the real kernel and its tools. A refusal throws CannotRun.
+// Helpers that call the real kernel and its tools. They throw CannotRun if that fails.
 #pragma once
 
 #include <poll.h>
@@ -16,7 +16,7 @@ namespace quorate::sim::program::real {
 
 namespace fs = std::filesystem;
 
-// The result of a call, unless it is negative. `action` follows "can't".
+// Returns `result`. If it is negative, throws CannotRun with "can't ACTION" and the text of errno.
 int must(long result, const std::string& action);
 
 // These three return an empty value if the file can't be read, as a process may have just ended.
@@ -24,10 +24,10 @@ std::string text_of_file(const fs::path& file);
 std::string target_of(const fs::path& link);
 std::vector<int> numbers_in(const fs::path& folder);
 
-// Makes its folders, too.
+// Writes the file, and creates any missing folders above it.
 void put_text(const fs::path& file, std::string_view text);
 
-// With the mounts within it.
+// Makes a recursive bind mount.
 void bind_at(const fs::path& from, const fs::path& to);
 
 inline fs::path proc_of(int task) { return "/proc/" + std::to_string(task); }

@@ -12,16 +12,18 @@ inline constexpr const char* kChangedFiles = "files";
 // Its functions throw CannotRun or filesystem_error.
 class ImageRoot {
  public:
-  // `own` has the machine's /dev and /sys. The container must outlive it.
+  // The folder `own` has the machine's /dev and /sys. `container` must outlive this object.
   ImageRoot(const Container& container, TextsByName files, fs::path own, fs::path disk,
             bool is_short_lived);
 
   // Drops all changes.
   void empty() const;
-  // In a new mount namespace. Returns the folder that is to be the root.
+  // Mounts the overlay, and returns the folder that is to be the root. Requires a new mount
+  // namespace.
   fs::path mount() const;
-  // Once that is the root, so that no link of the image can lead to the host: on a disk that is
-  // empty, adds the mounts and `files`, and gives all files their owners. Then mounts each tmpfs.
+  // On an empty disk, adds the mounts and `files`, and gives all files their owners. Then mounts
+  // each tmpfs. Call it only once the overlay is the root, so that no link of the image can lead to
+  // the host.
   void furnish() const;
 
  private:

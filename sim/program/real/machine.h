@@ -1,7 +1,7 @@
 // One real machine: a disk, and commands that share PID, mount, IPC and UTS namespaces.
 //
-// Each command has a user namespace, by which its processes are known. Only with an image can it be
-// root there.
+// Each command has a user namespace, which identifies its processes. A command can be root in that
+// namespace only if the machine has an image.
 #pragma once
 
 #include <list>
@@ -17,11 +17,11 @@ namespace quorate::sim::program::real {
 class Machine {
  public:
   struct Command {
-    pid_t pid = 0;  // of its first process; 0: that has ended
+    pid_t pid = 0;  // its first process; 0 once that has ended
     std::string user_space;
-    Fd listener;  // of its trapped calls; closed when no process is left
+    Fd listener;  // receives its trapped calls; closed when no process is left
     Stream log;
-    std::shared_ptr<Stream> channel;  // of a client or `agree`
+    std::shared_ptr<Stream> channel;  // set for a client or `agree`
     Exit exit;
     bool is_reported = false;
   };
@@ -32,14 +32,14 @@ class Machine {
   // `network` is a namespace.
   Command& start(const SystemCommand& command, CommandId id, const Fd& network,
                  const std::set<long>& trapped);
-  // Of all commands, or of the node's own.
+  // Returns the processes of all commands or, with `only_own`, of the node's own commands.
   std::vector<pid_t> processes(bool only_own = false) const;
-  // The command of which that is a process; null: none.
+  // Returns the command to which `process` belongs, or null.
   const Command* command_of(pid_t process) const;
   void signal(int number, bool only_own = false) const;
   // See Machines::ask_to_stop().
   void ask_to_stop() const;
-  // Whether a thread computes or waits for a disk, other than those.
+  // Returns whether any thread that is not in `held` computes or waits for a disk.
   bool is_busy(const std::set<pid_t>& held) const;
 
   const Party party;

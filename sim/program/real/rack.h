@@ -17,9 +17,9 @@ class Rack {
    public:
     // A node's call, which waits until it is resumed.
     virtual void trapped(const TrappedCall& call) = 0;
-    // `is_input`: bytes or the end have arrived. Otherwise it can send now.
+    // `is_input`: bytes or the end of the stream have arrived. Otherwise the channel can send now.
     virtual void channel_changed(Party machine, bool is_input) = 0;
-    // Those that wait in trapped calls.
+    // Returns the threads that wait in trapped calls.
     virtual std::set<pid_t> held_threads() const = 0;
   };
   using Logs = std::map<std::string, StartLogs>;  // by machine
@@ -27,18 +27,19 @@ class Rack {
   // The system and the owner must outlive it.
   Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power);
 
-  // Made at its first use.
+  // Returns the machine, and creates it on first use.
   Machine& at(Party machine);
   // Returns the stream of a client or of `agree`, and otherwise null.
   std::shared_ptr<Stream> start(Party machine, const SystemCommand& command, CommandId id);
   void start_node(Party node, const std::vector<SystemCommand>& commands);
-  // Whether one of its own commands has a process, or an exit that is not reported yet.
+  // Whether one of the node's own commands has a process, or an exit that is not reported yet.
   bool is_running(Party node) const;
   std::vector<pid_t> processes_of(Party node) const {
     return machines_.at(node).processes(/*only_own=*/true);
   }
   void kill(Party machine);
-  // `harmed` is for the Disk; null: nothing is written back.
+  // Cuts the node's power. All files but the `harmed` ones are written back first; none are if
+  // `harmed` is null.
   void power_off(Party node, const HarmedFiles* harmed);
   std::shared_ptr<Stream> connect(Party client, const Endpoint& to);
   // Resets the node's TCP connections with that peer.
@@ -51,7 +52,7 @@ class Rack {
   // Whether a start has stopped the clock in the last wait().
   bool awaits_start() const { return awaits_start_; }
   void has_started(Party machine) { starts_.erase(machine); }
-  // 0: any machine.
+  // Returns Machine::is_busy() for `machine`, or for any machine if it is 0.
   bool is_busy(Party machine) const;
   // Passes on new lines and exits, and returns the machines that had any.
   std::set<Party> report(ProgramEvents& to);

@@ -8,7 +8,7 @@ namespace quorate::sim::program::real {
 
 class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
  public:
-  // Sets the nodes up, and warms them up. All must outlive it.
+  // Sets the nodes up, and warms them up. All arguments but `listener` must outlive this object.
   RealMachines(const System& system, const RealPlan& plan, World& world, MachineEvents& events,
                CallListener listener);
 
@@ -41,7 +41,7 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
  private:
   struct Injector;  // in real_effects.cc
   struct State {
-    Party side = 0;  // 0: its own
+    Party side = 0;  // the machine whose side of a partition it shares; 0: its own
     Time paused_until, cut_off_until;
     bool is_stopped = false, has_sent = false;
   };

@@ -9,18 +9,18 @@ namespace quorate::sim::program::real {
 // Its functions throw CannotRun.
 class RootFolder {
  public:
-  // Builds it in `root`. /data, /tmp and /var are in `disk`. The system must outlive it.
+  // Builds the tree in `root`, with /data, /tmp and /var in `disk`. `system` must outlive it.
   RootFolder(const System& system, Party machine, fs::path root, fs::path disk);
 
   // Leaves only the system's `files` on the disk, and nothing in memory.
   void empty() const;
   void empty_memory() const;
-  // Makes it the root of this process, which must have new mount and PID namespaces.
+  // Makes the tree the root of this process, which must have new mount and PID namespaces.
   void enter(bool has_shared_folder) const;
   // Where the sandbox sees that absolute path of the machine.
   fs::path outside(const fs::path& path) const;
-  // Like outside(), for a file that the machine's programs have written. With an image that
-  // differs.
+  // Like outside(), for a file that the machine's programs have written. With an image, such a file
+  // is in the overlay's upper folder.
   fs::path written_outside(const fs::path& path) const;
 
  private:

@@ -18,23 +18,24 @@ class Router {
   class Links {
    public:
     virtual ~Links() = default;
-    // When a packet may arrive. Nothing: it is lost.
+    // Returns when a packet may arrive, or nullopt if it is lost.
     virtual std::optional<Deadline> admit(Party from, Party to, bool has_data, bool is_udp) = 0;
     virtual bool is_blocked(Party from, Party to) const = 0;
   };
 
-  // Both must outlive it.
+  // `system` and `links` must outlive the router.
   Router(const System& system, Links& links);
 
-  // Made at its first use. With System::shares_localhost all machines have the same, and no links.
+  // Returns the machine's network namespace, and creates it on first use. With
+  // System::shares_localhost all machines share one, and have no links.
   const Fd& namespace_of(Party machine);
   // A TCP socket of that machine, which is connecting or has failed to.
   Fd connect(Party machine, const Endpoint& to);
-  // The machine falls silent, and will have forgotten its connections.
+  // Drops the machine's link and namespace, so its connections vanish without notice to the peers.
   void unplug(Party machine);
 
   void watch(Poller& poller);
-  // Sends on what is due. Returns the time until the next packet may be.
+  // Forwards the packets that are due. Returns the time until the next one may be due.
   Duration forward(Time now);
 
  private:

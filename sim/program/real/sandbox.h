@@ -14,7 +14,7 @@ namespace quorate::sim::program::real {
 // A tmpfs in the sandbox. It covers a folder that every host has, and that holds no programs.
 inline constexpr const char* kWorkFolder = "/sys/fs";
 
-// The ids of users and of groups that it has if `has_users` is asked for.
+// The number of user ids, and of group ids, in a sandbox with `has_users`.
 inline constexpr std::uint32_t kUsersOfSandbox = 65'536;
 
 // Returns what the job returns there, or nothing if it is interrupted or takes too long. An

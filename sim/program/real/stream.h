@@ -14,10 +14,10 @@ struct Stream {
   // Takes the whole lines out of `received`; a very long one in parts.
   std::vector<std::string> take_lines();
 
-  Party machine = 0;  // that hears of its news
+  Party machine = 0;  // the machine that is notified when the stream changes
   Fd in, out = {};
   bool is_connecting = false;
-  Party server = 0;  // of a socket, if its address tells
+  Party server = 0;  // for a socket: the machine that it connects to, or 0 if unknown
   Channel::State state = Channel::State::open, state_at_end = Channel::State::closed;
   std::string received = {}, unsent = {};
 };
