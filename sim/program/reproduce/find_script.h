@@ -6,7 +6,8 @@
 
 namespace quorate::sim::program {
 
-// Has a text only if that has shown the failure on the real kernel, and never without its faults.
+// Returns a script that has shown the failure on the real kernel, and that passes without its
+// faults, if it has any. If there is none, the result has no text, and `why_none` says why.
 reports::Script find_script(const PlainRun& run, const ConfirmOptions& options);
 
 }  // namespace quorate::sim::program

@@ -1,8 +1,8 @@
 // A pack: one archive with a failure, and with all that its run has needed of its host.
 //
-// It is a container image of one layer, as `docker save` writes them, behind a first member that is
-// a kept failure. The layer has pack.json, and below host/ the contents of the files that were
-// read.
+// The archive's first member is a kept failure. A container image of one layer follows, in the
+// format of `docker save`. The layer has pack.json, and below host/ the contents of the files that
+// were read.
 #pragma once
 
 #include <string>
@@ -17,8 +17,8 @@ namespace quorate::sim::program {
 void write_pack(const std::string& file, const std::string& failure,
                 const reading::JsonValue& subject, const host::SeenFiles& seen);
 
-// Puts its files and images in the place of the host's, and returns its subject. Throws BadInput
-// and ScenarioError.
+// Makes the pack's files and images replace the host's, and returns the `subject` that write_pack()
+// was given. Throws BadInput and ScenarioError.
 reading::JsonValue open_pack(const std::string& file);
 
 }  // namespace quorate::sim::program

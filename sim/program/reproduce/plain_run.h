@@ -1,5 +1,5 @@
-// A failure with its plainest trigger, as a recorded run: what real runs, scripts and reports
-// follow.
+// A recorded run of a failure, with the simplest faults that cause it. Real runs, scripts and
+// reports follow this run.
 #pragma once
 
 #include <atomic>
@@ -10,7 +10,7 @@
 
 namespace quorate::sim::program {
 
-// Of the work with real processes.
+// The options for repeating a failure with real processes.
 struct ConfirmOptions {
   unsigned tries = 0;  // 0: three, and more until one confirms the failure or the time is up
   const std::atomic<bool>* interrupted = nullptr;
@@ -22,27 +22,27 @@ struct ConfirmOptions {
 
 struct PlainRun {
   Scenario scenario;  // pinned
-  System system;      // of its size, and with its settings
+  System system;      // with the run's number of nodes and chosen settings
   RunResult result;   // with its events
   RecordedRun recorded;
 };
 
-// A failure of a swarm is shrunk. Then each power loss becomes a kill, and each hold of threads
-// goes, if the failure stays the same. Throws CannotRun.
+// Shrinks the failure if it comes from a swarm. Then replaces each power loss by a kill, and
+// removes each fault that holds threads, wherever the failure stays the same. Throws CannotRun.
 PlainRun plain_run(const ProgramKind& kind, const Scenario& scenario, std::uint64_t seed,
                    const ConfirmOptions& options);
 
-// Whether the system has stopped to serve, and no process has ended by itself.
+// Whether the system has stopped serving, and no process has ended by itself.
 bool is_outage(const Violated& violated);
 
-// The end of a node's process that is the failure, or null.
+// If the failure is the end of a node's process, returns that end; otherwise null.
 const RecordedRun::End* fatal_end_of(const PlainRun& run);
 
-// The lines by which a log tells of that run's failure: the last words of a node that has ended, or
-// else the new alarms.
+// Returns the log lines that indicate the run's failure: the last message of a node whose end is
+// the failure, or else RecordedRun::alarms.
 LogLines alarms_of(const PlainRun& run);
 
-// Whether it is one of the requests that contradict each other.
+// Returns whether `one` is a try of one of the requests that contradict each other.
 bool is_in_failure(const PlainRun& run, const RecordedRun::Try& one);
 
 }  // namespace quorate::sim::program

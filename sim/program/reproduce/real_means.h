@@ -1,4 +1,4 @@
-// How a real run comes by its faults: what the kernel does, and what quorate only pretends.
+// Describes which faults of a real run the kernel causes, and which ones quorate only imitates.
 #pragma once
 
 #include "sim/program/recorded/real_plan.h"

@@ -6,7 +6,7 @@
 
 namespace quorate::sim::program {
 
-// `plan` is one for that run.
+// Requires that `plan` was made for `run`.
 std::vector<std::string> steps_of(const PlainRun& run, const RealPlan& plan);
 // Returns a clause for each fault that a run has injected at another call than `plan` has.
 std::vector<std::string> fallbacks_of(const System& system, const RealPlan& plan,

@@ -11,7 +11,8 @@ std::string words_of(const System& system, const RecordedRun::Try& one);
 // The tries that have reached a node, but none that only repeats its client's last one.
 std::vector<const RecordedRun::Try*> telling_tries(const RecordedRun& recorded);
 
-// By their times. Of many, only those that matter have a step of their own.
+// Returns the steps by time. If there are many requests, only those in the failure or at a fault
+// get their own step; the others are summarised.
 std::multimap<Time, std::string> request_steps(const PlainRun& run);
 
 }  // namespace quorate::sim::program

@@ -10,35 +10,38 @@ namespace quorate::sim::program {
 // How the steps depart from the simulated run. Real programs batch their work differently, so only
 // a try shows which way suits them.
 struct ScriptWay {
-  bool holds_last_call = false;     // before a crash; otherwise that comes between two requests
-  bool asks_all = false;            // otherwise only the requests that the failure or a fault needs
-  bool counts_from_start = false;   // calls, up to a fault; otherwise from the last request on
-  bool names_files = true;          // otherwise a fault strikes a sync of any file
-  bool inverts_write_back = false;  // as in the tries of real runs
-  // A script starts the client program for each request, and its session may cost a call.
+  // The last call before a crash is held; false: the crash comes between two requests.
+  bool holds_last_call = false;
+  bool asks_all = false;  // false: sends only the requests that the failure or a fault needs
+  // The calls up to a fault are counted from the start; false: from the last request.
+  bool counts_from_start = false;
+  bool names_files = true;          // false: a fault at a sync applies to a sync of any file
+  bool inverts_write_back = false;  // inverts whether files are written back before a power loss
+  // The hold comes one call later: a script starts the client program for each request, and its
+  // session may cost a call.
   bool holds_later = false;
 };
 
 struct ScriptSteps {
   std::vector<std::string> lines = {};
-  std::string verdict = {};              // a condition, which holds if the failure has happened
-  std::string doubt = {};                // otherwise this one holds if something else has failed
-  std::set<std::string> functions = {};  // that those call
+  std::string verdict = {};  // a condition, which holds if the failure has happened
+  std::string doubt = {};    // tested after `verdict`; holds if something else has failed
+  std::set<std::string> functions = {};  // the shell functions that the steps call
   std::string disk = {};                 // the folder that loses power; empty: none does
   bool awaits_recovery = false;          // a line or the verdict needs $WAIT
 
   bool has_faults() const;
 };
 
-// Why no script can repeat that failure. Empty: one may.
+// Returns why no script can repeat the failure, or an empty string if one may.
 std::string obstacle_to_script(const PlainRun& run);
 
-// Requires that there is none.
+// Requires that obstacle_to_script() is empty.
 ScriptSteps script_steps(const PlainRun& run, const ScriptWay& way);
 
 // The host's folders that a script must overlay for the node's `files`.
 std::set<std::string> folders_of_files(const System& system);
-// For bash: the answers of a system that serves.
+// Returns a bash pattern that matches the answers of a working system.
 std::string success_pattern(const System& system);
 
 }  // namespace quorate::sim::program

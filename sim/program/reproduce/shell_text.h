@@ -1,4 +1,4 @@
-// Texts of a simulated machine as words of a bash script, in which they stay text.
+// Quotes the strings of a simulated machine for a bash script, so that they are never run as code.
 #pragma once
 
 #include <string>
@@ -15,15 +15,16 @@ class ShellText {
  public:
   explicit ShellText(const System& system);
 
-  // One word, as it is.
+  // Quotes `text` as one word, without other changes.
   static std::string literal(const std::string& text);
-  // One word. Paths lead to the script's own folders, and the padding of values is counted.
+  // Quotes `text` as one word. Paths are changed to the script's own folders, and a long run of
+  // padding dots becomes "$(dots N)".
   std::string word(std::string_view text) const;
   // A word for the right side of [[ == ]], which only that text matches.
   std::string pattern(std::string_view text) const;
-  // The words of the command, after its variables that are not in variables().
+  // Returns the command line, preceded by the command's variables that are not in variables().
   std::string command(const SystemCommand& command) const;
-  // Those of the node's first command, but none that only serves the simulator.
+  // Returns the variables of the node's first command, except those that only the simulator needs.
   std::string variables() const;
 
   const std::string here;  // the system file's folder, which the script calls $here
