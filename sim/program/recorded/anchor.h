@@ -1,4 +1,4 @@
-// The point in a node's calls at which a real run injects a fault, and the node's way there.
+// The point in a node's calls at which a real run injects a fault, and the node's progress to it.
 #pragma once
 
 #include "sim/program/recorded/recorded_run.h"
@@ -9,16 +9,18 @@ namespace quorate::sim::program {
 using FileCalls = std::vector<CallClass>;
 
 struct Anchor {
-  NodeId node, meant;      // the latter may be "the leader"
-  std::uint32_t life = 1;  // its starts so far
-  std::size_t fault = 0;   // of RealPlan::scenario, which strikes just after `at`
+  NodeId node, meant;      // `meant` is `node`, or a placeholder for the current leader
+  std::uint32_t life = 1;  // how often the node has started so far
+  // An index into the faults of RealPlan::scenario; injected just after `at`.
+  std::size_t fault = 0;
   Time since, at;
-  bool is_since_try = false;  // otherwise since the node's previous fault, or time 0
-  std::uint32_t answers = 0;  // requests that have succeeded by then
-  FileCalls calls = {};       // in that time. Further ones are held
-  // To other nodes after the last call. Further ones are held, too.
+  // `since` is the start of a try; false: the node's previous fault, or time 0.
+  bool is_since_try = false;
+  std::uint32_t answers = 0;  // the requests that have succeeded by `at`
+  FileCalls calls = {};       // the calls from `since` to `at`; further calls are held
+  // The number of sends to other nodes after the last of `calls`. Further sends are held, too.
   std::uint32_t sends = UINT32_MAX;
-  bool follows_answer = false;  // which was sent after the last call
+  bool follows_answer = false;  // an answer was sent between the last of `calls` and `at`
 };
 
 // Counts the calls of a real node against those of an anchor. Only their numbers matter, since

@@ -13,8 +13,8 @@ struct CallClass {
   enum class Object : std::uint8_t { none, file, node, client };
 
   long number = 0;
-  Object object = Object::none;  // that it changes, syncs or sends to
-  std::string pattern = {};      // of a file's path
+  Object object = Object::none;  // what the call changes, syncs or sends to
+  std::string pattern = {};      // for a file: its path_pattern()
 
   bool is_on_file() const { return object == Object::file; }
   bool is_sync() const;
@@ -30,20 +30,21 @@ class Caller {
   virtual std::uint64_t argument(std::size_t nth) const = 0;
   virtual std::string text_at(std::uint64_t address) const = 0;
   virtual std::string path_of(int descriptor) const = 0;
-  // The other machine, if it is a connected socket.
+  // Returns the machine at the other end, if `descriptor` is a connected socket.
   virtual Party peer_of(int descriptor) const = 0;
 };
 
 // The numbers of the calls that can have an object.
 std::set<long> calls_with_objects();
 
-// The file of a call that may change one, or that opens one: as the program spells it, or that of
-// its descriptor. Empty: there is none.
+// Returns the file that a call opens or may change: its path argument, or the path of its
+// descriptor. Returns an empty string if there is none.
 std::string file_of_call(long number, const Caller& caller);
 
 CallClass classify(long number, const Caller& caller);
 
-// Relative to /data, with a * for each word that may be a counter or random: "wal/*-*.log".
+// Returns `path` relative to /data, with a * for each word that may be a counter or random, as in
+// "wal/*-*.log".
 std::string path_pattern(std::string_view path);
 
 }  // namespace quorate::sim::program

@@ -1,6 +1,6 @@
 // A recorded simulated run: the events whose order a real run tries to repeat.
 //
-// Times are those of the run's World, and each list is in their order.
+// Times are those of the run's World, and each list is sorted by time.
 #pragma once
 
 #include <map>
@@ -16,7 +16,7 @@ namespace quorate::sim::program {
 struct FileDamage {
   std::string path = {};  // empty: there was nothing to damage
   std::uint64_t offset = 0;
-  std::string bytes = {};    // the first few that were there
+  std::string bytes = {};    // the first few bytes at `offset` before the damage
   std::uint64_t amount = 0;  // the mask of a flipped bit, or the size of a zeroed block
   std::string words = {};
 };
@@ -24,9 +24,11 @@ struct FileDamage {
 // A file that has lost unsynced changes in a power loss.
 struct HarmedFile {
   std::string path;
-  std::vector<std::uint64_t> kept_pages = {};  // the offsets of overwrites that it has not lost
+  // The offsets of the unsynced overwrites that survived.
+  std::vector<std::uint64_t> kept_pages = {};
   std::uint64_t grown_to = 0;  // its size, if that is more than it had synced; otherwise 0
-  std::vector<std::uint64_t> appended_pages = {};  // the offsets of that part, but for its holes
+  // The offsets of the pages that it grew by, without holes.
+  std::vector<std::uint64_t> appended_pages = {};
 };
 using HarmedFiles = std::vector<HarmedFile>;
 
@@ -48,20 +50,20 @@ struct Dialogue {
   std::size_t turns = 0;
 };
 
-// Of a process. Within RecordedRun, clang could not make an optional one.
+// The end of a process. If this were nested in RecordedRun, clang would refuse an optional of it.
 struct RecordedEnd {
   Time at;
   int status = 0;  // as wait() gives it
   bool is_of_child = false;
-  std::string words = {};  // the steady_part() of its last ones
-  // Its own have gone to a file or a pipe, where a real run does not see them.
+  std::string words = {};  // the steady_part() of its last message
+  // Its own last message has gone to a file or a pipe, where a real run does not see it.
   bool has_hidden_words = false;
 };
 
 struct RecordedRun {
   struct Try {
     Party client = 0;
-    std::uint32_t request = 0;  // among those of its client, from 1
+    std::uint32_t request = 0;  // the request's number within its client, from 1
     std::string words;
     Time began, ended = Time::never();
     TryEnd end = TryEnd::abandoned;
@@ -70,13 +72,13 @@ struct RecordedRun {
     std::string answer = {}, value = {};  // as in Reply: its `literal` and `text`
     std::uint64_t calls_before = 0;       // see Call::serial
 
-    // When the node has sent its answer, which may arrive after its crash. Requires that it has.
+    // Returns when the node sent its answer, which may arrive after a crash. Requires an answer.
     Time answered_at() const {
       return turns.size() % 2 == 0 && !turns.empty() ? turns.back() : ended;
     }
   };
   using End = RecordedEnd;
-  // A copy of `test`, `finally`, or an action.
+  // One execution of `test`, `finally`, or an action.
   struct Command {
     Party machine = 0;
     CommandId id;
@@ -85,7 +87,7 @@ struct RecordedRun {
     std::uint64_t calls_before = 0;
     std::optional<End> exit = {};
   };
-  // A node's commands, from one start on. It may have begun in the warm-up.
+  // A node's commands from one start to their end. The start may have been in the warm-up.
   struct Life {
     enum class Ending : std::uint8_t { kill, stop, own };
 
@@ -94,10 +96,10 @@ struct RecordedRun {
     std::uint64_t calls_before = 0;
     bool is_from_warm_up = false;
     Ending ending = Ending::kill;
-    std::optional<End> exit = {};  // the last one
+    std::optional<End> exit = {};  // the last recorded exit of one of its processes
     LogLines log = {};
   };
-  // A node's call that has an object, when it returns.
+  // A node's system call, recorded when it returns.
   struct Call {
     Time at;
     Party node = 0;
@@ -107,7 +109,7 @@ struct RecordedRun {
     int thread = 0;
     std::uint64_t serial = 0;  // the number of the nodes' calls before it
   };
-  // By the fault `fail_call`. With a result above 0, it is a write that is cut short.
+  // A call that the fault `fail_call` has hit. With a result above 0, it is a short write.
   struct FailedCall : Call {
     CallError error = CallError::eio;
   };
@@ -116,7 +118,7 @@ struct RecordedRun {
     Time since;
     std::uint32_t nth = 0;
     Duration lasts;
-    bool is_whole = false;  // so are the other threads of its process
+    bool is_whole = false;  // the other threads of its process are held too
   };
   struct Change {
     enum class Kind : std::uint8_t {
@@ -133,16 +135,16 @@ struct RecordedRun {
     Party machine = 0;
     HarmedFiles harmed = {};
     FileDamage damage = {};
-    Time until = {};           // the end of a client's fault, which has just set in
-    std::string process = {};  // the name of one that is lost
+    Time until = {};           // for a `disturbance`: when the client's fault ends
+    std::string process = {};  // for a `lost_process`: its name
     std::size_t calls_before = 0;
   };
 
   std::vector<NodeId> first_leaders;  // as in WarmUp
   std::vector<Try> tries;
   std::vector<Call> calls;
-  std::vector<Call> opens;     // of files that they only find, and so have no object
-  std::vector<Call> refusals;  // those of them that have found the disk full
+  std::vector<Call> opens;     // calls that name a file but have no object, such as a plain open()
+  std::vector<Call> refusals;  // the `calls` that have found the disk full
   std::vector<FailedCall> failed_calls;
   std::vector<HeldCall> holds;
   std::vector<Change> changes;
@@ -153,9 +155,9 @@ struct RecordedRun {
   LogLines alarms;
   bool has_idled = false;  // the run has reached the quiet period that some seeds end with
 
-  // The first one from that time on, or null.
+  // Returns the machine's first change of `kind` at or after `from`, or null.
   const Change* next_change(Change::Kind kind, Party machine, Time from) const;
-  // One that comes between its end and the next start of its node, or null.
+  // Returns a power loss between the end of `life` and the next start of its node, or null.
   const Change* power_loss_after(const Life& life) const;
 };
 
@@ -181,13 +183,13 @@ class RunRecorder {
   void refuses() { is_refused_ = true; }
   // The call that this thread is making fails by `fail_call`.
   void fails(int thread, CallError error) { failing_ = {thread, error}; }
-  // After the last call.
+  // Records a hold after the most recent call.
   void held(Duration lasts, bool is_whole);
 
   RecordedRun recorded;
 
  private:
-  RecordedRun::Life* life_of(Party node);  // null: it has none that lasts
+  RecordedRun::Life* life_of(Party node);  // the current life; null if the node is down
 
   std::map<Party, Dialogue> dialogues_;
   std::map<Party, std::size_t> open_tries_;

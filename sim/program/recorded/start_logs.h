@@ -1,5 +1,4 @@
-// What a machine's programs have printed in each of their starts, and the part that tells of
-// damage.
+// The output of a machine's programs in each of their starts, and the lines that show a failure.
 #pragma once
 
 #include <string>
@@ -11,17 +10,17 @@ namespace quorate::sim::program {
 using LogLines = std::vector<std::string>;
 using StartLogs = std::vector<LogLines>;
 
-// Keeps only the last lines, and only the beginning of each.
+// Appends `line` to `log`, which keeps only its last lines, and only the beginning of each.
 void add_line(LogLines& log, std::string_view line);
 
-// Whether a start has printed one of those lines, but for its numbers.
+// Returns whether any start has printed one of `alarms`, ignoring numbers.
 bool has_alarm(const StartLogs& logs, const LogLines& alarms);
 
-// The lines around the first of those; or else the end of the last start's log.
+// Returns the lines around the first of `alarms`, or else the end of the last log with any lines.
 LogLines telling_lines(const StartLogs& logs, const LogLines& alarms);
 
-// The longest part of `text` that has no number, and that one of those lines has. Empty: there is
-// none that is long enough to tell the line from others.
+// Returns the longest part of `text` that has no number and occurs in one of `lines`. Returns an
+// empty string if no such part is long enough to identify a line.
 std::string steady_part(std::string_view text, const LogLines& lines);
 
 }  // namespace quorate::sim::program
