@@ -20,21 +20,22 @@ class CalmCluster final : GapCollector {
   // Lets that much time pass, or less if `is_done` says so.
   void wait(
       Duration longest, const std::function<bool()>& is_done = [] { return false; });
-  // On a new connection. Returns what has arrived when it is whole, or no more comes.
+  // Sends `request` on a new connection. Returns the bytes received once `is_whole` accepts them,
+  // the connection ends, or the wait times out.
   std::string ask(const Endpoint& server, const std::string& request,
                   const std::function<bool(std::string_view)>& is_whole);
   std::vector<const Socket*> sockets_of(Party node);
-  // The path of a file on its disk that some node has open for writing, or mapped. Empty: none.
+  // Returns the path of a file on disk that some node has mapped or open for writing; may be empty.
   std::string open_data_file() const;
   void start(Party node) { bed_.start_node(kernel_, node, bed_.system.nodes[node - 1].run); }
   void kill(Party node) { kernel_.kill_all(kernel_.machines.at(node)); }
-  // Starts again each node whose command has ended. False: there is none.
+  // Restarts each node whose command has ended. Returns whether there was one.
   bool revive();
-  // The problem, with the last lines of that node and the system's hints.
+  // Returns `problem`, followed by the node's last lines of output and the system's hints.
   std::string explained(Party node, const std::string& problem);
 
-  Duration patience = milliseconds(2000);  // of ask()
-  std::map<Party, std::string> exits;      // in words
+  Duration patience = milliseconds(2000);  // the timeout of each wait in ask()
+  std::map<Party, std::string> exits;      // describes how each node's command has ended
   std::set<Moment> moments;                // what the nodes have done
 
  private:

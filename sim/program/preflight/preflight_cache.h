@@ -17,7 +17,7 @@ namespace quorate::sim::program {
 // One entry of the cache.
 class PreflightCache {
  public:
-  // `question` must have all else that the answer depends on.
+  // `question` must contain everything else that the answer depends on.
   PreflightCache(const System& system, const reports::SystemId& id, const std::string& question);
 
   std::optional<std::string> load() const;

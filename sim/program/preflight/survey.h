@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 
 struct Survey {
   struct Port {
-    std::string place;      // to which the first node has bound it
+    std::string place;      // the address to which the first node has bound the port
     std::string authority;  // for a system file, like {address}:6379; empty: no client reaches it
     bool is_tcp = false;
     bool is_for_peers = false;  // another node has connected to it
@@ -20,15 +20,16 @@ struct Survey {
   };
   enum class Storage : std::uint8_t { unknown, memory, buffered, unsynced, synced };
 
-  std::vector<Port> ports;    // the likeliest one for clients is first, and they can reach it
-  reading::JsonValue client;  // a built-in one whose write was read back; null: none fits
-  std::int64_t ready_ms = 0;  // until a write was confirmed; without a client, until it listened
+  std::vector<Port> ports;    // the first is reachable by clients, and most likely meant for them
+  reading::JsonValue client;  // a built-in client whose write was read back; null: none fits
+  // The time until a write was confirmed; without a client, until a node listened.
+  std::int64_t ready_ms = 0;
   // The longest time without a write after one node was killed. Negative if writes stop for as long
   // as some node is down.
   std::int64_t failover_ms = 0;
-  std::uint64_t start_calls = 0;       // of each node, until it listened
-  Storage storage = Storage::unknown;  // of a write, when it is confirmed
-  std::string data_file;               // that a node holds open for writing
+  std::uint64_t start_calls = 0;       // the system calls per node until a node listened
+  Storage storage = Storage::unknown;  // where a write is stored at the time of its confirmation
+  std::string data_file;               // a file that a node has open for writing
 };
 
 // `keys`: those of a system file in `folder`, without a client. Runs in this process, whose signal

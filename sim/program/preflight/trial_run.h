@@ -13,14 +13,14 @@ void make_trial_run(const NodeKind& kind, const System& system, const Scenario& 
 inline constexpr std::string_view kTrialOfValues = "a trial of large values";  // as Scenario::file
 
 struct ValueSizes {
-  std::int64_t longest = 16;                  // that the swarms may draw; at most kLargeValueBytes
+  std::int64_t longest = 16;  // the longest value that swarms may draw; at most kLargeValueBytes
   std::optional<std::int64_t> crashing = {};  // a size that has crashed a program
   std::optional<std::int64_t> mangled = {};   // a size that was not refused, but read wrongly
   bool have_verdicts = true;                  // false: a trial has met a limit, or was interrupted
 };
 
-// From runs of `calm` with much longer values. A program that was never meant for those may refuse
-// or mangle them, which is no violation. But a crash is a bug, and no limit.
+// Finds the usable sizes by running `calm` with much longer values. A program that was never meant
+// for those may refuse or mangle them, which is not a violation. But a crash is a bug, not a limit.
 ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm);
 
 }  // namespace quorate::sim::program
