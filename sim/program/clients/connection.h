@@ -9,17 +9,17 @@ class Connection {
  public:
   Connection(Machines& machines, Party client) : machines_(machines), client_(client) {}
 
-  // Begins a request. Connects unless it has a usable connection to that place.
+  // Begins a request. Connects, unless there is a usable connection to `to`.
   void send(const Endpoint& to, std::string request);
   // Sends what the connection has room for. Throws CannotRun if an answer is too long.
   Channel& exchange();
-  // Takes a whole answer.
+  // Removes a complete answer of `count` bytes from the input.
   void consume(std::size_t count) { channel_->consume(count); }
   const Endpoint& server() const { return server_; }
-  bool has_sent() const { return has_sent_; }  // any part of the request
+  bool has_sent() const { return has_sent_; }  // whether any part of the request has left
   // Returns has_sent().
   bool close();
-  // Closes, when no answer has come that could be used.
+  // Closes the connection when no usable answer has come, and returns the request's outcome.
   Reply give_up(const std::string& why) {
     return close() ? Reply{Reply::Kind::unknown, why} : Reply{Reply::Kind::fail, "no connection"};
   }

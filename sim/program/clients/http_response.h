@@ -8,20 +8,20 @@ namespace quorate::sim::program {
 class HttpResponse {
  public:
   // `in`: all that has arrived, of which only the new part is read. `is_all`: no more will come.
-  // Returns whether the final response is whole. After a size that is no number it never is.
+  // Returns whether the final response is complete. After a malformed size it never is.
   bool read(std::string_view in, bool is_all);
 
-  // The request that this response asks for in place of `request`. Nothing: it is no redirect to a
-  // simulated server, or may mean that the write has happened.
+  // Returns the request to which this response redirects `request`. Returns nullopt if this is not
+  // a redirect to a simulated server, or if it may mean that the write has happened.
   std::optional<HttpRequest> redirect_of(const HttpRequest& request, bool is_write,
                                          Roles roles = {}) const;
-  // Empty if there is none. `name` is in lower case.
+  // Returns the header's value, or an empty string. `name` must be in lower case.
   std::string header(const std::string& name) const;
-  // Servers answer so both after a write and before it: 202, 302 and 303.
+  // Returns whether the status leaves open if a write has happened.
   bool is_ambiguous() const { return status == 202 || status == 302 || status == 303; }
 
   std::string status_line;
-  int status = 0;  // 0: this is no HTTP
+  int status = 0;  // 0: the response is not HTTP
   std::string body;
 
  private:
@@ -42,7 +42,7 @@ class HttpResponse {
   Part after_headers();
 
   Part part_ = Part::status;
-  std::size_t seen_ = 0, left_ = 0;  // bytes of the input; of the chunk or the sized body
+  std::size_t seen_ = 0, left_ = 0;  // the input bytes read; the bytes left in the chunk or body
   std::string line_;                 // unfinished
   std::map<std::string, std::string> headers_;
 };

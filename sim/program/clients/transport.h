@@ -17,14 +17,14 @@ struct Reply {
   enum class Kind : std::uint8_t {
     ok,
     no,       // a cas has found another value
-    fail,     // it has not happened, and never will
-    unknown,  // it may happen, even later
+    fail,     // the request has not taken effect, and never will
+    unknown,  // the request may take effect, even later
   };
 
   Kind kind = Kind::ok;
   std::optional<std::string> text = {};  // what follows `ok`, or the reason
   // Signs that the system file may describe an HTTP server wrongly:
-  int ambiguous_status = 0;    // of a write that is unknown, since `confirmed` lacks this status
+  int ambiguous_status = 0;    // the status that made a write unknown, since `confirmed` lacks it
   std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
   bool is_misfit = false;  // a RESP answer of the wrong type; `text` names it, and holds no data
   // For people: the client's line; RESP's line, or its bulk string; HTTP's status and body.
@@ -38,11 +38,11 @@ class ClientTransport {
 
   // Request::node counts only if System::aims_clients(). The request must stay until its reply.
   virtual void ask(const Request& request) = 0;
-  // To be called after each turn of its machine. Nothing: there is none yet.
+  // Returns the reply once there is one. Call it after each turn of the client's machine.
   virtual std::optional<Reply> reply() = 0;
-  // Ends its connection or its program. Returns whether the open request may have left.
+  // Ends the connection or the client program. Returns whether the open request may have been sent.
   virtual bool hang_up() = 0;
-  // Whether the last request was sent on to a place that a node has named.
+  // Returns whether the last request was redirected to an address that a node has named.
   virtual bool was_redirected() const { return false; }
 };
 
