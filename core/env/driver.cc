@@ -265,7 +265,8 @@ bool Driver::take_hello(Env& env, Connection& connection, const Message& message
   return true;
 }
 
-// Who has dialed learns from our hello what is wrong. A new connection takes it, or it is lost.
+// Sends our hello on a connection that we have accepted, so that the dialing node can tell why it
+// is refused. The write is not retried: a new socket normally has room for it.
 void Driver::turn_away(Env& env, const Connection& connection, NodeId sender) {
   if (!connection.peer.is_none()) return;
   Message answer = hello();

@@ -25,8 +25,8 @@
 
 namespace quorate {
 
-// Identifies a request that waits for its answer. RequestId{} stands for no request. An answer to
-// it is discarded, as is an answer to a client that has disconnected.
+// Identifies a request that waits for its answer. RequestId{} means "no request". An answer to it
+// is discarded, as is an answer to a client that has disconnected.
 struct RequestId {
   std::uint64_t client = 0;
   std::uint64_t number = 0;
@@ -131,7 +131,7 @@ class Replica : public Inspectable {
   // process ends.
   virtual bool on_disk_error(Host&, std::uint64_t /*appends*/) { return false; }
   // Called instead of start(), if records that were durable can't be read
-  // (Testing::survives_damage). Each gap (nullopt) stands for one or more appends, of which any may
+  // (Testing::survives_damage). Each gap (nullopt) represents one or more appends, of which any may
   // have been a replace_log(). The gaps are there at every start until replace_log() is called.
   // Return false to refuse the log.
   virtual bool start_damaged(Host&, std::span<const std::optional<Text>> /*records*/) {

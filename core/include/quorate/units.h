@@ -66,7 +66,7 @@ class Time {
   constexpr Time() = default;
   constexpr explicit Time(std::int64_t microseconds) : us_(microseconds) {}
   constexpr std::int64_t us() const { return us_; }
-  // Returns a Time later than every other, which stands for "no deadline".
+  // Returns a Time later than every other, which means "no deadline".
   static constexpr Time never() { return Time(std::numeric_limits<std::int64_t>::max()); }
   friend constexpr auto operator<=>(Time, Time) = default;
 
