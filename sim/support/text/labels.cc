@@ -64,19 +64,6 @@ std::string json_label(std::string_view text, const sim::reading::Words& left_ou
   return names;
 }
 
-std::string binary_label(std::string_view bytes, std::size_t size) {
-  constexpr std::size_t kFewBytes = 20, kShortestText = 4;
-  if (size <= kFewBytes) return sim::reading::spelled_out(bytes);
-  std::string texts;
-  while (!bytes.empty()) {
-    const auto length =
-        static_cast<std::size_t>(std::ranges::find_if_not(bytes, is_printable) - bytes.begin());
-    if (length >= kShortestText) add_word(texts, '"' + std::string(bytes.substr(0, length)) + '"');
-    bytes.remove_prefix(std::min(length + 1, bytes.size()));
-  }
-  return reports::counted(size, "byte") + (texts.empty() ? "" : ": " + texts);
-}
-
 // Without the lines that only give a length. Empty: it is something else.
 std::string resp_label(std::string_view bytes) {
   const auto is_length = [](std::string_view line) {
@@ -102,7 +89,7 @@ std::string body_label(std::string_view bytes, std::size_t size) {
   const auto is_binary = [](char c) {
     return static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\r' && c != '\t';
   };
-  if (std::ranges::any_of(bytes, is_binary)) return binary_label(bytes, size);
+  if (std::ranges::any_of(bytes, is_binary)) return counted(size, "byte");
   const std::size_t end = bytes.find_last_not_of("\r\n");
   return std::string(end == bytes.npos ? bytes : bytes.substr(0, end + 1));
 }

@@ -10,7 +10,7 @@ namespace quorate::reports {
 // - RESP: `SET k1 a`, `-ERR no`.
 // - HTTP: the method and path, or the status, and then the body.
 // - JSON: the value of a key such as "type" or "msg", and then `key=value` for the others.
-// - Binary data: its size, and the text in it. A few bytes are spelled out.
+// - Binary data: only its size.
 // Other text stays as it is. The bytes may be only a part of a message.
 std::string message_label(std::string_view bytes);
 

@@ -30,11 +30,11 @@ TEST_CASE("labels: RESP has its words, and other text stays") {
   CHECK(message_label("vote 3 for 1\n") == "vote 3 for 1");
 }
 
-TEST_CASE("labels: binary data has its size and its text, and a few bytes are spelled out") {
+TEST_CASE("labels: binary data has only its size") {
   CHECK(message_label("\x01\x02"
                       "c1.17\x03x"s +
-                      std::string(30, '\0')) == "39 bytes: \"c1.17\"");
-  CHECK(message_label("\x05\0\0\0"s) == "05 00*3");
+                      std::string(30, '\0')) == "39 bytes");
+  CHECK(message_label("\x05\0\0\0"s) == "4 bytes");
 }
 
 TEST_CASE("labels: a log line of JSON begins with its level and message") {
