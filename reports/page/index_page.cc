@@ -7,7 +7,6 @@
 #include "reports/model/summary.h"
 #include "reports/page/page_files.h"
 #include "reports/text/screen.h"
-#include "sim/support/text/shell_command.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::reports {
@@ -47,7 +46,25 @@ std::string command(const std::string& line) {
   return line.empty() ? "" : text("code", shown_command(line));
 }
 
-std::string header(const SweepResult& sweep, const Summary& summary) {
+// Results have only the fingerprint of a system file, so `merge` may not know its name.
+std::string system_name(const SweepResult& sweep, ShellCommand system) {
+  if (!sweep.system.arguments.empty()) return sweep.program + ' ' + sweep.system.arguments;
+  if (sweep.system.fingerprint.empty())
+    return sweep.program == "quorate" ? "the built-in store" : sweep.program;
+  std::erase(system.words, "--system");
+  return system.words.empty() ? "the system " + sweep.system.fingerprint : system.line();
+}
+
+// A single failure's cause ends the conclusion, but here it has a heading of its own.
+std::string_view without_cause(const Summary& summary) {
+  std::string_view conclusion = summary.conclusion;
+  if (summary.failures.empty()) return conclusion;
+  const std::string cause = ": " + summary.failures.front().cause;
+  if (conclusion.ends_with(cause)) conclusion.remove_suffix(cause.size());
+  return conclusion;
+}
+
+std::string header(const SweepResult& sweep, const Summary& summary, const std::string& name) {
   const char* const tone = summary.verdict == SweepVerdict::passed     ? "passed"
                            : summary.verdict == SweepVerdict::violated ? "failed"
                                                                        : "doubtful";
@@ -58,8 +75,15 @@ std::string header(const SweepResult& sweep, const Summary& summary) {
     facts += text("li", grouped(sweep.shards.included.size()) + " of " +
                             counted(sweep.shards.count, "shard"));
   facts += text("li", wall_time(sweep.seconds)) + text("li", "digest " + hex16(sweep.digest));
-  return element("header", text("strong", summary.word, tone) + text("h1", summary.conclusion) +
-                               element("ul", facts));
+  return element("header", text("strong", summary.word, tone) + text("h1", name) +
+                               text("p", without_cause(summary)) + element("ul", facts));
+}
+
+// Returns what the sentence of a failure adds to its cause.
+std::string_view beyond_cause(std::string_view sentence, const FailureSummary& found) {
+  if (sentence.starts_with(found.cause + ": ")) return sentence.substr(found.cause.size() + 2);
+  const bool quotes_program = !found.run->violations.front().finding.message.empty();
+  return quotes_program || sentence == found.cause ? "" : sentence;
 }
 
 std::string failure(const FailureSummary& found, const std::set<std::string>& neighbours) {
@@ -72,7 +96,8 @@ std::string failure(const FailureSummary& found, const std::set<std::string>& ne
   if (run != nullptr && !run->violations.empty()) {
     const std::optional<ShortStory>& story = run->short_story;
     const std::string& sentence = story ? story->sentence : run->violations.front().sentence;
-    if (sentence != found.cause) markup += text("p", fitted(sentence, kLongestSentence));
+    if (const std::string_view more = beyond_cause(sentence, found); !more.empty())
+      markup += text("p", fitted(more, kLongestSentence));
     std::string origin = found.check + "; " + run->scenario + ", seed " + std::to_string(run->seed);
     if (story && !story->shrunk_to.empty()) origin += ", shrunk to " + story->shrunk_to;
     markup += text("p", origin, "aside") + command(story ? story->replay : run->repro);
@@ -104,16 +129,20 @@ std::string coverage(const Summary& summary) {
   return markup.empty() ? "" : element("dl", markup);
 }
 
-// Those that have failed come first.
+// Those with a new failure come first.
 std::string scenarios(const SweepResult& sweep) {
   std::string failed, others;
-  for (const SweptScenario& scenario : sweep.scenarios) {
-    const bool has_failed = scenario.violations > 0;
-    (has_failed ? failed : others) += element(
-        "tr",
-        text("td", scenario.file) + text("td", grouped(scenario.runs), "count") +
-            text("td", grouped(scenario.violations), "count") + text("td", scenario.about, "aside"),
-        has_failed ? "failed" : "");
+  for (std::size_t i = 0; i < sweep.scenarios.size(); ++i) {
+    const SweptScenario& scenario = sweep.scenarios[i];
+    const std::uint64_t known = known_runs(sweep, i);
+    const bool has_failed = scenario.violations > known;
+    std::string count = grouped(scenario.violations);
+    if (known > 0) count += has_failed ? " (" + grouped(known) + " known)" : " known";
+    (has_failed ? failed : others) +=
+        element("tr",
+                text("td", scenario.file) + text("td", grouped(scenario.runs), "count") +
+                    text("td", count, "count") + text("td", scenario.about, "aside"),
+                has_failed ? "failed" : "");
   }
   const std::string head = text("th", sweep.scenario_noun) + text("th", "runs", "count") +
                            text("th", "failed", "count") + text("th", "about");
@@ -124,7 +153,7 @@ std::string scenarios(const SweepResult& sweep) {
 
 }  // namespace
 
-void write_index(std::ostream& out, const SweepResult& sweep,
+void write_index(std::ostream& out, const SweepResult& sweep, const ShellCommand& system,
                  const std::set<std::string>& neighbours) {
   using namespace index_html;
   const Summary summary = summarize(sweep);
@@ -135,7 +164,7 @@ void write_index(std::ostream& out, const SweepResult& sweep,
   for (const Warning& raised : summary.warnings) warnings += warning(raised);
   put(out, std::string(kHead) + text("title", summary.word + ": " + summary.conclusion) +
                element("style", std::string(kPageColours).append(kIndexStyle)) +
-               header(sweep, summary) + section("Failures", failures) +
+               header(sweep, summary, system_name(sweep, system)) + section("Failures", failures) +
                section("Unmet requirements", objections) + section("Warnings", warnings) +
                section("What was covered", coverage(summary) + scenarios(sweep)) + "</html>\n");
 }

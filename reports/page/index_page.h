@@ -7,12 +7,14 @@
 #include <string>
 
 #include "reports/model/sweep_result.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::reports {
 
 // `neighbours` are the names of the files in its folder. A failure links to its page only if that
-// is among them, so the folder can be moved as a whole.
-void write_index(std::ostream& out, const SweepResult& sweep,
+// is among them, so the folder can be moved as a whole. `system` has the options that name the
+// nodes, if the command had any.
+void write_index(std::ostream& out, const SweepResult& sweep, const ShellCommand& system,
                  const std::set<std::string>& neighbours);
 
 }  // namespace quorate::reports

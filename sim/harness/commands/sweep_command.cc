@@ -355,7 +355,8 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   check_needed_probes(request.report, sound.probes_of(tested.scenarios));
   const HistoryFolder histories(request.history);
   if (!request.results.empty()) make_folder("--results", request.results);
-  SweepOutputs outputs(request.report, request.scenarios, /*is_shard=*/!request.shard.empty());
+  SweepOutputs outputs(request.report, sound.arguments(), request.scenarios,
+                       /*is_shard=*/!request.shard.empty());
   std::string result_file = result_file_of(request, options.plan.shard);
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
   options.on_overrun = [&progress] { progress.overran(); };
@@ -418,7 +419,7 @@ int run_merge(const sim::NodeKind& kind, const MergeRequest& request) {
     check_needed_probes(request.report, kind.probes_of({}));
   std::vector<std::string> inputs;
   for (const sim::ShardResult& part : parts) inputs.push_back(part.file);
-  SweepOutputs outputs(request.report, inputs, /*is_shard=*/false);
+  SweepOutputs outputs(request.report, kind.arguments(), inputs, /*is_shard=*/false);
   check_same_known_failures(result, request.report.failures, outputs.failure_files());
   return outputs.write(result);
 }

@@ -69,9 +69,10 @@ void remove_old_reports(const ReportArguments& arguments) {
   if (!arguments.pages.empty()) remove_old_file("--pages", index_in(arguments.pages), kIndexMark);
 }
 
-SweepOutputs::SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs,
-                           bool is_shard)
+SweepOutputs::SweepOutputs(ReportArguments arguments, reports::ShellCommand system,
+                           std::vector<std::string> inputs, bool is_shard)
     : arguments_(std::move(arguments)),
+      system_(std::move(system)),
       is_shard_(is_shard),
       report_(report_as(arguments_.json, arguments_.junit == "-" || arguments_.sarif == "-")) {
   if (!arguments_.junit.empty()) junit_.emplace("--junit", arguments_.junit, inputs);
@@ -134,7 +135,7 @@ bool SweepOutputs::write_reports(const reports::SweepResult& result, bool to_str
     is_written = sarif_->close() && is_written;
   }
   if (index_ && index_->is_stream() == to_streams) {
-    reports::write_index(index_->text(), result, file_names_in(arguments_.pages));
+    reports::write_index(index_->text(), result, system_, file_names_in(arguments_.pages));
     is_written = index_->close() && is_written;
   }
   return is_written;

@@ -10,6 +10,7 @@
 #include "sim/harness/commands/failure_folder.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/harness/commands/print_result.h"
+#include "sim/support/text/shell_command.h"
 
 namespace quorate::cli {
 
@@ -33,8 +34,10 @@ void remove_old_reports(const ReportArguments& arguments);
 class SweepOutputs {
  public:
   // Checks in advance that all outputs can be written, and that none is among `inputs`. A shard
-  // leaves the failure folder to the merge. Throws BadInput and ScenarioError.
-  SweepOutputs(ReportArguments arguments, std::vector<std::string> inputs, bool is_shard);
+  // leaves the failure folder to the merge. Throws BadInput and ScenarioError. `system` has the
+  // options that name the nodes.
+  SweepOutputs(ReportArguments arguments, reports::ShellCommand system,
+               std::vector<std::string> inputs, bool is_shard);
 
   // Returns the kept failures as they were before this sweep. Empty without --failures.
   const sim::FailureFiles& failure_files() const;
@@ -51,6 +54,7 @@ class SweepOutputs {
   bool write_reports(const reports::SweepResult& result, bool to_streams);
 
   ReportArguments arguments_;
+  reports::ShellCommand system_;
   bool is_shard_;
   Report report_;
   std::optional<OutFile> junit_;
