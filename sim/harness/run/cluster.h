@@ -109,7 +109,8 @@ class Cluster {
   // False: the nodes do not say which of them leads, and may have no leader at all. Faults then aim
   // at the node that has last confirmed a write, which reports do not call a leader.
   virtual bool names_leader(NodeId /*node*/) const { return true; }
-  // Describes a node that has begun to lead.
+  // Describes a node that has begun to lead. Returns an empty string if the node has a successor,
+  // and the world only assumes that it still acts as a leader.
   virtual std::string lead_words(NodeId /*node*/, Generation term) const {
     return "leads in term " + std::to_string(term.value());
   }

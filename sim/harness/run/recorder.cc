@@ -49,6 +49,17 @@ std::string words_of_answer(ByteSpan bytes) {
   return reply.kind == RespKind::integer ? std::to_string(reply.integer) : std::string(reply.text);
 }
 
+// Returns 0 for a fault that takes no time, or whose effect begins only later. The sides of a churn
+// or seesaw stay until its end, unless a later event moves them.
+Duration time_in_force(const PlannedFault& fault, Time now) {
+  using enum FaultKind;
+  if (fault.sides) return std::max(fault.at + fault.lasts, now) - now;
+  if (fault.kind == action || fault.kind == kill_process || fault.kind == fail_sync ||
+      row_of(fault.kind).shows_at_start)
+    return {};
+  return fault.restart_after.value_or(fault.lasts);
+}
+
 NodeSet affected_by(const PlannedFault& fault, const World& world) {
   if (fault.sides) return fault.sides->one | fault.restarted;
   if (!fault.named_sides.empty())
@@ -204,15 +215,18 @@ void Recorder::delivery(NodeId node, NodeId from, const std::string& words) {
 
 void Recorder::add_role(NodeId node) {
   Known& known = known_[node];
-  const Generation term = world_.leads(node);
+  Generation term = world_.leads(node);
   // A program that is elected twice in a row keeps its term in the world, but prints a new one.
   const std::string words = term.is_none() ? "" : cluster_.lead_words(node, term);
+  const bool is_replaced = !term.is_none() && words.empty();
+  if (is_replaced) term = {};
   const bool has_new_words = std::exchange(known.lead_words, words) != words;
   const bool has_changed = std::exchange(known.term, term) != term || has_new_words;
   if (!world_.is_up(node)) {
     if (std::exchange(known.is_up, false)) add(new_event(Type::down, node.value(), "is down"));
   } else if (has_changed && cluster_.names_leader(node)) {
     RunEvent lead = new_event(Type::lead, node.value(), term.is_none() ? "leads no longer" : words);
+    if (is_replaced) lead.detail = "has a successor, but may not know that";
     lead.term = term.value();
     add(std::move(lead));
   } else if (has_changed && !term.is_none()) {
@@ -268,7 +282,7 @@ void Recorder::struck(const PlannedFault& fault) {
   event.text = event.caption = describe(fault, topology_of(scenario_), names_leader);
   event.fault = fault.index;
   event.affected = affected_by(fault, world_) & world_.nodes();
-  if (!fault.sides) event.lasts = fault.restart_after.value_or(fault.lasts);
+  event.lasts = time_in_force(fault, world_.now());
   if (fault.kind != FaultKind::churn && fault.kind != FaultKind::seesaw &&
       fault.node.value() <= kMaxNodes)
     event.peer = fault.node.value();
@@ -322,8 +336,10 @@ void Recorder::sent(const Request& request) {
 void Recorder::ended(const Request& request, const Answer& answer) {
   const Duration took = world_.now() - request.began_at;
   RunEvent event = event_of(Type::answer, request, cluster_.ended_words(request, answer, took));
-  event.caption = (answer.outcome == Outcome::lost ? "no answer after " : "after ") +
-                  reports::virtual_time(took.us());
+  if (answer.outcome == Outcome::ok)
+    event.caption =
+        reading::shown(text_of(request), kLongestDetail) + " returns " +
+        (answer.text().empty() ? "nothing" : reading::shown(answer.text(), kLongestDetail));
   event.outcome = answer.outcome;
   add_of_party(std::move(event));
 }

@@ -236,6 +236,7 @@ void ProgramCluster::logged(NodeId node, const std::string& line) {
 
 // The world's term of a program only counts the changes of leader.
 std::string ProgramCluster::lead_words(NodeId node, Generation /*term*/) const {
+  if (status_->leader(status_->role(node)) != node) return {};
   return printed_terms_[node] ? "leads in term " + std::to_string(*printed_terms_[node])
                               : "leads now";
 }
