@@ -27,7 +27,7 @@ class DiagramPainter {
     for (std::size_t i = 0; i < diagram_.items.size(); ++i) draw_flight(i);
     for (std::size_t i = 0; i < diagram_.items.size(); ++i)
       draw_item(diagram_.items[i], layout_.boxes[i]);
-    draw_margins();
+    draw_times();
     const int height = top + draw_legend();
     draw_heads();
     return "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"diagram\"" +
@@ -47,7 +47,7 @@ class DiagramPainter {
   static constexpr int kAscent = 11;  // from the top of a line to its baseline
   static constexpr std::array kShapes{"note", "message", "message", "band", "pause"};
   static constexpr std::array kTones{"plain", "faint", "fault", "needed", "evidence", "wrong"};
-  static constexpr std::array kStates{"leading", "down", "waiting"};
+  static constexpr std::array kStates{"affected", "down", "leading", "waiting"};
 
   static std::string point(int x, int y) { return std::to_string(x) + ' ' + std::to_string(y); }
   static std::string number(std::string_view name, int value) {
@@ -107,15 +107,28 @@ class DiagramPainter {
     return diagram_.items[item].shape == arrow ? box.bottom() : box.top + box.height / 2;
   }
 
-  void draw_state(Diagram::State state, int x, int top, int bottom) {
-    rect(kStates[static_cast<std::size_t>(state)], {x - 3, top, 6, std::max(bottom - top, 0)});
+  static int width_of(Diagram::State state) {
+    constexpr int kShade = 56, kBar = 6;
+    return state == Diagram::State::affected || state == Diagram::State::down ? kShade : kBar;
+  }
+
+  // A fault ends between two items, so its shade reaches a little beyond the last one.
+  void draw_span(const Diagram::Span& span) {
+    constexpr int kOverhang = 4;
+    const int width = width_of(span.state), top = y_of(span.first);
+    const int bottom = span.state == Diagram::State::affected
+                           ? layout_.boxes[span.last].bottom() + kOverhang
+                           : y_of(span.last);
+    rect(kStates[static_cast<std::size_t>(span.state)],
+         {layout_.lanes[span.lane] - width / 2, top, width, std::max(bottom - top, 0)});
   }
 
   void draw_lifelines() {
     for (const int x : layout_.lanes)
       path("lifeline", x, DiagramLayout::kHeadHeight / 2, 'V' + std::to_string(layout_.height));
-    for (const Diagram::Span& span : diagram_.spans)
-      draw_state(span.state, layout_.lanes[span.lane], y_of(span.first), y_of(span.last));
+    std::vector<Diagram::Span> spans = diagram_.spans;
+    std::ranges::stable_sort(spans, {}, &Diagram::Span::state);
+    for (const Diagram::Span& span : spans) draw_span(span);
   }
 
   // A message that arrives in a later row runs down beside its sender's lifeline.
@@ -144,7 +157,7 @@ class DiagramPainter {
     out_.append(" ").append(kTones[static_cast<std::size_t>(item.tone)]).append("\">\n");
     if (item.shape == note || item.shape == band) rect("box", box);
     if (item.shape == departure) rect("tip", {box.left - 3, box.top + box.height / 2 - 3, 6, 6});
-    if (item.shape == pause)
+    if (item.shape == pause && !item.lines.empty())
       path("break", box.left, box.top + box.height / 2, 'h' + std::to_string(box.width));
     int top = box.top + (box.height - static_cast<int>(box.lines.size()) * kLine) / 2;
     for (const Diagram::Line& line : box.lines) {
@@ -159,15 +172,11 @@ class DiagramPainter {
     out_ += "</g>\n";
   }
 
-  // Times are on the left, and the counts of omitted steps on the right.
-  void draw_margins() {
+  void draw_times() {
     std::optional<std::int64_t> shown_us;
     for (std::size_t i = 0; i < diagram_.items.size(); ++i) {
       const Item& item = diagram_.items[i];
       const Box& box = layout_.boxes[i];
-      if (item.left_out > 0)
-        text("aside", layout_.right + kPadding, box.top - kLine * 2 / 3,
-             {'+' + grouped(item.left_out)});
       if (!diagram_.has_clock || !box.begins_row || item.shape == pause || shown_us == item.at_us)
         continue;
       shown_us = item.at_us;
@@ -181,15 +190,17 @@ class DiagramPainter {
     using enum Diagram::State;
     const int top = layout_.height + kPadding;
     int x = layout_.left;
-    for (const Diagram::State state : {leading, down, waiting}) {
+    for (const Diagram::State state : {leading, affected, down, waiting}) {
       if (std::ranges::count(diagram_.spans, state, &Diagram::Span::state) == 0) continue;
-      const std::string name = kStates[static_cast<std::size_t>(state)];
-      draw_state(state, x + 3, top, top + kLine);
-      text("aside", x + 2 * kPadding, top, {name});
-      x += text_width(name) + 2 * kMargin;
+      const char* const style = kStates[static_cast<std::size_t>(state)];
+      const std::string name = state == affected ? "under a fault" : style;
+      const Box sample{x, top, std::min(width_of(state), kLine), kLine};
+      rect(style, sample);
+      text("aside", sample.right() + kPadding, top, {name});
+      x = sample.right() + text_width(name) + 2 * kMargin;
     }
     if (diagram_.left_out > 0) {
-      const std::string words = "+N: steps left out, " + grouped(diagram_.left_out) + " in all";
+      const std::string words = counted(diagram_.left_out, "step") + " left out";
       text("aside", layout_.width - kMargin - text_width(words), top, {words});
     }
     return top + kLine + kPadding;

@@ -21,12 +21,13 @@ struct Diagram {
     note,       // a box on its lane
     arrow,      // a message from `lane` to `to`
     departure,  // the sending of a message whose arrow comes later
-    band,       // across all lanes: a fault or a violation
-    pause,      // time passes
+    band,       // across all lanes: a violation, or a fault that is not of one node
+    pause,      // time passes; without a line it is only a gap
   };
   enum class Tone : std::uint8_t { plain, faint, fault, needed, evidence, wrong };
   enum class Fate : std::uint8_t { arrived, lost, under_way };
-  enum class State : std::uint8_t { leading, down, waiting };
+  // From back to front. A lane is `affected` by a fault.
+  enum class State : std::uint8_t { affected, down, leading, waiting };
 
   struct Lane {
     std::string name;
@@ -45,7 +46,6 @@ struct Diagram {
     std::vector<Line> lines = {};
     Fate fate = Fate::arrived;
     std::optional<std::size_t> departure = {};  // of an arrow: an earlier item
-    std::size_t left_out = 0;                   // steps between the previous item and this one
   };
   // A lane is in a state from one item to another.
   struct Span {
@@ -61,7 +61,7 @@ struct Diagram {
   std::vector<Lane> lanes;
   std::vector<Item> items;
   std::vector<Span> spans;
-  std::size_t left_out = 0;  // steps, in all
+  std::size_t left_out = 0;  // steps
 };
 
 // Writes a picture that stands by itself, with title and style.

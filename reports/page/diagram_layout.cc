@@ -96,8 +96,6 @@ class DiagramLayouter {
     for (const int gap : room) layout_.lanes.push_back(x += gap + extra);
     layout_.lanes.pop_back();
     layout_.right = x;
-    if (diagram_.left_out > 0)
-      x += DiagramLayout::kPadding + text_width('+' + grouped(diagram_.left_out));
     layout_.width = x + DiagramLayout::kMargin;
   }
 
@@ -125,14 +123,15 @@ class DiagramLayouter {
 
   // Whether the next item has room in the row that begins with the item `first`.
   bool fits_beside(std::size_t first, const Item& item, const Box& box) const {
-    if (item.shape != note || item.tone != Diagram::Tone::plain || item.left_out > 0 ||
-        !diagram_.has_clock || item.at_us - diagram_.items[first].at_us >= Diagram::kInstantUs)
+    if (item.shape != note || item.tone != Diagram::Tone::plain || !diagram_.has_clock ||
+        item.at_us - diagram_.items[first].at_us >= Diagram::kInstantUs)
       return false;
     for (std::size_t i = first; i < layout_.boxes.size(); ++i) {
       const Box& other = layout_.boxes[i];
       const bool is_apart =
           box.left > other.right() + kRowGap || other.left > box.right() + kRowGap;
-      if (diagram_.items[i].shape != note || !is_apart) return false;
+      const Item& earlier = diagram_.items[i];
+      if (earlier.shape != note || earlier.tone != Diagram::Tone::plain || !is_apart) return false;
     }
     return !layout_.boxes.empty();
   }

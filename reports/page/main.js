@@ -103,7 +103,8 @@ function listenToControls(place) {
   keysWithin.set(byId('list'), {...keys, ArrowUp: move(-1), ArrowDown: move(1)});
   document.addEventListener('keydown', (key) => {
     const act = (keysWithin.get(key.target) || keys)[key.key];
-    if (!act || place.view !== 'timeline' || key.ctrlKey || key.metaKey || key.altKey) return;
+    const applies = place.view === 'timeline' || (place.view === 'logs' && key.key === '/');
+    if (!act || !applies || key.ctrlKey || key.metaKey || key.altKey) return;
     key.preventDefault();
     act(key);
   });
@@ -126,6 +127,8 @@ function start() {
     showView(place.view);
     if (place.view === 'timeline') drawTimeline();
     else panels.forget();
+    if (place.view === 'logs') logs.update();
+    else logs.forget();
     clearTimeout(addressTimer);
     addressTimer = setTimeout(keepAddress, addressDelayMs);
   };
@@ -135,7 +138,8 @@ function start() {
   const place = new Place(loadRun(byId('data').textContent || ''), changed);
   const timeline = new Timeline(place);
   const panels = new Panels(timeline);
-  prepareViews();
+  const logs = new Logs(place);
+  prepareViews(place);
   listenToPointer(timeline);
   listenToControls(place);
   addEventListener('hashchange', () => place.fromAddress(location.hash.slice(1)));

@@ -5,7 +5,8 @@ reports_page_sources = files(
 
 # The page's files are compiled in. Each script stands on those before it.
 page_scripts = []
-foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'cycle', 'panels', 'views', 'main']
+foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'cycle', 'panels', 'logs', 'views',
+                'main']
   page_scripts += 'R"page(@0@)page",'.format(fs.read(name + '.js'))
 endforeach
 page_texts = {'markup': fs.read('page.html'), 'scripts': '\n'.join(page_scripts)}

@@ -40,6 +40,7 @@ class EventColumns {
     using Event = Page::Event;
     add("type", &Event::type);
     add("at", &Event::at_us);
+    add("before_start", &Event::before_start_us);
     add("lane", &Event::lane);
     add("peer", &Event::peer);
     add("words", &Event::words);
@@ -48,11 +49,14 @@ class EventColumns {
     add("cause", &Event::cause);
     add("step", &Event::step);
     add("lasts", &Event::lasts_us);
+    add("affected", &Event::affected);
     add("term", &Event::term);
     add("request", &Event::request);
     add("outcome", &Event::outcome);
     add("routine", &Event::is_routine);
     add("damaged", &Event::is_damaged);
+    add("logged", &Event::is_logged);
+    add("alarming", &Event::is_alarming);
     return '{' + json_ + "\"texts\":" + json_for_script(texts_) + '}';
   }
 
@@ -97,6 +101,7 @@ JsonObject head_of(const Page& page) {
           {"is_cut_short", page.is_cut_short},
           {"violated_at_us", page.violated_at_us},
           {"focus", page.focus},
+          {"is_stall", page.is_stall},
           {"story", page.story},
           {"standings", page.standings},
           {"stack", page.stack},

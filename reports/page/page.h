@@ -43,14 +43,18 @@ struct Page {
     std::uint64_t cause = 0;
     std::uint64_t step = 0;
     std::int64_t lasts_us = 0;
+    std::uint32_t affected = 0;  // the lanes that a fault affects, as bits
     std::uint64_t term = 0;
     std::uint64_t request = 0;
     std::string_view outcome = {};  // of an answer, a literal: "ok", "refused" or "unknown"
     bool is_routine = false;
     bool is_damaged = false;
+    bool is_logged = false;  // these two as in RunEvent
+    bool is_alarming = false;
     bool is_harm = false;  // it reports the damage that a fault has done
     bool is_needed_hold = false;
     Weight weight = Weight::usual;
+    std::int64_t before_start_us = 0;  // of a line that was printed in the warm-up
   };
 
   std::string verdict;  // "passed", "VIOLATED"
@@ -71,6 +75,7 @@ struct Page {
 
   std::optional<std::int64_t> violated_at_us;
   std::uint64_t focus = 0;  // the event at which it opens; 0: none
+  bool is_stall = false;    // `focus` is the last progress, and is not wrong itself
   std::vector<std::uint64_t> story;
   std::vector<std::string> stack;
   std::vector<Clue> holds, waits, trail;

@@ -37,6 +37,27 @@ while True:
 """
 RELAY = "bash -c 'exec 3<>/dev/tcp/{node}/7000; while read x; do echo $x >&3; head -1 <&3; done'"
 
+# A node that claims to lead, prints more lines than the page shows at once, and hangs after its
+# restart. Its replies have a binary body.
+CHATTY = r"""#!/usr/bin/python3 -Su
+import os, socket, sys, time
+if os.path.exists("started"):
+    print("ERROR: <img src=x> is locked")
+    time.sleep(1000)
+open("started", "w")
+listener = socket.create_server(("", 7000))
+for n in range(600):
+    print("line", n, "of", sys.argv[1])
+time.sleep(0.05 * int(sys.argv[1]))
+print("elected")
+while True:
+    client = listener.accept()[0]
+    is_read = client.recv(4096).startswith(b"GET")
+    print("serves")
+    client.sendall(b"HTTP/1.0 404 No\r\n\r\n" if is_read else b"HTTP/1.0 200 OK\r\n\r\n\1g@gJ")
+    client.close()
+"""
+
 # The labels of the visible diagrams that overlap another or leave their box, as the browser has
 # drawn them.
 MISPLACED_LABELS = """[...document.querySelectorAll('svg')].flatMap((svg) => {
@@ -252,6 +273,26 @@ class Rest(PageTest):
         browser.value("new Promise((go) => { onhashchange = () => go(); history.back(); })")
         self.assertEqual(browser.place()["view"], "story")
 
+    def test_a_fault_shades_its_lane_in_the_story_and_in_the_timeline(self) -> None:
+        self.show("replay", "deposed_leader_that_reads", "--mistake=reads_unconfirmed")
+        browser = self.browser
+        self.assertEqual(self.drawn(".note.evidence"), "SET x 1 returns OK SET x 2 returns OK")
+        self.assertEqual(self.drawn(".note.wrong"), "WRONG ANSWER: GET x returns 1")
+        shade, head = browser.box(".affected"), browser.box(".heads .node")
+        self.assertTrue(shade["left"] < head["x"] + head["width"] / 2 < shade["right"])
+        self.open("page.html", "#from=0&to=500000&hide=messages.notes.disks")
+
+        def is_amber(name: str, at_us: int) -> bool:
+            lanes = browser.box("#lanes")
+            x, y = self.x_of(at_us) - lanes["x"], self.y_of(name) + 22 - lanes["y"]
+            red, _, blue, _ = browser.value(
+                f"[...byId('lanes').getContext('2d').getImageData({x}, {y}, 1, 1).data]")
+            return bool(red > 2 * blue)
+
+        self.assertTrue(is_amber("node-1", 270_000))
+        self.assertFalse(is_amber("node-1", 170_000))
+        self.assertFalse(is_amber("node-3", 270_000))
+
     def test_no_labels_overlap_in_random_runs(self) -> None:
         for swarm in ("general_swarm", "elected_swarm", "large_values_swarm"):
             with self.subTest(swarm):
@@ -387,6 +428,53 @@ class Rest(PageTest):
             asked = re.sub(r" = [^;]*|;", "", step["words"])
             self.assertIn(asked, "\n".join(browser.texts("#selected .words")))
 
+    @unittest.skipUnless(os.uname().machine == "x86_64", "programs run only there")
+    def test_a_stall_of_programs_shows_only_facts_and_has_their_logs(self) -> None:
+        (self.folder / "chatty.json").write_text(json.dumps({
+            "nodes": 2, "files": {"node": CHATTY}, "run": "./node {id}", "leader": "elected",
+            "actions": {"look": "/bin/true"}, "recover_within_ms": 1000, "promises": ["keeps_writes"],
+            "client": {"write": "PUT http://{address}:7000/{key} {value}",
+                       "read": "GET http://{address}:7000/{key}"}}))
+        (self.folder / "kill.json").write_text(json.dumps({
+            "workload": {"writes": 6, "think_ms": 100},
+            "faults": [{"fault": "crash", "at_ms": 300, "node": node, "kills": True,
+                        "restart_after_ms": down_ms}
+                       for node, down_ms in (("node-1", 10), ("node-2", 200))] +
+                      [{"fault": "action", "name": "look", "at_ms": 700, "node": "node-1"}]}))
+        run = self.show("replay", "kill.json", "--system", "chatty.json")
+        browser = self.browser
+        self.assertIn("200 OK: 5 bytes", browser.texts(".message text"))
+        browser.click('[data-view="timeline"]')
+        self.assertEqual(int(browser.place()["cursor"]), run["violations"][0]["at_us"])
+        self.assertLessEqual(int(browser.place()["from"]), 700_000)
+        error = "node| ERROR: <img src=x> is locked"
+        self.assertEqual(browser.texts("#standings dd"), [error] * 2)
+
+        browser.click('[data-view="logs"]')
+        self.assertEqual(browser.texts("#log-names th"), ["ms", "node-1", "node-2"])
+        self.assertEqual(browser.texts("#logs .alarming"), [error] * 2)
+        self.assertEqual(browser.texts("#logs .alarming + .is-down"), [""])
+        self.assertEqual(browser.texts("#logs .fault:last-child"),
+                         ["node-2 is killed, back in 200 ms"])
+        self.assertNotIn("node| line 0 of 2", browser.texts("#logs .note"))
+        browser.click("#earlier")
+        browser.click("#earlier")
+        self.assertIn("node| line 0 of 2", browser.texts("#logs .note:last-child"))
+        browser.press("/")
+        browser.call("Input.insertText", text="line 77 ")
+        self.assertCountEqual(browser.texts("#logs .note"),
+                              ["node| line 77 of 1", "node| line 77 of 2"])
+        browser.click("#log-rows button")
+        self.assertIn("line 77", browser.texts("#selected p")[0])
+
+        self.open("page.html", "#cursor=250000")  # node-2 has replaced node-1
+        self.assertEqual([words.startswith("leads") for words in browser.texts("#standings dd")],
+                         [False, True])
+        self.json_of("sweep", "kill.json", "--system", "chatty.json", "--seeds=1", "--jobs=1",
+                     "--pages=chatty")
+        self.open("chatty/index.html")
+        self.assertEqual(browser.texts("h1"), ["chatty.json"])
+
     def test_an_index_has_the_warnings_and_keeps_text_as_text(self) -> None:
         (self.folder / "<img src=x>.json").write_text(json.dumps({
             "about": HOSTILE, "faults": [{"fault": "corrupt", "at_ms": 1, "node": "follower-1"}]}))
@@ -396,6 +484,21 @@ class Rest(PageTest):
         self.assertEqual(self.browser.texts(".doubtful .rate"), ["no_effect"])
         self.assertEqual(self.browser.texts("td"), ["<img src=x>.json", "2", "0", HOSTILE])
         self.assertEqual(self.browser.texts("img, script"), [])
+
+    def test_an_index_says_a_cause_once_and_a_known_failure_is_not_red(self) -> None:
+        sweep = ("sweep", "deposed_leader_that_reads", "--mistake=reads_unconfirmed", "--seeds=1",
+                 "--jobs=1", "--failures=kept", "--pages=stale")
+        self.json_of(*sweep)
+        self.open("stale/index.html")
+        self.assertEqual(self.browser.texts("h1"), ["the built-in store"])
+        self.assertEqual(self.browser.texts("body")[0].count("a stale read"), 1)
+        self.assertEqual(len(self.browser.texts("tr.failed")), 1)
+        kept, = (self.folder / "kept").glob("*.json")
+        kept.write_text(json.dumps({**json.loads(kept.read_text()), "known": True}))
+        self.json_of(*sweep)
+        self.open("stale/index.html")
+        self.assertEqual(self.browser.texts("td.count"), ["1", "1 known"])
+        self.assertEqual(self.browser.texts(".failed"), [])
 
     def test_the_index_of_merged_shards_leads_to_the_pages_that_are_there(self) -> None:
         for shard in ("1/2", "2/2"):

@@ -136,10 +136,11 @@ class Painter {
       if (row) this.stroke('line', [[0, row.top + 0.5, timeline.width, row.top + 0.5]]);
     }
     for (const at of this.ticks()) this.upright('shade', timeline.x(at));
+    const faults = run.faults.filter((span) => timeline.isInSight(span));
+    for (const span of faults) this.shade(span);
     for (const span of run.roles) if (timeline.isInSight(span)) this.role(span);
     this.stroke('line', timeline.lanes.map((row) => [0, row.middle, timeline.width, row.middle]));
     if (run.head.why) this.chance(run.head.why);
-    const faults = run.faults.filter((span) => timeline.isInSight(span));
     for (const span of faults) {
       this.fault(span, faults.find((next) => next.level === span.level && next.first.at > span.to));
     }
@@ -154,14 +155,25 @@ class Painter {
 
   // ---- the parts of the lanes
 
-  /** @param {Span} span */
+  /** @param {Span} fault */
+  shade(fault) {
+    const box = this.timeline.boxOf(fault);
+    this.timeline.lanes.slice(0, this.run.head.nodes).forEach(({top, height}, lane) => {
+      if (affects(fault.first, lane)) this.fill('fault-veil', {...box, top, height});
+    });
+  }
+
+  /**
+   * A leader's band is narrow, so that the shade of a fault shows beside it.
+   * @param {Span} span
+   */
   role(span) {
     const {timeline} = this;
     const row = timeline.lanes[span.first.lane];
     const left = Math.max(timeline.x(span.first.at), 0);
     const right = Math.min(Math.max(timeline.x(span.to), left + 2), timeline.width);
-    const box = {left, right, top: row.top + 3, height: row.height - 6};
     const isDown = span.first.type === 'down';
+    const box = {left, right, top: row.top + 3, height: isDown ? row.height - 6 : 15};
     this.fill(isDown ? 'shade' : 'good-wash', box);
     const hatches = [];
     for (let x = left; isDown && x + 8 <= right; x += 8) {
@@ -211,8 +223,6 @@ class Painter {
     const x = Math.max(box.left, 0) + 6;
     const room = next ? timeline.x(next.first.at) - x - 2 : Infinity;
     this.label('fault', span.first.words, x, box.top + box.height / 2, room);
-    const row = timeline.lanes[span.first.peer];
-    if (row) this.fill('fault', {...box, top: row.top + row.height - 4, height: 2});
   }
 
   /** @param {string} colour @param {RunEvent[]} sends @param {number} width */

@@ -53,7 +53,8 @@ class Panels {
     const time = first || element('span', 'time', timeText(this.run, event.at));
     const row = element(tag, `row ${event.type}`, time,
       element('span', 'who', whoOf(this.run, event)), element('span', 'words', event.words));
-    row.classList.toggle('is-focus', event.number === this.run.head.focus);
+    const {head} = this.run;
+    row.classList.toggle('is-focus', event.number === head.focus && !head.is_stall);
     row.classList.toggle('is-selected', event === this.place.selected);
     row.dataset.event = String(event.number);
     return row;

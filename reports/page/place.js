@@ -11,11 +11,6 @@ const filterOfType = {
   store: 'disks', sync: 'disks', note: 'notes', state: 'notes',
 };
 
-/** @param {string} view */
-function hasView(view) {
-  return view === 'timeline' || document.getElementById(`${view}-diagram`) !== null;
-}
-
 class Place {
   /** @param {Run} run @param {() => void} changed */
   constructor(run, changed) {
@@ -45,9 +40,15 @@ class Place {
     this.listed = [];
   }
 
-  /** @param {string} view 'story', 'steps' or 'timeline'. */
+  /** @param {string} view */
+  hasView(view) {
+    if (view === 'logs') return this.run.log.some((event) => event.isLogged);
+    return view === 'timeline' || document.getElementById(`${view}-diagram`) !== null;
+  }
+
+  /** @param {string} view 'story', 'steps', 'timeline' or 'logs'. */
   turnTo(view) {
-    this.view = hasView(view) ? view : 'story';
+    this.view = this.hasView(view) ? view : 'story';
     this.changed();
   }
 
@@ -57,12 +58,17 @@ class Place {
       !this.hidden.has(filterOfType[event.type]) && !this.hidden.has(String(event.lane));
   }
 
+  /** @param {RunEvent} event */
+  matches(event) {
+    return !this.search ||
+      `${whoOf(this.run, event)}: ${event.words}`.toLowerCase().includes(this.search.toLowerCase());
+  }
+
   /** @param {string} search */
   find(search) {
     this.search = search;
-    const wanted = search.toLowerCase();
-    this.listed = this.run.events.filter((event) => this.shows(event) && !isToldAgain(event) &&
-      (!wanted || `${whoOf(this.run, event)}: ${event.words}`.toLowerCase().includes(wanted)));
+    this.listed = this.run.events.filter(
+      (event) => this.shows(event) && !isToldAgain(event) && this.matches(event));
     this.changed();
   }
 
@@ -149,12 +155,25 @@ class Place {
       const margin = (to - this.run.from) / 40;
       return this.show(this.run.from - margin, to + margin);
     }
+    if (head.is_stall) return this.showStall(focus);
     const nth = head.story.indexOf(head.focus);
     const first = event(head.story[Math.max(nth - storyEvents, 0)]) || events[0];
     const span = Math.min(focus.at - first.at, this.legibleWidth(focus));
     const width = Math.max(span, head.has_clock ? 1000 : 10);
     this.show(focus.at - width * 1.05, focus.at + width * 0.2);
     return this.select(focus);
+  }
+
+  /**
+   * Shows the time without progress and the fault before it, with the cursor at the violation.
+   * @param {RunEvent} lastProgress
+   */
+  showStall(lastProgress) {
+    const fault = this.run.faults.filter((span) => span.first.at <= lastProgress.at).pop();
+    const from = (fault ? fault.first : lastProgress).at;
+    this.moveCursor(this.run.head.violated_at_us || this.run.to);
+    const margin = (this.cursor - from) / 40;
+    this.show(from - margin, this.cursor + margin);
   }
 
   /**

@@ -1,5 +1,6 @@
 // The run that the page shows: the data of reports/page/page.cc as linked events and spans of time.
-/* exported loadRun, countUpTo, endOfTurn, standingAt, timeText, millisecondsText, grouped, whoOf */
+/* exported loadRun, countUpTo, endOfTurn, standingAt, timeText, millisecondsText, grouped, whoOf,
+   affects */
 'use strict';
 
 /**
@@ -16,7 +17,7 @@
  *   has_clock: boolean, first: number, is_cut_short: boolean, violated_at_us: number | null,
  *   focus: number, story: number[], stack: string[], waits: Clue[], trail: Clue[],
  *   holds: Clue[], followed: string, standings: string[], cycle: CycleStep[],
- *   why: Why | null}} Head
+ *   is_stall: boolean, why: Why | null}} Head
  * @typedef {{words: string, event: number, at_us?: number, stack: string[]}} Clue
  */
 
@@ -26,6 +27,7 @@
  * @property {number} number
  * @property {string} type
  * @property {number} at
+ * @property {number} beforeStart For a line that was printed in the warm-up.
  * @property {number} lane
  * @property {number} peer
  * @property {string} words
@@ -33,10 +35,13 @@
  * @property {string} lesson
  * @property {number} step
  * @property {number} lasts
- * @property {number} term
+ * @property {number} affected The lanes that a fault affects, as bits.
+ * @property {number} term It is 0 unless the node is known to lead.
  * @property {number} request
  * @property {string} outcome
  * @property {boolean} isDamaged
+ * @property {boolean} isLogged
+ * @property {boolean} isAlarming
  * @property {boolean} isFolded A heartbeat, or a try that was only sent elsewhere.
  * @property {RunEvent | undefined} cause
  * @property {RunEvent[]} effects
@@ -63,6 +68,7 @@
  * @property {Span[]} faults
  * @property {Map<number, Span>} requests
  * @property {RunEvent[][]} ofNode For each node, the events that tell where it stands.
+ * @property {RunEvent[]} log What nodes print, their outages, the faults and the violations.
  */
 
 /** @param {string} json @returns {Run} */
@@ -75,7 +81,8 @@ function loadRun(json) {
   const lastAt = events.length > 0 ? events[events.length - 1].at : 0;
   const to = Math.max(from + 1, lastAt, head.is_cut_short ? 0 : head.violated_at_us || 0);
   foldRedirects(events);
-  const telling = new Set(['up', 'down', 'lead', 'state', 'note']);
+  const telling = new Set(['up', 'down', 'lead', 'state']);
+  const landmarks = new Set(['up', 'down', 'fault', 'violation']);
   return {
     head, events, from, to,
     event: (number) => events[number - head.first],
@@ -86,7 +93,9 @@ function loadRun(json) {
     requests: requestSpans(events, to),
     ofNode: head.lanes.slice(0, head.nodes).map(
       (_, lane) => events.filter(
-        (event) => event.lane === lane && telling.has(event.type) && !event.isFolded)),
+        (event) => event.lane === lane && (telling.has(event.type) || event.isLogged))),
+    log: events.filter((event) => event.lane < head.nodes &&
+      (event.isLogged || landmarks.has(event.type)) && !(event.type === 'up' && event.step === 0)),
   };
 }
 
@@ -105,7 +114,9 @@ function linkedEvents(columns, first) {
       number: first + i, type: texts[columns.type[i]], at: columns.at[i], lane: columns.lane[i],
       peer: columns.peer[i], words: texts[columns.words[i]], label: texts[columns.label[i]],
       lesson: texts[columns.lesson[i]], step: columns.step[i], lasts: columns.lasts[i],
-      term: columns.term[i], request: columns.request[i], outcome: texts[columns.outcome[i]],
+      affected: columns.affected[i], term: columns.term[i], beforeStart: columns.before_start[i],
+      request: columns.request[i], outcome: texts[columns.outcome[i]],
+      isLogged: columns.logged[i] === 1, isAlarming: columns.alarming[i] === 1,
       isDamaged: columns.damaged[i] === 1, isFolded: columns.routine[i] === 1, cause, effects: [],
     });
     if (cause) cause.effects.push(events[i]);
@@ -207,7 +218,8 @@ function endOfTurn(run, number) {
 }
 
 /**
- * Where a node stands after the event with that number. A node without states has its last note.
+ * Where a node stands after the event with that number. A node without states has the last line
+ * that it has printed.
  * @param {Run} run @param {number} lane @param {number} number
  * @returns {{isDown: boolean, term: number, words: string}}
  */
@@ -230,6 +242,11 @@ function standingAt(run, lane, number) {
 function whoOf(run, event) {
   if (event.lane >= 0) return run.head.lanes[event.lane];
   return event.type === 'fault' ? 'FAULT' : 'BROKEN';
+}
+
+/** @param {RunEvent} fault @param {number} lane The lane of a node. */
+function affects(fault, lane) {
+  return (fault.affected >> lane & 1) === 1;
 }
 
 /** @param {number} count */

@@ -1,6 +1,7 @@
 #include "reports/page/run_diagram.h"
 
 #include <algorithm>
+#include <bit>
 #include <map>
 #include <set>
 #include <utility>
@@ -36,7 +37,6 @@ class DiagramBuilder {
       } else if (departures_.contains(step) && steps_.link_of(step) == n) {
         add_arrival(step, n);
       } else if (steps_.is_notable(n)) {
-        ++left_out_;
         ++diagram_.left_out;
       }
       follow_state(n);
@@ -44,6 +44,7 @@ class DiagramBuilder {
     if (page_.ending) add_violation(page_.ending->words, page_.ending->at_us.value_or(0), 0);
     while (!open_spans_.empty()) end_span(open_spans_.begin()->first);
     remove_unused_departures();
+    for (std::size_t i = 0; i < diagram_.items.size(); ++i) add_shades(i);
     return std::move(diagram_);
   }
 
@@ -55,6 +56,8 @@ class DiagramBuilder {
   // A time is long if it stands out from the usual delay of a message.
   static constexpr std::int64_t kShortestPauseUs = 5000;
   static constexpr std::int64_t kFlightsInPause = 10;
+  // A story skips time between most of its steps, so only its long pauses have a label.
+  static constexpr std::int64_t kLabelledPauseUs = 1'000'000;
   static constexpr std::size_t kLongestText = 400;  // bytes; the timeline has the whole text
 
   // Clients are on the left, where requests come from.
@@ -91,14 +94,17 @@ class DiagramBuilder {
     return steps_.event(step).is_harm || steps_.event(step).is_damaged ? Tone::fault : Tone::plain;
   }
 
+  void add_pause(std::int64_t at_us, std::int64_t lasts_us) {
+    items_.push_back({.shape = Shape::pause, .at_us = at_us});
+    if (!page_.tells_story || lasts_us >= kLabelledPauseUs)
+      items_.back().lines = {{rough_time(lasts_us) + " later"}};
+  }
+
   void add(Item item) {
     const std::int64_t before_us = items_.empty() ? item.at_us : items_.back().at_us;
     item.at_us = std::max(item.at_us, before_us);  // a check may find its violation late
     if (page_.has_clock && item.at_us - before_us >= long_us_)
-      items_.push_back({.shape = Shape::pause,
-                        .at_us = before_us,
-                        .lines = {{rough_time(item.at_us - before_us) + " later"}}});
-    item.left_out = std::exchange(left_out_, 0);
+      add_pause(before_us, item.at_us - before_us);
     items_.push_back(std::move(item));
   }
 
@@ -140,10 +146,26 @@ class DiagramBuilder {
       }
       return {Tone::fault, "FAULT: "};
     }();
-    add({.shape = Shape::band,
+    const Page::Event& fault = steps_.event(step);
+    const bool is_of_one = std::has_single_bit(fault.affected);
+    add({.shape = is_of_one ? Shape::note : Shape::band,
          .tone = tone,
-         .at_us = steps_.event(step).at_us,
+         .at_us = fault.at_us,
+         .lane = is_of_one ? lanes_.at(std::countr_zero(fault.affected)) : 0,
          .lines = {{tag + words_of(step), step}}});
+  }
+
+  // If this item of the finished diagram is a fault, shades its lanes for as long as it lasts.
+  void add_shades(std::size_t first) {
+    const std::vector<Item>& items = diagram_.items;
+    if (items[first].lines.empty() || !steps_.has(items[first].lines.front().event)) return;
+    const Page::Event& fault = steps_.event(items[first].lines.front().event);
+    if (fault.lasts_us == 0) return;
+    std::size_t last = first;
+    while (last + 1 < items.size() && items[last + 1].at_us < fault.at_us + fault.lasts_us) ++last;
+    for (std::uint32_t rest = fault.affected; rest != 0; rest &= rest - 1)
+      diagram_.spans.push_back(
+          {Diagram::State::affected, lanes_.at(std::countr_zero(rest)), first, last});
   }
 
   std::string words_of(std::uint64_t step) const {
@@ -206,12 +228,10 @@ class DiagramBuilder {
       return;
     }
     if (is_slow) arrow.lines.front().text += " (took " + rough_time(took_us) + ')';
-    if (is_slow || !is_idle_after(departure, arrow.lane)) {
+    if (is_slow || !is_idle_after(departure, arrow.lane))
       arrow.departure = departure;
-    } else {
+    else
       unused_.insert(departure);
-      left_out_ += arrow.left_out;
-    }
     arrow.at_us += took_us;
     add(std::move(arrow));
   }
@@ -261,7 +281,6 @@ class DiagramBuilder {
   std::map<std::uint64_t, std::size_t> departures_;  // places in `items_`, by step
   std::set<std::size_t> unused_;                     // departures that their arrows do not need
   std::map<std::size_t, Diagram::Span> open_spans_;  // by lane
-  std::size_t left_out_ = 0;                         // since the last item
   Diagram diagram_;
 };
 

@@ -1,11 +1,14 @@
-// Switches between the sequence diagrams, which come ready drawn, and the timeline.
+// Switches between the sequence diagrams, which come ready drawn, the timeline and the logs.
 /* exported prepareViews, showView */
 'use strict';
 
-/** Offers only the views that this page has, and keeps the names of the lanes in sight. */
-function prepareViews() {
+/**
+ * Offers only the views that this page has, and keeps the names of the lanes in sight.
+ * @param {Place} place
+ */
+function prepareViews(place) {
   for (const button of byId('views').querySelectorAll('button')) {
-    button.hidden = !hasView(button.dataset.view || '');
+    button.hidden = !place.hasView(button.dataset.view || '');
   }
   for (const figure of document.querySelectorAll('figure')) {
     const heads = /** @type {Element} */ (figure.querySelector('.heads'));
@@ -33,12 +36,14 @@ function showView(view) {
   for (const button of byId('views').querySelectorAll('button')) {
     button.setAttribute('aria-pressed', String(button.dataset.view === view));
   }
-  const showsDiagram = view !== 'timeline';
+  const showsDiagram = view === 'story' || view === 'steps';
   const headings = `:scope > :not(${showsDiagram ? '#story' : '#ending'}) h2`;
   const hasPanel = byId('story-panel').querySelector(headings) !== null;
   byId('story-panel').hidden = !hasPanel;
   document.body.classList.toggle('has-panel', hasPanel);
   document.body.classList.toggle('shows-diagram', showsDiagram);
+  document.body.classList.toggle('shows-logs', view === 'logs');
+  byId('logs').hidden = view !== 'logs';
   for (const figure of document.querySelectorAll('figure')) {
     const wasHidden = figure.hidden;
     figure.hidden = figure.id !== `${view}-diagram`;

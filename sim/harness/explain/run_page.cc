@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <utility>
 
 #include <quorate/words.h>
 
@@ -30,7 +32,8 @@ Page::Weight diagram_weight(const RunEvent& event) {
   using enum Page::Weight;
   switch (event.type) {
     case note:
-      if (event.is_logged || event.salience == RunEvent::Salience::high) return usual;
+      if (event.is_logged) return event.step == 0 ? minor : usual;
+      if (event.salience == RunEvent::Salience::high) return usual;
       return event.caption.empty() || event.step == 0 ? minor : usual;
     case state: return event.caption.empty() || event.step == 0 ? minor : usual;
     case lead: return event.term == 0 || event.step == 0 ? minor : observed;
@@ -47,7 +50,7 @@ std::string diagram_label(const RunEvent& event) {
   if (event.type == up && event.step > 0) return "restarts";
   if (event.type == send)
     return reading::shown(with_short_words(split_once(event.caption).command), kLongestOnArrow);
-  const bool has_caption = event.type == note && !event.caption.empty();
+  const bool has_caption = (event.type == note || event.type == answer) && !event.caption.empty();
   return reading::shown(with_short_words(has_caption ? event.caption : event.words()), kLongest);
 }
 
@@ -65,6 +68,7 @@ Page::Event page_event(const RunEvent& event, std::size_t nodes) {
           .cause = event.cause,
           .step = event.step,
           .lasts_us = event.lasts.us(),
+          .affected = event.affected,
           .term = event.term,
           .request = event.request,
           .outcome = event.type != RunEvent::Type::answer ? ""
@@ -73,6 +77,8 @@ Page::Event page_event(const RunEvent& event, std::size_t nodes) {
                                                           : "unknown",
           .is_routine = event.is_routine,
           .is_damaged = event.is_damaged,
+          .is_logged = event.is_logged,
+          .is_alarming = event.is_alarming,
           .is_harm = event.salience == RunEvent::Salience::high,
           .weight = diagram_weight(event)};
 }
@@ -93,6 +99,7 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
       page.facts.push_back("progress stops at " + reports::virtual_time(*violation.stalled_at_us));
     page.violated_at_us = violation.at_us;
     page.focus = violation.event;
+    page.is_stall = violation.stalled_at_us.has_value();
     page.story = violation.story_events;
     page.stack = violation.stack;
     if (std::string advice = reports::symbols_advice(page.stack); !advice.empty())
@@ -107,22 +114,31 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
   page.facts.push_back(result.cluster);
 }
 
+// Returns null if the page does not have that event.
+Page::Event* event_in(Page& page, std::uint64_t number) {
+  const bool is_there = number >= page.first && number - page.first < page.events.size();
+  return is_there ? &page.events[number - page.first] : nullptr;
+}
+
+// A fault that moves on to other nodes no longer affects those of its previous event.
+void end_effect(Page::Event* previous, Time at) {
+  if (previous != nullptr && previous->affected != 0)
+    previous->lasts_us = std::min(previous->lasts_us, at.us() - previous->at_us);
+}
+
 // Adds what only the whole run, or the explanation of its failure, shows about single events.
 void annotate(const reports::ReplayResult& result, Page& page) {
-  const auto find = [&page](std::uint64_t number) {
-    const bool is_there = number >= page.first && number - page.first < page.events.size();
-    return is_there ? &page.events[number - page.first] : nullptr;
-  };
   for (Page::Event& event : page.events)
-    if (const Page::Event* cause = find(event.cause); cause != nullptr && event.type == "store")
+    if (const Page::Event* cause = event_in(page, event.cause);
+        cause != nullptr && event.type == "store")
       event.is_harm = cause->type == "fault";
   for (const reports::Clue& hold : page.holds)
-    if (Page::Event* event = find(hold.event)) event->is_needed_hold = true;
+    if (Page::Event* event = event_in(page, hold.event)) event->is_needed_hold = true;
   if (!result.short_story) return;
   // A row also says how often its line repeats, and what a write has done to the missing value.
   for (const reports::ShortStory::Row& row : result.short_story->rows) {
     page.short_story.push_back(row.event);
-    Page::Event* const event = find(row.event);
+    Page::Event* const event = event_in(page, row.event);
     if (event != nullptr && (event->type == "note" || event->type == "store") && !event->is_harm &&
         !row.who.empty() && row.what != with_short_words(event->words))
       event->label = row.what;
@@ -171,8 +187,11 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
 
   RunOptions options{.goes_on = goes_on, .records_events = true, .explains_messages = true};
   std::size_t survived = 0;
+  std::map<std::uint32_t, std::uint64_t> last_events;  // by fault
   options.on_event = [&](const RunEvent& event) {
     if (event.type == RunEvent::Type::violation) ++survived;
+    if (event.type == RunEvent::Type::fault)
+      end_effect(event_in(page, std::exchange(last_events[event.fault], event.number)), event.at);
     while (event.party >= kFirstClient + plan.clients)  // one of the cluster's own
       page.lanes.push_back(name_of(kFirstClient + plan.clients++, scenario));
     const bool is_full = page.events.size() == Page::kMostEvents;

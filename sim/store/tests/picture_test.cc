@@ -153,7 +153,26 @@ TEST_CASE("picture: a fault is drawn after the turn that it followed") {
   crash.after = After{"leader", Moment::reply, 1};
   crash.node = "leader";
   scenario.faults = {crash};
-  CHECK(drawn(scenario) == Contains("answered the write of LSN=1\nFAULT: leader loses power"));
+  CHECK(drawn(scenario) == Contains("answered the write of LSN=1\nleader: FAULT: leader loses power"));
+}
+
+TEST_CASE("picture: a fault shades its node's lane for as long as it lasts") {
+  Scenario scenario = one_write();
+  scenario.workload.operations.push_back({200, 1, OperationKind::set, "b", "2"});
+  FaultEntry pause;
+  pause.fault = FaultKind::pause;
+  pause.at_ms = 40;
+  pause.for_ms = 30;
+  pause.node = "follower-2";
+  scenario.faults = {pause};
+  Diagram diagram = diagram_of(page_for(scenario));
+  std::erase_if(diagram.spans, [](auto span) { return span.state != Diagram::State::affected; });
+  REQUIRE(diagram.spans.size() == 1);
+  const Diagram::Span shade = diagram.spans.front();
+  CHECK(diagram.lanes[shade.lane].name == "follower-2");
+  CHECK(diagram.items[shade.first].at_us == 40'000);
+  CHECK(diagram.items[shade.last].at_us < 70'000);
+  CHECK(diagram.items.at(shade.last + 1).at_us == 70'000);
 }
 
 TEST_CASE("picture: it ends with the violation") {
@@ -184,7 +203,7 @@ TEST_CASE("picture: of several replies that arrive together, the right one is ma
       page_for(swarm_for(Profile::replicated_log), store_with("follower_reads_behind"), 28));
   std::erase_if(diagram.items, [](const auto& item) { return item.tone != Diagram::Tone::wrong; });
   REQUIRE(diagram.items.size() == 3);  // the reply, the answer and the violation
-  CHECK(diagram.items[1].lines[0].text.ends_with(" is " + diagram.items[0].lines[0].text));
+  CHECK(diagram.items[1].lines[0].text.ends_with(" returns " + diagram.items[0].lines[0].text));
 }
 
 }  // namespace picture_test
