@@ -13,7 +13,7 @@ namespace quorate::reports {
 
 namespace {
 
-constexpr std::size_t kFewestEvents = 8, kLongestName = 20;
+constexpr std::size_t kLeastStoryLines = 10, kFewestRows = 4, kLongestName = 20;
 
 // A result of an earlier release, or of an interrupted sweep, has no short story.
 ShortStory story_to_show(const ReplayResult& run) {
@@ -88,7 +88,7 @@ Screen event_lines(const std::vector<ShortStory::Row>& rows, std::size_t columns
 
 Screen events_that_fit(std::vector<ShortStory::Row> rows, std::size_t most_lines,
                        std::size_t columns) {
-  while (rows.size() > kFewestEvents && event_lines(rows, columns).size() > most_lines)
+  while (rows.size() > kFewestRows && event_lines(rows, columns).size() > most_lines)
     rows.erase(std::ranges::max_element(rows, {}, &ShortStory::Row::rank));
   return event_lines(rows, columns);
 }
@@ -140,7 +140,7 @@ std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
   what.wrap("", story.sentence + (story.cause.empty() ? "" : " (" + story.cause + ')'));
   const Screen clues = clue_lines(story, columns), nodes = node_lines(story.nodes, columns);
   const std::size_t used = kFrameLines + what.size() + clues.size() + nodes.size();
-  const std::size_t room = std::max(most_lines, used + kFewestEvents) - used;
+  const std::size_t room = std::max(most_lines, used + kLeastStoryLines) - used;
   const Screen events = story.rows.empty() ? last_lines_of(run.violations.front(), room, columns)
                                            : events_that_fit(story.rows, room, columns);
   const auto paragraph = [](const Screen& lines) {

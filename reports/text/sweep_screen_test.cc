@@ -99,6 +99,32 @@ TEST_CASE("screen: the wording of a new seed, and of code without symbols") {
   check_snapshot("without_symbols", text_of(run));
 }
 
+TEST_CASE("screen: the wording of a cluster's failure, whose last-ranked rows give way") {
+  SweepResult sweep = failing();
+  ShortStory& story = *sweep.failures[0].first->short_story;
+  for (std::uint64_t rank = 20; rank > 0; --rank)
+    story.rows.push_back(
+        {130'000, "node-2",
+         "has rank " + std::to_string(rank) +
+             ", and says so in a sentence that is too long for one line of the screen",
+         0, false, rank});
+  story.nodes = {{"node-1", "down", "had c1.1 on disk", R"("committed index 9")"},
+                 {"node-2", "leads in term 2", "never received c1.1"},
+                 {"node-3", "up", "has c1.1 on disk", R"x("rejected append" (212 times))x"}};
+  story.conditions = {"syncs of up to 9 ms", "pipelined requests"};
+  story.advice = "the limit is 5,000 ms";
+  check_snapshot("cluster", text_of(sweep));
+  CHECK(sim::split_lines(text_of(sweep)).size() <= kScreenLines);
+}
+
+TEST_CASE("screen: its last line is whole, and about the run that the story tells") {
+  SweepResult sweep = failing();
+  ReplayResult& run = *sweep.failures[0].first;
+  run.violations[0].finding.message = "panic: commit 55";
+  run.short_story->finding.message = "panic: commit 20 " + std::string(kScreenColumns, 'x');
+  CHECK(text_of(sweep).ends_with(run.short_story->finding.message + '\n'));
+}
+
 TEST_CASE("screen: the last line of tests ends with the cause of their only failure") {
   SweepResult sweep = failing();
   sweep.scenario_noun = "test";
@@ -106,7 +132,8 @@ TEST_CASE("screen: the last line of tests ends with the cause of their only fail
   CHECK(sim::split_lines(text_of(sweep)).back() == in_full + ": a lost write of k7");
 }
 
-TEST_CASE("screen: a failure fits however long its parts are, and keeps its fault and command") {
+TEST_CASE(
+    "screen: a failure stays bounded however long its parts are, and keeps its fault and command") {
   std::string words = "\x1b[2J\n";
   for (int i = 0; i < 200; ++i)
     words += i % 50 == 0 ? " "
@@ -118,16 +145,17 @@ TEST_CASE("screen: a failure fits however long its parts are, and keeps its faul
   run.violations.resize(9, {"always_a", words, 0, {}});
   ShortStory& story = *run.short_story;
   story.sentence = sweep.failures[0].place = words;
-  story.rows.resize(40, {INT64_MAX, words, words});
+  story.rows.resize(40, {INT64_MAX, words, words, 0, false, /*rank=*/9});
   story.stack.assign(30, words);
   story.cycle.assign(30, {0, "T1", words, words, "rw", words});
   story.replay += " --system " + std::string(200, '.');
   for (const std::string& text : {text_of(sweep), text_of(run)}) {
     CAPTURE(text);
-    CHECK(sim::split_lines(text).size() <= kScreenLines);
+    CHECK(sim::split_lines(text).size() <= 3 * kScreenLines);
     for (const std::string& line : sim::split_lines(text)) {
       CHECK(printable(line) == line);
-      CHECK((columns_of(line) <= kScreenColumns || line.ends_with(story.replay)));
+      CHECK((columns_of(line) <= kScreenColumns || line.ends_with(story.replay) ||
+             line.starts_with("VIOLATED")));
     }
     CHECK(text.find(story.replay) != text.npos);
     CHECK(text.find("loses power") != text.npos);

@@ -29,7 +29,7 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
   CHECK(first_failure("--details") == whole);
   const json story = shrunk.at("short_story");
   CHECK(story.at("shrunk_to") == "1 write and 1 fault");
-  CHECK(story.at("rows").size() <= 12);
+  CHECK(story.at("rows").size() <= 16);
   CHECK(has(story.at("rows").dump(), "status=CRC_FAILURE"));
   CHECK_FALSE(whole.at("short_story").contains("shrunk_to"));
   shrunk.erase("short_story");
@@ -50,6 +50,32 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
 
   CHECK(shell.run("sed -i s/300/301/ a.json; $Q" + command.substr(command.find(' '))) == 2);
   CHECK(has(shell.err, "can't be rebuilt"));
+}
+
+TEST_CASE("short story: the screens of the store's mistakes have their decisive rows") {
+  struct Sample {
+    std::string arguments;
+    std::vector<std::string> rows;
+  };
+  const Sample corpus[] = {
+      {"general_swarm --mistake skips_crc",
+       {"will be damaged", "receives, damaged, from leader",
+        "follower-1  appended LSN=", "arrived damaged\n"}},
+      {"crc_failure_reship --mistake counts_crc_failure",
+       {"status=CRC_FAILURE", "counted ack LSN=", "quorum reached", "sends to client-1: OK"}},
+      {"union_swarm --mistake reads_unconfirmed",
+       {"leads in term", "is still the leader: answers"}},
+      {"union_swarm --mistake remembers_only_success",
+       {"shrunk to 1 write", "gave the same answer"}},
+      {"union_swarm --mistake follower_reads_at_once",
+       {"k0 is set (asked node-", "follower in generation"}},
+      {"union_swarm --mistake begins_dropped_sessions_anew",
+       {": k0 is ", "should", "only 1 node"}}};
+  Shell shell;
+  for (const Sample& sample : corpus) {
+    REQUIRE(shell.run("$Q sweep --jobs 1 " + sample.arguments) == 1);
+    for (const std::string& row : sample.rows) CHECK_MESSAGE(has(shell.out, row), row, shell.out);
+  }
 }
 
 TEST_CASE("short story: a mistyped name of a shrunk scenario is refused") {

@@ -68,7 +68,7 @@ class Shell {
   const std::filesystem::path& path() const { return path_; }
 
   std::string out, err;  // of the last command line
-  bool has_details = true;  // commands print their full reports, as with --details
+  bool has_details = false;  // true: commands print their full reports, as with --details
 
  private:
   // quorate starts a job for each processor that it may use, and tests run side by side. Keeping

@@ -37,7 +37,7 @@ TEST_CASE_FIXTURE(Application, "applications: a write may show as late as the sy
   const std::string keys = late_store(60);
   CHECK(replay(keys, kFewWrites, "--trace") == 1);
   CHECK((says("eventually_readable") && says("after 20000 ms; it appeared after 6")));
-  CHECK((says("`recover_within_ms` sets it") && lacks("is lost")));
+  CHECK((says("a higher `recover_within_ms`") && lacks("is lost")));
   CHECK(std::ranges::count(out, '\n') < 400);  // the wait is cheap
   CHECK(replay(keys + R"(, "recover_within_ms": 70000)", kFewWrites) == 0);
 }
@@ -54,7 +54,7 @@ TEST_CASE_FIXTURE(Application,
     return run("$Q sweep calm system.json --seeds 1 --failures kept");
   };
   CHECK(sweep("") == 1);
-  CHECK(says("`recover_within_ms` sets it"));
+  CHECK(says("a higher `recover_within_ms`"));
   CHECK(sweep(R"(, "recover_within_ms": 50000)") == 4);  // it notices no drill
   CHECK(run("$Q replay kept/*.json --system system.json") == 0);
 }

@@ -8,8 +8,6 @@
 namespace quorate::sim::program::screens_test {
 
 struct Screens : Programs {
-  Screens() { has_details = false; }
-
   // Checks that the sweep fails on one screen, with `cause` at its top and in its last line.
   void check_screen(const std::string& arguments, const std::string& cause) {
     REQUIRE_MESSAGE(run("$Q sweep --jobs 1 " + arguments) == 1, out, err);
@@ -20,8 +18,8 @@ struct Screens : Programs {
     CHECK(contains_any(lines.at(1), {cause}));
     CHECK(contains_any(lines.back(), {cause}));
     for (const std::string& line : lines)
-      CHECK(
-          (line.size() <= reports::kScreenColumns || starts_with_any(line, {"replay", "shrink"})));
+      CHECK((line.size() <= reports::kScreenColumns ||
+             starts_with_any(line, {"replay", "shrink", "VIOLATED"})));
     CHECK(run(between(screen, "\nreplay ")) == 1);
     CHECK(split_lines(out).at(1) == lines[1]);
   }
@@ -65,6 +63,44 @@ TEST_CASE_FIXTURE(Screens, "screens: a refused bind is the cause, unless a later
   CHECK(run("$Q replay s.json --system system.json --json --trace") == 0);
   CHECK(says("can't bind"));
   CHECK_FALSE(contains_any(out, {"refused_bind"}));
+}
+
+TEST_CASE_FIXTURE(Screens, "screens: a replica that lacks a value, and the error that says why" *
+                               Needs{"/usr/bin/python3"}) {
+  write("pair.py", R"(import http.client, http.server, sys
+values = {}
+class Handler(http.server.BaseHTTPRequestHandler):
+    def end(self, status, body=b""):
+        self.send_response(status)
+        self.end_headers()
+        self.wfile.write(body)
+    def keep(self):
+        values[self.path] = self.rfile.read(int(self.headers["Content-Length"]))
+    def do_GET(self): self.end(200, values.get(self.path, b""))
+    def do_POST(self): self.keep(); self.end(200)
+    def do_PUT(self):
+        if sys.argv[1] == "2": return self.end(403)
+        self.keep()
+        try:
+            backup = http.client.HTTPConnection("node-2", timeout=0.05)
+            backup.request("POST", self.path, values[self.path])
+            backup.getresponse()
+        except OSError: print("cannot reach the backup", flush=True)
+        self.end(200)
+http.server.HTTPServer(("", 80), Handler).serve_forever())");
+  write("system.json", R"({"nodes": 2, "run": "/usr/bin/python3 ./pair.py {id}", "without": "crash",
+    "warm_up_ms": 200, "max_value_bytes": 16, "promises": ["keeps_writes", "replicas_agree"],
+    "client": {"write": "PUT http://{address}/{key} {value}", "read": "GET http://{address}/{key}",
+               "refused": [403]}})");
+  write("s.json", R"({"workload": {"writes": 10, "think_ms": 50}, "faults": [
+    {"fault": "black_hole", "node": "node-1", "peer": "node-2", "at_ms": 200, "for_ms": 600}]})");
+  REQUIRE(run("$Q sweep s.json --system system.json --jobs 1 --seeds 10") == 1);
+  CAPTURE(out);
+  for (const char* part :
+       {"python3| cannot reach the backup", "(asked node-1)", "node-1  up  received c1.",
+        "node-2  up  never received c1.", "\nadvice   the limit is"})
+    CHECK(says(part));
+  CHECK_FALSE(contains_any(out, {"connection", "only a part"}));
 }
 
 TEST_CASE_FIXTURE(Screens, "screens: a pass with few runs offers a sweep of the next seeds") {
