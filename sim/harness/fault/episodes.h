@@ -1,5 +1,11 @@
 // The faults of each Episode. Random faults seldom make a cluster send a snapshot, truncate a log
 // or take in a member, so the tours would miss the sites of those tasks.
+//
+// - catch_up: A node is away for half of the plan's window, while the leader gets each upkeep
+//   action. So a snapshot is sent and installed.
+// - failover: The leader is cut off amid writes, and comes back. A `transfer` follows. So a node is
+//   elected, and a log is truncated.
+// - new_member: A spare node is added and promoted, and a member is removed.
 #pragma once
 
 #include "sim/harness/fault/plan.h"

@@ -1,8 +1,26 @@
-// Draws faults that aim at the sites of programs, each site equally often. Only
-// overwrites of synced pages get more power losses.
+// Draws faults that aim at the sites of programs.
 //
-// Faults that are spread over time nearly all strike the frequent calls, and so never the sync of a
-// rare task in the background.
+// Faults that are spread over time nearly all hit the frequent calls, and never the sync of a rare
+// task in the background. So each site that suits a fault is equally likely (see Site::suits()).
+// The exception is a site that overwrites synced bytes on several pages. A third of the crashes are
+// power losses at such sites, since only such a write can leave a mix of old and new pages.
+//
+// A fault then draws one visit of its site from the tours (sim/harness/run/tours.h). How the run
+// gets to the site depends on when the tours have reached it:
+// - All the time. The run's own requests lead there. The fault hits the leader if the visit was a
+//   leader's, and otherwise any node that makes the call. Sometimes the run repeats an episode
+//   instead, and the fault hits the node that catches up or joins.
+// - In most restarts. The run gets a crash, and the fault hits the node that restarts. Sometimes it
+//   hits a node's first start instead.
+// - Rarely. The run repeats the tour's faults and requests up to the visit, with its own timing.
+//   The fault hits any node that makes the call.
+//
+// A run repeats a tour only with the key `follows_tours`; without it, sites that only episodes
+// reach are not drawn. An `action` at a site is always upkeep.
+//
+// With the key `relapses`, the node crashes a few steps after the fault: after a message, or as a
+// sync begins or ends. If an upkeep action has led to the site, half of these runs first repeat the
+// action.
 #pragma once
 
 #include <vector>

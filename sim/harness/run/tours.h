@@ -2,6 +2,14 @@
 //
 // They are the same in every command, so a run that aims at sites still depends only on its
 // scenario and seed. They may be made in parallel, as their results are taken in order.
+//
+// A tour records which node has reached each site, when, and whether that node was starting,
+// following or leading. A cluster gets one tour for each episode that it can have
+// (sim/harness/fault/episodes.h).
+//
+// The default sweep counts and reports the tours like any other run; of several shards, only the
+// first counts them. A sweep of scenarios that the user has named takes only the sites from the
+// tours. Other commands first look for the sites in a cache.
 #pragma once
 
 #include <map>
