@@ -4,6 +4,13 @@
 // the smaller the weight. An earlier run of the same program, without a hold, gives the total
 // weight of all points. The hold comes when a drawn share of that total has been passed. So the two
 // runs need not match in detail, and the end of a run is hit as well as its beginning.
+//
+// The seed first draws one of four kinds of point, with the shares in kSharesOfKinds:
+// - The thread's sleep or timeout has run out. Only `stall` has such points.
+// - Another thread waits for a timer that runs out within the fault's `by_us`. For `stall` it also
+//   counts if the thread's own event loop has such a timer, or if the thread has sent on a socket.
+// - The thread has been started or woken, or has woken another by a futex.
+// - Any point. The calls by which a program loads its files have little weight.
 #pragma once
 
 #include "sim/linux/kernel/kernel.h"

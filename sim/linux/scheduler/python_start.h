@@ -3,6 +3,9 @@
 // Python makes such readings in each import, and `random` and `logging` keep theirs. An image
 // that ended there would leave most imports to each start. So the image is taken later, if the
 // readings have left nothing in memory but values that each start can renew.
+//
+// To find those values, the imports are run twice, with clocks that are kLater apart, and the
+// memory of both runs is compared.
 #pragma once
 
 #include <algorithm>
