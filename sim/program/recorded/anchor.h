@@ -1,4 +1,13 @@
 // The point in a node's calls at which a real run injects a fault, and the node's progress to it.
+//
+// A real node may never make the anchor's call. The fault then falls back to the nearest call that
+// the node does make, which is the first of these:
+// - the last call of the same kind on the same file;
+// - a similar call that the simulated run lacks, such as fsync() for fdatasync(), or the same call
+//   on a file with another name;
+// - by the same rules, the call before the anchor.
+//
+// If the node has already run past that call, the next try aims at it.
 #pragma once
 
 #include "sim/program/recorded/recorded_run.h"

@@ -1,4 +1,19 @@
 // The plan of a real run: the faults of a simulated run, each anchored in the order of its events.
+//
+// Times do not carry over to real processes, but the order of events does. So the clock of a real
+// run waits for what is slower in reality: for anchors, for programs that are starting, and for the
+// clients' messages. A node's calls beyond its anchor are delayed until the fault has been
+// injected, unless an earlier answer needs them. See call_pacer.h and client_pacer.h in
+// sim/program/real.
+//
+// The first try follows the simulated run most strictly. Later tries depart from it in these ways:
+// - They count a node's calls from its previous fault, instead of from the last request.
+// - They ignore the number of calls, and count only the answers that clients have got.
+// - They let the clients send at their own pace.
+// - They hold a thread at every call of some class, instead of at one particular call.
+// - If the failure is a race, they send more requests, since each is another chance.
+// - Otherwise, if the faults only delay, cut off or pause, they repeat the faults in up to eight
+//   rounds under a steady load: for up to twice as long, and at each node in turn.
 #pragma once
 
 #include "sim/harness/run/run_event.h"

@@ -1,4 +1,7 @@
 // One run of a system with real processes, from empty disks to its verdict.
+//
+// If a different node leads after the warm-up than in the simulation, the warm-up is repeated, with
+// a head start for the simulated leader.
 #pragma once
 
 #include "sim/harness/run/run_result.h"
