@@ -1,3 +1,46 @@
+// The table of the built-in swarms, and their trimming for each kind of node.
+//
+// The swarms of a cluster were written for the situations that 42 fixed bugs of 13 public systems
+// need. The list gives each situation, the swarms that create it, and the fixes on GitHub, as
+// repository@commit or repository#number. It is model-labelled, from the fixes and their
+// descriptions. These bugs were not run under quorate.
+//
+// - A node catches up, and later leads: `catch_ups`.
+//     apache/zookeeper@e5dd60bf05, apache/zookeeper@4cadbb1a64, rabbitmq/ra@919a648442,
+//     camunda/camunda#4451
+// - Writes or a local snapshot overlap an install: `catch_ups`, `lagging_nodes`.
+//     apache/zookeeper@148c2cd6ba, rabbitmq/ra@de94f929f4
+// - Data is deleted while a node is away: `catch_ups`.
+//     jgroups-extras/jgroups-raft#301, superfly/litefs@8a42ed5089
+// - The leader fails during a catch-up: `catch_ups`.
+//     apache/zookeeper@efbd660e1c, apache/kvrocks@f402be06d5
+// - A node crashes during a catch-up, or just after it: `lagging_nodes`, `struck_sites`.
+//     apache/zookeeper@315abde35e, apache/zookeeper@b978dfb949, apache/zookeeper@0706b40afa,
+//     datafuselabs/openraft@674e78aa17, datafuselabs/openraft@946dc3f910, camunda/camunda#10463
+// - A node restarts after a truncation or a compaction: `catch_ups`.
+//     apache/zookeeper@43eedab16b, datafuselabs/openraft@71a290cd0a,
+//     datafuselabs/openraft@04e4060674
+// - A deposed leader returns with entries that nobody else has: `catch_ups`, `crashes_in_repairs`.
+//     apache/zookeeper@27d045af5c, eBay/NuRaft@5214005c40, superfly/litefs@887ba87992,
+//     apache/kafka#4882, tarantool/tarantool@ffa6ac15f1, rabbitmq/ra@3faf67a3d4
+// - Elections overlap other messages: `quorums`, `old_messages`.
+//     redpanda-data/redpanda#19, rabbitmq/ra@3b90473653
+// - A node restarts while nobody writes: `idle_clusters`.
+//     datafuselabs/openraft@681d04dac6, tikv/tikv#6648
+// - A connection breaks, is refused, or is left half open: `broken_streams`, `partitions`.
+//     apache/kvrocks#284, apache/kvrocks@b4110204e3, tarantool/tarantool@176a5609fa
+// - A fault interrupts an operator's action: `troubled_actions`, `changing_members`.
+//     eBay/NuRaft@306fe0f384, rabbitmq/ra@82e5ca2f10, tarantool/tarantool@eb90846902
+// - Two threads race: `held_sites`, `late_threads`.
+//     eBay/NuRaft@cc0fa3db2e
+// - A follower loses its disk, or a write fails: `damaged_disks`, `full_pipelines`.
+//     atomix/atomix#1069, apache/zookeeper@19d85670a3
+// - The nodes first start in an unlucky order: none, if there is a warm-up.
+//     tarantool/tarantool@c1c7778221
+// - The data is so large that a step outlasts a timeout: none.
+//     tarantool/tarantool@f7e6686a43
+// - A request of a kind that no workload has: only the user's own test.
+//     apache/zookeeper@46b2018dbe, apache/kvrocks@72e6d42f42
 #include "sim/swarms/swarms.h"
 
 #include <algorithm>

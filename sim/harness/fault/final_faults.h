@@ -3,6 +3,11 @@
 // A bug often leaves its damage where no client looks: on a disk whose node answers from memory, or
 // on a follower. A cut makes each node say again what it has, a restart makes it read its disk, and
 // a failover lets a follower answer.
+//
+// The next write of a key would repair such damage unnoticed. So the variation `read_back` of
+// sim/swarms/shapes.json combines these faults with two more keys. With `workload.active_keys` the
+// writes move through the keys, so that values of every age remain, and with `reads_at_end` every
+// key is read. A swarm may override that variation, and the tours do not have it.
 #pragma once
 
 #include "sim/harness/fault/plan.h"
