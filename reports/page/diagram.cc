@@ -112,13 +112,13 @@ class DiagramPainter {
     return state == Diagram::State::affected || state == Diagram::State::down ? kShade : kBar;
   }
 
-  // A fault ends between two items, so its shade reaches a little beyond the last one.
+  // A shade covers all of its last item, unless that is the restart.
   void draw_span(const Diagram::Span& span) {
-    constexpr int kOverhang = 4;
+    using enum Diagram::State;
+    const bool covers_last =
+        span.state == affected || (span.state == down && diagram_.items[span.last].shape == pause);
     const int width = width_of(span.state), top = y_of(span.first);
-    const int bottom = span.state == Diagram::State::affected
-                           ? layout_.boxes[span.last].bottom() + kOverhang
-                           : y_of(span.last);
+    const int bottom = covers_last ? layout_.boxes[span.last].bottom() : y_of(span.last);
     rect(kStates[static_cast<std::size_t>(span.state)],
          {layout_.lanes[span.lane] - width / 2, top, width, std::max(bottom - top, 0)});
   }

@@ -432,18 +432,21 @@ class Rest(PageTest):
     def test_a_stall_of_programs_shows_only_facts_and_has_their_logs(self) -> None:
         (self.folder / "chatty.json").write_text(json.dumps({
             "nodes": 2, "files": {"node": CHATTY}, "run": "./node {id}", "leader": "elected",
-            "actions": {"look": "/bin/true"}, "recover_within_ms": 1000, "promises": ["keeps_writes"],
+            "actions": {"look": "/bin/true"}, "recover_within_ms": 1000,
+            "promises": ["keeps_writes"],
             "client": {"write": "PUT http://{address}:7000/{key} {value}",
                        "read": "GET http://{address}:7000/{key}"}}))
+        kill = {"fault": "crash", "at_ms": 300, "kills": True}
         (self.folder / "kill.json").write_text(json.dumps({
             "workload": {"writes": 6, "think_ms": 100},
-            "faults": [{"fault": "crash", "at_ms": 300, "node": node, "kills": True,
-                        "restart_after_ms": down_ms}
-                       for node, down_ms in (("node-1", 10), ("node-2", 200))] +
-                      [{"fault": "action", "name": "look", "at_ms": 700, "node": "node-1"}]}))
+            "faults": [{**kill, "node": "node-1", "restart_after_ms": 10},
+                       {**kill, "node": "node-2", "restart_after_ms": 200},
+                       {"fault": "action", "name": "look", "at_ms": 700, "node": "node-1"}]}))
         run = self.show("replay", "kill.json", "--system", "chatty.json")
         browser = self.browser
         self.assertIn("200 OK: 5 bytes", browser.texts(".message text"))
+        self.assertEqual(len(browser.texts("#story-diagram .down")), 3)  # one is the legend's
+        self.assertEqual(browser.texts("#story-diagram .affected"), [])
         browser.click('[data-view="timeline"]')
         self.assertEqual(int(browser.place()["cursor"]), run["violations"][0]["at_us"])
         self.assertLessEqual(int(browser.place()["from"]), 700_000)
@@ -486,8 +489,8 @@ class Rest(PageTest):
         self.assertEqual(self.browser.texts("img, script"), [])
 
     def test_an_index_says_a_cause_once_and_a_known_failure_is_not_red(self) -> None:
-        sweep = ("sweep", "deposed_leader_that_reads", "--mistake=reads_unconfirmed", "--seeds=1",
-                 "--jobs=1", "--failures=kept", "--pages=stale")
+        sweep = ("sweep", "deposed_leader_that_reads", "raft_figure_8", "--seeds=1", "--jobs=1",
+                 "--mistake=reads_unconfirmed", "--failures=kept", "--pages=stale")
         self.json_of(*sweep)
         self.open("stale/index.html")
         self.assertEqual(self.browser.texts("h1"), ["the built-in store"])
@@ -497,7 +500,7 @@ class Rest(PageTest):
         kept.write_text(json.dumps({**json.loads(kept.read_text()), "known": True}))
         self.json_of(*sweep)
         self.open("stale/index.html")
-        self.assertEqual(self.browser.texts("td.count"), ["1", "1 known"])
+        self.assertIn("1 known", self.browser.texts("td.count"))
         self.assertEqual(self.browser.texts(".failed"), [])
 
     def test_the_index_of_merged_shards_leads_to_the_pages_that_are_there(self) -> None:

@@ -142,7 +142,8 @@ class Painter {
     this.stroke('line', timeline.lanes.map((row) => [0, row.middle, timeline.width, row.middle]));
     if (run.head.why) this.chance(run.head.why);
     for (const span of faults) {
-      this.fault(span, faults.find((next) => next.level === span.level && next.first.at > span.to));
+      this.fault(span, faults.find(
+        (next) => next.level === span.level && next.first.at > span.first.at));
     }
     const messages = timeline.messages();
     const events = timeline.inSight(this.place.listed);
@@ -278,7 +279,8 @@ class Painter {
       if (outcome === 'refused') this.stroke(colour, [slash]);
       const left = Math.max(box.left, 0) + 4;
       const room = isTold || isSelected ? Math.max(box.right - left, 260) : box.right - left;
-      const words = (span.last || span.first).words;
+      const event = span.last || span.first;
+      const words = event.label || event.words;
       const x = room > box.right - left && box.right - left < 90 ? box.right + 5 : left;
       if (box.height >= 11) this.label('ink', words, x, box.top + box.height / 2, room, x !== left);
     }

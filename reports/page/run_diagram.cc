@@ -42,7 +42,8 @@ class DiagramBuilder {
       follow_state(n);
     }
     if (page_.ending) add_violation(page_.ending->words, page_.ending->at_us.value_or(0), 0);
-    while (!open_spans_.empty()) end_span(open_spans_.begin()->first);
+    while (!open_spans_.empty()) end_span(open_spans_.begin()->first, /*is_drawn=*/true);
+    std::erase_if(diagram_.spans, [](const auto& span) { return span.first == span.last; });
     remove_unused_departures();
     for (std::size_t i = 0; i < diagram_.items.size(); ++i) add_shades(i);
     return std::move(diagram_);
@@ -95,6 +96,7 @@ class DiagramBuilder {
   }
 
   void add_pause(std::int64_t at_us, std::int64_t lasts_us) {
+    for (const std::size_t span : just_ended_) diagram_.spans[span].last = items_.size();
     items_.push_back({.shape = Shape::pause, .at_us = at_us});
     if (!page_.tells_story || lasts_us >= kLabelledPauseUs)
       items_.back().lines = {{rough_time(lasts_us) + " later"}};
@@ -105,6 +107,7 @@ class DiagramBuilder {
     item.at_us = std::max(item.at_us, before_us);  // a check may find its violation late
     if (page_.has_clock && item.at_us - before_us >= long_us_)
       add_pause(before_us, item.at_us - before_us);
+    just_ended_.clear();
     items_.push_back(std::move(item));
   }
 
@@ -163,9 +166,14 @@ class DiagramBuilder {
     if (fault.lasts_us == 0) return;
     std::size_t last = first;
     while (last + 1 < items.size() && items[last + 1].at_us < fault.at_us + fault.lasts_us) ++last;
-    for (std::uint32_t rest = fault.affected; rest != 0; rest &= rest - 1)
-      diagram_.spans.push_back(
-          {Diagram::State::affected, lanes_.at(std::countr_zero(rest)), first, last});
+    for (std::uint32_t rest = fault.affected; rest != 0; rest &= rest - 1) {
+      const std::size_t lane = lanes_.at(std::countr_zero(rest));
+      const bool is_down = std::ranges::any_of(diagram_.spans, [&](const Diagram::Span& span) {
+        return span.state == Diagram::State::down && span.lane == lane &&
+               items[span.first].at_us <= fault.at_us && span.last >= last;
+      });
+      if (!is_down) diagram_.spans.push_back({Diagram::State::affected, lane, first, last});
+    }
   }
 
   std::string words_of(std::uint64_t step) const {
@@ -257,17 +265,18 @@ class DiagramBuilder {
     const bool is_role = event.type == "up" || event.type == "down" || event.type == "lead";
     if (!is_role && !(page_.nodes == 0 && chosen_.contains(number))) return;
     const std::size_t lane = lanes_.at(event.lane);
-    end_span(lane);
     const bool is_drawn = !items_.empty() && items_.back().at_us == event.at_us;
+    end_span(lane, is_drawn);
     const std::size_t first = items_.size() - (is_drawn ? 1 : 0);
     if (event.type == "down") open_spans_[lane] = {down, lane, first};
     if (event.type == "request") open_spans_[lane] = {waiting, lane, first};
     if (event.term != 0) open_spans_[lane] = {leading, lane, first};
   }
 
-  void end_span(std::size_t lane) {
+  void end_span(std::size_t lane, bool is_drawn) {
     const auto open = open_spans_.extract(lane);
-    if (!open || open.mapped().first + 1 >= items_.size()) return;
+    if (!open || open.mapped().first >= items_.size()) return;
+    if (!is_drawn) just_ended_.push_back(diagram_.spans.size());
     diagram_.spans.emplace_back(open.mapped()).last = items_.size() - 1;
   }
 
@@ -281,6 +290,7 @@ class DiagramBuilder {
   std::map<std::uint64_t, std::size_t> departures_;  // places in `items_`, by step
   std::set<std::size_t> unused_;                     // departures that their arrows do not need
   std::map<std::size_t, Diagram::Span> open_spans_;  // by lane
+  std::vector<std::size_t> just_ended_;              // spans that have ended since the last item
   Diagram diagram_;
 };
 

@@ -112,6 +112,11 @@ void add_verdict(const reports::ReplayResult& result, Page& page) {
     page.cycle = violation.cycle;
   }
   page.facts.push_back(result.cluster);
+  if (result.short_story)
+    for (const std::string& condition : result.short_story->conditions)
+      page.facts.push_back(condition);
+  if (page.has_failed && !result.violations.front().advice.empty())
+    page.facts.push_back(result.violations.front().advice);
 }
 
 // Returns null if the page does not have that event.

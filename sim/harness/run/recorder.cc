@@ -53,7 +53,8 @@ std::string words_of_answer(ByteSpan bytes) {
 // or seesaw stay until its end, unless a later event moves them.
 Duration time_in_force(const PlannedFault& fault, Time now) {
   using enum FaultKind;
-  if (fault.sides) return std::max(fault.at + fault.lasts, now) - now;
+  if (fault.sides)
+    return fault.sides->one == 0 ? Duration() : std::max(fault.at + fault.lasts, now) - now;
   if (fault.kind == action || fault.kind == kill_process || fault.kind == fail_sync ||
       row_of(fault.kind).shows_at_start)
     return {};

@@ -127,7 +127,7 @@ TEST_CASE("picture: a story shows what a node has counted, and what has not arri
   REQUIRE(counted != page.events.end());
   counted->weight = reports::Page::Weight::minor;
   counted->label = "counts it";
-  page.story = {page.first + static_cast<std::uint64_t>(counted - page.events.begin())};
+  page.short_story = {page.first + static_cast<std::uint64_t>(counted - page.events.begin())};
   page.drawn_until_us = counted->at_us;
   page.tells_story = true;
   const doctest::String lines = lines_of(diagram_of(page)).c_str();
