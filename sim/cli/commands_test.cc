@@ -173,9 +173,16 @@ TEST_CASE(
 
 // ---- what can't be used
 
+TEST_CASE("commands: without a command, quorate prints its help") {
+  Shell shell;
+  REQUIRE(shell.run("$Q --help") == 0);
+  const std::string help = shell.out;
+  CHECK(shell.run("$Q") == 2);
+  CHECK(shell.out == help);
+}
+
 TEST_CASE("commands: what nobody can mean, is refused with its name, and the exit code is 2") {
   Scenarios shell;
-  shell.refuses("$Q", "");
   shell.refuses("$Q replay", "FILE");
   shell.refuses("$Q sweep", "FILE");
   shell.refuses("$Q replay five.json --sede 3", "--sede");

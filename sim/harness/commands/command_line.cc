@@ -86,7 +86,11 @@ int parse_and_run(const Program& program, std::vector<std::string> words) {
   }
   if (!program.default_command.empty() && is_for_default_command(words))
     words.insert(words.begin(), program.default_command);
-  const bool names_command = !words.empty() && !words.front().starts_with('-');
+  if (words.empty()) {
+    print(help_of(program));
+    return kBadInput;  // a script whose command is an unset variable must not pass
+  }
+  const bool names_command = !words.front().starts_with('-');
   if (names_command) check_is_command(program, words.front());
   const Parsed parsed = parse_command_line(program, words);
   switch (parsed.outcome) {

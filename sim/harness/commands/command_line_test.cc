@@ -75,8 +75,7 @@ TEST_CASE("command line: wrong words are refused in the program's name") {
       {{"bake", "--oven", "solar"}, "bake: --oven: "},
       {{"bake", "--covered"}, "bake: --covered requires --oven"},
       {{"bake", "--raw", "--minutes", "5"}, "bake: --minutes excludes --raw"},
-      {{"bake", ""}, "DISH: the value is empty"},
-      {{}, "A subcommand is required"}};
+      {{"bake", ""}, "DISH: the value is empty"}};
   for (const auto& [words, message] : cases) {
     Kitchen kitchen;
     CHECK(kitchen.run(words) == kBadInput);
