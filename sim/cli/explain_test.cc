@@ -139,4 +139,13 @@ TEST_CASE("pages: a user's own index.html is left as it is") {
   CHECK(shell.text_of("index.html") == "mine\n");
 }
 
+TEST_CASE("gdb: it stops in the store, also at the end of a turn that gathers" * Needs{"gdb"}) {
+  Shell shell;
+  shell.has_details = false;
+  shell.run(
+      "echo bt | $Q $($Q sweep union_swarm --mistake follower_reads_at_once | "
+      "sed -n 's/^replay .*quorate //p') --gdb");
+  CHECK_MESSAGE(has(shell.out, "(gdb) #0"), shell.err);
+}
+
 }  // namespace explain_test

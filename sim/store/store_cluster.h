@@ -32,11 +32,12 @@ class StoreCluster final : public Cluster {
   std::string asked_words(const Request& request, bool is_try) const override;
   std::string ended_words(const Request& request, const Answer& answer,
                           Duration took) const override;
-  // The functions that the driver calls are inlined into these.
+  // The functions that the driver calls are inlined into these. A turn that gathers requests
+  // ends in a step of its own, which calls only end_turn().
   std::string breakpoints(NodeId /*node*/) const override {
     return "break quorate::Driver::start\nbreak quorate::Driver::readable\n"
            "break quorate::Driver::synced\nbreak quorate::Driver::time_passed\n"
-           "break quorate::Driver::dialed\n";
+           "break quorate::Driver::dialed\ntbreak quorate::Driver::end_turn\n";
   }
 
  private:

@@ -95,6 +95,7 @@ struct NodeTurn {
 struct Turns {
   std::vector<NodeTurn> all;
   std::ptrdiff_t of_event = -1;  // none: the run has no such event, or no turn up to it
+  sim::NodeSet named = 0;        // the nodes that the violated check names
 };
 
 // The turn of a client's event is the one that has sent what the client gets.
@@ -113,10 +114,23 @@ Turns turns_of(const sim::NodeKind& kind, const sim::Scenario& scenario, std::ui
     const bool is_caused = !is_of_code && event.cause != 0 && event.cause < turn_of.size();
     turn_of.push_back(is_caused ? turn_of[event.cause] : std::ssize(turns.all) - 1);
   };
-  sim::run_one(kind, scenario, seed, options);
+  if (const auto violated = sim::run_one(kind, scenario, seed, options).violated())
+    turns.named = violated->nodes;
   if (wanted < turn_of.size() && !turns.all.empty())
     turns.of_event = std::max<std::ptrdiff_t>(turn_of[wanted], 0);
   return turns;
+}
+
+// Returns the last turn of a named node up to the event's turn, or else its first turn after that.
+const NodeTurn& turn_of_named_node(const Turns& turns) {
+  const auto is_named = [&turns](const NodeTurn& turn) {
+    return sim::contains(turns.named, NodeId(turn.node));
+  };
+  const auto own = turns.all.begin() + turns.of_event;
+  const auto earlier = std::find_if(std::reverse_iterator(own + 1), turns.all.rend(), is_named);
+  if (earlier != turns.all.rend()) return *earlier;
+  const auto later = std::find_if(own, turns.all.end(), is_named);
+  return later != turns.all.end() ? *later : *own;
 }
 
 // A file without a name, which gdb and the programs that it starts inherit.
@@ -173,7 +187,8 @@ int debug(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uint64_
   const char* const order = std::getenv(kTurnVariable);
   const bool is_under_gdb =
       order != nullptr && std::sscanf(order, "%d %" SCNu64 " %ld", &file, &event, &later) == 3;
-  if (event == 0) {
+  const bool is_at_violation = event == 0;
+  if (is_at_violation) {
     const reports::ReplayResult result = sim::replay(kind, scenario, seed, {.goes_on = goes_on});
     if (result.is_given_up() && !result.reason.empty()) throw sim::CannotRun(result.reason);
     if (result.violations.empty())
@@ -184,7 +199,7 @@ int debug(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uint64_
   if (turns.of_event < 0)
     throw BadInput("--gdb: no node has a turn for event " + std::to_string(event) +
                    "; `--trace --show all --numbers` lists the events");
-  if (!is_under_gdb) become_gdb(event);
+  if (!is_under_gdb) become_gdb(is_at_violation ? turn_of_named_node(turns).first_event : event);
   const auto turn =
       std::clamp<std::ptrdiff_t>(turns.of_event + later, 0, std::ssize(turns.all) - 1);
   return run_up_to(kind, scenario, seed, goes_on, turns.all[static_cast<std::size_t>(turn)], file);

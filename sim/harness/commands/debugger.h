@@ -11,7 +11,8 @@
 
 namespace quorate::cli {
 
-// Runs under gdb up to the turn of `event`; 0 means the event at which the violation's story opens.
+// Runs under gdb up to the turn of `event`; 0 means the event at which the violation's story opens,
+// or the nearest turn of a node that the check names.
 // Returns only in the process under gdb, with the exit code. Throws BadInput.
 int debug(const sim::NodeKind& kind, const sim::Scenario& scenario, std::uint64_t seed,
           std::uint64_t event, bool goes_on);

@@ -287,6 +287,11 @@ std::string memo_of_file(const std::string& file, const std::string& key,
 
 }  // namespace
 
+Address load_bias_at(const Space& space, Address at) {
+  const std::optional<Object> object = object_at(space, at);
+  return object ? object->moved_by : 0;
+}
+
 Stack stack_of(const Process& process, const Thread& thread, std::size_t most_frames) {
   Stack stack;
   const Address reached =

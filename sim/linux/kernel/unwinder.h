@@ -15,4 +15,8 @@ namespace quorate::sim::program {
 // the address of its caller, and without a file.
 Stack stack_of(const Process& process, const Thread& thread, std::size_t most_frames = 48);
 
+// Returns how far the file that is mapped at `at` is from the addresses for which it was linked.
+// Throws CallFails.
+Address load_bias_at(const Space& space, Address at);
+
 }  // namespace quorate::sim::program

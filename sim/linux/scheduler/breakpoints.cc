@@ -41,9 +41,9 @@ std::string breakpoints_in(const Machine& machine) {
       if (region.path.empty() || region.shared != 0 ||
           region.path.find_first_of("\"\\|\n") != std::string::npos)
         continue;
-      const bool is_moved = process.space->window().holds(at, 1);
       if (region.offset == 0 && at < process.space->window().mappings()) {
-        symbols += quietly("add-symbol-file \"" + region.path + "\" -o " + hex(is_moved ? at : 0));
+        symbols += quietly("add-symbol-file \"" + region.path + "\" -o " +
+                           hex(load_bias_at(*process.space, at)));
         forgetting += quietly("remove-symbol-file \"" + region.path + '"');
       }
       if ((region.protection & PROT_EXEC) != 0 && is_in_runtime({region.path}))
