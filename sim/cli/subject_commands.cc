@@ -44,6 +44,23 @@ void add_failure_options(Command& command, SubjectOptions& to) {
   add_surroundings_options(command, to.test);
 }
 
+void add_exec_options(Command& command, ReplayRequest& to) {
+  command.group("A command in the programs' machines");
+  command
+      .add("--exec COMMAND", &to.exec,
+           "stop the run, run this command in the nodes' machines, and print its output in place "
+           "of the report; it may have placeholders such as {address}")
+      .excludes("--trace", "--from", "--to", "--json", "--page", "--picture", "--history", "--logs",
+                "--files", "--pack", "--gdb");
+  command.add("--on NODE", &to.on, "run it only on these nodes, such as node-1,node-3")
+      .comma_separated()
+      .needs("--exec");
+  command
+      .add("--at TIME", &to.at,
+           "run it at this time, such as 1.2s (default: at the violation, or else at the end)")
+      .needs("--exec");
+}
+
 void check_supports(const Subject& subject, const RealArguments& real, const PackArguments& pack) {
   if (real.tries > 0 && !real.is_wanted()) throw BadInput("--tries needs --real");
   if (std::holds_alternative<Store>(subject) && !pack.file.empty())
@@ -57,7 +74,10 @@ void check_supports(const Subject& subject, const RealArguments& real, const Pac
 int replay_subject(WithSubject<ReplayRequest>& given) {
   auto& [request, options, real, pack] = given;
   options.programs.is_debugged = request.gdb;
+  request.files = options.programs.files;
   const Subject subject = identify_subject(options, request.run.file);
+  if (std::holds_alternative<TestCommand>(subject) && !request.logs.empty())
+    throw UsageError("--logs is for nodes; `run --test` prints the output of a test");
   check_supports(subject, real, pack);
   if (std::holds_alternative<Store>(subject) && real.is_wanted())
     return replay_store_for_real(request, real);
@@ -148,11 +168,15 @@ void add_replay(Program& program) {
   command.add("--calls", &given.subject.system.calls, "add the programs' system calls to the trace")
       .needs("--trace");
   command.group("Output");
-  command.add("--files FOLDER", &given.subject.programs.files,
-              "after a run of programs, copy each node's /data to this folder");
+  command
+      .add("--files FOLDER", &given.subject.programs.files,
+           "copy each node's /data to this folder, as it is at --to or at the end of a run of "
+           "programs")
+      .excludes("--gdb");
   add_pack_options(command, given.pack, "this")
       .excludes("--trace", "--page", "--picture", "--history", "--go-on", "--gdb", "--json",
-                "--files");
+                "--files", "--logs");
+  add_exec_options(command, given.request);
   command.group("Real processes");
   Option& real = command.add("--real", &given.real.is_on,
                              "also run it with real processes, and compare the results");
@@ -163,7 +187,8 @@ void add_replay(Program& program) {
       "a script that needs no quorate; implies --real");
   for (Option* const option : {&real, &report})
     option->excludes("--mistake", "--who", "--show", "--numbers", "--from", "--to", "--calls",
-                     "--go-on", "--history", "--picture", "--page", "--gdb", "--files", "--pack");
+                     "--go-on", "--history", "--picture", "--page", "--gdb", "--files", "--pack",
+                     "--logs", "--exec");
   command
       .add("--report-secrets", &given.real.reports_secrets,
            "leave the system's secrets in the report")
@@ -171,7 +196,8 @@ void add_replay(Program& program) {
   command.footer =
       "A pack runs its maker's programs without a sandbox: replay only one you trust.\n"
       "Exit codes: 0 passed; 1 a check was violated, or --real gave another result;\n"
-      "2 bad input; 4 undecided, or --real can't run this scenario; 130 interrupted.";
+      "2 bad input; 4 undecided, or --real can't run this scenario; 130 interrupted.\n"
+      "With --exec: 0 the command succeeded on every node; 1 it did not.";
 }
 
 void add_sweep(Program& program) {

@@ -126,8 +126,7 @@ std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject
                                        .file = subject.system.file,
                                        .traces_calls = subject.system.calls,
                                        .patches_calls = !subject.system.no_patch && !is_debugged,
-                                       .shares_process = !subject.system.isolate || is_debugged,
-                                       .files_to = subject.programs.files};
+                                       .shares_process = !subject.system.isolate || is_debugged};
   options.warn = [](const std::string& sentence) { complain("warning: " + sentence); };
   const JsonValue keys = parse_json(source.keys, source.name);
   sim::program::System system = sim::program::read_system(keys, source.name, source.folder);
@@ -138,7 +137,7 @@ std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject
   auto kind = std::make_unique<sim::program::ProgramKind>("quorate");
   kind->add_known_assertions(subject.programs.known_assertions);
   kind->load(std::move(system), options);
-  if (!options.files_to.empty()) warn_of_secrets(*kind, "--files");
+  if (!subject.programs.files.empty()) warn_of_secrets(*kind, "--files");
   return kind;
 }
 

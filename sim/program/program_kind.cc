@@ -308,7 +308,6 @@ std::string ProgramKind::remark_on_disk(const Scenario& scenario, std::uint64_t 
   ProgramKind on_ext4(program());
   on_ext4.load(system_, options_);
   on_ext4.system_.fsync_keeps_name = true;
-  on_ext4.options_.files_to.clear();
   const RunResult run = run_one(on_ext4, scenario, seed, {.checks_repeats = false});
   if (!run.cannot_run().empty()) return "; the same run has no verdict on ext4";
   return run.violated() ? "; the same run fails on ext4, too"

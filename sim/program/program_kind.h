@@ -21,7 +21,6 @@ struct ProgramOptions {
   bool traces_calls = false;
   bool patches_calls = true;
   bool shares_process = true;
-  std::string files_to;  // a real folder that gets the nodes' files at the end of each run
   reports::SystemId id = {};
   // Gets a sentence on what is doubtful in the user's files, but can't be refused.
   std::function<void(const std::string&)> warn = [](const std::string&) {};

@@ -11,8 +11,8 @@
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/scheduler/breakpoints.h"
 #include "sim/linux/scheduler/scheduler.h"
-#include "sim/program/preflight/trial_run.h"
 #include "sim/program/simulated/disk_export.h"
+#include "sim/program/simulated/users_command.h"
 #include "sim/program/simulated/waits.h"
 #include "sim/support/text/wording.h"
 
@@ -168,16 +168,6 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   to.work = work_in(simulated_->kernel()) + simulated_->observer().bytes_sent() / kBytesPerCall;
   add_sites(to);
   if (run().lists_build_ids) to.build_ids = bed_->build_ids(simulated_->kernel());
-  if (options_.files_to.empty() || run().scenario->file == kTrialOfValues || run().lists_sites)
-    return;
-  for (const auto& [party, machine] : simulated_->kernel().machines) {
-    if (is_client(party)) continue;
-    const std::filesystem::path folder = std::filesystem::path(options_.files_to) / machine.name;
-    if (system().container_of(party) == nullptr)
-      export_data(machine.disk, folder);
-    else
-      export_changes(machine.disk, bed_->first_new_file(party), folder);
-  }
 }
 
 FailureDetails SimulatedCluster::failure_details() const {
@@ -185,13 +175,34 @@ FailureDetails SimulatedCluster::failure_details() const {
   if (const auto& trail = simulated_->trace().trail()) trail->add_to(found);
   found.holds = simulated_->kernel().named_holds;
   if (const std::optional<Violated>& last = checker().verdict().violated(); last && has_hung())
-    add_waits(*simulated_, output(), count_of(last->nodes) == 1 ? first_of(last->nodes) : NodeId(),
-              found);
+    add_waits(*simulated_, output(), last->nodes, found);
   return found;
 }
 
 std::string SimulatedCluster::breakpoints(NodeId node) const {
   return breakpoints_in(simulated_->kernel().machines.at(node.value()));
+}
+
+// ---- looking inside
+
+void SimulatedCluster::check_command(const std::string& line, NodeSet nodes) const {
+  system().read_command(system(), line, nodes);
+}
+
+std::vector<CommandOutcome> SimulatedCluster::run_command(const std::string& line, NodeSet nodes,
+                                                          Time at) const {
+  return run_users_command(*simulated_, *bed_, system().read_command(system(), line, nodes), at);
+}
+
+void SimulatedCluster::copy_files(const std::string& folder) const {
+  for (const auto& [party, machine] : simulated_->kernel().machines) {
+    if (is_client(party)) continue;
+    const std::filesystem::path own = std::filesystem::path(folder) / machine.name;
+    if (system().container_of(party) == nullptr)
+      export_data(machine.disk, own);
+    else
+      export_changes(machine.disk, bed_->first_new_file(party), own);
+  }
 }
 
 }  // namespace quorate::sim::program

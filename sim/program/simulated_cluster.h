@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "sim/harness/run/machine_access.h"
 #include "sim/program/cluster/program_cluster.h"
 #include "sim/program/program_kind.h"
 #include "sim/program/simulated/simulated_machines.h"
@@ -11,7 +12,7 @@
 
 namespace quorate::sim::program {
 
-class SimulatedCluster final : public ProgramCluster {
+class SimulatedCluster final : public ProgramCluster, MachineAccess {
  public:
   using FindWarmUps = std::function<WarmUps&(const RunContext&)>;  // for its nodes and settings
 
@@ -39,11 +40,16 @@ class SimulatedCluster final : public ProgramCluster {
     return words_for(simulated_->trace().trail()->cause());
   }
   std::string breakpoints(NodeId node) const override;
+  const MachineAccess* machine_access() const override { return this; }
 
   Copy holds(const World& world, NodeId node, std::string_view bytes) const override;
 
  private:
   Machines& make_machines(MachineEvents& events) override;
+  void check_command(const std::string& line, NodeSet nodes) const override;
+  std::vector<CommandOutcome> run_command(const std::string& line, NodeSet nodes,
+                                          Time at) const override;
+  void copy_files(const std::string& folder) const override;
   void add_sites(Coverage& to) const;
   void add_unused_parts_of_disks(std::vector<std::string>& to) const;
 

@@ -6,6 +6,7 @@
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/unwinder.h"
+#include "sim/program/simulated/runtime_dumps.h"
 #include "sim/program/simulated/waits.h"
 #include "sim/support/endings/excerpt.h"
 #include "sim/support/endings/formats.h"
@@ -94,12 +95,6 @@ SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
 bool is_go_monitor(const Process& process, const Thread& thread) {
   return std::ranges::count(stack_of(process, thread).frames, "runtime.sysmon",
                             &CodeAddress::function) > 0;
-}
-
-bool is_jvm(const Process& process) {
-  return process.space && std::ranges::any_of(process.space->regions(), [](const auto& region) {
-           return region.second.path.ends_with("/libjvm.so");
-         });
 }
 
 bool has_address_sanitizer(const std::string& path) {
@@ -314,42 +309,29 @@ bool TestMachine::waits_forever() {
          });
 }
 
-endings::Lines TestMachine::ask_for_stacks(const std::set<int>& pids) {
-  output_.clear();
-  machine().stall = machine().preemption = {};
-  for (const int pid : pids) {
-    const auto is_alive = [&] {
-      return machine().processes.contains(pid) && !machine().processes.at(pid).status;
-    };
-    if (is_alive()) send_signal(kernel(), machine(), machine().processes.at(pid), {SIGQUIT});
-    for (const Time end = kernel().now() + milliseconds(60'000); is_alive() && next_at() < end;)
-      advance();
-  }
-  return lines();
-}
-
 // A JVM always has timers, so only its own dump tells whether it is deadlocked.
 bool TestMachine::examine_hang(FailureDetails& to) {
   const bool is_deadlocked = waits_forever();
   const endings::Lines all = lines();
   to.output = excerpt_at(all, all.size());
   add_waits(kernel(), machine(), to);
-  std::set<int> of_go, of_java;
+  std::set<int> of_java;
   bool is_only_java = true;  // apart from the scripts that wait for it
   for (const auto& [id, thread] : machine().threads) {
     const Process& process = machine().processes.at(thread.pid);
-    if (is_go_monitor(process, thread)) of_go.insert(thread.pid);
     if (is_jvm(process))
       of_java.insert(thread.pid);
     else if (thread.state != Thread::State::waits || thread.wait.deadline != Time::never())
       is_only_java = false;
   }
-  const endings::Lines printed = ask_for_stacks(of_java);
-  const endings::ThreadDump dump = endings::thread_dump_in(endings::Output(printed));
+  std::map<Runtime, endings::Lines> printed;
+  for (const RuntimeDump& one : ask_runtimes(kernel()))
+    std::ranges::copy(one.lines, std::back_inserter(printed[one.runtime]));
+  const endings::ThreadDump dump = endings::thread_dump_in(endings::Output(printed[Runtime::java]));
   if (!dump.threads.empty() && is_only_java) to.waits.clear();
-  for (const endings::Cause& thread : dump.threads)
-    to.waits.push_back({invocation_.without_values(thread.headline), 0, thread.frames});
-  add_goroutines(ask_for_stacks(of_go), to);
+  for (const endings::DumpedThread& thread : dump.threads)
+    to.waits.push_back({invocation_.without_values(thread.words), 0, thread.frames});
+  add_goroutines(printed[Runtime::go], to);
   return is_deadlocked || dump.has_cycle ||
          (dump.waits_forever && is_only_java && of_java.size() == 1);
 }

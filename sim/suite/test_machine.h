@@ -57,8 +57,8 @@ class TestMachine final : public LoneMachine {
   std::vector<SeenFailure> failures(int usual_exit_code, FailureDetails& failure_details) const;
   // The next two functions are for a command that has not ended.
   std::vector<SeenFailure> failed_checks() const;
-  // Adds all stacks to `to`, and returns whether the command is deadlocked. This ends Go programs,
-  // since they get SIGQUIT to print their goroutines.
+  // Adds all stacks to `to`, and returns whether the command is deadlocked. The command can't
+  // continue afterwards, since its runtime is made to print those stacks.
   bool examine_hang(FailureDetails& to);
 
   // Returns what the simulator lacks, and may have made the command fail. Programs look for many
@@ -80,8 +80,6 @@ class TestMachine final : public LoneMachine {
  private:
   void hear(int descriptor, std::string_view bytes) override;
   bool waits_forever();
-  // Sends SIGQUIT, and returns what is printed then.
-  endings::Lines ask_for_stacks(const std::set<int>& pids);
   std::string without_hidden_bytes(std::string text) const;
   endings::Lines lines_of(const std::string& output) const;
   endings::Lines lines() const { return lines_of(output_); }

@@ -1,8 +1,12 @@
 #include "sim/harness/commands/commands.h"
 
 #include <algorithm>
+#include <filesystem>
+
 #include "sim/harness/search/failure_file.h"
 #include "sim/harness/search/scenario_source.h"
+#include "sim/harness/search/shrink_steps.h"
+#include "sim/support/json/scenario_error.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/workers/usable_processors.h"
@@ -24,9 +28,24 @@ std::vector<sim::Scenario> find_all(const sim::NodeKind& kind,
   return scenarios;
 }
 
-const std::string& file_once_checked(const RunArguments& run) {
-  if (!run.seed.empty()) parse_seed("--seed", run.seed);
-  return run.file;
+std::unique_ptr<sim::NodeKind> with_mistake_if_any(const sim::NodeKind& sound,
+                                                   const std::string& mistake) {
+  return mistake.empty() ? nullptr : sim::mistaken_kind(sound, "--mistake", mistake);
+}
+
+// A rebuilt program may have other sites, from which the same steps lead to another scenario.
+sim::Scenario find_or_fall_back(const sim::NodeKind& kind, const std::string& word) try {
+  return find_all(kind, {word}).front();
+} catch (const sim::ScenarioError&) {
+  const std::optional<sim::ShrunkName> name = sim::ShrunkName::parse(word);
+  if (std::error_code none; !name || kind.is_trusted() || std::filesystem::exists(word, none))
+    throw;
+  sim::Scenario original = sim::with_seed(find_all(kind, {name->original}).front(), name->seed);
+  complain(reports::printable(
+      word + " can't be rebuilt, as the nodes, the scenario or quorate have changed. This is " +
+      name->original + " with seed " + std::to_string(name->seed) +
+      ", from which it was shrunk. If that passes, sweep again."));
+  return original;
 }
 
 template <class Request>
@@ -69,18 +88,23 @@ int run_test_program(const sim::NodeKind& kind, int argc, char** argv) {
 
 UnderTest::UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
                      const std::string& mistake)
-    : mistaken(mistake.empty() ? nullptr : sim::mistaken_kind(sound, "--mistake", mistake)),
+    : mistaken(with_mistake_if_any(sound, mistake)),
       kind(mistaken ? *mistaken : sound),
       scenarios(find_all(sound, words)) {
   sim::check_mistake_can_show(kind, "--mistake", scenarios);
 }
 
 UnderTest::UnderTest(const sim::NodeKind& sound, const RunArguments& run)
-    : UnderTest(sound, {file_once_checked(run)}, run.mistake) {
+    : mistaken(with_mistake_if_any(sound, run.mistake)), kind(mistaken ? *mistaken : sound) {
+  if (!run.seed.empty()) parse_seed("--seed", run.seed);
+  scenarios = {find_or_fall_back(sound, run.file)};
+  sim::check_mistake_can_show(kind, "--mistake", scenarios);
   sound.fit(scenarios.front());
 }
 
 std::uint64_t RunArguments::seed_of(const sim::Scenario& scenario) const {
+  // After a fallback, --seed belongs to the shrunk scenario that is gone.
+  if (scenario.file != file && sim::ShrunkName::parse(file)) return scenario.seed;
   const std::uint64_t number = seed.empty() ? scenario.seed : parse_seed("--seed", seed);
   const bool is_swarm = !scenario.random_faults.faults.empty() || !scenario.variations.empty();
   if (is_swarm && number >> 52 == 1)

@@ -47,6 +47,12 @@ struct ReplayRequest {
   std::string to;
   bool gdb = false;
   std::uint64_t event = 0;
+  std::string logs;
+  // Only programs have these, so declare() leaves their options to the caller.
+  std::string files;
+  std::string exec;
+  std::vector<std::string> on;
+  std::string at;
 };
 void declare(Command& command, ReplayRequest& request, const sim::NodeKind& kind);
 int run_replay(const sim::NodeKind& sound, const ReplayRequest& request);
@@ -150,7 +156,8 @@ void add_run_arguments(Command& command, const sim::NodeKind& kind, RunArguments
 // The scenarios that a command line names, and the nodes with the mistake that it names.
 struct UnderTest {
   // Both throw BadInput and ScenarioError. The first leaves NodeKind::fit() to start_sweep(). The
-  // second may need runs that take minutes, so check the values of options before.
+  // second may need runs that take minutes, so check the values of options before. If the user's
+  // nodes no longer lead to a shrunk scenario, the second takes the original run, and says so.
   UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
             const std::string& mistake);
   UnderTest(const sim::NodeKind& sound, const RunArguments& run);

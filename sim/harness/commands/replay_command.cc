@@ -1,10 +1,12 @@
 // replay FILE [--seed N] [--trace] [--history OUT] [--picture OUT] [--page OUT] [--gdb] [--json]
+//             [--logs FOLDER] [--files FOLDER] [--exec COMMAND [--on NODE] [--at TIME]]
 #include <algorithm>
 #include <optional>
 
 #include "reports/page/run_diagram.h"
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/commands/debugger.h"
+#include "sim/harness/commands/inside_views.h"
 #include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/commands/page_file.h"
 #include "sim/harness/commands/print_result.h"
@@ -42,32 +44,74 @@ sim::TimeWindow window_of(const ReplayRequest& request) {
   if (!request.from.empty()) window.from = parse_instant("--from", request.from);
   if (!request.to.empty()) window.to = parse_instant("--to", request.to);
   if (window.from > window.to) throw BadInput("--from is later than --to");
-  const bool has_view = request.trace || !request.picture.empty() || !request.page.empty();
-  if (!has_view && !(request.from + request.to).empty())
-    throw BadInput("--from and --to narrow --trace, --picture or --page; add one of them");
+  const bool has_view = request.trace || !(request.picture + request.page + request.logs).empty();
+  if (!has_view && (!request.from.empty() || (!request.to.empty() && request.files.empty())))
+    throw BadInput(
+        "--from and --to narrow --trace, --picture, --page or --logs, and --to sets the time of "
+        "--files; add one of them");
   return window;
 }
 
-sim::TraceFilter filter_of(const ReplayRequest& request, const sim::Scenario& scenario,
-                           std::uint64_t seed) {
+std::vector<sim::Party> parties_of(const sim::Scenario& scenario, std::uint64_t seed) {
   sim::Plan plan;
   sim::draw_plan(scenario, seed, plan);
   std::vector<sim::Party> parties;
   for (sim::Party n = 1; n <= plan.world.nodes; ++n) parties.push_back(n);
   for (sim::Party n = 0; n < plan.clients; ++n) parties.push_back(sim::kFirstClient + n);
+  return parties;
+}
+
+// Returns those of the parties that the option names.
+std::vector<sim::Party> named_parties(const std::string& option,
+                                      const std::vector<std::string>& wanted,
+                                      const std::vector<sim::Party>& parties,
+                                      const sim::Scenario& scenario) {
   std::vector<std::string> names;
   for (const sim::Party party : parties) names.push_back(sim::name_of(party, scenario));
-  sim::TraceFilter filter;
-  filter.kinds = request.kinds;
-  filter.has_numbers = request.has_numbers;
-  for (const std::string& name : request.who) {
+  std::vector<sim::Party> named;
+  for (const std::string& name : wanted) {
     const auto found = std::ranges::find(names, name);
     if (found == names.end())
-      throw BadInput("--who: this run has no " + sim::reading::in_quotes(name) + ", but " +
+      throw BadInput(option + ": this run has no " + sim::reading::in_quotes(name) + ", but " +
                      sim::reading::joined(sim::reading::Words(names.begin(), names.end())));
-    filter.parties.push_back(parties.begin()[found - names.begin()]);
+    named.push_back(parties.begin()[found - names.begin()]);
   }
-  return filter;
+  return named;
+}
+
+sim::TraceFilter filter_of(const ReplayRequest& request, const sim::Scenario& scenario,
+                           std::uint64_t seed) {
+  return {request.kinds, named_parties("--who", request.who, parties_of(scenario, seed), scenario),
+          request.has_numbers};
+}
+
+int run_exec(const sim::NodeKind& sound, const ReplayRequest& request) {
+  std::optional<Time> at;
+  if (!request.at.empty()) at = parse_instant("--at", request.at);
+  std::optional<WaitProgress> progress(/*is_reticent=*/true);
+  const UnderTest tested(sound, request.run);
+  progress.reset();
+  const KeptReplay kept(tested.kind, tested.scenarios.front(),
+                        request.run.seed_of(tested.scenarios.front()));
+  std::vector<sim::Party> parties = parties_of(kept.scenario, kept.seed);
+  std::erase_if(parties, sim::is_client);
+  if (!request.on.empty()) parties = named_parties("--on", request.on, parties, kept.scenario);
+  sim::NodeSet nodes = 0;
+  for (const sim::Party node : parties) nodes |= sim::bit(NodeId(node));
+  progress.emplace(/*is_reticent=*/true);
+  const sim::Inspection inspection = sim::run_command_in(
+      {tested.kind, kept.scenario, kept.seed, request.goes_on}, request.exec, nodes, at);
+  progress.reset();
+  return print_inspection(inspection, kept.scenario);
+}
+
+// Writes --files and --logs, and returns false on failure. A run without a verdict has no end at
+// which its files could be copied.
+bool write_folders(const sim::InspectedRun& run, const ReplayRequest& request,
+                   const sim::TimeWindow& window, const reports::ReplayResult& result) {
+  if (!request.files.empty() && (!result.is_given_up() || window.to.us() < result.virtual_us))
+    sim::copy_files_of(run, request.files, window.to);
+  return request.logs.empty() || write_logs(run, window, request.logs);
 }
 
 }  // namespace
@@ -79,7 +123,9 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
     check_has_history(sound);
     warn_of_secrets(sound, "--history");
   }
+  if (!request.exec.empty()) return run_exec(sound, request);
   const sim::TimeWindow window = request.gdb ? sim::TimeWindow() : window_of(request);
+  if (!request.logs.empty()) make_folder("--logs", request.logs);
   std::optional<WaitProgress> progress(/*is_reticent=*/true);
   const UnderTest tested(sound, run);
   progress.reset();
@@ -110,16 +156,18 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
       printer.add(line);
     };
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed, how);
+  bool is_written =
+      write_folders({tested.kind, scenario, seed, how.goes_on}, request, window, result);
   progress.reset();
   kept.add_to(result);
   if (tested.mistaken && result.violations.empty())
     result.unshown = {sim::run_one(sound, scenario, seed).digest == result.digest,
                       sim::command_that_shows_mistake(tested.kind)};
-  bool is_written = true;
   if (history) {
     history->text() << result.history_lines;
-    is_written = history->close();
-    if (is_written && !history->is_standard_output()) result.history = request.history;
+    const bool is_closed = history->close();
+    is_written = is_written && is_closed;
+    if (is_closed && !history->is_standard_output()) result.history = request.history;
   }
   if (page) add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json);
   reports::Page shown;
@@ -162,9 +210,10 @@ void declare(Command& command, ReplayRequest& request, const sim::NodeKind& kind
       .comma_separated()
       .needs("--trace");
   command.add("--numbers", &request.has_numbers, "number the events of the trace").needs("--trace");
-  command.add("--from TIME", &request.from,
-              "begin the trace, picture or page at this time of the run, such as 1204.5ms or 1.2s");
-  command.add("--to TIME", &request.to, "end the trace, picture or page at this time");
+  command.add(
+      "--from TIME", &request.from,
+      "begin the trace, picture, page or logs at this time of the run, such as 1204.5ms or 1.2s");
+  command.add("--to TIME", &request.to, "end the trace, picture, page or logs at this time");
   command.group("Output");
   command.add("--details", &request.details, kDetailsHelp);
   command.add("--json", &request.json, "print one JSON object");
@@ -174,9 +223,11 @@ void declare(Command& command, ReplayRequest& request, const sim::NodeKind& kind
               "write the clients' requests and answers to this file, for `quorate check`");
   command.add("--picture FILE", &request.picture,
               "draw the run as a sequence diagram in this SVG file");
+  command.add("--logs FOLDER", &request.logs,
+              "write each node's output, with times and faults, to a file in this folder");
   command.group("Debugger");
   command.add("--gdb", &request.gdb, "run under gdb, and stop in the node's code at the violation")
-      .excludes("--trace", "--history", "--picture", "--page", "--json");
+      .excludes("--trace", "--history", "--picture", "--page", "--logs", "--json");
   command
       .add("--event", &request.event,
            "stop at this event instead; --trace --numbers shows the numbers")

@@ -17,7 +17,8 @@
 
 namespace quorate::sim {
 
-class Recorder;  // recorder.h
+class MachineAccess;  // machine_access.h
+class Recorder;       // recorder.h
 
 // Everything that a RunContext points to outlives the run.
 struct RunContext {
@@ -116,7 +117,7 @@ class Cluster {
   }
   virtual std::string ended_words(const Request& request, const Answer& answer,
                                   Duration took) const = 0;
-  // Called at the end of a run that has a violation.
+  // Called at the end of a run that has a violation, after add_coverage(). It may end the nodes.
   virtual FailureDetails failure_details() const { return {}; }
   // Returns whether the cluster can follow RunContext::followed_value. If so, cause_of_loss() says
   // at the end of the run what has become of that value.
@@ -127,6 +128,8 @@ class Cluster {
   // them, `break_in ADDRESS` sets a breakpoint silently. If they define `arrive`, it runs at the
   // stop.
   virtual std::string breakpoints(NodeId /*node*/) const { return {}; }
+  // Returns null if the nodes have no machines to look into.
+  virtual const MachineAccess* machine_access() const { return nullptr; }
 };
 
 }  // namespace quorate::sim

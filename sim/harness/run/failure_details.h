@@ -20,6 +20,7 @@ struct FailureDetails {
   std::uint64_t focus = 0;  // the event at which things went wrong; 0: it is not known
   // The nodes that have the followed value in a file at the end, and those that ever had it in one.
   NodeSet have_value = 0, had_value = 0;
+  std::vector<CodeStack> all_stacks = {};  // whole, and also of idle threads; only for a `match`
 };
 
 }  // namespace quorate::sim

@@ -75,7 +75,8 @@ void members(Packing& each, Hold& of) {
 }
 void members(Packing& each, MadeHold& of) { each.all_of(of, of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {
-  each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus, of.have_value, of.had_value);
+  each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus, of.have_value, of.had_value,
+              of.all_stacks);
 }
 
 void members(Packing& each, Coverage& of) {
@@ -87,7 +88,7 @@ void members(Packing& each, RunEvent& of) {
   each.all_of(of, of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged,
               of.is_routine, of.detail, of.lesson, of.number, of.cause, of.step, of.bytes, of.fault,
               of.lasts, of.affected, of.term, of.is_guess, of.request, of.is_write, of.value,
-              of.outcome, of.salience, of.is_logged, of.is_alarming);
+              of.outcome, of.salience, of.is_logged, of.is_alarming, of.printed, of.before_start);
 }
 void members(Packing& each, RunResult::Failed& of) {
   each.all_of(of, of.first, of.further, of.signal);

@@ -151,7 +151,7 @@ void Recorder::note(NodeId node, std::string text, std::string caption, NodeId p
 }
 
 void Recorder::note_logged(NodeId node, std::string_view process, std::string_view line,
-                           bool is_routine, RunEvent::Salience salience) {
+                           bool is_routine, RunEvent::Salience salience, Duration before_start) {
   constexpr std::size_t kLongest = 1000;
   const std::string label = reports::without_timestamp(reports::log_label(line));
   RunEvent note = new_event(Type::note, node.value());
@@ -162,6 +162,8 @@ void Recorder::note_logged(NodeId node, std::string_view process, std::string_vi
   const bool is_indented = line.starts_with("  ") || line.starts_with('\t');
   note.salience = is_indented ? RunEvent::Salience::low : salience;
   note.is_logged = true;
+  note.printed = std::string(process).append("| ").append(line);
+  note.before_start = before_start;
   note.is_alarming =
       endings::is_alarming(label) || (endings::tells_of_error(label) && !endings::is_vague(label));
   add_of_party(std::move(note));

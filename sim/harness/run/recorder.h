@@ -41,7 +41,7 @@ class Recorder final : public ClientListener {
   void note_as(RunEvent::Salience salience, NodeId node, std::string text);
   // A line of a program's log.
   void note_logged(NodeId node, std::string_view process, std::string_view line, bool is_routine,
-                   RunEvent::Salience salience = {});
+                   RunEvent::Salience salience = {}, Duration before_start = {});
   // Notes what the process has printed since the last time as that node's output.
   void note_output(NodeId node);
   // Returns the number of the node's last event, or 0 if it has had none.

@@ -80,6 +80,9 @@ struct RunEvent {
   bool is_logged = false;    // the note is a line that a program has printed
   bool is_alarming = false;  // the printed line is an error or a warning
 
+  std::string printed = {};    // for a logged line: "PROCESS| LINE", with the line unedited
+  Duration before_start = {};  // a line of the warm-up has the time 0, but came this much earlier
+
   const std::string& words() const { return text.empty() ? detail : text; }
   bool is_of_node() const { return party != 0 && !is_client(party); }
 };

@@ -612,6 +612,7 @@ RunResult Runner::raw_result() {
   if (options_.lists_holds) result.holds = cluster_->made_holds();
   if (!result.has_failed()) return result;
   FailureDetails details = cluster_->failure_details();
+  result.violated()->waiting_stacks = std::exchange(details.all_stacks, {});
   for (const auto& wait : details.waits) result.violated()->waiting_stacks.push_back(wait.stack);
   if (options_.wants_failure_details) result.failure_details = std::move(details);
   if (Violated& lost = *result.violated(); lost.is_loss && cluster_->follows_values() &&

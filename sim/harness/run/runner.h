@@ -58,6 +58,8 @@ class Runner {
   // These are valid after begin().
   const World& world() const { return world_; }
   const Cluster& cluster() const { return *cluster_; }
+  const Verdict& verdict() const { return checker_->verdict(); }
+  bool is_running() const { return goes_on_; }
   const Plan& plan() const { return plan_; }
   const Happening& last() const { return last_; }  // what advance() has seen last
   // Sets a listener for the clients of later runs, or null for none. It must outlive those runs.

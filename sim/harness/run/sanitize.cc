@@ -103,7 +103,8 @@ RunResult sanitized(RunResult result, const Secrets& secrets) {
 RunEvent sanitized(RunEvent event, const Secrets& secrets) {
   using enum RunEvent::Type;
   const bool is_message = event.type == send || event.type == receive || event.type == loss;
-  for (std::string* const text : {&event.text, &event.caption, &event.detail, &event.value}) {
+  for (std::string* const text :
+       {&event.text, &event.caption, &event.detail, &event.printed, &event.value}) {
     if (!secrets.empty())
       *text = is_message ? secrets.hidden_in_fragment(*text) : secrets.hidden_in(*text);
     make_utf8(*text);

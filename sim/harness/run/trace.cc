@@ -50,10 +50,15 @@ std::string event_words(const RunEvent& event, const Scenario& scenario) {
   return who + ": " + event.words();
 }
 
-std::string trace_line(const RunEvent& event, const Scenario& scenario) {
-  const std::string clock = ms_text(event.at.us());
+std::string time_column(const RunEvent& event) {
+  const std::string clock = event.before_start > Duration() ? '-' + ms_text(event.before_start.us())
+                                                            : ms_text(event.at.us());
   const std::size_t pad = clock.size() < 14 ? 14 - clock.size() : 0;
-  return std::string(pad, ' ') + clock + "  " + event_words(event, scenario);
+  return std::string(pad, ' ') + clock + "  ";
+}
+
+std::string trace_line(const RunEvent& event, const Scenario& scenario) {
+  return time_column(event) + event_words(event, scenario);
 }
 
 std::vector<std::string> TraceFilter::known_kinds() {

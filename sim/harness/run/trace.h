@@ -16,7 +16,9 @@ std::string ms_text(std::int64_t time_us);
 std::string name_of(Party party, const Scenario& scenario);
 // Describes an event, as in "node-2: has voted".
 std::string event_words(const RunEvent& event, const Scenario& scenario);
-// Returns the event's time, followed by event_words().
+// Returns the event's time, padded as a column. It is negative for a line of the warm-up.
+std::string time_column(const RunEvent& event);
+// Returns time_column(), followed by event_words().
 std::string trace_line(const RunEvent& event, const Scenario& scenario);
 
 // An interval of a run, including both ends.

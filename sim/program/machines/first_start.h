@@ -70,7 +70,7 @@ class FirstStart : public ProgramEvents {
              steps.front().tries_at == Time::never();
     }
   };
-  // There is no trace of this time, so complaints have the last lines.
+  // A first start that fails has no trace, so complaints have the last lines.
   struct Node {
     OutputTail own_lines, step_lines;
     ObservedOutput output;

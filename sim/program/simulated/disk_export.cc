@@ -33,7 +33,7 @@ struct Exporter {
     } else if (::mknod(to.c_str(), S_ISSOCK(inode.mode) ? S_IFSOCK : S_IFIFO, 0) != 0) {
       throw CannotRun("--files: can't make " + to.string());
     }
-    // A replay makes its run twice, and the second must be able to remove this copy.
+    // The user, or a repeated run, must be able to remove this copy.
     fs::permissions(to, fs::perms((inode.mode & 0777) | (S_ISDIR(inode.mode) ? S_IRWXU : 0)));
   }
 

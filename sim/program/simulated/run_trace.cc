@@ -23,11 +23,11 @@ RunTrace::RunTrace(KernelRun& run, const RunContext& context, bool shows_calls)
 }
 
 void RunTrace::tell_of_output(Party machine, CommandId command, std::string_view process,
-                              std::string_view line) {
+                              std::string_view line, Duration before_start) {
   if (!is_traced || line.empty()) return;
   const bool is_own = is_client(machine) || command.kind == CommandKind::node;
   recorder_->note_logged(NodeId(machine), process, line, command.kind == CommandKind::client,
-                         is_own ? Salience::usual : Salience::low);
+                         is_own ? Salience::usual : Salience::low, before_start);
 }
 
 void RunTrace::tell_of_outcome(Party machine, const std::string& text) {

@@ -27,7 +27,7 @@ class RunTrace final : public KernelTrace {
     if (is_traced) note(machine, text, topic);
   }
   void tell_of_output(Party machine, CommandId command, std::string_view process,
-                      std::string_view line);
+                      std::string_view line, Duration before_start = {});
   void tell_of_outcome(Party machine, const std::string& text);
   // A fault has damaged or wiped the node's disk.
   void tell_of_damage(NodeId node, const std::string& words);

@@ -18,6 +18,10 @@ SimulatedMachines::SimulatedMachines(Testbed& bed, const RunContext& context, Ma
   run_.kernel.attach({&links_, &disks_, &processors_, &observer_, &trace_});
   run_.kernel.choice = run_.world.choice();
   processors_.draw_settings();
+  if (!trace_.is_traced) return;
+  for (const EarlyLine& line : bed.early_lines())
+    trace_.tell_of_output(line.machine, line.command, line.process, line.text,
+                          std::max(run_.origin - line.at, microseconds(1)));
 }
 
 // ---- time

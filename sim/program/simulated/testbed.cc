@@ -45,15 +45,28 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
     kernel.attach({.observer = this});
   }
 
+  std::vector<EarlyLine> take_lines() {
+    std::ranges::stable_sort(lines_, {}, &EarlyLine::at);  // a machine runs ahead in its turn
+    return std::move(lines_);
+  }
+
  private:
+  void keep_line(Party machine, CommandId command, std::string_view process,
+                 std::string_view line) {
+    if (!line.empty())
+      lines_.push_back({now(), machine, command, std::string(process), std::string(line)});
+  }
+
   void exited(Party machine, const Exit& exit) override { FirstStart::exited(machine, exit); }
   void child_failed(Party machine, const Exit& exit) override { FirstStart::exited(machine, exit); }
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override {
+    keep_line(machine, command, process, line);
     FirstStart::printed(machine, command, process, line);
   }
   using FirstStart::logged;
-  void logged(Party machine, std::string_view /*file*/, const std::string& line) override {
+  void logged(Party machine, std::string_view file, const std::string& line) override {
+    if (!file.empty()) keep_line(machine, CommandId(), file, line);
     logged(NodeId(machine), line);
   }
   bool is_log_file(Party machine, const std::string& path) const override {
@@ -93,6 +106,7 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
 
   Testbed& bed_;
   Kernel& kernel_;
+  std::vector<EarlyLine> lines_;
 };
 
 void empty_folder(Kernel& kernel, Machine& machine, InodeId folder) {
@@ -199,6 +213,7 @@ void Testbed::set_up(Kernel& kernel) {
   for (auto& [party, machine] : kernel.machines) machine.disk.sync_all(kernel.now());
   warm_up_ = first.reported();
   gaps_ = first.gaps();
+  early_lines_ = first.take_lines();
 }
 
 void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCommand>& commands) {

@@ -15,6 +15,14 @@ namespace quorate::sim::program {
 // Returns the work that programs have done in this kernel, apart from their messages.
 std::uint64_t work_in(const Kernel& kernel);
 
+// A line that a program has printed before time 0.
+struct EarlyLine {
+  Time at;  // by the kernel's clock
+  Party machine = 0;
+  CommandId command;
+  std::string process, text;
+};
+
 // All functions throw CannotRun.
 class Testbed {
  public:
@@ -30,9 +38,10 @@ class Testbed {
   // The kernel at time 0, which needs Kernel::attach(). Its nodes run if the system starts early.
   // Requires that the kernel of the run before is gone.
   Kernel begin_run();
-  // These two are of the time before 0, and require a begin_run().
+  // These three are of the time before 0, and require a begin_run().
   const WarmUp& warm_up() const { return warm_up_; }
   const Gaps& gaps() const { return gaps_; }
+  const std::vector<EarlyLine>& early_lines() const { return early_lines_; }
   void start_node(Kernel& kernel, Party node, const std::vector<SystemCommand>& commands);
   // As its set-up has left it.
   const FileSystem& blank_disk(Party node) const { return blank_disks_.at(node); }
@@ -66,6 +75,7 @@ class Testbed {
   std::optional<Snapshot> warm_;
   WarmUp warm_up_;
   Gaps gaps_;
+  std::vector<EarlyLine> early_lines_;
 };
 
 }  // namespace quorate::sim::program

@@ -7,6 +7,7 @@
 
 #include "sim/linux/calls/table.h"
 #include "sim/linux/kernel/unwinder.h"
+#include "sim/program/simulated/wait_choice.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -14,20 +15,50 @@ namespace quorate::sim::program {
 
 namespace {
 
+using endings::WaitKind;
+
 // Something that a thread waits for.
 struct Awaited {
   std::string words;
   bool is_suspect = false;  // it looks as if that will never come
+  bool is_of_node = false;  // it is a connection with a node, and not a source of new work
 };
 
-// Threads that wait for the same thing.
-struct Waiters {
-  const Thread* first = nullptr;
-  std::string call;  // empty: they run
-  Awaited awaited = {};
-  std::vector<CodeAddress> stack;
-  std::size_t count = 1;
-};
+WaitKind kind_of_wait(long call, bool is_endless, const Awaited& what) {
+  if (what.is_suspect && is_endless) return call == SYS_futex ? WaitKind::lock : WaitKind::hopeless;
+  switch (call) {
+    case SYS_flock:
+    case SYS_fcntl: return WaitKind::lock;
+    case SYS_write:
+    case SYS_writev:
+    case SYS_sendto:
+    case SYS_sendmsg:
+    case SYS_sendfile: return WaitKind::handover;
+    case SYS_read:
+    case SYS_readv:
+    case SYS_recvfrom:
+    case SYS_recvmsg: return what.is_of_node ? WaitKind::other : WaitKind::idle;
+    case SYS_futex: return is_endless ? WaitKind::other : WaitKind::idle;
+    case SYS_accept:
+    case SYS_accept4:
+    case SYS_poll:
+    case SYS_ppoll:
+    case SYS_select:
+    case SYS_pselect6:
+    case SYS_epoll_wait:
+    case SYS_epoll_pwait:
+    case SYS_epoll_pwait2:
+    case SYS_recvmmsg:
+    case SYS_io_getevents:
+    case SYS_nanosleep:
+    case SYS_clock_nanosleep:
+    case SYS_rt_sigsuspend:
+    case SYS_rt_sigtimedwait:
+    case SYS_wait4:
+    case SYS_waitid: return WaitKind::idle;
+    default: return WaitKind::other;
+  }
+}
 
 // Clients come and go, so their numbers say little.
 std::string peer_of(const Socket& socket, Roles roles) {
@@ -37,30 +68,34 @@ std::string peer_of(const Socket& socket, Roles roles) {
 class NodeWaits {
  public:
   // `start`: the kernel's time 0, by the world's clock.
-  NodeWaits(Kernel& kernel, Machine& machine, Time start, std::string prefix, FailureDetails& to)
-      : kernel_(kernel), machine_(machine), start_(start), prefix_(std::move(prefix)), to_(to) {}
+  NodeWaits(Kernel& kernel, Machine& machine, Time start, std::vector<SeenWait>& to,
+            std::uint64_t& focus)
+      : kernel_(kernel), machine_(machine), start_(start), to_(to), focus_(focus) {}
 
-  void add_processes(std::size_t most_lines_each) {
+  void add_processes() {
     for (auto& [pid, process] : machine_.processes) {
       if (process.status) continue;
-      add_threads(process, most_lines_each);
+      const std::ptrdiff_t first = std::ssize(to_);
+      for (auto& [id, thread] : machine_.threads)
+        if (thread.pid == pid && thread.state != Thread::State::ended) add_thread(process, thread);
+      std::ranges::stable_sort(to_.begin() + first, to_.end(), {}, &SeenWait::kind);
       add_deaths(process);
     }
   }
 
   void add(const RunTrace& trace, const ObservedOutput& output) {
-    constexpr std::size_t kMostLines = 6;
-    add_processes(kMostLines);
+    add_processes();
     add_sockets(trace);
     for (const endings::Cause& cause : output.causes_of_threads(machine_.party))
-      say("a thread has died of " + reading::shown(cause.headline, 200), 0, cause.frames);
+      say_death("a thread has died of " + reading::shown(cause.headline, 200), cause.frames);
   }
 
  private:
-  void say(const std::string& words, std::uint64_t event = 0, std::vector<CodeAddress> stack = {}) {
-    const std::string line = prefix_ + words;
-    if (std::ranges::none_of(to_.waits, [&](const auto& wait) { return wait.words == line; }))
-      to_.waits.push_back({line, event, std::move(stack)});
+  void say(const std::string& words, std::uint64_t event = 0) {
+    to_.push_back({machine_.party, {words, event}, WaitKind::remark, machine_.name + words});
+  }
+  void say_death(const std::string& words, const CodeStack& stack) {
+    to_.push_back({machine_.party, {words, 0, stack}, WaitKind::hopeless, words});
   }
   std::string time_of(Time at) const {
     const std::int64_t us = start_.us() + at.us();
@@ -90,8 +125,12 @@ class NodeWaits {
   }
 
   Awaited awaited(OpenFile& file) const {
-    if (const SocketEnd* const end = file.as<SocketEnd>())
-      return awaited(kernel_.network[end->socket]);
+    if (const SocketEnd* const end = file.as<SocketEnd>()) {
+      const Socket& socket = kernel_.network[end->socket];
+      Awaited one = awaited(socket);
+      one.is_of_node = socket.is_stream && !socket.is_unix && !is_client(socket.remote_machine);
+      return one;
+    }
     if (const DiskFile* const on_disk = file.as<DiskFile>())
       return {path_of(machine_.disk, on_disk->file)};
     return {file.as<PipeEnd>() != nullptr ? "a pipe"
@@ -143,15 +182,17 @@ class NodeWaits {
   Awaited awaited(const Call& call) const {
     constexpr std::size_t kMostNamed = 4;
     std::map<std::pair<bool, std::string>, std::size_t> counts;  // suspects first
+    bool is_of_node = false;
     try {
       if (call.thread.registers.rax == SYS_futex) return awaited_mutex(call);
       for (OpenFile* const file : awaited_files(call)) {
         const Awaited one = awaited(*file);
         ++counts[{!one.is_suspect, one.words}];
+        is_of_node = is_of_node || one.is_of_node;
       }
     } catch (const CallFails&) {  // its arguments are no longer there
     }
-    Awaited all{{}, !counts.empty() && !counts.begin()->first.first};
+    Awaited all{{}, !counts.empty() && !counts.begin()->first.first, is_of_node};
     for (std::size_t nth = 0; const auto& [what, count] : counts)
       if (nth++ < kMostNamed)
         all.words += (nth == 1 ? "" : "; ") + what.second +
@@ -162,75 +203,42 @@ class NodeWaits {
 
   // ---- lines
 
-  Waiters waiter(Process& process, Thread& thread) const {
-    Waiters one{.first = &thread, .call = {}, .stack = stack_of(process, thread).frames};
-    std::erase_if(one.stack, is_in_runtime);
-    if (thread.state != Thread::State::waits) return one;
-    const bool is_endless = thread.wait.deadline == Time::never();
-    one.call = name_of_call(static_cast<long>(thread.registers.rax)) +
-               (is_endless ? "()" : "(), with a timeout,");
-    one.awaited = awaited(Call(kernel_, machine_, process, thread));
-    one.awaited.is_suspect = one.awaited.is_suspect && is_endless;
-    return one;
-  }
-
-  void add_threads(Process& process, std::size_t most_lines) {
-    std::vector<Waiters> all;
-    for (auto& [id, thread] : machine_.threads) {
-      if (thread.pid != process.pid || thread.state == Thread::State::ended) continue;
-      Waiters one = waiter(process, thread);
-      const auto alike = std::ranges::find_if(all, [&](const Waiters& other) {
-        return other.call == one.call && other.awaited.words == one.awaited.words &&
-               std::ranges::equal(other.stack, one.stack, {}, &CodeAddress::address,
-                                  &CodeAddress::address);
-      });
-      if (alike == all.end())
-        all.push_back(std::move(one));
-      else
-        ++alike->count;
+  void add_thread(Process& process, Thread& thread) {
+    SeenWait seen{.node = machine_.party,
+                  .wait = {"is running", thread.waits_after, stack_of(process, thread).frames},
+                  .kind = WaitKind::other,
+                  .pid = process.pid,
+                  .thread = thread.id,
+                  .pthread = thread.registers.fs};
+    std::erase_if(seen.wait.stack, is_in_runtime);
+    if (process.is_stopped) {
+      seen.state = seen.wait.words = "is stopped";
+      seen.kind = WaitKind::hopeless;
+    } else if (thread.state == Thread::State::waits) {
+      const auto number = static_cast<long>(thread.registers.rax);
+      const bool is_endless = thread.wait.deadline == Time::never();
+      const Awaited what = awaited(Call(kernel_, machine_, process, thread));
+      const std::string call = name_of_call(number) + (is_endless ? "()" : "(), with a timeout,");
+      seen.wait.words = "has waited in " + call + " since " + time_of(thread.wait.began_at) +
+                        (what.words.empty() ? "" : ", for " + what.words);
+      seen.kind = kind_of_wait(number, is_endless, what);
+      seen.state = call + what.words;
+      seen.is_in_futex = number == SYS_futex;
+      if (what.is_suspect && is_endless) focus_ = std::max(focus_, thread.waits_after);
     }
-    // Threads whose wait has no name come last: they are mostly the runtime's own.
-    std::ranges::stable_sort(all, std::greater(), [](const Waiters& one) {
-      return std::pair(one.awaited.is_suspect, !one.awaited.words.empty());
-    });
-    std::size_t unnamed = 0;
-    for (std::size_t nth = 0; nth < all.size(); ++nth) {
-      if (nth < most_lines)
-        add_line(process, all[nth]);
-      else
-        unnamed += all[nth].count;
-    }
-    if (unnamed > 0) say(process.name + " has " + reports::counted(unnamed, "other thread"));
+    seen.wait.words.insert(
+        0, thread.name.value_or(process.name) + " [" + std::to_string(thread.id) + "] ");
+    to_.push_back(std::move(seen));
   }
 
   void add_deaths(const Process& process) {
-    constexpr std::size_t kMostEnded = 3;
-    const auto& ended = process.ended_threads;
-    for (std::size_t nth = ended.size() - std::min(ended.size(), kMostEnded); nth < ended.size();
-         ++nth)
-      say(process.name + " [" + std::to_string(ended[nth].first) + "] has ended at " +
-          time_of(ended[nth].second) +
-          (nth == ended.size() - kMostEnded && nth > 0
-               ? ", after " + reports::counted(nth, "other thread")
-               : ""));
+    constexpr std::size_t kMostEnded = 3;  // with more, its threads come and go by design
+    if (process.ended_threads.size() <= kMostEnded && !is_jvm(process))
+      for (const auto& [id, at] : process.ended_threads)
+        say(process.name + " [" + std::to_string(id) + "] has ended at " + time_of(at));
     if (const Stack& crash = process.crash_of_child; crash.signal != 0)
-      say("a child of " + process.name + " has died: " + ::strsignal(crash.signal), 0,
-          crash.frames);
-  }
-
-  void add_line(const Process& process, const Waiters& waiters) {
-    const Thread& thread = *waiters.first;
-    std::string words =
-        thread.name.value_or(process.name) + " [" + std::to_string(thread.id) + "] ";
-    words += process.is_stopped ? "is stopped"
-             : waiters.call.empty()
-                 ? "is running"
-                 : "has waited in " + waiters.call + " since " + time_of(thread.wait.began_at);
-    if (!waiters.awaited.words.empty()) words += ", for " + waiters.awaited.words;
-    if (waiters.count > 1)
-      words += " (and " + reports::counted(waiters.count - 1, "thread") + " like it)";
-    say(words, thread.waits_after, waiters.stack);
-    if (waiters.awaited.is_suspect) to_.focus = std::max(to_.focus, thread.waits_after);
+      say_death("a child of " + process.name + " has died: " + ::strsignal(crash.signal),
+                crash.frames);
   }
 
   void add_sockets(const RunTrace& trace) {
@@ -256,31 +264,44 @@ class NodeWaits {
               "; the last one, at " + reports::virtual_time(last.clue.at_us.value_or(0)) + ": " +
               last.clue.words,
           last.clue.event);
-      if (to_.focus == 0 && last.is_reset) to_.focus = last.clue.event;
+      if (focus_ == 0 && last.is_reset) focus_ = last.clue.event;
     }
   }
 
   Kernel& kernel_;
   Machine& machine_;
   const Time start_;
-  const std::string prefix_;
-  FailureDetails& to_;
+  std::vector<SeenWait>& to_;
+  std::uint64_t& focus_;
 };
 
 }  // namespace
 
-void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeId stuck,
+void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeSet named,
                FailureDetails& to) {
-  for (const bool wants_stuck : {true, false})
-    for (auto& [party, machine] : machines.kernel().machines)
-      if ((party == stuck.value()) == wants_stuck && !is_client(party) &&
+  Kernel& kernel = machines.kernel();
+  std::vector<SeenWait> seen;
+  for (const bool wants_named : {true, false})
+    for (auto& [party, machine] : kernel.machines)
+      if (!is_client(party) && contains(named, NodeId(party)) == wants_named &&
           !machine.processes.empty())
-        NodeWaits(machines.kernel(), machine, machines.run().in_world({}), machine.name + ": ", to)
+        NodeWaits(kernel, machine, machines.run().in_world({}), seen, to.focus)
             .add(machines.trace(), output);
+  for (const RuntimeDump& dump : ask_runtimes(kernel)) add_dump(dump, seen);
+  choose_waits(std::move(seen), named, kernel.network.roles, to);
 }
 
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to) {
-  NodeWaits(kernel, machine, {}, {}, to).add_processes(SIZE_MAX);
+  std::vector<SeenWait> seen;
+  NodeWaits(kernel, machine, {}, seen, to.focus).add_processes();
+  while (!seen.empty()) {
+    const SeenWait first = seen.front();
+    const std::size_t count = std::erase_if(
+        seen, [&](const SeenWait& one) { return one.pid == first.pid && are_alike(one, first); });
+    to.waits.push_back(first.wait);
+    if (count > 1)
+      to.waits.back().words += " (and " + reports::counted(count - 1, "thread") + " like it)";
+  }
 }
 
 }  // namespace quorate::sim::program

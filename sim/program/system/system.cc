@@ -98,6 +98,17 @@ class SystemReader {
     return system_;
   }
 
+  // Requires read().
+  std::map<Party, SystemCommand> read_command(const std::string& line, NodeSet nodes) {
+    std::map<Party, SystemCommand> commands;
+    for (const NodeId node : EachOf{nodes}) {
+      const auto id = static_cast<int>(node.value());
+      placeholders_.container = system_.container_of(node.value());
+      commands[node.value()] = command_of(line, id, Place("--exec"), variables_[id]);
+    }
+    return commands;
+  }
+
  private:
   const JsonValue* given(std::string_view key) const { return find(*whole_.object(), key); }
   std::string text(std::string_view key) const { return *given(key)->text(); }
@@ -689,6 +700,12 @@ System read_system(const JsonValue& file, const std::string& name, const std::st
   system.read_again = [=](std::int64_t founders, std::int64_t spares, const TextsByName& chosen) {
     return SystemReader(whole, name, folder, founders, spares, chosen).read();
   };
+  system.read_command = [=](const System& self, const std::string& line, NodeSet nodes) {
+    SystemReader reader(whole, name, folder, std::ssize(self.nodes) - self.spares, self.spares,
+                        self.chosen);
+    reader.read();
+    return reader.read_command(line, nodes);
+  };
   // Finds the errors in the keys of the further nodes.
   if (system.sizes.max > system.sizes.min) system.read_again(system.sizes.max, 0, {});
   if (system.most_spares > 0) system.read_again(system.sizes.min, system.most_spares, {});
@@ -728,6 +745,7 @@ System System::resized(std::int64_t count, std::int64_t with_spares,
       with_first_values(choices, values) == chosen)
     return *this;
   System other = read_again(count, with_spares, values);
+  other.read_command = read_command;
   other.offers = offers;  // a caller may have changed these
   for (std::size_t nth = 0; nth < roles.size(); ++nth) other.roles[nth].offers = roles[nth].offers;
   other.fsync_keeps_name = fsync_keeps_name;

@@ -117,6 +117,11 @@ struct System {
   // See resized().
   std::function<System(std::int64_t founders, std::int64_t spares, const TextsByName& chosen)>
       read_again;
+  // Reads the command of --exec as an action of each of these nodes. `self` is this system. Throws
+  // ScenarioError.
+  std::function<std::map<Party, SystemCommand>(const System& self, const std::string& line,
+                                               NodeSet nodes)>
+      read_command;
   // With roles: the top-level `init`, which runs on the first node that clients ask.
   std::vector<SystemCommand> last_init;
   std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that

@@ -198,7 +198,7 @@ TEST_CASE("causes: a hang opens at the reset of a connection that is never made 
   programs.write_scenario(R"({"at_ms": 500, "fault": "cut", "node": "node-1", "peer": "node-2"})");
   replay(programs, "--json");
   const nlohmann::json violation = nlohmann::json::parse(programs.out).at("violations").at(0);
-  const nlohmann::json& reset = violation.at("waits").at(1);
+  const nlohmann::json& reset = violation.at("waits").at(0);
   CHECK(reset.at("words").get<std::string>().starts_with("node-1: has no connection with node-2"));
   CHECK(violation.at("event") == reset.at("event"));
 }
@@ -218,13 +218,13 @@ TEST_CASE("causes: a node that waits on a dead connection, while a new one waits
   const nlohmann::json violation = nlohmann::json::parse(programs.out).at("violations").at(0);
   const nlohmann::json& waits = violation.at("waits");
   REQUIRE(waits.size() == 3);
-  CHECK(waits[0].at("words").get<std::string>().ends_with("whose other end has not accepted it"));
+  CHECK(waits[1].at("words").get<std::string>().ends_with("whose other end has not accepted it"));
   CHECK(programs.says("node-2: node [203] has waited in read() since "));
   CHECK(programs.says(", for a connection with node-1 whose other end has lost power"));
-  CHECK(waits[1].at("stack").at(0).get<std::string>().starts_with("main at node.c:"));
+  CHECK(waits[0].at("stack").at(0).get<std::string>().starts_with("main at node.c:"));
   CHECK(waits[2].at("words") ==
         "node-2: a connection from node-1 waits in the backlog of port 7000, and is not accepted");
-  CHECK(violation.at("event") == waits[1].at("event"));
+  CHECK(violation.at("event") == waits[0].at("event"));
   CHECK(programs.text_of("page.html").find("whose other end has lost power") != std::string::npos);
 }
 

@@ -39,8 +39,7 @@ TEST_CASE_FIXTURE(Cluster, "working nodes: a follower that passed writes on must
   write_system("dials_once");
   CHECK(groups(cut_of("node-1")) == "a node takes no more writes;");
   const auto first = nlohmann::json::parse(out)["failures"][0]["first"]["violations"][0];
-  const std::string stuck = first.at("sentence").get<std::string>().substr(0, 6);
-  CHECK(first.at("waits").at(0).dump().find(stuck + ": ") != std::string::npos);
+  CHECK_FALSE(first.contains("waits"));  // the stuck node only polls, as the others do
   REQUIRE(run(R"(sed -i 's/, "replicas_agree"//' system.json)") == 0);
   CHECK(groups(cut_of("node-1")).empty());
   CHECK(says("stuck_node"));

@@ -1,5 +1,7 @@
 #include "sim/support/endings/origins.h"
 
+#include <algorithm>
+
 #include "sim/support/endings/go_names.h"
 #include "sim/support/text/strings.h"
 
@@ -84,6 +86,13 @@ Origin origin_of(std::string_view function, std::string_view file) {
   if (contains_any(file, {"/node_modules/"})) return Origin::package;
   if (contains_any(function, {"."})) return origin_in_jvm(function);
   return origin_in_native_code(function, file);
+}
+
+Origin origin_of_frame(const CodeAddress& code) {
+  if (code.file.empty() && code.place.empty()) return Origin::runtime;  // generated code
+  const std::optional<reports::SourceLine> source = reports::source_at(code.place);
+  return std::max(origin_of_binary(code),
+                  origin_of(code.function, source ? source->file : code.place));
 }
 
 bool is_in_interpreter(const CodeAddress& code) {

@@ -15,6 +15,9 @@ Origin origin_of_binary(const CodeAddress& code);
 // file, with its folder. Either may be empty.
 Origin origin_of(std::string_view function, std::string_view file);
 
+// Combines these two, with only what `code` itself says: it reads no debug information.
+Origin origin_of_frame(const CodeAddress& code);
+
 // Returns whether the code is a part of Python, Node or the JVM.
 bool is_in_interpreter(const CodeAddress& code);
 

@@ -1,19 +1,49 @@
-// The stacks that a JVM prints when it gets SIGQUIT.
+// The stacks of all threads, as the runtimes of Java, Go and Python print them.
 #pragma once
 
-#include "sim/support/endings/cause.h"
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/support/endings/code_address.h"
 #include "sim/support/endings/output.h"
 
 namespace quorate::sim::endings {
 
+// What a thread waits for. The earlier kinds say more about a hang.
+enum class WaitKind : std::uint8_t {
+  lock,
+  hopeless,  // it waits on a dead connection, is stopped, or has died
+  handover,  // nobody takes what it sends
+  other,     // a condition, a channel or a peer; or it is running
+  remark,    // not a thread, but a fact about its node
+  idle,      // it accepts, polls, selects or sleeps, as in a healthy server
+};
+
+struct DumpedThread {
+  std::string words = {};
+  std::vector<CodeAddress> frames = {};
+  WaitKind kind = WaitKind::other;
+  std::uint64_t id = 0;  // in Java its id in Linux, in Python its pthread_t
+};
+
 struct ThreadDump {
-  // The threads, except the JVM's own. Each headline has the thread's name and state. Threads that
-  // are blocked, or are part of a cycle, come last.
-  Causes threads;
+  // The threads, except the JVM's own. Their words have their names and states. Threads that wait
+  // for a lock come last.
+  std::vector<DumpedThread> threads;
   bool has_cycle = false;      // the JVM has found threads that wait for each other's locks
   bool waits_forever = false;  // there are threads, and each waits without a timeout
 };
 
+// Reads what a JVM prints when it gets SIGQUIT.
 ThreadDump thread_dump_in(const Output& output);
+
+// Returns the goroutines, without the frames of the runtime. Their words are like "waits in chan
+// send".
+std::vector<DumpedThread> go_threads_in(const Output& output);
+
+// Reads the stacks of a fatal error of Python. They have no words, and their kind holds only for a
+// thread that waits in futex().
+std::vector<DumpedThread> python_threads_in(const Output& output);
 
 }  // namespace quorate::sim::endings

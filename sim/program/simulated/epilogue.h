@@ -1,0 +1,43 @@
+// Lets the programs of a kernel go on after their run is over, so that they can be asked questions.
+//
+// The run hears nothing of it: there are no events, checks or new faults. Clocks keep their
+// offsets, and a link that is blocked stays so. All other hardware is healthy. Clients are stopped.
+#pragma once
+
+#include <functional>
+#include <set>
+
+#include "sim/linux/kernel/kernel.h"
+
+namespace quorate::sim::program {
+
+class Epilogue final : LinkModel, TimeModel {
+ public:
+  static constexpr std::size_t kMostOutputBytes = 16 << 20;
+
+  // Replaces the kernel's hooks for as long as it exists. Both arguments must outlive it.
+  Epilogue(Kernel& kernel, KernelObserver& observer);
+  Epilogue(const Epilogue&) = delete;
+  Epilogue& operator=(const Epilogue&) = delete;
+  ~Epilogue() override;
+
+  // Stops the processes that the machine has now. New ones will run.
+  static void freeze(Machine& machine);
+  // Redirects the standard output and error of the process into a new pipe, which takes
+  // kMostOutputBytes.
+  const Pipe& capture_output(Machine& machine, Process& process);
+  // Runs the programs until `is_done` returns true, or for at most `limit`. Throws CannotRun, after
+  // which the kernel can't run any more.
+  void run(Duration limit, const std::function<bool()>& is_done);
+
+ private:
+  Time blocked_until(Party from, Party to) const override;
+  Duration wall_step(Party machine) const override { return former_.timing->wall_step(machine); }
+
+  Kernel& kernel_;
+  const KernelHooks former_;
+  const Time began_at_;
+  std::set<std::pair<Party, Party>> blocked_;
+};
+
+}  // namespace quorate::sim::program

@@ -1,0 +1,28 @@
+// Makes the runtimes of Go, Java and Python print the stacks of all their threads.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "sim/linux/kernel/kernel.h"
+#include "sim/support/endings/output.h"
+
+namespace quorate::sim::program {
+
+enum class Runtime : std::uint8_t { go, java, python };
+
+struct RuntimeDump {
+  Party machine = 0;
+  int pid = 0;
+  std::string process;
+  Runtime runtime = Runtime::go;
+  endings::Lines lines = {};  // may be empty or incomplete
+};
+
+// Asks each process of the nodes that has such a runtime. Go and Python end by that, and all other
+// processes are stopped, so the run must be over.
+std::vector<RuntimeDump> ask_runtimes(Kernel& kernel);
+
+bool is_jvm(const Process& process);
+
+}  // namespace quorate::sim::program

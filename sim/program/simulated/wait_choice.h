@@ -1,0 +1,35 @@
+// Chooses and orders the waits that the report of a cluster's hang shows.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/harness/run/failure_details.h"
+#include "sim/program/simulated/runtime_dumps.h"
+#include "sim/support/endings/thread_dump.h"
+
+namespace quorate::sim::program {
+
+// A thread of a node, or a remark on its connections or processes.
+struct SeenWait {
+  Party node = 0;
+  ThreadWait wait = {};  // its words do not name the node
+  endings::WaitKind kind = endings::WaitKind::remark;
+  std::string state = {};  // threads with equal states and stacks are alike
+
+  // These identify a thread of Linux, and say how it waits.
+  int pid = 0, thread = 0;
+  Address pthread = 0;
+  bool is_in_futex = false;
+};
+
+bool are_alike(const SeenWait& one, const SeenWait& other);
+
+// Gives the threads of that process the stacks in their own language, or adds its goroutines.
+void add_dump(const RuntimeDump& dump, std::vector<SeenWait>& to);
+
+// Sets FailureDetails::waits and ::all_stacks. Waits for locks come first, then those of the
+// nodes that the check has `named`. Idle threads are left out, and alike ones stand once.
+void choose_waits(std::vector<SeenWait> seen, NodeSet named, Roles roles, FailureDetails& to);
+
+}  // namespace quorate::sim::program
