@@ -65,7 +65,8 @@ class StepChooser {
     if (event.type == "answer") {
       take(steps_.last_try_of(event.request));
       take(steps_.link_of(number));
-    } else if (steps_.has(event.cause) && steps_.event(event.cause).type == "receive") {
+    } else if (event.type != "lead" && steps_.has(event.cause) &&
+               steps_.event(event.cause).type == "receive") {
       take_notable(event.cause);
     }
   }

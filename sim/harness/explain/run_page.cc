@@ -80,7 +80,8 @@ Page::Event page_event(const RunEvent& event, std::size_t nodes) {
           .is_logged = event.is_logged,
           .is_alarming = event.is_alarming,
           .is_harm = event.salience == RunEvent::Salience::high,
-          .weight = diagram_weight(event)};
+          .weight = diagram_weight(event),
+          .before_start_us = event.before_start.us()};
 }
 
 void add_verdict(const reports::ReplayResult& result, Page& page) {

@@ -37,8 +37,10 @@ bool is_own_line(const RunEvent& event) {
 }
 
 std::string disputed_text(const Violated& violated) {
-  return (violated.missed_value.empty() ? violated.subject : violated.missed_value)
-      .substr(0, RunEvent::kValueBytes);
+  constexpr std::size_t kShortest = 4;  // "c1.0"; a shorter text occurs anywhere by chance
+  const std::string& text =
+      violated.missed_value.empty() ? violated.subject : violated.missed_value;
+  return text.size() < kShortest ? "" : text.substr(0, RunEvent::kValueBytes);
 }
 
 }  // namespace
@@ -107,17 +109,19 @@ void Storyteller::add_of_node(const RunEvent& event) {
   Node& node = nodes_[event.party];
   add_damage(event);
   if (event.type == lead && event.term != 0 && event.step > 0) keep(leads_, {event});
-  if (event.type == up) node.last_message.reset();
+  if (event.type == up) {
+    ++node.starts;
+    node.last_message.reset();
+  }
   if (event.type == receive || event.type == delivery) node.last_message = event;
-  // Two kinds of output say nothing new: the banner of the first start, and the message and stack
-  // of the crash, which are above the story.
-  const std::string& crash = violated_.finding.message;
   node.has_sent = node.has_sent || event.type == send;
+  if (!node.has_sent && faults_.empty()) node.end_of_banner = event.number;
+  // The message and the stack of the crash are above the story.
+  const std::string& crash = violated_.finding.message;
   if (event.type == send || event.type == up) node.prints_crash = false;
   if (event.is_logged && !crash.empty() && event.text.find(crash) != crash.npos)
     node.prints_crash = true;
-  const bool is_banner = !node.has_sent && faults_.empty() && !event.is_alarming && !is_crash_;
-  if (event.is_logged ? is_banner || node.prints_crash : event.step == 0) return;
+  if (event.is_logged ? node.prints_crash : event.step == 0) return;
   if ((is_own_line(event) && !event.is_routine) ||
       (event.salience == Salience::outcome && event.at < violated_.at))
     lines_.add(event);
@@ -152,6 +156,9 @@ void Storyteller::add_of_client(RunEvent& event) {
   keep(disputed_, {event});
   if (attempt.node != 0) violated_.nodes |= bit(NodeId(attempt.node));
   steps_of_answer_ = steps_up_to(event);
+  if (const RunEvent* const arrival = recent(event.cause);
+      arrival != nullptr && is_listed && !is_stall_)
+    wrong_reply_ = arrival->type == receive ? arrival->cause : event.number;
 }
 
 // Returns null if the event is too long ago.
@@ -255,6 +262,21 @@ Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks)
   return rows;
 }
 
+// A program's banner, with its warnings, says nothing about a fault. Nor can a line after the wrong
+// reply be its cause. Linked nodes note every step, so theirs count only from the disputed write
+// on.
+bool Storyteller::may_matter(const DistinctLines::Line& line) const {
+  const RunEvent& event = line.event;
+  if (wrong_reply_ != 0 && (event.number > wrong_reply_ ||
+                            (!scenario_.offers.has_files && event.number < turning_point())))
+    return false;
+  if (!event.is_logged || !event.is_of_node()) return true;
+  const Node& node = nodes_.at(event.party);
+  const bool is_banner = event.number <= node.end_of_banner &&
+                         (line.count <= kRare * node.starts || line.last <= node.end_of_banner);
+  return !is_banner || (faults_.empty() && (event.is_alarming || is_crash_));
+}
+
 // Returns the wanted lines: first those of the named nodes, and each from one node only.
 template <class Predicate>
 Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
@@ -264,7 +286,8 @@ Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
   Rows rows;
   std::set<std::string> told;
   for (const DistinctLines::Line* const line : lines)
-    if (is_wanted(*line) && told.insert(endings::without_numbers(line->event.words())).second)
+    if (is_wanted(*line) && may_matter(*line) &&
+        told.insert(endings::without_numbers(line->event.words())).second)
       rows.push_back({line->event, line->event.is_logged || is_stall_ ? line->count_text() : ""});
   return rows;
 }
@@ -360,7 +383,8 @@ reports::ShortStory Storyteller::tell(const FailureDetails& details,
                      [number = event.number](const auto& one) { return one.event == number; });
     reports::ShortStory::Row row =
         story_row(event, step == details.trail.rend() ? event.words() : step->words, scenario_);
-    row.what = reading::shown(row.what, kLongestRow) + suffix;
+    row.what = reading::shown(row.what, kLongestRow) + suffix +
+               (event.before_start > Duration() ? " (in the warm-up)" : "");
     row.rank = story.rows.size();
     story.rows.push_back(std::move(row));
   }

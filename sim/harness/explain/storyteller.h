@@ -54,7 +54,9 @@ class Storyteller {
     RunEvent state;                                     // its last description of itself
     std::optional<RunEvent> last_message, last_change;  // that it has received; of its files
     std::string last_harm;
-    bool has_restarted = false;  // since `state`
+    std::uint64_t starts = 0;
+    std::uint64_t end_of_banner = 0;  // its last event before its first send, and before any fault
+    bool has_restarted = false;       // since `state`
     bool has_sent = false, prints_crash = false;
   };
 
@@ -70,6 +72,7 @@ class Storyteller {
   Rows nearest_first(Rows rows) const;
   Rows requests() const;
   Rows trail(const std::vector<reports::Clue>& on_disks) const;
+  bool may_matter(const DistinctLines::Line& line) const;
   template <class Predicate>
   Rows printed(Predicate is_wanted) const;
   Rows ranked(const FailureDetails& details, int rounds) const;
@@ -90,6 +93,7 @@ class Storyteller {
   std::map<Party, Row> refusals_;  // how each node has last failed a request, since `last_write_`
   std::optional<Row> last_write_;  // the last that has succeeded
   std::uint64_t first_fault_ = UINT64_MAX;
+  std::uint64_t wrong_reply_ = 0;  // the event that has sent the last disputed answer
 };
 
 }  // namespace quorate::sim

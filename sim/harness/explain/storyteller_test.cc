@@ -78,19 +78,22 @@ struct Run {
 TEST_CASE_FIXTURE(Run, "story: a program's words qualify, but no banner and no bookkeeping") {
   print(1, "welcome");
   print(2, "a thread has died").is_alarming = true;
+  CHECK(tell() == "a thread has died");
   add(fault, 0, "cut");
+  print(1, "welcome");
   add(note, 1, "connection 32773 is made").salience = Salience::low;
   print(2, "resuming at record 11");
   for (int i = 0; i < 5'000; ++i) print(2, "rejected append at 9");
   for (int i = 0; i < 9; ++i) print(3, "election " + std::to_string(i));
   CHECK(tell() ==
-        "a thread has died; cut; resuming at record 11; rejected append at 9 (5,000 times); "
+        "cut; resuming at record 11; rejected append at 9 (5,000 times); "
         "election 8 (9 such lines)");
   CHECK(story.nodes[1].last_line == R"("rejected append at 9" (5,000 times))");
 }
 
 TEST_CASE_FIXTURE(Run, "story: many faults leave room for each later kind of row") {
   ask(1, "SET", "c1.0");
+  carry(2, 3, "vote");
   add(lead, 2, "leads in term 2").term = 2;
   print(2, "cannot read").is_alarming = true;
   for (int i = 0; i < 60; ++i) {
@@ -141,7 +144,7 @@ TEST_CASE_FIXTURE(Run, "story: a node's line says only what was seen of the valu
   ask(1, "SET c1.7", "c1.7");
   carry(1, 3, "encoded");
   add(lead, 2, "leads in term 2").term = 2;
-  add(lead, 3, "confirms the writes now").is_guess = true;
+  add(lead, 3, "confirms the writes now");
   add(down, 1);
   const auto lines = [this] {
     tell();

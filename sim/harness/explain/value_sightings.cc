@@ -49,9 +49,8 @@ bool ValueSightings::is_written_by(const RunEvent& request) const {
 }
 
 std::string ValueSightings::at_node(NodeId node, const FailureDetails& disks) const {
-  constexpr std::size_t kShortestValue = 4;  // "c1.0"; shorter ones occur in any bytes by chance
   const std::string& value = sought_.text();
-  if (!is_written_ || value.size() < kShortestValue) return {};
+  if (!is_written_) return {};
   const std::string name = value.substr(0, value.find(".."));  // without its padding
   if (contains(disks.have_value, node)) return "has " + name + " on disk";
   if (contains(disks.had_value, node)) return "had " + name + " on disk";

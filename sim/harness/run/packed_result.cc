@@ -87,8 +87,8 @@ void members(Packing& each, Coverage& of) {
 void members(Packing& each, RunEvent& of) {
   each.all_of(of, of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged,
               of.is_routine, of.detail, of.lesson, of.number, of.cause, of.step, of.bytes, of.fault,
-              of.lasts, of.affected, of.term, of.is_guess, of.request, of.is_write, of.value,
-              of.outcome, of.salience, of.is_logged, of.is_alarming, of.printed, of.before_start);
+              of.lasts, of.affected, of.term, of.request, of.is_write, of.value, of.outcome,
+              of.salience, of.is_logged, of.is_alarming, of.printed, of.before_start);
 }
 void members(Packing& each, RunResult::Failed& of) {
   each.all_of(of, of.first, of.further, of.signal);

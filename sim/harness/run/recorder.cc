@@ -233,9 +233,7 @@ void Recorder::add_role(NodeId node) {
     lead.term = term.value();
     add(std::move(lead));
   } else if (has_changed && !term.is_none()) {
-    RunEvent guess = new_event(Type::lead, node.value(), "confirms the writes now");
-    guess.is_guess = true;
-    add(std::move(guess));
+    add(new_event(Type::lead, node.value(), "confirms the writes now"));
   }
 }
 

@@ -70,7 +70,6 @@ struct RunEvent {
   Duration lasts = {};      // for a fault: how long it is in force
   NodeSet affected = 0;     // for a fault: its nodes; of a partition, all but the largest side
   std::uint64_t term = 0;   // for a lead; 0: the node is not known to lead
-  bool is_guess = false;    // for a lead: the node has only confirmed a write
   // For a request or an answer: the request's number, from 1, in the order of their beginnings.
   std::uint32_t request = 0;
   bool is_write = false;

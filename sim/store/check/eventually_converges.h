@@ -66,7 +66,6 @@ class EventuallyConverges : public Diagnostic {
         to.detail = format("{} is {}, but should be {}", shown(entry->key),
                            shown(reports::abbreviated(both[0], both, kWidth)),
                            shown(reports::abbreviated(both[1], both, kWidth)));
-        to.subject = entry->key;
         return;
       }
   }
