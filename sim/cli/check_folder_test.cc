@@ -25,7 +25,6 @@ namespace fs = std::filesystem;
 class DataFolder : public Shell {
  public:
   DataFolder() {
-    has_details = false;
     fs::create_directory(folder);
     for (int key = 0; key < 10; ++key) add(Op::set, std::to_string(key), "ab");
     store();

@@ -141,7 +141,6 @@ TEST_CASE("pages: a user's own index.html is left as it is") {
 
 TEST_CASE("gdb: it stops in the store, also at the end of a turn that gathers" * Needs{"gdb"}) {
   Shell shell;
-  shell.has_details = false;
   shell.run(
       "echo bt | $Q $($Q sweep union_swarm --mistake follower_reads_at_once | "
       "sed -n 's/^replay .*quorate //p') --gdb");

@@ -172,7 +172,6 @@ std::vector<Example> examples_of(const fs::path& page) {
 class Folder : public Shell {
  public:
   Folder() {
-    has_details = false;
     fs::create_directory_symlink(kRoot / "scenarios", path() / "scenarios");
     fs::copy(kRoot / "sim/program/examples/store.py", path());
   }

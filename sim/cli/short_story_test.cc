@@ -18,7 +18,6 @@ constexpr const char* kTwoFaults = R"({"about": "x", "workload": {"writes": 40, 
 
 TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats that run") {
   Shell shell;
-  shell.has_details = false;
   shell.write("a.json", kTwoFaults);
   const auto first_failure = [&](const std::string& options) {
     REQUIRE(shell.run("$Q sweep a.json --mistake counts_crc_failure --json " + options) == 1);

@@ -114,7 +114,6 @@ TEST_CASE_FIXTURE(Aftermath, "aftermath: a pass shows the message of an excused 
   system["drills"] = "cut_off";
   CHECK(sweep() == "");
   write("result.json", out);
-  has_details = false;
   CHECK(run("$Q merge result.json") == 0);
   CHECK(says("after an error of its disk: fatal: the log is torn"));
 }

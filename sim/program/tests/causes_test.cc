@@ -107,7 +107,6 @@ TEST_CASE("causes: a lost value that only a read has shown was never confirmed")
 
 TEST_CASE("causes: a sweep's short story shows the write, the power loss and the read") {
   Programs programs;
-  programs.has_details = false;
   make_store(programs, "", "", kPromise);
   lose_write(programs);
   REQUIRE(programs.run("$Q sweep s.json --system system.json --seeds 1") == 1);

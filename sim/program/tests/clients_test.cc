@@ -74,7 +74,6 @@ TEST_CASE("clients: a wrong value after the first run is a violation, and no sli
 
 TEST_CASE("clients: a story names the node of a request only if quorate has chosen it") {
   Programs programs;
-  programs.has_details = false;
   make_store(programs, "", R"(, "nodes": 3)", "is_write ? 1 : 2");
   CHECK(programs.run("$Q replay calm system.json --seed 5") == 1);
   CHECK(programs.out.find("(asked node-") == std::string::npos);

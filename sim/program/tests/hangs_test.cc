@@ -8,8 +8,6 @@ namespace hangs_test {
 using nlohmann::json;
 
 struct Hang : Programs {
-  Hang() { has_details = false; }
-
   // Replays nodes that never serve, and returns the first frame of each wait that has any.
   json places_of(const std::string& command, int nodes = 1) {
     write("system.json", json{{"nodes", nodes},

@@ -8,7 +8,6 @@ namespace inside_test {
 // Two nodes that count the requests in a file. Each also prints a line in the warm-up.
 struct Counters : Programs {
   Counters() {
-    has_details = false;
     make_server(R"(dprintf(2, "12:00:01 ERROR:\tcold start with %s\n", getenv("PW")); int n = 0;)",
                 R"(dprintf(creat("count", 0644), "%d\n", ++n), dprintf(1, "request %d\n", n))");
     write("password", "swordfish");
@@ -102,7 +101,6 @@ TEST_CASE_FIXTURE(Counters, "inside: a shrunk scenario that is gone falls back t
 }
 
 TEST_CASE_FIXTURE(Programs, "inside: the manual's example of a stall" * Needs{"/usr/bin/python3"}) {
-  has_details = false;
   copy_example("stall.py");
   copy_example("stall.json");
   REQUIRE(run("$Q sweep stall.json partitions --seeds 9 --jobs 1") == 1);

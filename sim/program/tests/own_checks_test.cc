@@ -73,7 +73,6 @@ std::size_t distinct(const std::vector<std::string>& all) {
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: a story counts no writes, and lists no tools of a script") {
-  has_details = false;
   write_system(R"("nodes": 1, "run": "sleep 9999", "ready": "true", "test": "sleep 0.1",
                   "finally": "sh -c 'echo wrong | cat; exit 1'")");
   CHECK(run("$Q sweep system.json --seeds 1 --jobs 1") == 1);
@@ -82,7 +81,6 @@ TEST_CASE_FIXTURE(Own, "own checks: a story counts no writes, and lists no tools
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: a story counts the writes of a client that never crashes") {
-  has_details = false;
   write("client.sh", "while read request; do echo ok; done");
   write_system(R"("nodes": 1, "run": "sleep 9999", "client": "sh {here}/client.sh",
                   "without": "client_crash")");

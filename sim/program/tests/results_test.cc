@@ -9,7 +9,6 @@ constexpr const char* kCopyRoles = "cp -r '" QUORATE_SOURCE_ROOT "/sim/cli/relea
 constexpr const char* kMarkKnown = R"(sed -i 's/"known": false/"known": true/' failures/*)";
 
 TEST_CASE_FIXTURE(Programs, "results: shards and a history of 0.3.0 keep their verdicts") {
-  has_details = false;
   REQUIRE(run(kCopyReleased) == 0);
   CHECK(run("$Q check history.jsonl") == 1);
   CHECK(run("$Q merge results/* --details") == 1);

@@ -159,7 +159,6 @@ TEST_CASE("run: what the simulator lacks is named, but not what runtimes only pr
   CHECK(programs.err.empty());
   CHECK(programs.run("$Q run -- ./node needs") == 1);
   CHECK(programs.says("the simulator lacks: RLIMIT_FSIZE, setxattr, terminals\n"));
-  programs.has_details = false;
   CHECK(programs.run("$Q test --jobs 1 --seeds 1 -- ./node") == 1);
   CHECK(programs.out.find("io_uring_setup") == std::string::npos);
 }

@@ -7,8 +7,6 @@
 
 class Suites : public Programs {
  public:
-  Suites() { has_details = false; }
-
   int sweep(const std::string& arguments) { return run("$Q test --jobs 1 " + arguments); }
 
   // "exit 1; TestA failed; TestB skipped (no database)"
