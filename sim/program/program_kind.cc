@@ -133,9 +133,9 @@ std::vector<Scenario> ProgramKind::with_each_choice(const Scenario& scenario) co
 
 Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
   const Scenario without_faults = calm();
-  for (const Scenario& scenario : with_each_choice(without_faults))
-    make_trial_run(*this, system_, scenario);
   Prepared prepared{.drills = drills_, .allowed_warnings = system_.allowed_warnings};
+  for (const Scenario& scenario : with_each_choice(without_faults))
+    prepared.warnings.merge(make_trial_run(*this, system_, scenario));
   for (const Role& role : system_.roles)
     if (system_.roles.size() > 1 &&
         !system_.role_settings.at(role.name).drills.contains(DrillKind::cut_off))

@@ -29,6 +29,7 @@ constexpr std::uint64_t kBytesPerCall = 256;
 // Why a client is refused at that address. Empty if the cause is not known.
 std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
   const Party meant = machine_at(asked.ip, kernel.network.nodes);
+  std::string why;
   for (auto& [node, machine] : kernel.machines) {
     if (is_client(node) || (meant != 0 && node != meant)) continue;
     std::string places;
@@ -43,10 +44,11 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
         return {};  // it has only started late
       places += (places.empty() ? "" : " and ") + to_text(socket.local);
     }
-    if (!places.empty())
-      return machine.name + " listens on " + places + ", but the client asks " + to_text(asked);
+    if (places.empty() && kernel.network.shares_localhost) return {};  // it may still be starting
+    if (!places.empty() && why.empty())
+      why = machine.name + " listens on " + places + ", but the client asks " + to_text(asked);
   }
-  return {};
+  return why;
 }
 
 }  // namespace

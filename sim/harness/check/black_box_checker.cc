@@ -87,6 +87,10 @@ void BlackBoxChecker::check_each_kind(const std::vector<WriteKind>& others) {
   counter_->tell_apart(others);
 }
 
+void BlackBoxChecker::await_each_node(std::function<bool(bool, Time)> have_skipped_node) {
+  list_->EventuallyServes::await_each_node(std::move(have_skipped_node));
+}
+
 void BlackBoxChecker::on_settling(const event::Settling& settling) {
   may_compare_states_ = settling.may_write;
   if (!final_reads_.are_under_way(settling)) tell(settling);

@@ -43,6 +43,8 @@ class BlackBoxChecker final : public Checker {
   // Each of these kinds must succeed again after the faults, and has evidence of its own, as do
   // reads and plain writes. Requires count_evidence().
   void check_each_kind(const std::vector<WriteKind>& others);
+  // See EventuallyServes::await_each_node().
+  void await_each_node(std::function<bool(bool of_writes, Time since)> have_skipped_node);
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
   // Compares what a program has printed with the other nodes' lines. Its entries are in its own
   // format, so the workload does not get them.

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -29,6 +30,12 @@ class EventuallyServes : public Check {
   void tell_apart(const std::vector<WriteKind>& kinds) {
     for (const WriteKind& kind : kinds) others_.push_back({kind.noun, kind.op, kind.wish});
     if (!kinds.empty()) writes_.wish = workload::Wish::write;
+  }
+
+  // For clients that choose their nodes themselves. The function returns whether their writes, or
+  // their reads, have gone only to some of the nodes since that time.
+  void await_each_node(std::function<bool(bool of_writes, Time since)> have_skipped_node) {
+    have_skipped_node_ = std::move(have_skipped_node);
   }
 
   void on(const event::RequestBegan& began) {
@@ -140,8 +147,16 @@ class EventuallyServes : public Check {
         round_trip_ms);
   }
 
+  // Returns whether the clients may merely have asked the wrong nodes.
+  bool needs_more_tries(const Service& service) const {
+    const Time since(service.outage.overdue_at.us() - evidence().recover_within.us() / 2);
+    return have_skipped_node_ &&
+           service.outage.late_tries <= kMostLateTries * evidence().nodes.size() &&
+           have_skipped_node_(&service != &reads_, since);
+  }
+
   void report(const Service& service) const {
-    if (!is_required(service)) return;
+    if (!is_required(service) || needs_more_tries(service)) return;
     // If plain writes fail as well, this is an outage like any other.
     const bool fails_alone = is_other(service) && !writes_.has_last_failed &&
                              writes_.served_at + evidence().recover_within >= service.deadline;
@@ -167,6 +182,7 @@ class EventuallyServes : public Check {
   Service writes_{"write"};
   Service reads_{"read", OperationKind::get};
   std::vector<Service> others_;
+  std::function<bool(bool, Time)> have_skipped_node_;
 };
 
 }  // namespace quorate::sim

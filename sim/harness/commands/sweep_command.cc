@@ -188,6 +188,22 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
   }
 }
 
+// A sweep of a cluster that has not formed is a waste of time, so this does not wait for its end.
+void announce_idle_nodes(const ReportArguments& request, const sim::Prepared& prepared) {
+  const std::string name(to_text(reports::WarningName::idle_node));
+  const auto allows = [&name](const std::string& one) {
+    return one == name || one == reports::kAllWarnings;
+  };
+  if (request.json || std::ranges::any_of(request.allowed_warnings, allows) ||
+      std::ranges::any_of(prepared.allowed_warnings, allows))
+    return;
+  for (const auto& [one, count] : prepared.warnings) {
+    if (one.warning != reports::WarningName::idle_node) continue;
+    end_progress();
+    complain("warning[" + name + "]: " + one.text);
+  }
+}
+
 sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& request,
                              bool has_stated_end) {
   if (!request.strategy.empty() && request.strategy != "uniform")
@@ -204,6 +220,7 @@ sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& requ
     options.plan.last_seed =
         options.plan.first_seed +
         std::min(options.plan.last_seed - options.plan.first_seed, *enough - 1);
+  options.on_prepared = std::bind_front(announce_idle_nodes, request.report);
   options.jobs.longest_run_us =
       std::max(options.plan.lasts_us.value_or(INT64_MAX), kLeastPatienceUs);
   return options;

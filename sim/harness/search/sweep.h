@@ -29,6 +29,8 @@ struct SweepOptions {
   std::function<std::int64_t()> wall_us = sim::wall_us;
   // Called after each run. `total` is 0 where it is not known.
   std::function<void(std::uint64_t runs, std::uint64_t total, std::uint64_t violations)> progress;
+  // Called once, when the kind has tried out its nodes.
+  std::function<void(const Prepared&)> on_prepared = {};
   // Called once, if the time is up while some scenarios still need their first costly run.
   std::function<void()> on_overrun = {};
   // Gets the result so far, as if the sweep were interrupted: at once when it has a new failure,

@@ -82,6 +82,7 @@ void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& t
 SweepStart start_sweep(const NodeKind& kind, std::vector<Scenario> scenarios, bool is_default,
                        const SweepOptions& options) {
   SweepStart start{kind.prepare(scenarios), std::move(scenarios)};
+  if (options.on_prepared) options.on_prepared(start.prepared);
   if (is_default) add_defaults(kind, start.prepared.further_defaults, start);
   const std::optional<TourPlan>& plan = start.prepared.tours;
   if (plan && (is_default || std::ranges::any_of(start.scenarios, aims_at_sites))) {

@@ -6,6 +6,7 @@
 #include "sim/program/clients/http_response.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/json/parse_number.h"
 
 namespace quorate::sim::program {
@@ -21,6 +22,12 @@ bool reports_error(const reading::JsonValue& value) {
            return (key == "err" || key.starts_with("error")) &&
                   std::ranges::count(none, json_line(member.value)) == 0;
          });
+}
+
+bool body_reports_error(const std::string& body) try {
+  return body.starts_with('{') && reports_error(reading::parse_json(body, "the answer"));
+} catch (const ScenarioError&) {
+  return false;
 }
 
 // The value at a path such as /node/value.
@@ -63,7 +70,9 @@ Reply as_list_of_jobs(Reply reply) {
 class HttpTransport final : public ClientTransport {
  public:
   HttpTransport(Machines& machines, Party client)
-      : system_(machines.system()), connection_(machines, client) {}
+      : system_(machines.system()),
+        confirmed_body_(system_.http_client().statuses.confirmed_body),
+        connection_(machines, client) {}
 
   void ask(const Request& request) override {
     const System::Node& node = system_.nodes[request.node.value() - 1];
@@ -117,12 +126,21 @@ class HttpTransport final : public ClientTransport {
     return std::ranges::count(statuses, response_.status) > 0;
   }
 
+  // Requires a status that confirms the write.
+  Reply meaning_of_write(const std::string& body) const {
+    if (system_.http_client().statuses.confirmed_body.empty())
+      return {.has_error_in_body = body_reports_error(body)};
+    if (confirmed_body_.is_in(body)) return {};
+    return {Reply::Kind::unknown, "`confirmed_body` is not in the answer: " + body};
+  }
+
   Reply meaning() const {
     const std::string body = response_.body.substr(0, response_.body.find_last_not_of("\r\n") + 1);
     const bool is_write = request_->is_write(), is_2xx = response_.status / 100 == 2;
     if (is_among(system_.http_client().statuses.confirmed) ? is_write || is_2xx
                                                            : is_2xx && !response_.is_ambiguous()) {
-      if (is_write || body.empty() || body == "{}") return {};
+      if (is_write) return meaning_of_write(body);
+      if (body.empty() || body == "{}") return {};
       if (system_.http_client().value_path.empty()) return {Reply::Kind::ok, body};
       return value_at(filled_late(system_.http_client().value_path, "key", request_->key), body);
     }
@@ -135,6 +153,7 @@ class HttpTransport final : public ClientTransport {
   }
 
   const System& system_;
+  const LinePattern confirmed_body_;
   Connection connection_;
   const Request* request_ = nullptr;
   HttpRequest http_;

@@ -29,6 +29,7 @@ struct Reply {
   bool is_misfit = false;  // a RESP answer of the wrong type; `text` names it, and holds no data
   // For people: the client's line; RESP's line, or its bulk string; HTTP's status and body.
   std::string literal = {};
+  bool has_error_in_body = false;  // a write that only its HTTP status has confirmed
 };
 
 // One request at a time. Functions throw CannotRun.

@@ -14,6 +14,10 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr const char* kErrorInBody =
+    "A write counts as confirmed by its status, but the body of its answer has an error; "
+    R"(give the client "confirmed_body")";
+
 Answer answer_of(const Request& request, const Reply& reply) {
   if (reply.kind == Reply::Kind::fail) return {Outcome::error};
   if (reply.kind == Reply::Kind::unknown) return {Outcome::lost};
@@ -98,6 +102,8 @@ void ClientMachines::send(const Request& request) {
   client.request = &request;
   client.tried_at = run_.world.now();
   client.last_exit.clear();
+  client.is_answered = false;
+  asked_.count_try();
   run_.journal.note_try(machine, request);
   client.transport->ask(request);
   run_.machines.arm();
@@ -111,6 +117,7 @@ bool ClientMachines::hang_up(std::uint32_t number) {
   if (client.request == nullptr) return false;
   check_answer_time(client, false);
   has_abandoned_ = true;
+  has_withheld_answer_ = has_withheld_answer_ || client.is_answered;
   run_.journal.note_end(kFirstClient + number, TryEnd::abandoned);
   note_reply(client, {may_have_left ? Reply::Kind::unknown : Reply::Kind::fail, "no answer"});
   client.request = nullptr;
@@ -123,6 +130,7 @@ void ClientMachines::heard_from(Party machine, NodeId node) {
   constexpr std::uint64_t kMostPieces = 100'000;
   answerers_[machine] = node;
   const std::size_t number = machine - kFirstClient;
+  if (number < clients_.size()) clients_[number].is_answered = true;
   const bool is_built_in = !system().has_client_program();
   if (is_built_in && number < clients_.size() && clients_[number].request != nullptr &&
       ++clients_[number].pieces > kMostPieces)
@@ -131,12 +139,25 @@ void ClientMachines::heard_from(Party machine, NodeId node) {
                     " pieces");
 }
 
+void ClientMachines::sent_to(Party machine, NodeId node) {
+  const std::size_t number = machine - kFirstClient;
+  if (number >= clients_.size() || clients_[number].request == nullptr) return;
+  clients_[number].is_answered = false;
+  asked_.add(node, clients_[number].request->is_write(), run_.world.now());
+}
+
+bool ClientMachines::have_skipped_node(bool of_writes, Time since) const {
+  const NodeSet nodes = run_.status.healthy_nodes() & system().asked_role().nodes;
+  return !drill_of(run_.scenario) && asked_.have_skipped_one_of(nodes, of_writes, since);
+}
+
 void ClientMachines::look(Party machine) {
   Client& client = clients_[machine - kFirstClient];
   if (client.request == nullptr || run_.facts.paused_until(machine) > run_.world.now()) return;
   std::optional<Reply> reply = client.transport->reply();
   if (!reply) return;
   client.pieces = 0;
+  has_replied_ = has_replied_ || !reply->literal.empty();
   const Request& request = *client.request;
   check_value_path(request, *reply);
   Answer answer = answer_of(request, *reply);
@@ -170,6 +191,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   if (request.is_write())
     for (FailoverClock& clock : failovers)
       clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
+  if (reply.has_error_in_body) run_.remark(kErrorInBody);
   if (reply.is_misfit) {
     run_.remark(reply.text.value_or(""));
     warn(run_.observations, reports::WarningName::unreadable_answer, reply.text.value_or(""));
@@ -284,6 +306,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
           R"(If they have, give the client "confirmed": [)" +
           status + ']');
   } else if (reply.kind != Reply::Kind::ok) {
+    const bool doubts_write = run_.observations.contains({Observation::Kind::remark, kErrorInBody});
     if (request.is_final && !has_read_all_ &&
         ++failed_final_reads_ ==
             FinalReads::kTriesPerNode * count_of(system().asked_role().founders) &&
@@ -294,7 +317,8 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
                                           : "read a key that was written") +
                          ": " +
                          (client.last_exit.empty() ? reading::shown(reply.text.value_or(""), 200)
-                                                   : client.last_exit));
+                                                   : client.last_exit) +
+                         (doubts_write ? std::string("\n") + kErrorInBody + '.' : ""));
   } else {
     failed_final_reads_ = 0;
     has_read_all_ = has_read_all_ || (request.is_final && (is_missing || !is_of_register));
@@ -311,8 +335,7 @@ void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
 
 void ClientMachines::add_coverage(Coverage& to) const {
   if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
-  if (is_preflight_ && has_abandoned_ && !run_.status.has_confirmed_write() &&
-      system().has_client_program())
+  if (is_preflight_ && has_withheld_answer_ && !has_replied_ && system().has_client_program())
     to.observations[{Observation::Kind::remark,
                      "A client must flush its standard output after each answer"}] = 1;
 }

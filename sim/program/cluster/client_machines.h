@@ -11,6 +11,7 @@
 #include "sim/harness/client/carrier.h"
 #include "sim/harness/client/script.h"
 #include "sim/program/clients/transport.h"
+#include "sim/program/cluster/asked_nodes.h"
 #include "sim/program/cluster/failover_clock.h"
 #include "sim/program/cluster/program_run.h"
 
@@ -41,6 +42,10 @@ class ClientMachines final : public Carrier {
   }
   // The node has sent it something. Throws CannotRun if an answer has no end.
   void heard_from(Party machine, NodeId node);
+  // A client's machine has sent the node something.
+  void sent_to(Party machine, NodeId node);
+  // See EventuallyServes::await_each_node().
+  bool have_skipped_node(bool of_writes, Time since) const;
   // That machine has had a turn. Throws CannotRun if its client is faulty.
   void look(Party machine);
   // Its program has ended by itself. Before look(). Throws CannotRun if it will never work.
@@ -62,6 +67,7 @@ class ClientMachines final : public Carrier {
     std::unique_ptr<ClientTransport> transport;  // null: it has not asked yet
     const Request* request = nullptr;            // of its open try
     Time tried_at;
+    bool is_answered = false;  // a node has sent the last bytes of this try
     std::uint64_t pieces = 0;  // that nodes have sent since its last reply, over all tries
     std::string last_exit;     // in words, if its program has ended during this try
   };
@@ -76,6 +82,9 @@ class ClientMachines final : public Carrier {
   const ProgramRun run_;
   std::map<Party, NodeId> answerers_;  // the last node to send something to each client
   std::vector<Client> clients_;
+  AskedNodes asked_;
+  bool has_withheld_answer_ = false;  // a client has stayed silent after a node's answer
+  bool has_replied_ = false;          // any client, to any request
   std::vector<std::string> confirmed_values_;
   bool has_abandoned_ =
       false;  // a request, since the last confirmed write: a node may be busy with it

@@ -52,6 +52,8 @@ Checker& ProgramCluster::begin(const RunContext& run) {
                           checker(), *machines_,    machines_->facts(), machines_->journal(),
                           *status_,  output_,       observations_,      has_overtime};
   clients_.emplace(shared);
+  if (!system.aims_clients())
+    checker().await_each_node(std::bind_front(&ClientMachines::have_skipped_node, &*clients_));
   lives_.emplace(shared);
   operator_.emplace(shared, *lives_);
   drill_.emplace(shared, *lives_);
@@ -247,7 +249,10 @@ void ProgramCluster::asserted(Party machine, const std::string& process, std::st
 }
 
 void ProgramCluster::transmitted(Party from, Party to) {
-  if (is_client(from) && !is_client(to)) status_->asked_by_client(NodeId(to));
+  if (is_client(from) && !is_client(to)) {
+    status_->asked_by_client(NodeId(to));
+    clients_->sent_to(from, NodeId(to));
+  }
   if (is_client(from)) return;
   (is_client(to) ? has_node_answered_ : have_nodes_talked_) = true;
   if (!is_client(to)) return partners_.add(from, to);

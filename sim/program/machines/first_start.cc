@@ -84,6 +84,9 @@ void FirstStart::plan_stages() {
     const System::Node& first = system_.nodes[first_of(role.nodes).value() - 1];
     if ((steps.empty() && system_.has_roles) || (first.container && !first.run.empty()))
       steps.push_front({first_of(role.nodes).value()});
+    auto next = steps.begin();
+    for (const NodeId node : EachOf{system_.start_apart_ms > 0 ? role.founders : 0})
+      next = steps.insert(next, Step{.node = node.value(), .starts_node = true}) + 1;
   }
   stages_.push_back({0, founders});
   for (const SystemCommand& command : system_.last_init)
@@ -94,13 +97,16 @@ void FirstStart::plan_stages() {
 // Does what is due, and returns when it next has something to do.
 Time FirstStart::advance(Stage& stage) {
   if ((stage.after & ~ready_) != 0) return Time::never();
-  if (!std::exchange(stage.has_begun, true))
+  if (!std::exchange(stage.has_begun, true) && system_.start_apart_ms == 0)
     for (const NodeId node : EachOf{stage.nodes}) start(node.value());
   for (const Time now = this->now(); !stage.steps.empty(); stage.steps.pop_front()) {
     Step& step = stage.steps.front();
+    if (step.starts_node && step.began_at == Time::never()) start(step.node);
     step.began_at = std::min(step.began_at, now);
     if (step.command == nullptr) {
-      if (const Time end = end_of_wait(stage, step.began_at); now < end) return end;
+      const Time end = step.starts_node ? step.began_at + milliseconds(system_.start_apart_ms)
+                                        : end_of_wait(stage, step.began_at);
+      if (now < end) return end;
       continue;
     }
     const Time limit = step.began_at + limit_of_step(system_);
@@ -177,8 +183,8 @@ void FirstStart::take_exit(Party node, Exit exit) {
     const RoleSettings& settings = system_.settings_of(NodeId(node));
     if (!settings.ok_exits) exit.uncover();
     if (!settings.restarts) {
-      const bool is_in_init =
-          !stages_.empty() && !system_.has_roles && !system_.nodes[node - 1].ready;
+      const bool is_in_init = !stages_.empty() && !system_.has_roles &&
+                              system_.start_apart_ms == 0 && !system_.nodes[node - 1].ready;
       complain(node, (is_in_init ? "during `init`, " : "in the warm-up, ") +
                          end_of(node, exit, system_.roles) +
                          (exit.status == 0 && system_.has_roles ? kOneTimeJob : ""));

@@ -58,6 +58,7 @@ class FirstStart : public ProgramEvents {
     Time began_at = Time::never();
     Time tries_at = {};  // never: it runs
     std::uint64_t failures = 0;
+    bool starts_node = false;  // in place of a command; it then waits for `start_apart_ms`
   };
   // The start of one role, or the `init` that follows all roles.
   struct Stage {

@@ -1,2 +1,4 @@
 # sim/program/preflight: the runs that try a system out before it is swept.
-preflight_sources = files('calm_cluster.cc', 'preflight_cache.cc', 'survey.cc', 'trial_run.cc')
+preflight_sources = files(
+  'calm_cluster.cc', 'idle_nodes.cc', 'node_errors.cc',
+  'preflight_cache.cc', 'survey.cc', 'trial_run.cc')

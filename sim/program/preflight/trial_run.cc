@@ -6,12 +6,16 @@
 #include "core/base/bad_input.h"
 #include "reports/model/liveness.h"
 #include "reports/model/result.h"
+#include "reports/text/failure_screen.h"
 #include "sim/harness/check/always_alive.h"
+#include "sim/harness/explain/replay.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/run/trace.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/cluster/end_rules.h"
 #include "sim/program/output/assertions.h"
+#include "sim/program/preflight/idle_nodes.h"
+#include "sim/program/preflight/node_errors.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -32,9 +36,9 @@ bool doubts_date(std::string_view text) {
 class TrialRun {
  public:
   TrialRun(const NodeKind& kind, const System& system, const Scenario& calm)
-      : kind_(kind), system_(system), calm_(calm) {}
+      : kind_(kind), system_(system), calm_(calm), idle_(system) {}
 
-  void make() {
+  reports::Observations make() {
     RunResult run;
     try {
       RunOptions options{.records_events = true,
@@ -51,18 +55,19 @@ class TrialRun {
         remarks_.push_back("Meanwhile " + end);
     has_node_failed_ = never_stays_up(run) ||
                        (run.violated() && run.violated()->check == AlwaysAlive::kAbout.name);
-    if (run.is_bad_input()) throw BadInput(explained(run.cannot_run()));
-    if (works(run) || Supervisor::calls_off()) return;
+    if (run.is_bad_input()) throw BadInput(explained(run.cannot_run(), run));
+    if (Supervisor::calls_off()) return {};
+    if (works(run))
+      return has_node_failed_ || run.is_given_up() ? reports::Observations()
+                                                   : idle_.find(kind_, calm_);
     if (!run.cannot_run().empty())
       throw CannotRun(run.cannot_run() + " (" + calm_.file + ", seed " +
                       std::to_string(calm_.seed) + ')');
     const std::string message = explained(
-        (never_stays_up(run)    ? "even without faults a machine does not stay up and ready"
-         : system_.has_client() ? "even without faults no write is confirmed"
-                                : "even without faults the run fails before a node has answered") +
-        (run.violated() ? ": " + run.violated()->sentence : "") +
-        (never_stays_up(run) && !run.violated()->remedy.empty() ? "; " + run.violated()->remedy
-                                                                : ""));
+        never_stays_up(run)    ? "even without faults a machine does not stay up and ready"
+        : system_.has_client() ? "even without faults no write is confirmed"
+                               : "even without faults the run fails before a node has answered",
+        run);
     const auto missing = texts_of(run.coverage.observations, Observation::Kind::missing_call);
     if (!missing.empty())
       throw CannotRun(message + '\n' +
@@ -87,12 +92,17 @@ class TrialRun {
   }
 
   void see(const RunEvent& event) {
-    constexpr std::size_t kLines = 16;
+    constexpr std::size_t kLines = 4;
+    has_begun_ = true;
+    idle_.see(event);
+    errors_.see(event);
     is_confirmed_ = is_confirmed_ || (event.type == RunEvent::Type::answer && event.is_write &&
                                       event.outcome == Outcome::ok);
     is_answered_ = is_answered_ || (event.type == RunEvent::Type::send && is_client(event.peer));
     if (event.text.empty()) return;
     doubts_date_ = doubts_date_ || (!is_confirmed_ && doubts_date(event.text));
+    if (!is_client(event.party) || event.is_routine || event.salience == RunEvent::Salience::low)
+      return;
     last_lines_.push_back(trace_line(event, calm_));
     if (last_lines_.size() > kLines) last_lines_.pop_front();
   }
@@ -106,25 +116,39 @@ class TrialRun {
               ". The system file can set another, such as the day after it was made: "
               R"("date": "YYYY-MM-DD".)";
     for (const std::string& remark : remarks_) text += "\n\n" + remark + '.';
-    if (system_.has_test() && !is_answered_ && !last_lines_.empty() && !has_node_failed_)
+    if (system_.has_test() && !is_answered_ && has_begun_ && !has_node_failed_)
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
     for (const std::string& hint : system_.hints) text += "\n\n" + hint;
-    if (is_confirmed_ && !has_node_failed_ && !system_.hint_on_reads.empty())
+    if (is_confirmed_ && !has_node_failed_ && remarks_.empty() && !system_.hint_on_reads.empty())
       text += "\n\n" + system_.hint_on_reads;
     return text;
   }
 
-  std::string explained(const std::string& problem) const {
-    std::string text = problem + '\n';
-    for (const std::string& line : last_lines_) text += '\n' + line;
-    return text + hints(problem) + "\n\nThe whole run:\n  " +
-           reports::shown_command(kind_.repro(calm_.file, calm_.seed));
+  // A faulty client ends the run without a violation, so its last requests replace the story.
+  std::string explained(const std::string& problem, const RunResult& run) const {
+    std::string text = problem + "\n\n";
+    reports::Screen next(reports::kScreenColumns, reports::kLabelColumns);
+    if (const auto told = run.violated() ? retell(kind_, calm_, calm_.seed, run) : std::nullopt) {
+      text += reports::failure_screen(*told, reports::kScreenLines, {});
+      next.wrap("advice", run.violated()->remedy);
+    } else {
+      if (run.violated()) text += run.violated()->sentence + '\n';
+      for (const std::string& line : last_lines_) text += line + '\n';
+      text += '\n';
+    }
+    next.verbatim("replay", reports::shown_command(kind_.repro(calm_.file, calm_.seed)));
+    text += errors_.text(system_) + next.text();
+    text.pop_back();
+    return text + hints(problem);
   }
 
   const NodeKind& kind_;
   const System& system_;
   const Scenario& calm_;
-  std::deque<std::string> last_lines_;
+  IdleNodes idle_;
+  NodeErrors errors_;
+  std::deque<std::string> last_lines_;  // about the clients
+  bool has_begun_ = false;
   std::vector<std::string> remarks_;
   bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false, has_node_failed_ = false;
 };
@@ -175,8 +199,9 @@ ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
   return sizes;
 }
 
-void make_trial_run(const NodeKind& kind, const System& system, const Scenario& calm) {
-  TrialRun(kind, system, calm).make();
+reports::Observations make_trial_run(const NodeKind& kind, const System& system,
+                                     const Scenario& calm) {
+  return TrialRun(kind, system, calm).make();
 }
 
 }  // namespace quorate::sim::program

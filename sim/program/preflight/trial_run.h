@@ -7,8 +7,9 @@
 namespace quorate::sim::program {
 
 // Throws BadInput unless a write is confirmed and the client behaves, or CannotRun if the simulator
-// may be at fault. Any other violation is left for the sweep to report.
-void make_trial_run(const NodeKind& kind, const System& system, const Scenario& calm);
+// may be at fault. Any other violation is left for the sweep to report. Returns the warnings.
+reports::Observations make_trial_run(const NodeKind& kind, const System& system,
+                                     const Scenario& calm);
 
 inline constexpr std::string_view kTrialOfValues = "a trial of large values";  // as Scenario::file
 

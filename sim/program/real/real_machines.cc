@@ -19,7 +19,7 @@ class RealFirstStart final : public FirstStart {
       : FirstStart(system),
         rack_(rack),
         head_start_(milliseconds(std::min(system.failover_ms / 2, system.warm_up_ms / 4))) {
-    if (!favourite.is_none() && head_start_ > Duration())
+    if (!favourite.is_none() && head_start_ > Duration() && system.start_apart_ms == 0)
       rivals_ = role_of(system.roles, favourite).founders & ~bit(favourite);
   }
 
@@ -139,10 +139,7 @@ void RealMachines::pass_time() {
 // ---- processes
 
 std::unique_ptr<Channel> RealMachines::start_client(Party client, NodeId node) {
-  return start(
-      client,
-      filled_late(system_.client_program().command, "node", to_text(address_of(node.value()))),
-      command_id(CommandKind::client));
+  return start(client, system_.client_command(node.value()), command_id(CommandKind::client));
 }
 
 std::unique_ptr<Channel> RealMachines::start(Party machine, const SystemCommand& command,

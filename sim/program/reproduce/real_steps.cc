@@ -22,7 +22,9 @@ std::string ordinal(std::uint32_t number) {
 std::string line_of(const SystemCommand& command) {
   std::string line;
   for (const std::string& word :
-       filled_late(filled_late(command, "node", "NODE"), "id", "ID").words)
+       filled_late(filled_late(filled_late(command, "node", "NODE"), "server", "HOST:PORT"), "id",
+                   "ID")
+           .words)
     line += (line.empty() ? "" : " ") + reports::shell_word(word);
   return line;
 }
@@ -229,6 +231,9 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
   const System& system = run.system;
   Steps steps;
   add_starts(system, steps);
+  if (system.start_apart_ms > 0)
+    steps.push_back("after the first start of each node, wait " +
+                    reports::grouped(system.start_apart_ms) + " ms before the next");
   for (Party node = 1; node <= system.nodes.size(); ++node)
     if (const std::optional<SystemCommand>& ready = system.nodes[node - 1].ready)
       steps.push_back("repeat on " + system.name_of(node) +

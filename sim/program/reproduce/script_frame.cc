@@ -163,9 +163,7 @@ std::string ask_text(const System& system, const ShellText& shell) {
   if (system.speaks_resp())
     return filled_in(
         kAskByResp, {{"SERVER", to_text(node.server.ip) + '/' + std::to_string(node.server.port)}});
-  return filled_in(kAskByProgram,
-                   {{"CLIENT", shell.command(filled_late(system.client_program().command, "node",
-                                                         to_text(address_of(1))))}});
+  return filled_in(kAskByProgram, {{"CLIENT", shell.command(system.client_command(1))}});
 }
 
 std::string is_up_text(const PlainRun& run) {
@@ -173,7 +171,8 @@ std::string is_up_text(const PlainRun& run) {
     return call.what.object == CallClass::Object::client;
   };
   const std::uint16_t port = run.system.nodes.front().server.port;
-  if (port != 0) return "ss -Hltn sport = :" + std::to_string(port) + " | grep -q .";
+  if (port != 0 && !run.system.has_client_program())
+    return "ss -Hltn sport = :" + std::to_string(port) + " | grep -q .";
   return std::ranges::any_of(run.recorded.calls, answers) ? "ss -Hltu | grep -q ." : "sleep 0.5";
 }
 

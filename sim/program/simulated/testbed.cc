@@ -9,7 +9,6 @@
 #include "sim/linux/scheduler/scheduler.h"
 #include "sim/program/machines/first_start.h"
 #include "sim/program/output/command_kinds.h"
-#include "sim/program/system/placeholders.h"
 #include "sim/support/workers/call_site.h"
 
 namespace quorate::sim::program {
@@ -261,8 +260,7 @@ Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& com
 
 Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
   Machine& machine = fresh_client(kernel, client);
-  const SystemCommand command =
-      filled_late(system.client_program().command, "node", to_text(address_of(node)));
+  const SystemCommand command = system.client_command(node);
   return launcher_.start(kernel, machine, command_on(system, client, command),
                          command_id(CommandKind::client), node);
 }

@@ -33,7 +33,11 @@ struct HttpRequest {
 // What a system's statuses mean.
 struct HttpMeanings {
   std::vector<std::int64_t> missing{404}, refused, confirmed;
+  std::string confirmed_body;  // a regular expression; empty: any body will do
 };
+
+// Stands for the path in a request that `init` has left to the user.
+inline constexpr std::string_view kPathToFillIn = "/FILL_IN";
 
 // A part of a request, with {key} and {value} spelled out.
 std::string as_in_system_file(const std::string& part);

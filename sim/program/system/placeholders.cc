@@ -29,7 +29,8 @@ std::string_view placeholder_like(std::string_view name) {
 // Whether a backslash before that name is dropped. Scripts of earlier releases may have variables
 // that resemble the later placeholders, so these must be spelled exactly.
 bool can_be_escaped(std::string_view name) {
-  return !placeholder_like(name).empty() || name == "shared" || name.starts_with("folder_of:");
+  return !placeholder_like(name).empty() || name == "shared" ||
+         starts_with_any(name, {"folder_of:", "others:", "others("});
 }
 
 }  // namespace
@@ -81,6 +82,7 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
   if (name == "here" || std::ranges::count(late, name) > 0) return mark_of(name);
   if (system_.choices.contains(name)) return system_.chosen.at(*used_choices.emplace(name).first);
   if (name == "id") return std::to_string(own.number_of(NodeId(id)));
+  if (name == "server" && servers.contains(id)) return servers.at(id);
   if (name == "data") return container == nullptr ? std::string(kDataFolder) : container->folder;
   if (name == "shared" && has_shared_folder) {
     has_used_shared_folder = true;
@@ -95,7 +97,7 @@ std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
   if (subject != 0 && name == "subject") return value_of("id", subject, at);
   if (subject != 0 && name == "address:subject") return value_of("address", subject, at);
   if (name.starts_with("address:")) return address_named(name.substr(8), own, at);
-  if (std::optional<std::string> list = list_of(name, own, at)) return list;
+  if (std::optional<std::string> list = list_of(name, id, at)) return list;
   if (name.starts_with("secret:") && !system_.secrets.empty())
     near_misses.insert(in_braces(name) + " is not in `secrets`, and stays as it is");
   warn_of_near_miss(name);
@@ -143,8 +145,10 @@ std::string Placeholders::address_named(std::string_view whose, const Role& own,
 }
 
 // addresses(SEPARATOR):ROLE and each(SEPARATOR):ROLE:TEXT, where separator and role are optional.
-std::optional<std::string> Placeholders::list_of(std::string_view name, const Role& own,
+// `others` is like `each`, without the node `id`.
+std::optional<std::string> Placeholders::list_of(std::string_view name, int id,
                                                  const reading::Place& at) {
+  const Role& own = role_of(system_.roles, NodeId(id));
   const std::string_view kind = name.substr(0, name.find_first_of(":("));
   std::string_view rest = name.substr(kind.size()), separator = ",";
   if (const std::size_t end = rest.find(')', 2); rest.starts_with('(') && end != rest.npos) {
@@ -157,7 +161,7 @@ std::optional<std::string> Placeholders::list_of(std::string_view name, const Ro
   if (kind == "addresses" && (rest.empty() || (rest[0] == ':' && system_.has_roles))) {
     if (!rest.empty()) role = &role_called(rest.substr(1), system_.roles, at);
     rest = ":{address}";
-  } else if (kind != "each" || !rest.starts_with(':')) {
+  } else if ((kind != "each" && kind != "others") || !rest.starts_with(':')) {
     return {};
   } else if (const std::size_t end = rest.find(':', 1); system_.has_roles && end != rest.npos) {
     // The scheme of a URL is no role.
@@ -180,8 +184,10 @@ std::optional<std::string> Placeholders::list_of(std::string_view name, const Ro
   const reading::Words outer = late;
   std::erase(late, "id");
   std::string all;
-  for (const NodeId node : EachOf{lists_spares ? role->nodes : role->founders})
-    all.append(node == first_of(role->nodes) ? "" : separator) +=
+  NodeSet nodes = lists_spares ? role->nodes : role->founders;
+  if (kind == "others") nodes &= ~bit(NodeId(id));
+  for (const NodeId node : EachOf{nodes})
+    all.append(node == first_of(nodes) ? "" : separator) +=
         filled(rest.substr(1), static_cast<int>(node.value()), at);
   late = outer;
   has_used_own_role = uses_own;

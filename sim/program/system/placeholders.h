@@ -32,6 +32,7 @@ class Placeholders {
   int subject = 0;      // the node that the action being read acts on; 0 outside of an action
   reading::Words late;  // names that filled() leaves to filled_late()
   const Container* container = nullptr;  // the container of the machine being read, if it has one
+  std::map<int, std::string> servers;    // the value of {server}, by node
   bool has_shared_folder = false, has_used_shared_folder = false;
   std::set<std::filesystem::path> programs;  // the programs that {folder_of:NAME} has found
   std::set<std::string> used_choices;
@@ -43,9 +44,8 @@ class Placeholders {
   std::string machines_like(std::string_view name) const;
   void warn_of_near_miss(std::string_view name);
   std::string address_named(std::string_view whose, const Role& own, const reading::Place& at);
-  // Expands a form of {each} or {addresses}. Returns nullopt for any other `name`.
-  std::optional<std::string> list_of(std::string_view name, const Role& own,
-                                     const reading::Place& at);
+  // Expands a form of {each}, {others} or {addresses}. Returns nullopt for any other `name`.
+  std::optional<std::string> list_of(std::string_view name, int id, const reading::Place& at);
 
   const System& system_;
   std::string folder_;

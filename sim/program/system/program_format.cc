@@ -95,7 +95,7 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
     return "the system is tested without `drop` or `partition`";
   if (!system_.aims_clients() &&
       (key == "workload.asks_leader_percent" || key == "workload.stays_percent"))
-    return "the client has no {node}, so it chooses the node itself";
+    return "the client has no {node} or {server}, so it chooses the node itself";
   if (!system_.has_registers() && key == "workload.value_bytes")
     return "the workload draws its own values";
   if (!system_.is_linearizable &&

@@ -83,14 +83,13 @@ class SystemReader {
     read_allowed_warnings();
     leave_out(file_["without"].texts(), at_.key("without"), system_.offers);
     check_settings();
-    system_.shares_localhost =
-        !system_.has_roles && !names_addresses_ && !system_.client_takes_node();
+    system_.shares_localhost = !system_.has_roles && (!names_addresses_ || serves_on_localhost_);
     if (!system_.shares_localhost && system_.nodes[first_asked() - 1].server.ip == Ip::localhost)
       system_.hints.insert(
           "The system names a node or its address, so each machine has its own 127.0.0.1. Let "
           "the server listen on {address} or 0.0.0.0, and the client ask {address}.");
-    system_.starts_early =
-        system_.starts_early || system_.warm_up_ms > 0 || !system_.last_init.empty();
+    system_.starts_early = system_.starts_early || system_.warm_up_ms > 0 ||
+                           system_.start_apart_ms > 0 || !system_.last_init.empty();
     system_.warnings.merge(placeholders_.near_misses);
     for (const fs::path& program : placeholders_.programs) add_folders_of(program, system_.folders);
     check_for_idle_keys();
@@ -337,6 +336,28 @@ class SystemReader {
       upgrade["join"].at.complain(R"(this replaces "join", which the system lacks)");
   }
 
+  void read_server(const Given& key, int id) {
+    const std::optional<Endpoint> server =
+        endpoint_of(filled(*key.value->text(), id, key.at), system_.roles, address_of(id));
+    if (!server) key.at.complain("write {address}:PORT, or a port of 127.0.0.1");
+    if (std::ranges::count(system_.nodes, *server, &System::Node::server) > 0)
+      key.at.complain("each node needs its own address or port, as in 127.0.0.1:700{id}");
+    if (system_.choices.contains("server"))
+      key.at.complain("`choose` has a setting of the same name; rename that one");
+    system_.nodes[id - 1].server = *server;
+    serves_on_localhost_ = serves_on_localhost_ || server->ip == Ip::localhost;
+  }
+
+  // Makes {server} a placeholder, if the file has that key.
+  void offer_servers() {
+    for (int id = first_asked(); id < end_of_asked(); ++id)
+      if (const Endpoint& server = system_.nodes[id - 1].server; server.is_set())
+        placeholders_.servers[id] = to_text(server);
+    for (int id = first_asked(); id < end_of_asked() && !placeholders_.servers.empty(); ++id)
+      if (!placeholders_.servers.contains(id))
+        at_.complain(system_.name_of(id) + R"( lacks the key "server", which other nodes have)");
+  }
+
   void read_node(int id) {
     System::Node& node = system_.nodes[id - 1];
     const Role& role = role_of(system_.roles, NodeId(id));
@@ -353,6 +374,7 @@ class SystemReader {
       read_files(keys["files"], id, node.files);
       read_variables(keys["env"].value, id, keys["env"].at, variables_[id]);
     }
+    if (nearest("server") && role.is_asked) read_server(nearest("server"), id);
     const Given log_files = nearest("log_lines")["files"];
     for (const std::string& name : log_files.texts())
       node.log_files.push_back(path_on_node(name, id, log_files.at));
@@ -406,7 +428,9 @@ class SystemReader {
     placeholders_.container = system_.container_of(kFirstClient);
     placeholders_.lists_spares = true;
     read_own_checks();
+    offer_servers();
     if (system_.has_client()) read_client();
+    placeholders_.servers.clear();
     placeholders_.lists_spares = false;
     if (system_.roles.size() > 1 && !file_["clients_ask"] &&
         (placeholders_.has_used_own_role || system_.has_client()))
@@ -448,6 +472,8 @@ class SystemReader {
     if (!std::ranges::all_of(request.method, [](char one) { return one >= 'A' && one <= 'Z'; }) ||
         !url.starts_with("http://") || !request.go_to(url, system_.roles))
       at.complain("write METHOD http://{address}:PORT/PATH, and then the body if there is one");
+    if (request.target.starts_with(kPathToFillIn))
+      at.complain("fill in this request: your server's method, path and body");
     std::string all = request.target + request.body;
     if (const JsonValue* const headers = find(*client.object(), "headers"))
       for (const JsonMember& header : *headers->object())
@@ -471,6 +497,10 @@ class SystemReader {
     for (const std::int64_t status : statuses.refused)
       if (std::ranges::count(statuses.confirmed, status) > 0)
         at.key("refused").complain(std::to_string(status) + R"( is also in "confirmed")");
+    if (const std::string problem = LinePattern(statuses.confirmed_body).problem();
+        !problem.empty())
+      at.key("confirmed_body")
+          .complain("this is not a POSIX extended regular expression: " + problem);
     if (system_.has_jobs()) statuses.confirmed.push_back(202);
     if (system_.has_jobs() && find(*client.object(), "missing") == nullptr)
       statuses.missing.clear();
@@ -493,6 +523,23 @@ class SystemReader {
         R"(For a value within JSON, give the client a path such as "value": "/node/value".)";
   }
 
+  void read_client_program(const std::string& line, const Place& at) {
+    const bool has_servers = !placeholders_.servers.empty();
+    Words late{"node"};
+    if (has_servers) late.emplace_back("server");
+    const SystemCommand command = client_command_of(line, at, late);
+    const auto has = [&](const char* name) { return filled_late(command, name, "") != command; };
+    if (has_servers && !has("server"))
+      at.complain(R"(with the key "server", this command must have {server})");
+    names_addresses_ = names_addresses_ || has("node");
+    system_.client = System::ClientProgram{command, has("node") || has_servers};
+    if (!has_servers &&
+        (line.find("{server}") != line.npos || (has("node") && line.find("{id}") != line.npos)))
+      system_.hints.insert(
+          R"(To aim a client at each node's own port, add a key such as "server": )"
+          R"("127.0.0.1:700{id}", and put {server} into the client's command.)");
+  }
+
   void read_client() {
     const Place at = at_.key("client");
     if (given("client") == nullptr)
@@ -503,9 +550,7 @@ class SystemReader {
       if (client.substr(0, client.find(' ')).find("://") != client.npos)
         at.complain(R"(built in are resp:// and, for HTTP, {"write": "PUT URL {value}", "read": )"
                     R"("GET URL"}; other protocols need a client program)");
-      const SystemCommand command = client_command_of(client, at, {"node"});
-      system_.client = System::ClientProgram{command, filled_late(command, "node", "") != command};
-      return;
+      return read_client_program(client, at);
     }
     for (int id = first_asked(); id < end_of_asked(); ++id) {
       const std::optional<Endpoint> server =
@@ -601,7 +646,7 @@ class SystemReader {
   void require_each_node_can_be_asked() const {
     const Place at = at_.key("promises");
     if (!system_.aims_clients())
-      at.complain("to ask each node, quorate needs {node} in the client's command");
+      at.complain("to ask each node, quorate needs {node} or {server} in the client's command");
     if (!system_.has_client() || system_.client_takes_node()) return;
     const auto reads_at = [this](const System::Node& node) {
       return system_.speaks_http() ? node.http_read.server : node.server;
@@ -649,6 +694,7 @@ class SystemReader {
   Placeholders placeholders_;
   std::map<int, TextsByName> variables_;  // by node
   bool names_addresses_ = false;
+  bool serves_on_localhost_ = false;  // by the key `server`
 };
 
 }  // namespace
@@ -712,6 +758,12 @@ System read_system(const JsonValue& file, const std::string& name, const std::st
   for (const TextsByName& chosen : combinations_of(system.choices))
     if (chosen != system.chosen) system.read_again(0, 0, chosen);
   return system;
+}
+
+SystemCommand System::client_command(Party node) const {
+  if (!client_takes_node()) return client_program().command;
+  return filled_late(filled_late(client_program().command, "node", to_text(address_of(node))),
+                     "server", to_text(nodes[node - 1].server));
 }
 
 bool System::is_log_file(Party node, const std::string& path) const {

@@ -76,8 +76,8 @@ struct System {
     std::string value_path;  // in the JSON that a read gets; empty: the body is the value
   };
   struct ClientProgram {
-    SystemCommand command;    // needs filled_late() for {node}
-    bool takes_node = false;  // the command has {node}
+    SystemCommand command;    // see client_command()
+    bool takes_node = false;  // the command has {node} or {server}
   };
 
   struct Node {
@@ -92,7 +92,7 @@ struct System {
     // By the action's name: one command for each node of the role that it can act on. A command
     // without a path is a request.
     std::map<std::string, std::vector<SystemCommand>, std::less<>> actions;
-    Endpoint server;  // where built-in clients reach it
+    Endpoint server;  // where clients reach it; for a client program, only with the key `server`
     HttpRequest http_write, http_read;
     std::optional<Container> container;  // nullopt: the node sees the host's files
 
@@ -133,7 +133,7 @@ struct System {
   bool has_shared_folder = false;
   std::optional<Container> client_container;  // for all commands on clients' machines
   std::vector<std::string> folders;           // the host's folders that contain its programs
-  // All machines share 127.0.0.1, since the file names no node's address.
+  // All machines share 127.0.0.1, since the file names no node's address, or has it in `server`.
   bool shares_localhost = false;
   bool has_requests = false;  // some action is a request, not a command
   bool has_cas = false;
@@ -149,6 +149,7 @@ struct System {
   std::int64_t max_busy_ms = 20'000;
   std::int64_t failover_ms = 300;
   std::int64_t recover_within_ms = 0;  // 0: each scenario has its own
+  std::int64_t start_apart_ms = 0;
   std::int64_t warm_up_ms = 0;
   std::string date = "2026-01-01";  // the day on which the machines start
   std::int64_t date_seconds = 0;    // the beginning of `date`, as time() gives it
@@ -163,7 +164,8 @@ struct System {
   std::vector<std::string> allowed_warnings;
   Offers offers;  // from the top-level `without`; decides the faults of clients
 
-  // The nodes start before time 0: the system has roles, an image, a warm-up, `init` or `ready`.
+  // The nodes start before time 0: the system has roles, an image, a warm-up, `init`, `ready` or
+  // `start_apart_ms`.
   bool starts_early = false;
   std::set<std::string> warnings;  // for the file's author, a sentence each
   std::set<std::string> hints;     // shown only if the system does not work
@@ -188,6 +190,8 @@ struct System {
   // These two require a client of that kind.
   const HttpClient& http_client() const { return std::get<HttpClient>(client); }
   const ClientProgram& client_program() const { return std::get<ClientProgram>(client); }
+  // Returns the client program's command for requests to `node`, which is 0 unless it takes one.
+  SystemCommand client_command(Party node) const;
   bool client_takes_node() const { return has_client_program() && client_program().takes_node; }
   // Whether quorate decides which node a request goes to.
   bool aims_clients() const { return !has_client_program() || client_takes_node(); }

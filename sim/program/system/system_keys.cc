@@ -107,6 +107,9 @@ Fields<System> keys_of_nodes() {
       field("recover_within_ms", &System::recover_within_ms, whole(1, kLongestMs),
             "[The limit](#time-limits) of all that must happen eventually, once the faults are "
             "over. By default it is 40 × `failover_ms`, but from 30 s to 600 s."),
+      field("start_apart_ms", &System::start_apart_ms, whole(0, kLongestSystemMs),
+            "If not 0, the nodes first start in the order of their numbers, and each has this long "
+            "to come up before the next one starts. Use it if nodes join the first one."),
       field("warm_up_ms", &System::warm_up_ms, whole(0, kLongestSystemMs),
             "How long the nodes run after `init` before clients and faults begin. Many seeds share "
             "one [warm-up](machine.md#warm-ups), and the disks are synced at its end."),
@@ -169,6 +172,10 @@ Fields<System> keys_of_clients() {
                 "How requests reach the system: [`resp://HOST:PORT`](#resp), two [HTTP "
                 "requests](#http), or the command of [your own client](#your-own-client). Required "
                 "unless there is `test`, `finally` or `agree`."),
+      described("server", a_text(),
+                {"The `HOST:PORT` at which clients reach a node, such as `127.0.0.1:700{id}`. It "
+                 "replaces `{server}` in `client`.",
+                 kOfNode | kWithClient}),
       described("test", some_texts(),
                 "The command of [your own test](workloads.md#your-own-test), or a list from which "
                 "each start draws one. Several copies run during the faults, in place of clients."),
@@ -277,8 +284,8 @@ std::vector<KeyShape> keys_within(Scope scope) {
 Field<System> first_node_key() {
   return described("node-1", object_with(keys_within(kOfNode)),
                    "Settings for node 1 alone; likewise `node-2` and so on. Its `run`, `setup`, "
-                   "`ready`, `join`, `upgrade`, `hostname` and keys of images replace the common "
-                   "ones. Its `files`, `env` and `init` are added to them.");
+                   "`ready`, `join`, `upgrade`, `hostname`, `server` and keys of images replace "
+                   "the common ones. Its `files`, `env` and `init` are added to them.");
 }
 
 // Requires that the keys have "node-1".
@@ -330,7 +337,10 @@ const Fields<HttpMeanings>& http_client_keys() {
       field("refused", &HttpMeanings::refused, statuses(300, 599),
             "The statuses that mean that the request did not happen, and never will."),
       field("confirmed", &HttpMeanings::confirmed, statuses(200, 399),
-            "Further statuses that mean that a write has happened, such as `[202]` or `[303]`.")};
+            "Further statuses that mean that a write has happened, such as `[202]` or `[303]`."),
+      field("confirmed_body", &HttpMeanings::confirmed_body, a_text(),
+            "A regular expression that the body of a confirmed write must contain, such as "
+            "`success.: ?true`. With any other body, the outcome is unknown.")};
   return table;
 }
 

@@ -72,11 +72,11 @@ TEST_CASE("clients: a wrong value after the first run is a violation, and no sli
   CHECK(programs.says("always_linearizable"));
 }
 
-TEST_CASE("clients: a story names the node of a request only if quorate has chosen it") {
+TEST_CASE("clients: a story names the node of a request, whoever has chosen it") {
   Programs programs;
   make_store(programs, "", R"(, "nodes": 3)", "is_write ? 1 : 2");
   CHECK(programs.run("$Q replay calm system.json --seed 5") == 1);
-  CHECK(programs.out.find("(asked node-") == std::string::npos);
+  CHECK((programs.says("(asked node-1)") && programs.says("(asked node-2)")));
 
   programs.write("system.json", R"({"run": "./store", "client": "resp://{address}:6379"})");
   CHECK(programs.run("$Q sweep contention system.json --seeds 9 --no-shrink") == 1);

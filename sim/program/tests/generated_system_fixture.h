@@ -24,6 +24,13 @@ class GeneratedSystem {
       keys["ok_exits"] = {124};
     plant_bug();
     is_sharded = is_drawn(25);
+    for (Json* const system : {&sound, &buggy}) {
+      if (seed % 4 == 1) add(*system, R"("start_apart_ms": 20)");
+      // Only with roles do all nodes that clients ask lead to the store.
+      if (seed % 2 == 0 && has_roles() &&
+          system->value("client", Json()) == "resp://{address:1}:7000")
+        add(*system, R"("server": "{address}:7000", "client": "resp://{server}")");
+    }
   }
 
   Json sound, buggy;
