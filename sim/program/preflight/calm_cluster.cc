@@ -17,7 +17,8 @@ void CalmCluster::with(const System& system, const std::function<void(CalmCluste
       cluster.kernel_.attach({.observer = &cluster});
       cluster.kernel_.counting_loops = loops;
       cluster.kernel_.add_machine(kFirstClient, {});
-      for (Party node = 1; node <= system.nodes.size(); ++node) cluster.start(node);
+      for (Party node = 1; node <= system.nodes.size() && !system.starts_early; ++node)
+        cluster.start(node);
       return use(cluster);
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;
@@ -47,6 +48,20 @@ std::string CalmCluster::ask(const Endpoint& server, const std::string& request,
   return answer;
 }
 
+std::string CalmCluster::ask_client(Party node, const std::string& request) {
+  const Started client =
+      bed_.start_client(kernel_, kFirstClient, bed_.system.aims_clients() ? node : 0);
+  Machine& machine = kernel_.machines.at(kFirstClient);
+  machine.pipes.at(client.input).bytes.append(as_bytes(request + '\n'));
+  ++machine.pipes.at(client.input).news;
+  kernel_.agenda.stir(kFirstClient);
+  const auto output = [&] { return as_text(machine.pipes.at(client.output).bytes.bytes()); };
+  wait(patience, [&] { return output().ends_with('\n'); });
+  std::string line(output().substr(0, output().find('\n')));
+  kernel_.kill_all(machine);
+  return line;
+}
+
 std::vector<const Socket*> CalmCluster::sockets_of(Party node) {
   std::vector<const Socket*> all;
   for (auto& [number, file] : kernel_.machines.at(node).files)
@@ -56,7 +71,7 @@ std::vector<const Socket*> CalmCluster::sockets_of(Party node) {
 
 std::string CalmCluster::open_data_file() const {
   for (const auto& [party, machine] : kernel_.machines)
-    for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id) {
+    for (InodeId id = FileSystem::kRoot; id < machine.disk.end() && !is_client(party); ++id) {
       const Inode& inode = machine.disk.at(id);
       if (!S_ISREG(inode.mode) || inode.is_in_memory || inode.links == 0 ||
           inode.special != Special::none)
@@ -88,12 +103,15 @@ std::string CalmCluster::explained(Party node, const std::string& problem) {
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {
-  exits.emplace(machine, end_of(machine, exit, bed_.system.roles));
+  if (!is_client(machine)) exits.emplace(machine, end_of(machine, exit, bed_.system.roles));
 }
 
 void CalmCluster::printed(Party machine, CommandId /*command*/, std::string_view process,
                           std::string_view line) {
-  output_[machine].hear(process, line);
+  constexpr std::size_t kMostLines = 100'000;  // bounds the memory
+  const std::string text = bed_.system.all_secrets.values.hidden_in(std::string(line));
+  output_[machine].hear(process, text);
+  if (!is_client(machine) && lines.size() < kMostLines) lines.push_back({machine, text});
 }
 
 }  // namespace quorate::sim::program

@@ -1,10 +1,11 @@
-// A system's nodes outside of any run: without faults, and with one client that sends raw bytes.
+// A system's nodes outside of any run: without faults, and with one client.
 #pragma once
 
 #include <functional>
 
 #include "sim/program/output/observed_output.h"
 #include "sim/program/output/output_tail.h"
+#include "sim/program/preflight/leader_lines.h"
 #include "sim/program/simulated/testbed.h"
 
 namespace quorate::sim::program {
@@ -24,6 +25,9 @@ class CalmCluster final : GapCollector {
   // the connection ends, or the wait times out.
   std::string ask(const Endpoint& server, const std::string& request,
                   const std::function<bool(std::string_view)>& is_whole);
+  // Gives the system's client program one request for that node. Returns its line, which is empty
+  // if the wait times out.
+  std::string ask_client(Party node, const std::string& request);
   std::vector<const Socket*> sockets_of(Party node);
   // Returns the path of a file on disk that some node has mapped or open for writing; may be empty.
   std::string open_data_file() const;
@@ -37,11 +41,14 @@ class CalmCluster final : GapCollector {
   Duration patience = milliseconds(2000);  // the timeout of each wait in ask()
   std::map<Party, std::string> exits;      // describes how each node's command has ended
   std::set<Moment> moments;                // what the nodes have done
+  std::vector<NodeLine> lines;             // what the nodes have printed, without secrets
 
  private:
   explicit CalmCluster(Testbed& bed) : bed_(bed), kernel_(bed.begin_run()) {}
 
-  void did(Party /*machine*/, Moment what) override { moments.insert(what); }
+  void did(Party machine, Moment what) override {
+    if (!is_client(machine)) moments.insert(what);
+  }
   void exited(Party machine, const Exit& exit) override;
   void printed(Party machine, CommandId command, std::string_view process,
                std::string_view line) override;

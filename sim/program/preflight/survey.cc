@@ -9,6 +9,7 @@
 #include "sim/program/clients/http_response.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/preflight/calm_cluster.h"
+#include "sim/program/preflight/node_keys.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/wording.h"
 
@@ -53,10 +54,51 @@ std::optional<std::string> path_to(const std::string& text, const JsonValue& in)
   return {};
 }
 
+// Returns the sockets at which a node waits for others, by their ports.
+std::vector<const Socket*> bound_sockets(CalmCluster& cluster, Party node) {
+  std::vector<const Socket*> bound = cluster.sockets_of(node);
+  std::erase_if(bound, [](const Socket* one) {
+    return !one->local.is_set() || (one->is_stream ? one->state != Socket::State::listening
+                                                   : one->local.port == 0 || one->remote.is_set());
+  });
+  std::ranges::stable_sort(bound, {}, [](const Socket* one) {
+    return std::pair(one->local.versions == IpVersions::six, one->local.port);
+  });
+  return bound;
+}
+
+// Returns the socket of `node` that is to it what `model` is to its own node, or null. That is the
+// one with the same port, or else with the same rank among as many ports, or else the nearest.
+const Socket* counterpart_of(const Socket& model, Party node, CalmCluster& cluster) {
+  const auto similar = [&](Party whose) {
+    std::vector<const Socket*> all = bound_sockets(cluster, whose);
+    std::erase_if(all, [&](const Socket* one) {
+      return one->is_unix || one->is_stream != model.is_stream ||
+             one->local.versions == IpVersions::six;
+    });
+    return all;
+  };
+  const std::vector<const Socket*> models = similar(model.machine), own = similar(node);
+  const auto rank = std::ranges::find(models, &model);
+  if (own.empty() || rank == models.end()) return nullptr;
+  const Socket* const nearest = std::ranges::min(
+      own, {}, [&](const Socket* one) { return std::abs(one->local.port - model.local.port); });
+  const bool goes_by_rank = nearest->local.port != model.local.port && own.size() == models.size();
+  return goes_by_rank ? own.begin()[rank - models.begin()] : nearest;
+}
+
+// Returns the system with a client that names no node's address.
+System bare_system(JsonObject keys, const std::string& folder, bool is_for_one_host) {
+  keys.push_back({"client", "resp://127.0.0.1:1"});
+  System system = read_system(keys, "the command line", folder);
+  system.shares_localhost = system.shares_localhost || is_for_one_host;
+  return system;
+}
+
 class Surveyor {
  public:
-  Surveyor(const JsonObject& keys, const std::string& folder)
-      : keys_(keys), folder_(folder), bare_(system_with("resp://127.0.0.1:1")) {}
+  Surveyor(const JsonObject& keys, const std::string& folder, System bare, bool is_for_one_host)
+      : keys_(keys), folder_(folder), bare_(std::move(bare)), is_for_one_host_(is_for_one_host) {}
 
   Survey make() {
     CalmCluster::with(bare_, [this](CalmCluster& cluster) {
@@ -67,10 +109,35 @@ class Surveyor {
         if (port.is_tcp && !port.authority.empty() && found_.client.is_null()) try_clients(port);
     });
     if (found_.client.is_null()) return found_;
+    std::stable_partition(
+        found_.ports.begin(), found_.ports.end(),
+        [this](const Survey::Port& port) { return port.is_tcp && port.place == port_.place; });
     const System system = system_with(found_.client);
     CalmCluster::with(system, [&](CalmCluster& cluster) {
       cluster_ = &cluster;
+      found_.ready_ms = std::max(found_.ready_ms, ms_until_write(system));
       watch_writes(system);
+    });
+    return found_;
+  }
+
+  Survey measure() {
+    CalmCluster::with(bare_, [this](CalmCluster& cluster) {
+      cluster_ = &cluster;
+      found_ = {};
+      await_port();
+      const std::int64_t ms = ms_until_write(bare_);
+      refuse_exits();
+      if (ms < 0)
+        throw BadInput(cluster.explained(
+            kFirstClient,
+            "no write is confirmed within a simulated minute; " +
+                (last_answer_.empty()
+                     ? "there is no answer"
+                     : "the last answer is: " +
+                           shown(bare_.all_secrets.values.hidden_in(last_answer_), 200))));
+      found_.ready_ms += ms;
+      watch_writes(bare_);
     });
     return found_;
   }
@@ -78,6 +145,7 @@ class Surveyor {
  private:
   System system_with(const JsonValue& client) const {
     JsonObject keys = keys_;
+    if (port_.needs_servers()) set_for_nodes(keys, "server", port_.servers);
     keys.push_back({"client", client});
     return read_system(keys, "the command line", folder_);
   }
@@ -93,47 +161,57 @@ class Surveyor {
   }
   bool has_tcp_port() const { return std::ranges::any_of(sockets(), is_tcp_port); }
 
-  // The port, with {id} in place of a digit if the last node has its own number there.
-  std::string port_text(const Socket& socket) const {
-    const auto last = static_cast<Party>(bare_.nodes.size());
-    std::string text = std::to_string(socket.local.port);
-    for (std::size_t at = 0; at < text.size() && socket.machine < last; ++at)
-      for (const Socket* other : cluster_->sockets_of(last))
-        if (text[at] == '1' && std::string(text).replace(at, 1, std::to_string(last)) ==
-                                   std::to_string(other->local.port))
-          return text.replace(at, 1, "{id}");
-    return text;
-  }
-
   // Some servers, such as Redis, trust only clients that come from 127.0.0.1.
-  std::string authority_of(const Socket& socket) const {
+  // `is_own`: no other node has that port.
+  std::string authority_of(const Socket& socket, bool is_own) const {
     const Endpoint& local = socket.local;
     if (socket.is_unix || local.versions == IpVersions::six) return {};
-    const std::string port = port_text(socket);
-    const bool is_own = bare_.nodes.size() == 1 || port != std::to_string(local.port);
+    const std::string port = std::to_string(local.port);
     if (bare_.shares_localhost && (local.ip == Ip::localhost || (local.ip == Ip::any && is_own)))
       return "127.0.0.1:" + port;
     return local.ip == Ip::any || local.ip == address_of(socket.machine) ? "{address}:" + port : "";
   }
 
-  void find_ports() {
+  // Sets the port's `authority` and `servers`.
+  void locate(const Socket& socket, Survey::Port& port) const {
+    const std::size_t count = bare_.nodes.size();
+    port.authority = authority_of(socket, count == 1);
+    std::vector<const Socket*> all;
+    std::set<std::uint16_t> numbers;
+    for (Party node = 1; node <= count; ++node) {
+      if (all.emplace_back(counterpart_of(socket, node, *cluster_)) == nullptr) return;
+      numbers.insert(all.back()->local.port);
+    }
+    std::vector<std::string> servers;
+    for (const Socket* one : all) {
+      const std::string& server = servers.emplace_back(authority_of(*one, numbers.size() == count));
+      if (server.empty() || (numbers.size() < count && !server.starts_with('{'))) return;
+    }
+    port.authority = is_for_one_host_ ? "{server}" : common_form(servers).value_or("{server}");
+    port.servers = std::move(servers);
+  }
+
+  void await_port() {
+    const Time start = cluster_->now();
     cluster_->wait(kLongestStart, [this] { return !cluster_->exits.empty() || has_tcp_port(); });
-    if (has_tcp_port()) found_.ready_ms = cluster_->now().us() / 1000;
+    if (has_tcp_port()) found_.ready_ms = (cluster_->now() - start).us() / 1000;
     found_.start_calls = cluster_->calls() / bare_.nodes.size();
-    cluster_->wait(kSettling, [this] { return !cluster_->exits.empty(); });
+  }
+
+  void refuse_exits() const {
     for (const auto& [node, words] : cluster_->exits)
       throw BadInput(cluster_->explained(node, "a server must keep running, but " + words) +
                      "\n\nIt starts in an empty folder, /data. For yours write {here}.");
+  }
+
+  void find_ports() {
+    await_port();
+    cluster_->wait(kSettling, [this] { return !cluster_->exits.empty(); });
+    refuse_exits();
     const std::vector<const Socket*> all = sockets();
     std::vector<const Socket*> bound;
-    for (const Socket* one : all)
-      if (one->local.is_set() && (one->is_stream || one->local.port != 0) &&
-          (bound.empty() || one->machine == bound.front()->machine) &&
-          (one->is_stream ? one->state == Socket::State::listening : !one->remote.is_set()))
-        bound.push_back(one);
-    std::ranges::stable_sort(bound, {}, [](const Socket* one) {
-      return std::pair(one->local.versions == IpVersions::six, one->local.port);
-    });
+    for (Party node = 1; node <= bare_.nodes.size() && bound.empty(); ++node)
+      bound = bound_sockets(*cluster_, node);
     std::string places;
     for (const Socket* one : bound) {
       if (one->local.versions == IpVersions::six && !places.empty()) continue;  // mostly a twin
@@ -141,8 +219,9 @@ class Surveyor {
         return other->remote.port != 0 && other->remote_machine != other->machine &&
                (other->remote.port == one->local.port || other->local.port == one->local.port);
       };
-      found_.ports.push_back({to_text(one->local), authority_of(*one), is_tcp_port(one),
-                              std::ranges::any_of(all, is_from_peer)});
+      found_.ports.push_back(
+          {to_text(one->local), "", is_tcp_port(one), std::ranges::any_of(all, is_from_peer)});
+      locate(*one, found_.ports.back());
       places += (places.empty() ? "" : ", ") + shown(to_text(one->local), 100);
     }
     std::ranges::stable_sort(found_.ports, {}, [](const Survey::Port& port) {
@@ -157,9 +236,12 @@ class Surveyor {
   }
 
   // A server may end at a request in a protocol that it does not know.
+  void revive() {
+    if (cluster_->revive()) cluster_->wait(milliseconds(found_.ready_ms) + kSettling);
+  }
   std::string ask(const Endpoint& server, const std::string& request,
                   const std::function<bool(std::string_view)>& is_whole) {
-    if (cluster_->revive()) cluster_->wait(milliseconds(found_.ready_ms) + kSettling);
+    revive();
     return cluster_->ask(server, request, is_whole);
   }
   static bool is_resp(std::string_view bytes) {
@@ -186,13 +268,29 @@ class Surveyor {
 
   // Whether any node confirms a write. Each has a new value, so no read finds an earlier one.
   bool confirms_write(const System& system) {
-    return std::ranges::any_of(system.nodes, [&](const System::Node& node) {
-      value_ = 'v' + std::to_string(++writes_);
-      if (!system.speaks_http())
-        return ask_resp(node.server, {"SET", "k1", value_}).starts_with('+');
-      last_write_ = ask_http(node.http_write, true);
-      return last_write_.status / 100 == 2 || last_write_.is_ambiguous();
-    });
+    for (const NodeId node : EachOf{system.asked_role().founders})
+      if (confirms_write(system, node.value())) return true;
+    return false;
+  }
+  bool confirms_write(const System& system, Party id) {
+    const System::Node& node = system.nodes[id - 1];
+    value_ = 'v' + std::to_string(++writes_);
+    if (system.has_client_program()) {
+      revive();
+      last_answer_ = cluster_->ask_client(id, "write k1 " + value_);
+      return last_answer_.starts_with("ok");
+    }
+    if (system.speaks_resp()) {
+      last_answer_ = ask_resp(node.server, {"SET", "k1", value_});
+      return last_answer_.starts_with('+');
+    }
+    last_write_ = ask_http(node.http_write, true);
+    const std::string body =
+        last_write_.body.substr(0, last_write_.body.find_last_not_of("\r\n") + 1);
+    last_answer_ = trimmed(last_write_.status_line + ' ' + body);
+    const std::string& wanted = system.http_client().statuses.confirmed_body;
+    return (last_write_.status / 100 == 2 || last_write_.is_ambiguous()) &&
+           (wanted.empty() || LinePattern(wanted).is_in(body));
   }
 
   // Adds the key `value` to the client if it needs that.
@@ -220,6 +318,7 @@ class Surveyor {
   }
 
   void try_clients(Survey::Port& port) {
+    port_ = port;
     JsonList clients{"resp://" + port.authority};
     const Endpoint server = system_with(clients.front()).nodes.front().server;
     const std::string answer = ask_resp(server, {"SET", "k1", "v0"});
@@ -260,7 +359,6 @@ class Surveyor {
 
   void watch_writes(const System& system) try {
     using enum Survey::Storage;
-    found_.ready_ms = std::max(found_.ready_ms, ms_until_write(system));
     cluster_->wait(kSettling);
     cluster_->moments.clear();
     if (ms_until_write(system) < 0) return;
@@ -272,20 +370,28 @@ class Surveyor {
                      : found_.data_file.empty()                   ? memory
                                                                   : buffered;
     // Each node is killed in turn, so one of the kills hits the leader.
-    for (Party node = 1; node <= system.nodes.size() && found_.failover_ms >= 0; ++node) {
-      cluster_->kill(node);
+    for (const NodeId node : EachOf{system.asked_role().founders}) {
+      const std::size_t earlier_lines = cluster_->lines.size();
+      cluster_->kill(node.value());
       const std::int64_t ms = ms_until_write(system);
+      if (ms > found_.failover_ms)
+        found_.failover_lines = telling_lines(std::span(cluster_->lines).subspan(earlier_lines));
       found_.failover_ms = ms < 0 ? ms : std::max(ms, found_.failover_ms);
-      cluster_->start(node);
+      if (ms < 0) break;
+      cluster_->start(node.value());
       cluster_->wait(milliseconds(found_.ready_ms) + kSettling);
     }
+    found_.leads = propose_leads(cluster_->lines);
   } catch (const CannotRun&) {
     found_.failover_ms = -1;  // as when a node spins without its peer, which a sweep will show
   }
 
   const JsonObject& keys_;
   const std::string& folder_;
-  const System bare_;  // whose client names no address
+  const System bare_;  // for make(), that of bare_system()
+  const bool is_for_one_host_;
+  Survey::Port port_;        // the port at which clients are tried
+  std::string last_answer_;  // to a write
   CalmCluster* cluster_ = nullptr;
   Survey found_;
   std::string value_;  // of the last write
@@ -295,8 +401,27 @@ class Surveyor {
 
 }  // namespace
 
-Survey survey(const JsonObject& keys, const std::string& folder) {
-  return Surveyor(keys, folder).make();
+Survey survey(const JsonObject& keys, const std::string& folder, bool is_for_one_host) {
+  return Surveyor(keys, folder, bare_system(keys, folder, is_for_one_host), is_for_one_host).make();
+}
+
+Survey measure(const JsonObject& keys, const std::string& name, const std::string& folder) {
+  JsonObject cold = keys;
+  std::erase_if(cold, [](const JsonMember& one) { return one.key == "warm_up_ms"; });
+  System system = read_system(cold, name, folder);
+  if (!system.has_client() || !system.has_registers())
+    throw BadInput(name + R"(: only a system with a "client" of registers can be measured)");
+  return Surveyor(cold, folder, std::move(system), /*is_for_one_host=*/false).measure();
+}
+
+std::int64_t find_start_apart_ms(const JsonObject& keys, const std::string& folder) {
+  std::int64_t seconds = 0;
+  CalmCluster::with(bare_system(keys, folder, /*is_for_one_host=*/true), [&](CalmCluster& cluster) {
+    cluster.wait(kLongestStart,
+                 [&] { return cluster.exits.contains(1) || !bound_sockets(cluster, 1).empty(); });
+    seconds = (cluster.now() + kSettling).us() / 1'000'000;
+  });
+  return seconds * 1000;
 }
 
 }  // namespace quorate::sim::program

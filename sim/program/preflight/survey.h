@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/program/preflight/leader_lines.h"
 #include "sim/support/json/json_value.h"
 
 namespace quorate::sim::program {
@@ -17,6 +18,10 @@ struct Survey {
     bool is_for_peers = false;  // another node has connected to it
     std::string protocol = {};  // RESP or HTTP; empty: neither, or it was not asked
     std::string answer = {};    // the first line that it has sent
+    // The key `server` of each node. Empty unless each has such a port, at a place of its own.
+    std::vector<std::string> servers = {};
+
+    bool needs_servers() const { return authority == "{server}"; }
   };
   enum class Storage : std::uint8_t { unknown, memory, buffered, unsynced, synced };
 
@@ -27,14 +32,24 @@ struct Survey {
   // The longest time without a write after one node was killed. Negative if writes stop for as long
   // as some node is down.
   std::int64_t failover_ms = 0;
-  std::uint64_t start_calls = 0;       // the system calls per node until a node listened
-  Storage storage = Storage::unknown;  // where a write is stored at the time of its confirmation
-  std::string data_file;               // a file that a node has open for writing
+  std::uint64_t start_calls = 0;         // the system calls per node until a node listened
+  Storage storage = Storage::unknown;    // where a write is stored at the time of its confirmation
+  std::string data_file;                 // a file that a node has open for writing
+  std::vector<NodeLine> failover_lines;  // a few lines of the longest failover
+  std::string leads;                     // a proposal for `log_lines.leads`; may be empty
 };
 
 // `keys`: those of a system file in `folder`, without a client. Runs in this process, whose signal
 // handlers it takes over. Throws BadInput if the server ends or no client can reach it, and also
 // ScenarioError and CannotRun.
-Survey survey(const reading::JsonObject& keys, const std::string& folder);
+// `is_for_one_host`: the commands were written for a shared 127.0.0.1, whatever names they have.
+Survey survey(const reading::JsonObject& keys, const std::string& folder, bool is_for_one_host);
+
+// Like survey(), but with the client that the system file `name` has. It leaves `ports` and
+// `client` empty, and throws BadInput if no write is confirmed.
+Survey measure(const reading::JsonObject& keys, const std::string& name, const std::string& folder);
+
+// Returns a value of `start_apart_ms` within which node 1 comes up. The commands are for one host.
+std::int64_t find_start_apart_ms(const reading::JsonObject& keys, const std::string& folder);
 
 }  // namespace quorate::sim::program

@@ -45,7 +45,7 @@ constexpr const char* kBully = R"(
       sendto(beats, "", 1, 0,
              &(struct sockaddr_in){AF_INET, htons(7000), {htonl(0x7f000100 + to)}}, 16);
     const int leads = silence > atoi(argv[2]);
-    if (leads && !led) puts("leads"), fflush(stdout);
+    if (leads && !led) printf("n%d leads (n%d, term %d)\n", id, id, id), fflush(stdout);
     led = leads;
     const int next = accept4(listener, 0, 0, SOCK_NONBLOCK);
     if (next >= 0) close(client), client = next;
@@ -93,6 +93,9 @@ TEST_CASE("init: finds the HTTP request that reads back, though RESP kills the s
   CHECK(programs.says(R"("value": "/got/0/text")"));
   REQUIRE(programs.run("$Q init --out other.json -- ./node PUT constant") == 0);
   CHECK(programs.says("No usual HTTP request"));
+  CHECK(programs.run("$Q sweep other.json") == 2);
+  CHECK(programs.says("/client/write: fill in this request"));
+  CHECK(programs.run("sed -i s,/FILL_IN,, other.json && $Q init --measure other.json") == 0);
 }
 
 TEST_CASE("init: tells a write that is synced from one that is not, and a slow start") {
@@ -148,10 +151,11 @@ TEST_CASE("init: another protocol gets a client's skeleton, which runs") {
   programs.compile_main(kMute);
   programs.write("client.py", "mine");
   REQUIRE(programs.run("$Q init --out udp.json -- ./node 2 0.0.0.0") == 0);
-  CHECK(programs.says(R"("python3 ./client2.py udp 127.0.0.1:7000")"));
+  CHECK(programs.says(R"("python3 ./client2.py udp {server}")"));
   CHECK(programs.text_of("client.py") == "mine");
   REQUIRE(programs.run("$Q init -- ./node 1 {address}") == 0);
-  CHECK(programs.says(R"("python3 ./client3.py tcp {node}:7000")"));
+  CHECK(programs.says(R"("python3 ./client3.py tcp {server}")"));
+  CHECK(programs.says(R"("server": "{address}:7000")"));
   if (programs.run("test -x /usr/bin/python3") != 0) {
     MESSAGE("skipped: python3 is not installed");
     return;
@@ -165,6 +169,11 @@ TEST_CASE("init: measures a failover, and none where one node is needed") {
   programs.compile_main(kBully);
   REQUIRE(programs.run("$Q init -- ./node {id} 1000 {address}") == 0);
   CHECK(programs.says(R"("failover_ms": 1100)"));
+  CHECK(programs.says("node-2  n2 leads (n2, term 2)"));
+  CHECK(programs.says(R"("log_lines": {"leads": "leads \\(\\w+, term {term}"})"));
+  CHECK_FALSE(has(programs.text_of("system.json"), "log_lines"));
+  REQUIRE(programs.run("sed -i s/1100/77/ system.json && $Q init --measure system.json") == 0);
+  CHECK(has(programs.text_of("system.json"), R"("failover_ms": 1100)"));
   REQUIRE(programs.run("$Q init --out fixed.json -- ./node {id} 999999 {address}") == 0);
   CHECK_FALSE(has(programs.out, "failover_ms"));
 }

@@ -1,0 +1,86 @@
+#include "sim/program/preflight/leader_lines.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "sim/program/system/log_pattern.h"
+#include "sim/support/endings/groups.h"
+#include "sim/support/text/strings.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+constexpr int kAnyCase = LinePattern::kWithMatch | REG_ICASE;
+
+const LinePattern& claim_of_lead() {
+  static const LinePattern pattern(
+      R"(\b(bec[ao]m(e|es|ing)|elected|now|am|entering)\b[a-z ]* (leader|primary|master))"
+      R"(|\bwon\b|\bleads\b)",
+      kAnyCase);
+  return pattern;
+}
+
+// Returns an expression for `text`, in which each word with a digit may vary.
+std::string with_varying_words(std::string_view text) {
+  static const LinePattern varying(R"(\w*\d\w*)", LinePattern::kWithMatch);
+  std::string expression;
+  while (true) {
+    const std::string word = varying.match_in(std::string(text));
+    const std::size_t at = word.empty() ? text.size() : text.find(word);
+    expression += with_backslashes(text.substr(0, at), R"(\^$.|?*+()[{)");
+    if (word.empty()) return expression;
+    expression += R"(\w+)";
+    text.remove_prefix(at + word.size());
+  }
+}
+
+// Returns the part of the line from its claim to its term, or the reverse, as a pattern.
+std::string leads_pattern_of(const std::string& line) {
+  static const LinePattern numbered(R"((term|epoch|view|ballot|generation)[ =:"#(]*(\d+))",
+                                    kAnyCase);
+  const auto claim = claim_of_lead().groups_in(line), term = numbered.groups_in(line);
+  if (claim.empty() || term.empty()) return {};
+  return with_varying_words({std::min(claim[0]->begin(), term[0]->begin()), term[2]->begin()}) +
+         "{term}" + with_varying_words({term[2]->end(), std::max(claim[0]->end(), term[2]->end())});
+}
+
+bool has_one_node_per_term(const std::string& pattern, std::span<const NodeLine> lines) {
+  const LogPattern compiled(LogKind::leads, pattern);
+  std::map<std::uint64_t, Party> leaders;
+  for (const auto& [node, text] : lines)
+    if (const auto match = compiled.match(text);
+        match && leaders.emplace(match->number, node).first->second != node)
+      return false;
+  return !leaders.empty();
+}
+
+}  // namespace
+
+std::vector<NodeLine> telling_lines(std::span<const NodeLine> lines) {
+  constexpr std::size_t kMostLines = 6;
+  static const LinePattern election("lead|primary|master|elect|vote|term", kAnyCase), any(".");
+  std::set<std::string> forms;
+  std::vector<const NodeLine*> chosen;
+  for (const LinePattern* const wanted : {&claim_of_lead(), &election, &any})
+    for (const NodeLine& line : lines)
+      if (chosen.size() < kMostLines && wanted->is_in(line.text) &&
+          forms.insert(endings::without_numbers(line.text)).second)
+        chosen.push_back(&line);
+  std::vector<NodeLine> result;
+  for (const NodeLine& line : lines)
+    if (std::ranges::count(chosen, &line) > 0) result.push_back(line);
+  return result;
+}
+
+std::string propose_leads(std::span<const NodeLine> lines) {
+  std::set<std::string> tried{""};
+  for (const NodeLine& line : lines)
+    if (std::string pattern = leads_pattern_of(line.text);
+        tried.insert(pattern).second && has_one_node_per_term(pattern, lines))
+      return pattern;
+  return {};
+}
+
+}  // namespace quorate::sim::program

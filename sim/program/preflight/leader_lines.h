@@ -1,0 +1,24 @@
+// Picks the lines about an election out of a cluster's output, for `init` to show and propose.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/harness/world/pipe.h"
+
+namespace quorate::sim::program {
+
+struct NodeLine {
+  Party node = 0;
+  std::string text;
+};
+
+// Returns a few distinct lines, in their order. It prefers those that speak of a leader.
+std::vector<NodeLine> telling_lines(std::span<const NodeLine> lines);
+
+// Returns a pattern for `log_lines.leads`, or an empty string. Within `lines`, it matches no term
+// at two nodes.
+std::string propose_leads(std::span<const NodeLine> lines);
+
+}  // namespace quorate::sim::program

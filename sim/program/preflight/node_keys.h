@@ -1,0 +1,24 @@
+// Writes what differs between the nodes into a system file, as briefly as placeholders allow.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/support/json/json_value.h"
+
+namespace quorate::sim::program {
+
+// Returns one string with {id} and {others:...} that gives each node its own, if there is one.
+// `strings` are those of the nodes from the number `first` on.
+std::optional<std::string> common_form(const std::vector<std::string>& strings,
+                                       std::size_t first = 1);
+
+// Gives each node its value of `key`: at the top if possible, and otherwise under "node-N".
+void set_for_nodes(reading::JsonObject& keys, const std::string& key,
+                   const std::vector<std::string>& values);
+
+// Returns the value of `key`, which is added as null if it is missing.
+reading::JsonValue& value_for(reading::JsonObject& keys, const std::string& key);
+
+}  // namespace quorate::sim::program
