@@ -4,8 +4,8 @@ swarms_lib = static_library('swarms', 'swarms.cc', kwargs: cold, dependencies: c
 texts = []
 foreach name : [
     'bad_disks', 'broken_streams', 'busy_operators', 'calm', 'catch_ups', 'changing_members',
-    'contention', 'crashes', 'crashes_in_repairs', 'damaged_bytes', 'damaged_disks', 'dense',
-    'deposed_leaders', 'each_restart', 'early_crashes', 'full_pipelines', 'held_sites',
+    'composed', 'contention', 'crashes', 'crashes_in_repairs', 'damaged_bytes', 'damaged_disks',
+    'dense', 'deposed_leaders', 'each_restart', 'early_crashes', 'full_pipelines', 'held_sites',
     'idle_clusters', 'lagging_nodes', 'late_threads', 'leader_gone', 'long_partitions', 'long_runs',
     'loose_messages', 'lost_processes', 'mixed', 'old_messages', 'partitions', 'power_cuts',
     'quick_restarts', 'quorums', 'replaced_members', 'shapes', 'short_reigns', 'slow_disks',

@@ -60,6 +60,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"damaged_bytes", 1, 1},
     {"long_runs", 3, 3},
     {"union_swarm", 2, 3, true},
+    {"composed", 0, 48},  // about a third of the sweep
     {"slow_disks"},
     {"short_reigns"},
     {"long_partitions"},
@@ -115,6 +116,26 @@ void make_costly(const SwarmRow& row, std::int64_t shares, const JsonList& shape
     faults.insert(faults.begin(), {"spreads_load", true});
   faults.insert(faults.begin(), {"provokes_events", true});
   add_shapes(swarm, shapes);
+}
+
+// Lets seeds draw more faults, wherever the count is a range. Faults at sites need the course of
+// their tour, and procedures follow one another, so those keep their counts.
+void widen_counts(JsonObject& object) {
+  constexpr std::int64_t kFactor = 3;
+  if (find(object, "site_percent") != nullptr || find(object, "procedures") != nullptr) return;
+  for (auto& [key, value] : object) {
+    if (key == "variations")
+      for (JsonValue& one : std::get<JsonList>(value.held))
+        widen_counts(std::get<JsonObject>(one.held));
+    auto* const inner = std::get_if<JsonObject>(&value.held);
+    if (inner == nullptr || key == "upgrade") continue;  // a node is upgraded only once
+    if (key != "count") {
+      widen_counts(*inner);
+      continue;
+    }
+    JsonValue& most = std::ranges::find(*inner, "max", &JsonMember::key)->value;
+    most = kFactor * most.number()->as_int64().value_or(1);
+  }
 }
 
 class Trimmer {
@@ -208,6 +229,7 @@ std::vector<Swarm> trimmed_swarms(
     const std::int64_t shares =
         sweep == Sweep::of_one_node ? row.shares_of_one_node : row.shares_of_cluster;
     JsonObject swarm = file_called(name);
+    if (sweep == Sweep::of_cluster && name != "each_restart") widen_counts(swarm);
     if (is_costly && name != "calm")
       make_costly(row, shares, name == "each_restart" ? JsonList() : variations_of(shapes), swarm);
     const bool has_point = trimmer.trim(swarm, format.shape());
