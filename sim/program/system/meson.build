@@ -9,4 +9,5 @@ configure_file(input: 'shipped_roles.h.in', output: 'shipped_roles.h',
   configuration: {'postgresql': fs.read('roles/postgresql.json'),
                   'redis': fs.read('roles/redis.json')})
 
-program_tests += {'sim/program/system': ['http', 'log_pattern', 'role_reader', 'system_keys']}
+program_tests += {'sim/program/system': [
+  'http', 'log_pattern', 'role_reader', 'scaled_swarms', 'system_keys']}
