@@ -103,6 +103,24 @@ TEST_CASE_FIXTURE(Aftermath, "aftermath: elections must stop") {
   CHECK(sweep(elections(99, "1")) == "");
 }
 
+TEST_CASE_FIXTURE(Aftermath, "aftermath: merged shards have the warnings and runs of one sweep") {
+  system["log_lines"] = {{"leads", "won {term}"}, {"applied", "apply {index}: {entry}"}};
+  system["actions"]["tidy"] = "false";
+  act(10, "tidy", "node-1");
+  REQUIRE(sweep("[ $1 = 1 ] && for n in $(seq 999); do sleep 0.5; echo won $n; done") ==
+          "failing_action"
+          "endless_elections"
+          "unmatched_pattern");
+  const std::string shard = "$Q sweep s.json system.json --seeds 2 --jobs 1 --json --shard ";
+  REQUIRE(run(shard + "1/2 >1.json && " + shard + "2/2 >2.json") == 0);
+  for (const std::string files : {"1.json 2.json", "2.json 1.json"}) {
+    REQUIRE(run("$Q merge --json " + files) == 0);
+    const Json merged = Json::parse(out);
+    CHECK(merged.at("warnings") == result.at("warnings"));
+    CHECK(merged["scenarios"][0].at("warned") == result["scenarios"][0].at("warned"));
+  }
+}
+
 TEST_CASE_FIXTURE(Aftermath, "aftermath: a pass shows the message of an excused abort") {
   compile_main(R"(usleep(100000);
       if (write(creat("log", 0600), calloc(1, 99999), 99999) < 99999)
