@@ -185,6 +185,17 @@ TEST_CASE("summary: the gravest objection decides the verdict, and ends the last
   check_verdict(SweepVerdict::incomplete);
 }
 
+TEST_CASE("summary: a missed drill that fails the sweep is explained, even if it is allowed") {
+  SweepResult sweep = with_warning(WarningName::missed_drill);
+  sweep.drills[0].detail = "the client still answers ok";
+  sweep.allowed_warnings = {"missed_drill"};
+  CHECK_FALSE(has(Rendered(sweep).screen, sweep.drills[0].detail));
+  SUBCASE("a promise needs it") { sweep.drills[0].is_needed = true; }
+  SUBCASE("--need-drills") { sweep.needs_drills = true; }
+  CHECK(has(Rendered(sweep).screen, sweep.drills[0].detail));
+  CHECK(summarize(sweep).allowed.empty());
+}
+
 TEST_CASE("summary: a missed drill fails one case of JUnit") {
   SweepResult sweep = with_warning(WarningName::missed_drill);
   sweep.needs_drills = true;

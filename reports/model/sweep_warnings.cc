@@ -27,7 +27,7 @@ void add_observed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
     if (one.kind == Observation::Kind::assertion && count == 0 && !sweep.stopped_early)
       to.push_back({WarningName::unmet_assertion, "no run has met the assertion: " + one.text});
     if (one.kind == Observation::Kind::log_pattern && count == 0 && !sweep.stopped_early)
-      to.push_back({WarningName::unmatched_pattern, "no line has matched " + one.text,
+      to.push_back({WarningName::unmatched_pattern, "nothing has matched " + one.text,
                     "`replay --trace` shows the lines that are read, and the files that the nodes "
                     "write. If the line goes to a file, log_lines.files must match its path."});
     if (one.is_unprovoked_abort) aborts += count;
@@ -106,12 +106,23 @@ void add_seed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
                     "Tests that disturb each other would be missed. Raise --for."});
 }
 
+// Returns whether the warning is about a drill for which the sweep does not pass. It has the cause
+// and the command that replays the drill, so it can't be allowed.
+bool explains_verdict(const SweepResult& sweep, const Warning& warning) {
+  return warning.name == WarningName::missed_drill &&
+         std::ranges::any_of(sweep.drills, [&](const Drill& drill) {
+           return (drill.is_needed || sweep.needs_drills) && drill.repro == warning.command;
+         });
+}
+
 // A name takes precedence over "all", and then --deny over --allow.
 void apply_policy(const SweepResult& sweep, Warning& warning) {
   for (const std::string_view word : {to_text(warning.name), std::string_view(kAllWarnings)}) {
     warning.is_denied = std::ranges::count(sweep.denied_warnings, word) > 0;
-    warning.is_allowed = !warning.is_denied && std::ranges::count(sweep.allowed_warnings, word) > 0;
-    if (warning.is_denied || warning.is_allowed) return;
+    if (warning.is_denied) return;
+    if (std::ranges::count(sweep.allowed_warnings, word) == 0) continue;
+    warning.is_allowed = !explains_verdict(sweep, warning);
+    return;
   }
 }
 

@@ -13,6 +13,7 @@
 #include "sim/linux/scheduler/scheduler.h"
 #include "sim/program/preflight/trial_run.h"
 #include "sim/program/simulated/disk_export.h"
+#include "sim/program/simulated/log_paths.h"
 #include "sim/program/simulated/waits.h"
 #include "sim/support/text/wording.h"
 
@@ -141,6 +142,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
   InstalledFile::require_unchanged();
   ProgramCluster::add_coverage(to);
   add_unused_parts_of_disks(to.not_looked_at);
+  add_log_paths(system(), simulated_->kernel(), to.observations);
   const Endpoint& refusal = simulated_->observer().last_refusal();
   if (!has_node_answered() && refusal.is_set()) {
     if (std::string why = wrong_address(simulated_->kernel(), refusal); !why.empty()) {

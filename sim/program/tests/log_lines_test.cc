@@ -113,16 +113,33 @@ TEST_CASE_FIXTURE(Printers, "log lines: faults aim at the highest term, unless `
 }
 
 TEST_CASE_FIXTURE(Printers, "log lines: a pass says what it has not compared") {
+  system["log_lines"].erase("files");
   sweep("echo leads in $1");
   REQUIRE(result.at("warnings").size() == 1);
   CHECK(result["warnings"][0]["name"] == "unmatched_pattern");
-  CHECK(says("no line has matched log_lines.applied"));
+  CHECK(says("nothing has matched log_lines.applied"));
   CHECK(!is_untested("log_lines"));
   CHECK(is_untested("(agree)"));
   system.merge_patch({{"log_lines", nullptr}, {"agree", "echo same"}});
   sweep("");
   CHECK((is_untested("log_lines.leads") && is_untested("log_lines.applied")));
   CHECK(!is_untested("(agree)"));
+}
+
+TEST_CASE_FIXTURE(Printers, "log lines: a path that matches no file on any node is named") {
+  system["log_lines"] = {{"leads", "leads in {term}"}, {"files", {"a-{id}*.txt", "b-{id}.txt"}}};
+  SUBCASE("in one role") {}
+  SUBCASE("in two roles") {
+    system.merge_patch(
+        Json::parse(R"({"nodes": 1, "clients_ask": "a", "roles": {"a": {}, "b": {}}})"));
+  }
+  system["run"] = "sh ./node.sh {id} {address}";
+  sweep("mkdir b-$1.txt; [ ${2##*.} = 1 ] || echo leads in 7 >a-$1.txt");
+  std::vector<std::string> unmatched;
+  for (const Json& warning : result.at("warnings"))
+    if (warning.at("name") == "unmatched_pattern") unmatched.push_back(warning.at("text"));
+  REQUIRE(unmatched.size() == 1);
+  CHECK(unmatched[0].ends_with("/b-1.txt"));
 }
 
 TEST_CASE_FIXTURE(Printers, "log lines: a file that a start or a stop removes is not a snapshot") {
@@ -137,6 +154,7 @@ TEST_CASE_FIXTURE(Printers, "log lines: a file that a start or a stop removes is
 TEST_CASE_FIXTURE(Printers, "log lines: they do not hide that the user's checks miss a drill") {
   system["nodes"] = 1;
   system["log_lines"].erase("leads");
+  system["log_lines"].erase("files");
   sweep("[ -e entry ] || date +%s%N >entry; sync; echo apply 1: $(cat entry)");
   REQUIRE(result.at("warnings").size() == 1);
   CHECK(result["warnings"][0]["name"] == "missed_drill");
