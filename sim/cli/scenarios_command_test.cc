@@ -93,6 +93,7 @@ TEST_CASE("scenarios: a sweep of a folder runs its JSON files") {
 
 TEST_CASE("scenarios: a fault without effect is told by sweep and merge, which claim no bound") {
   Shell shell;
+  shell.has_details = true;
   shell.write("s.json", R"({"faults": [{"fault": "corrupt", "at_ms": 1, "node": "follower-2"},
       {"fault": "cut", "at_ms": 900, "node": "leader"},
       {"fault": "corrupt", "at_ms": 1, "node": "leader", "lsn": 9}],

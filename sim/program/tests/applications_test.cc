@@ -133,6 +133,7 @@ TEST_CASE_FIXTURE(Application,
 }
 
 TEST_CASE_FIXTURE(Application, "applications: a role that still gets a fault left out at the top") {
+  has_details = true;
   const auto with = [&](const std::string& own) {
     return replay(R"("finally": "true", "without": "crash", "roles": {"db": {"run": "sleep 999",
         "without": )" +

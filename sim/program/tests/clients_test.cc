@@ -135,6 +135,7 @@ TEST_CASE("clients: after an error of its disk a node may end on purpose, but no
 
 TEST_CASE("clients: a sweep counts their crashes, with their last words") {
   Programs programs;
+  programs.has_details = true;
   make_store(
       programs,
       R"(if (strstr(line, ".4\n")) fprintf(stderr, "c.c:12: odd %ld\n", arc4random()), abort())");

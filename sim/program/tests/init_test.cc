@@ -180,6 +180,7 @@ TEST_CASE("init: measures a failover, and none where one node is needed") {
 
 TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together") {
   Programs programs;
+  programs.has_details = true;
   programs.compile_main(kBully);
   programs.write("s.json", R"({"about": "The leader is away.", "network": {"split_percent": 0},
     "workload": {"clients": 1, "writes": 60, "reads_percent": 0, "think_us": 20000},

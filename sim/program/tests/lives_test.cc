@@ -181,6 +181,7 @@ TEST_CASE("members: a removal that has failed shuts nothing down, but its node n
 
 TEST_CASE("members: a spare may give up, but not for ever once it is a voter") {
   Programs programs;
+  programs.has_details = true;
   const auto verdict = [&](const std::string& gives_up, const std::string& add) {
     make_system(programs, "if (*argv[1] == 'j') " + gives_up, "");
     programs.write("system.json", R"({"run": "./node old {address}", "join": "./node joins",

@@ -137,6 +137,7 @@ TEST_CASE("system file: a secret has the same value however an editor has saved 
 
 TEST_CASE("system file: without crashes no swarm starts a node twice, and the sweep says so") {
   Programs programs;
+  programs.has_details = true;
   // Node 1 serves from memory. The nodes claim to lead in turn, and none survives a restart.
   programs.write("node.c", std::string(Programs::kStore) + R"(
     int file;
