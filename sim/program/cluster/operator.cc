@@ -93,7 +93,10 @@ void Operator::settle(const Open& action, Result result, std::string answer) {
   if (action.name == "remove" && (result == Result::refused || result == Result::not_done))
     run_.status.removal_refused(action.subject);
   if (result != Result::succeeded) return;
-  if (action.name == "promote") std::erase(unfinished_, Unfinished{"add", action.subject});
+  if (action.name == "promote") {
+    std::erase(unfinished_, Unfinished{"add", action.subject});
+    lives_.invite(action.subject, {});  // some systems promote a node that was never added
+  }
   const Role& role = run_.status.role(action.subject);
   succeeded_.emplace(role.name, action.name);
   if (action.name == (role.offers.has_action("promote") ? "promote" : "add"))

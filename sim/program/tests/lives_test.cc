@@ -169,6 +169,15 @@ TEST_CASE("members: a spare starts when it is added, and a node that has left co
   CHECK(programs.says("joins 3, empty disk"));
 }
 
+TEST_CASE("members: a spare that is promoted without an addition starts, so that the run can end") {
+  Programs programs;
+  make_system(programs, kTellsItsStart, R"(, "spares": 1, "join": "./node joins {addresses}",
+      "max_calls": 200000, "actions": {"add": "true", "promote": "true"})");
+  CHECK(replay(programs, action(100, "promote", R"("subject": "node-4")"),
+               R"(, "cluster": {"nodes": 4, "spares": 1})") == 0);
+  CHECK(programs.says("joins 4, empty disk"));
+}
+
 TEST_CASE("members: a removal that has failed shuts nothing down, but its node need not serve") {
   Programs programs;
   make_system(programs, kTellsItsStart + std::string("; if (host[5] == '2') sleep(1), exit(1)"),
