@@ -210,7 +210,7 @@ static void undo_unfinished_bootstrap(void) {
 }
 
 static void record_bootstrap(void) {
-  close(creat("bootstrapped", 0644));
+  check(close(creat("bootstrapped", 0644)) == 0, "bootstrapped", "can't be created");
   check(fsync(open(".", O_RDONLY)) == 0, "bootstrapped", "can't be synced");
 }
 
