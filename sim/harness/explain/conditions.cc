@@ -32,9 +32,10 @@ std::vector<std::string> conditions_of(const Plan& plan) {
                               " % fast or slow");
   add(clock.call_us.max > ClockSpec().call_us.max,
       "system calls of up to " + std::to_string(clock.call_us.max) + " us");
-  add(network.lost_percent > 0, "lost datagrams");
-  add(network.late_percent > 0, "reordered messages");
-  add(network.twice_percent > 0, "duplicated messages");
+  const bool is_of_udp = network.lost_percent > 0;  // only programs have that key
+  add(is_of_udp, "unreliable UDP");
+  add(!is_of_udp && network.late_percent > 0, "reordered messages");
+  add(!is_of_udp && network.twice_percent > 0, "duplicated messages");
   // Without a fault, even the usual splitting of messages is a likely cause.
   add(network.split_percent > (plan.faults.empty() ? 0 : NetworkSpec().split_percent),
       "messages that arrive in parts");

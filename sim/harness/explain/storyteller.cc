@@ -20,7 +20,6 @@ using Salience = RunEvent::Salience;
 constexpr std::size_t kMostKept = 2'000;  // events in each list
 constexpr std::size_t kRowsInFull = 24, kLongestRow = 240;
 constexpr int kRoundsOnScreen = 2;
-constexpr Duration kJustBefore = milliseconds(10);  // a slow sync takes about this long
 constexpr std::uint64_t kRare = 3;  // a line that a node has printed more often is not rare
 
 template <class Item>
@@ -77,8 +76,8 @@ void Storyteller::add_sighting(const RunEvent& event) {
   sightings_.back().event.text = *words;
 }
 
-// Besides the harm that is reported, a crash interrupts a program's work on its files. And a node's
-// states before and after its restart show what it has forgotten.
+// Besides the harm that is reported, a node's states before and after its restart show what it has
+// forgotten.
 void Storyteller::add_damage(const RunEvent& event) {
   using enum RunEvent::Type;
   Node& node = nodes_[event.party];
@@ -88,11 +87,7 @@ void Storyteller::add_damage(const RunEvent& event) {
       (event.type == store && is_by_fault)) {
     if (std::exchange(node.last_harm, event.words()) != event.words() || is_by_fault)
       keep(damage_, {event});
-  } else if (event.type == store && !event.text.empty()) {
-    node.last_change = event;
   } else if (event.type == down) {
-    if (is_by_fault && node.last_change && event.at - node.last_change->at <= kJustBefore)
-      keep(damage_, {*node.last_change});
     node.has_restarted = true;
   } else if (event.type == state) {
     const RunEvent before = std::exchange(node.state, event);

@@ -51,8 +51,8 @@ class Storyteller {
   };
 
   struct Node {
-    RunEvent state;                                     // its last description of itself
-    std::optional<RunEvent> last_message, last_change;  // that it has received; of its files
+    RunEvent state;                        // its last description of itself
+    std::optional<RunEvent> last_message;  // that it has received
     std::string last_harm;
     std::uint64_t starts = 0;
     std::uint64_t end_of_banner = 0;  // its last event before its first send, and before any fault

@@ -120,14 +120,13 @@ TEST_CASE_FIXTURE(Run, "story: the nodes that a check names come first, whatever
   CHECK(contains_any(tell(), {"skips"}));
 }
 
-TEST_CASE_FIXTURE(Run, "story: it has what a crash has interrupted, or made a node forget") {
+TEST_CASE_FIXTURE(Run, "story: it has what a crash has made a node forget") {
   add(state, 1, "term 4");
-  add(store, 1, "renames a file");
   add(fault, 0, "power loss");
   then(down, 1);
   add(up, 1);
   for (int term = 3; term < 100; ++term) add(state, 1, "term " + std::to_string(term));
-  CHECK(tell().starts_with("term 4; renames a file; power loss; term 3 (after its restart)"));
+  CHECK(tell().starts_with("term 4; power loss; term 3 (after its restart)"));
 }
 
 TEST_CASE_FIXTURE(Run, "story: a crash has its last message and line, but not its stack") {

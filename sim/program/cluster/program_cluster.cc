@@ -236,11 +236,12 @@ void ProgramCluster::logged(NodeId node, const std::string& line) {
   }
 }
 
-// The world's term of a program only counts the changes of leader.
+// The world's term of a program only counts the changes of leader. Nobody sees a program step
+// down, so these words do not claim that it still leads.
 std::string ProgramCluster::lead_words(NodeId node, Generation /*term*/) const {
   if (status_->leader(status_->role(node)) != node) return {};
-  return printed_terms_[node] ? "leads in term " + std::to_string(*printed_terms_[node])
-                              : "leads now";
+  return printed_terms_[node] ? "became leader in term " + std::to_string(*printed_terms_[node])
+                              : "became leader";
 }
 
 void ProgramCluster::asserted(Party machine, const std::string& process, std::string_view line) {

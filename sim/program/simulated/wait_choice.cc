@@ -42,6 +42,13 @@ bool awaits_work(const AlikeWaits& group, NodeSet named) {
          (group.nodes & ~named) != 0;
 }
 
+// A server in Go has goroutines that wait for each of its peers, and those differ between the
+// nodes after any fault. Goroutines that are stuck pile up instead, as the clients try again.
+bool serves_peers(const AlikeWaits& group, Roles roles) {
+  const bool is_goroutine = group.first.pid == 0 && group.first.kind == WaitKind::other;
+  return is_goroutine && group.count < count_of(role_of(roles, NodeId(group.first.node)).nodes);
+}
+
 std::vector<AlikeWaits> group_alike(std::vector<SeenWait> seen) {
   std::vector<AlikeWaits> groups;
   for (SeenWait& one : seen) {
@@ -140,7 +147,7 @@ void choose_waits(std::vector<SeenWait> seen, NodeSet named, Roles roles, Failur
   std::map<Party, int> threads_shown;
   for (const AlikeWaits& group : group_alike(std::move(seen))) {
     const SeenWait& first = group.first;
-    if (qualifies(first) && !awaits_work(group, named) &&
+    if (qualifies(first) && !awaits_work(group, named) && !serves_peers(group, roles) &&
         (first.kind == WaitKind::remark || ++threads_shown[first.node] <= kMostThreadsPerNode))
       to.waits.push_back(shown_wait(group, roles));
     if (!first.wait.stack.empty()) to.all_stacks.push_back(first.wait.stack);

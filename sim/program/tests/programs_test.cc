@@ -247,7 +247,7 @@ TEST_CASE("programs: a node that starts again does not lead until it shows that 
   programs.write_scenario(
       R"({"at_ms": 5, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
   CHECK(programs.run_filtered("$Q replay s.json --system system.json --trace --show roles",
-                              "grep -c ': leads '") == 0);
+                              "grep -c ': became leader'") == 0);
   CHECK(programs.out == "1\n");
 }
 
