@@ -27,9 +27,8 @@ std::vector<std::string> conditions_of(const Plan& plan) {
   const std::int64_t drift = std::max(-clock.drift_ppm.min, clock.drift_ppm.max);
   add(disk.sync.us.max >= kSlowUs, "syncs of" + up_to(disk.sync.us.max));
   add(network.delay.us.max >= kSlowUs, "network delays of" + up_to(network.delay.us.max));
-  add(drift >= kDriftPpm, "clocks up to " +
-                              reports::grouped(static_cast<double>(drift) / 10'000, 1) +
-                              " % fast or slow");
+  add(drift >= kDriftPpm, "clocks up to " + std::to_string(drift / 10'000) + '.' +
+                              std::to_string(drift / 1'000 % 10) + " % fast or slow");
   add(clock.call_us.max > ClockSpec().call_us.max,
       "system calls of up to " + std::to_string(clock.call_us.max) + " us");
   const bool is_of_udp = network.lost_percent > 0;  // only programs have that key

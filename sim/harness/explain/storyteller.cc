@@ -206,6 +206,7 @@ bool Storyteller::is_named(const RunEvent& event) const {
 std::uint64_t Storyteller::turning_point() const {
   for (auto row = disputed_.rbegin(); row != disputed_.rend(); ++row)
     if (row->event.is_write) return row->event.number;
+  if (disputed_.size() > 1) return disputed_.front().event.number;
   if (!is_stall_) return recent_.back().number;
   const std::uint64_t last_fault = faults_.empty() ? 0 : faults_.back().event.number;
   return std::min(last_write_ ? last_write_->event.number : last_fault, standings_.oldest_state());

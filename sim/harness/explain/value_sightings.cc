@@ -23,7 +23,7 @@ std::optional<std::string> ValueSightings::add(const RunEvent& event) {
     if (message && event.type == receive && event.is_of_node())
       (message.mapped() ? have_received_ : may_have_received_) |= bit(NodeId(event.party));
   }
-  if (event.type != note) return {};
+  if (event.type != note && event.type != delivery) return {};
   const std::optional<std::size_t> at = sought_.find_in(event.text);
   if (!at) return {};
   return *at < kVisibleBytes ? event.text : sought_.excerpt(event.text, *at);
