@@ -443,6 +443,7 @@ TEST_CASE("commands: a terminal, is shown how far a sweep is, and that line is g
 
 TEST_CASE("commands: Ctrl-C, ends a sweep with its verdict so far") {
   Scenarios shell;
+  shell.has_details = true;
   const std::string endless = "$Q sweep five.json --seeds 100000000";
   CHECK(shell.run(signalled("INT", endless + " --json")) == 130);
   const nlohmann::json sweep = nlohmann::json::parse(shell.out, nullptr, false);

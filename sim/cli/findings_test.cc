@@ -209,6 +209,7 @@ TEST_CASE("results, kept failures, JUnit and SARIF carry the version") {
 
 TEST_CASE("a kept failure of commit e8e1cd2 still fails untouched, and is mended by a fix") {
   Night night;
+  night.has_details = true;
   const std::string released = "'" QUORATE_SOURCE_ROOT "/sim/cli/released/failure.json'";
   night.run("mkdir kept; cp " + released + " kept");
   CHECK(night.result(kBroken + "--seeds 1 --failures kept", 1)["kept"][0]["state"] ==

@@ -99,6 +99,7 @@ TEST_CASE("an installed page links to pages and pictures that are installed, too
 
 TEST_CASE("each command line that an installed quorate prints runs from an empty folder") {
   Shell shell;
+  shell.has_details = true;
   const std::string on_path =
       "PATH='" + installation().file("/bin/quorate").parent_path().string() + "':\"$PATH\"; ";
   const auto needs_program = [](const std::string& line) {  // the manual's walk-throughs have these

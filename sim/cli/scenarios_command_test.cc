@@ -83,6 +83,7 @@ TEST_CASE("scenarios: a file of the user's is taken before a name, and a folder 
 
 TEST_CASE("scenarios: a sweep of a folder runs its JSON files") {
   Shell shell;
+  shell.has_details = true;
   CHECK(shell.run("mkdir -p mine/deeper && echo 1 >mine/deeper/c.json && $Q sweep mine") == 2);
   CHECK(has(shell.err, "mine: this folder has no scenario files"));
   for (const char* file : {"mine/b.json", "mine/a.json", "mine/notes.txt"}) shell.write(file, "{}");

@@ -42,6 +42,7 @@ struct Job : Shell {
 
 TEST_CASE("a mistake that shows in two ways has both in every report, each with its story") {
   Job job;
+  job.has_details = true;
   const json sweep = job.result(kTwoWays + "--keep-going --junit junit --sarif sarif", 1);
   const json& failures = sweep["failures"];
   REQUIRE(failures.front()["check"] != failures.back()["check"]);
@@ -193,6 +194,7 @@ TEST_CASE("a seed that a strategy has produced is another run now, with a notice
 
 TEST_CASE("shard results and a kept failure of commit e8e1cd2 are read as they are") {
   Job job;
+  job.has_details = true;
   const std::string released = "'" QUORATE_SOURCE_ROOT "/sim/cli/released'/";
   const json merged = job.result("$Q merge " + released + "shard_?.json", 1);
   CHECK((merged["runs"] == 10 && merged["violations"] == 10));
@@ -228,6 +230,7 @@ TEST_CASE("options that can't work are refused before the sweep") {
 
 TEST_CASE("the job on the page has at most eight lines, and works for two nights") {
   Job job;
+  job.has_details = true;
   job.run("sed -n '/^# sweep.sh/,/^```/p' '" QUORATE_SOURCE_ROOT "/sim/docs/ci.md' | sed '$d'");
   CHECK(std::count(job.out.begin(), job.out.end(), '\n') <= 8);
   job.write("sweep.sh", job.out);

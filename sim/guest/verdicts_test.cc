@@ -130,6 +130,7 @@ TEST_CASE("verdicts: what differs between processes is found by a sweep and by a
 TEST_CASE("verdicts: a sweep names the node, the message and the byte that nobody has set" *
           doctest::skip(quorate::kInstrumented)) {
   Programs programs;
+  programs.has_details = true;
   CHECK(programs.habit("sends_unset_byte") == 1);
   CHECK(programs.says("byte 4 of the message from node-2 to node-"));
   CHECK(programs.says("which begins \"tick...\""));
@@ -180,6 +181,7 @@ TEST_CASE("verdicts: a misuse is named with its node and call") {
 
 TEST_CASE("verdicts: a worker that is killed from outside leaves a note, and no violation") {
   Programs programs;
+  programs.has_details = true;
   for (const char* command : {"sweep small --seeds 20", "replay small --trace"}) {
     REQUIRE(programs.habit("is_killed_once", command) == 0);
     const std::string digest = programs.digest();

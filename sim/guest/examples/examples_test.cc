@@ -65,6 +65,7 @@ TEST_CASE("examples: a Server's own framing and recovery meet damage and torn ta
 
 TEST_CASE("examples: shards of a test program merge to one sweep, whose failures are kept") {
   Example first("first");
+  first.has_details = true;
   const std::string sweep = "./first sweep small --first-seed 3 --seeds 40 --failures kept ";
   const std::string timeless = " | grep -vE '^(time|speed|shards) '";
   first.run(sweep + "--sarif whole.sarif" + timeless + "; mv kept whole");
@@ -78,6 +79,7 @@ TEST_CASE("examples: shards of a test program merge to one sweep, whose failures
   CHECK(first.run("set kept/*; ./first replay $1") == 1);
 
   Example log("log");
+  log.has_details = true;
   CHECK(log.run("./log sweep small --seeds 1 --failures " + (first.path() / "kept").string()) == 0);
   CHECK(log.says("\n  fixed  "));
 }

@@ -152,6 +152,7 @@ TEST_CASE_FIXTURE(Asserting, "assertions: lines come in pieces, from several pro
 }
 
 TEST_CASE_FIXTURE(Asserting, "assertions: a sweep names what was never met") {
+  has_details = true;
   write_system("cat declared met >$OUT");
   CHECK(sweep() == 0);
   CHECK(says("1 of 2 reached"));
@@ -169,6 +170,7 @@ TEST_CASE_FIXTURE(Asserting, "assertions: endless bytes and lines meet a limit")
 }
 
 TEST_CASE_FIXTURE(Asserting, "assertions: a known one hides no other of the same line") {
+  has_details = true;
   write("second", line_of("always", "it's all there", "hm") + '\n');
   write_system("cat failed >$OUT");
   CHECK(sweep("--failures kept") == 1);

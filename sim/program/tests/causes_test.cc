@@ -83,6 +83,7 @@ TEST_CASE("causes: a lost write is followed to what took it, and is grouped by t
            {R"(file = open("/dev/null", O_RDWR))", "", "", "", "no node has had it in a file",
             "not seen in any file"}}) {
     Programs programs;
+    programs.has_details = true;
     make_store(programs, one.recover, one.store, kPromise + one.keys);
     lose_write(programs, one.faults);
     replay(programs);
@@ -146,6 +147,7 @@ TEST_CASE("causes: a known loss hides no loss of another kind, and shrinking kee
 
 TEST_CASE("causes: the trail has a later loss in the value's file, which may hide the value") {
   Programs programs;
+  programs.has_details = true;
   // It refuses a log that has lost the byte after its record.
   make_store(programs, R"(if (lseek(file, 0, SEEK_END) == 98) file = open("/dev/null", O_RDWR))",
              R"(fsync(file), pwrite(file, "!", 1, 98))", kPromise);
@@ -171,6 +173,7 @@ TEST_CASE("causes: the trail follows a lost entry of a log") {
 
 TEST_CASE("causes: `follow` picks one order out of messages, log lines and files") {
   Programs programs;
+  programs.has_details = true;
   programs.make_server(R"(const int file = creat("orders", 0644);)",
                        R"(write(file, in, strlen(in)), dprintf(1, "charges %s", in))");
   programs.write("buy.sh", R"(exec 3<>/dev/tcp/node-1/6379
@@ -229,6 +232,7 @@ TEST_CASE("causes: a node that waits on a dead connection, while a new one waits
 
 TEST_CASE("causes: threads that wait for each other's mutex, and one that has ended") {
   Programs programs;
+  programs.has_details = true;
   programs.write("node.c", Programs::kStore + std::string(R"(
     pthread_mutex_t locks[2];
     void* lock_both(void* first) {
@@ -251,6 +255,7 @@ TEST_CASE("causes: threads that wait for each other's mutex, and one that has en
 
 TEST_CASE("causes: the story has a request that arrived in pieces, if it was answered too early") {
   Programs programs;
+  programs.has_details = true;
   make_store(programs, "", "");
   programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 100},
       "workload": {"clients": 1, "keys": 1, "writes": 9, "reads_percent": 50}})");

@@ -52,9 +52,9 @@ TEST_CASE_FIXTURE(Printers, "log lines: conflicts are found in both streams and 
   CHECK(verdict("echo leads in 7 >other.txt") == "passed");
 }
 
-TEST_CASE_FIXTURE(Printers, "log lines: the story shows the lines of log files") {
+TEST_CASE_FIXTURE(Printers, "log lines: the trace shows the lines of log files") {
   make("sleep 0.$1; echo n$1 leads in 7 >node-$1.txt");
-  CHECK(run("$Q replay s.json --system system.json") == 1);
+  CHECK(run("$Q replay s.json --system system.json --trace") == 1);
   CHECK(says("node-1.txt| n1 leads in 7"));
   CHECK(says("node-2.txt| n2 leads in 7"));
 }

@@ -24,7 +24,7 @@ std::string digest_with(Programs& programs, const std::string& key, const std::s
     text.back() = '}';
   }
   programs.write("s.json", text + '}');
-  programs.run("$Q sweep s.json system.json --seeds 3 --keep-going | grep '^digest'");
+  programs.run("$Q sweep s.json system.json --seeds 3 --keep-going --details | grep '^digest'");
   return programs.out;
 }
 

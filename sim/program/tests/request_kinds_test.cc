@@ -77,6 +77,7 @@ TEST_CASE_FIXTURE(Refusing, "kinds of request: one that never succeeds leaves no
 }
 
 TEST_CASE_FIXTURE(Programs, "kinds of request: the summary names an answer of the wrong type") {
+  has_details = true;
   make_server("", "");
   CHECK(run("$Q sweep calm --system system.json --seeds 1") == 4);
   CHECK(says("GET is answered with a simple string, but the client needs a bulk string or nil"));

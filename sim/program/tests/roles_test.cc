@@ -27,6 +27,7 @@ struct Deployment : Programs {
 
 TEST_CASE_FIXTURE(Deployment,
                   "roles: a role starts when those before it are ready, or restarts until then") {
+  has_details = true;
   make_slow_server();
   const auto with = [&](const std::string& keys) {
     return replay(

@@ -153,7 +153,8 @@ TEST_CASE("picture: a fault is drawn after the turn that it followed") {
   crash.after = After{"leader", Moment::reply, 1};
   crash.node = "leader";
   scenario.faults = {crash};
-  CHECK(drawn(scenario) == Contains("answered the write of LSN=1\nleader: FAULT: leader loses power"));
+  CHECK(drawn(scenario) ==
+        Contains("answered the write of LSN=1\nleader: FAULT: leader loses power"));
 }
 
 TEST_CASE("picture: a fault shades its node's lane for as long as it lasts") {

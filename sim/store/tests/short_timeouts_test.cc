@@ -11,10 +11,10 @@ namespace {
 using namespace quorate;
 using namespace quorate::sim;
 
-// Returns the sentence of the violation, or else the remarks.
+// Returns the sentence and the advice of the violation, or else the remarks.
 std::string report_on(const Scenario& scenario) {
   const reports::ReplayResult run = replay(StoreKind(), scenario, 1, {});
-  if (!run.violations.empty()) return run.violations[0].sentence;
+  if (!run.violations.empty()) return run.violations[0].sentence + "; " + run.violations[0].advice;
   return join(texts_of(run.observations, Observation::Kind::remark), "");
 }
 
