@@ -204,6 +204,11 @@ void announce_idle_nodes(const ReportArguments& request, const sim::Prepared& pr
   }
 }
 
+void check_has_needed_drills(const ReportArguments& request, const sim::Prepared& prepared) {
+  if (request.needs_drills && prepared.drills.empty())
+    throw BadInput("--need-drills: only a system of programs has drills");
+}
+
 sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& request,
                              bool has_stated_end) {
   if (!request.strategy.empty() && request.strategy != "uniform")
@@ -379,8 +384,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   options.on_overrun = [&progress] { progress.overran(); };
   const sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
-  if (request.report.needs_drills && start.prepared.drills.empty())
-    throw BadInput("--need-drills: only a system of programs has drills");
+  check_has_needed_drills(request.report, start.prepared);
   // Without the sites an earlier result can't be continued, so it stays as it is.
   if (start.is_all && interrupted_result(tested.kind, result_file)) result_file.clear();
   std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "reports/model/liveness.h"
@@ -238,8 +239,8 @@ Storyteller::Rows Storyteller::requests() const {
   return rows;
 }
 
-// The latest first, since the value's loss ends its trail. A line that repeats stands twice: that
-// something was done again is often the point.
+// Lines come before messages, and the latest first, since the value's loss ends its trail. A line
+// that repeats stands twice: that something was done again is often the point.
 Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks) const {
   Rows rows;
   std::map<std::pair<Party, std::string>, int> times;
@@ -253,7 +254,8 @@ Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks)
                        .text = step.words,
                        .number = step.event}});
   std::ranges::stable_sort(rows, std::greater(), [this](const Row& row) {
-    return std::pair(is_named(row.event), row.event.number);
+    return std::tuple(is_named(row.event), row.event.type != RunEvent::Type::send,
+                      row.event.number);
   });
   return rows;
 }
@@ -266,6 +268,9 @@ bool Storyteller::may_matter(const DistinctLines::Line& line) const {
   if (wrong_reply_ != 0 && (event.number > wrong_reply_ ||
                             (!scenario_.offers.has_files && event.number < turning_point())))
     return false;
+  const auto is_it = [&event](const Row& row) { return row.event.number == event.number; };
+  if (follows_id_ && !event.is_alarming && std::ranges::any_of(sightings_, is_it))
+    return false;  // the trail has it
   if (!event.is_logged || !event.is_of_node()) return true;
   const Node& node = nodes_.at(event.party);
   const bool is_banner = event.number <= node.end_of_banner &&

@@ -106,7 +106,7 @@ TEST_CASE_FIXTURE(Application, "applications: the last role starts before the fa
   CHECK(replay(R"("finally": "true", "roles": {"db": {"run": "sleep 999"},
       "api": {"run": "sh -c 'sleep 0.1; echo is up; exec sleep 999'", "after": "db"}})",
                "", "--trace") == 0);
-  CHECK(lacks("| is up"));
+  CHECK(run("$Q replay s.json system.json --trace | grep '^ *-.*| is up'") == 0);  // before time 0
 }
 
 TEST_CASE_FIXTURE(Application,
@@ -175,6 +175,7 @@ TEST_CASE_FIXTURE(Application,
 
 TEST_CASE_FIXTURE(Application, "applications: the shipped PostgreSQL keeps what it has confirmed" *
                                    Needs{"pg_config"}) {
+  has_details = true;
   if (run("ls /usr/lib/postgresql/*/bin/initdb") != 0) {
     MESSAGE("skipped: PostgreSQL is not installed");
     return;
@@ -218,7 +219,7 @@ TEST_CASE_FIXTURE(Application,
   CHECK(replay(R"("nodes": 1, "run": "sh -c 'sleep 0.2; echo dropping order-7; exec sleep 999'",
       "follow": "order-[0-9]+", "finally": "sh -c 'echo waiting for order-7; sleep 999'")",
                "", "--page p.html") == 1);
-  CHECK(out.find("What led to it") < out.find("clock_nanosleep"));
+  CHECK((says("| dropping order-7") && lacks("clock_nanosleep")));
   run(R"(grep -o '"focus":[0-9]*' p.html | cut -d: -f2)");
   run("$Q replay s.json system.json --trace --numbers | grep '^#" + out.substr(0, out.find('\n')) +
       " '");

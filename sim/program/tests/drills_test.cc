@@ -58,6 +58,7 @@ TEST_CASE_FIXTURE(Drills, "drills: an empty file is data, too" * doctest::test_s
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: a system that takes long to start gets all of its time") {
+  has_details = true;
   write("system.json", R"({"run": "sh -c 'sleep 4; exec {here}/store serve none'", )" +
                            std::string(kClient) + '}');
   CHECK(run("$Q sweep calm --system system.json --seeds 2 --jobs 1") == 0);
@@ -110,6 +111,7 @@ TEST_CASE_FIXTURE(Drills, "drills: a client that does not ask the nodes leaves a
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: a role that no check needs is named, unless it says so") {
+  has_details = true;
   const std::string idle = kChecksOfRoles + R"("idle": {"run": "sleep 9999"}})";
   CHECK(sweep(idle, "--junit out.xml") == 0);
   CHECK(says("db loses its data: noticed by `finally`"));
@@ -134,6 +136,7 @@ TEST_CASE_FIXTURE(Drills, "drills: the writes that follow a job's restarts cover
 
 TEST_CASE_FIXTURE(Drills,
                   "drills: a job that fails when it is cut off leaves the client its turn") {
+  has_details = true;
   CHECK(sweep(R"("clients_ask": "db", "client": "resp://{address}:7000", "roles": {"db": {},
       "job": {"restarts": true, "drills": [],
         "run": "sh -c 'sleep 4; timeout .2 {here}/ask {address:db} \"read k\" \"ok.*\"'"}})") == 0);

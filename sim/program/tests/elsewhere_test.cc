@@ -29,6 +29,7 @@ TEST_CASE_FIXTURE(KeptRace, "elsewhere: a kept race has its digest, and the func
 }
 
 TEST_CASE_FIXTURE(KeptRace, "elsewhere: another build's race is found again, by each command") {
+  has_details = true;
   compile("racer", "tests/racer.c", "-O1 -fno-inline -falign-functions=512");
   REQUIRE(replay() == 1);
   CHECK(says("racer is another build; it passes, but a similar run has the kept failure"));

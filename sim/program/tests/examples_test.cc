@@ -206,6 +206,7 @@ TEST_CASE("examples: etcd's watches show one log, also after a power cut") {
 
 TEST_CASE("examples: the shop charges each order once, unless its worker has the mistake") {
   Programs programs;
+  programs.has_details = true;
   if (!prepare(programs,
                {.needs = "python3 redis-server redis-cli /usr/lib/postgresql/15/bin/postgres",
                 .source = "shop.py",

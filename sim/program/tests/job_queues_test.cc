@@ -28,6 +28,7 @@ struct Queue : Programs {
 
 TEST_CASE_FIXTURE(Queue, "jobs: a lost one is followed, and its history can be checked" *
                              Needs{"redis-server"}) {
+  has_details = true;
   promise("[]");
   CHECK(run("$Q sweep s.json system.json --seeds 20 --history h") == 1);
   CHECK((says("lost job: job-") && says("queue-1: sends to worker-1") && says(" on the disks:")));
@@ -37,6 +38,7 @@ TEST_CASE_FIXTURE(Queue, "jobs: a lost one is followed, and its history can be c
 
 TEST_CASE_FIXTURE(Queue,
                   "jobs: the fixed queue passes, and notices its drills" * Needs{"redis-server"}) {
+  has_details = true;
   fix_worker();
   promise("[]");
   CHECK(run("$Q sweep s.json system.json --seeds 8 --need-drills") == 0);
@@ -72,6 +74,7 @@ TEST_CASE_FIXTURE(Queue, "jobs: a repetition counts that comes long after the fa
 
 TEST_CASE_FIXTURE(Programs,
                   "jobs: the built-in HTTP client submits them, and reads a list in JSON") {
+  has_details = true;
   compile_main(R"(
       const int listener = socket(AF_INET, SOCK_STREAM, 0);
       setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));

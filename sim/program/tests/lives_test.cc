@@ -282,6 +282,7 @@ TEST_CASE("late threads: `stall` and `slow_node` make answers late, and excuse t
 
 TEST_CASE("answers in time: a slow disk or network of the simulator accuses no node") {
   Programs programs;
+  programs.has_details = true;
   const auto replay_with = [&](const std::string& on_request, const std::string& hardware) {
     programs.make_server(R"(const int file = creat("log", 0644);)", on_request,
                          R"(, "answers_within_ms": 20)");

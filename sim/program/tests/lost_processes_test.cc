@@ -60,6 +60,7 @@ TEST_CASE_FIXTURE(LostProcess,
 }
 
 TEST_CASE_FIXTURE(LostProcess, "lost processes: a node may end on purpose, but not by a segfault") {
+  has_details = true;
   CHECK(replay_with_parent("exit(1)") == 0);
   CHECK(says("after the kill of one of its processes"));
   CHECK(replay_with_parent("*(volatile int*)0 = 0") == 1);

@@ -89,6 +89,7 @@ TEST_CASE_FIXTURE(Own, "own checks: a story counts the writes of a client that n
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: a sweep finds money that a bank loses in a crash") {
+  has_details = true;
   compile_main(kBank);
   const std::string bank = R"("nodes": 1, "failover_ms": 100, "run": "./node serve)";
   const std::string checks = R"(", "test": "./node move {node}", "finally": "./node audit {node}")";
@@ -146,6 +147,7 @@ TEST_CASE_FIXTURE(Own, "own checks: each copy has its own randomness, also in Py
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: a copy that fails is a violation, and one that stays is not") {
+  has_details = true;
   CHECK(replay(R"("test": "sh -c '[ {id} != 3 ] || { echo two holders >&2; exit 7; }'")", kPause,
                "") == 1);
   CHECK(says("the test fails: two holders (copy 3: sh on client-"));
@@ -169,6 +171,7 @@ TEST_CASE_FIXTURE(Own, "own checks: a test that reaches no node has judged nothi
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: `finally` runs once, after the faults and the last copy") {
+  has_details = true;
   REQUIRE(replay(R"("test": "sleep 2", "finally": "echo over")", kPause) == 0);
   const std::vector<std::string> times = all("(\\d+)\\.\\d+ ms  client-.: echo\\| over");
   REQUIRE(times.size() == 1);
@@ -179,7 +182,7 @@ TEST_CASE_FIXTURE(Own, "own checks: `finally` runs once, after the faults and th
   CHECK(all("(What the threads wait for)").empty());
   CHECK(replay(R"("finally": "sh -c 'echo waiting; sleep 99'")", kPause, "") == 1);
   CHECK(says("`finally` does not end within 5000 ms; it has said: waiting"));
-  CHECK(says("What the threads wait for"));
+  CHECK(all("(What the threads wait for)").empty());  // the nodes only sleep
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: `finally` follows a client's requests, in a lane of its own") {
@@ -235,6 +238,7 @@ TEST_CASE_FIXTURE(Own, "own checks: `agree` is repeated until all nodes print th
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: a disagreement shows who printed what") {
+  has_details = true;
   CHECK(replay(R"("agree": "sh -c 'seq 30000; echo hash $(({id} / 3))'")", "", "") == 1);
   CHECK(says(R"(the nodes still disagree 5000 ms after the faults: node-1 prints "hash 0", )"
              R"(node-2 prints "hash 0", node-3 prints "hash 1")"));
@@ -245,7 +249,7 @@ TEST_CASE_FIXTURE(Own, "own checks: a disagreement shows who printed what") {
   CHECK(says("`agree` keeps failing: no quorum (sh on node-2 has exited with code 1)"));
   CHECK(replay(R"x("agree": "sh -c 'sleep $(({id} / 3 * 99))'")x", "", "") == 1);
   CHECK(says("`agree` does not end on node-3 within 5000 ms"));
-  CHECK(says("What the threads wait for"));
+  CHECK(all("(What the threads wait for)").empty());  // the nodes only sleep
 }
 
 TEST_CASE_FIXTURE(Own, "own checks: what needs a client is refused without one") {

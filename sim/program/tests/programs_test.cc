@@ -157,6 +157,7 @@ TEST_CASE("programs: a crash is a violation, with the last line and the files") 
 
 TEST_CASE("programs: the report of a crash has its stack, with lines") {
   Programs programs;
+  programs.has_details = true;
   programs.write("node.c", R"(#define APART __attribute__((noipa))
     void (*volatile nowhere)(void);
     #define FAIL how == 'a' ? abort() : how == 'n' ? nowhere() : (void)(*(volatile char*)8 = 0)
@@ -254,6 +255,7 @@ TEST_CASE("programs: a node that starts again does not lead until it shows that 
 TEST_CASE(
     "programs: a kept failure has the build ids, and a sweep names calls that few runs miss") {
   Programs programs;
+  programs.has_details = true;
   programs.make_server(R"(
     if (access("began", F_OK) == 0) return syscall(101, 0);
     creat("began", 0644);)",

@@ -153,6 +153,7 @@ TEST_CASE_FIXTURE(Recovery, "recovery: what only looks like a crash is excused a
 
 TEST_CASE_FIXTURE(Recovery, "recovery: a report from before SIGTERM is not why a node has ended" *
                                 Needs{"/usr/bin/python3"}) {
+  has_details = true;
   write("node.py", R"(import signal, sys, time, traceback
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 try: assert False, "an optional setting"
@@ -519,6 +520,7 @@ TEST_CASE_FIXTURE(Recovery, "recovery: the crash that `finally` provokes does no
 
 TEST_CASE_FIXTURE(
     Recovery, "recovery: a `finally` that fails with a node is repeated, also after many ends") {
+  has_details = true;
   make_server(R"(const int starts = open("starts", O_WRONLY | O_CREAT | O_APPEND, 0600);
       if (write(starts, "x", 1) && lseek(starts, 0, SEEK_CUR) < 9) return 1;)",
               R"(if (mkdir("asked", 0700) == 0) exit(1))");

@@ -154,6 +154,7 @@ void make_node_that_needs_more(Programs& programs) {
 
 TEST_CASE("searches: a run without a verdict is named by a sweep, and has its trace") {
   Programs programs;
+  programs.has_details = true;
   make_node_that_needs_more(programs);
   CHECK(programs.run("$Q sweep s.json calm --system system.json --seeds 3") == 4);
   CHECK(programs.says("3 runs without a verdict"));
@@ -168,6 +169,7 @@ TEST_CASE("searches: a run without a verdict is named by a sweep, and has its tr
 
 TEST_CASE("searches: two signals end a sweep in an endless run, with its report") {
   Programs programs;
+  programs.has_details = true;
   std::string scenario = "calm";
   const std::string endless = "for (;; getppid()) for (volatile int n = 0; n < 9999999; ++n);";
   SUBCASE("in the trial run") { programs.make_server(endless, ""); }
