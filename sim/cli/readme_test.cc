@@ -168,12 +168,13 @@ std::vector<Example> examples_of(const fs::path& page) {
   return found;
 }
 
-// scenarios/ is there, and the server of the walk-through.
+// scenarios/ is there, and the servers of the walk-through.
 class Folder : public Shell {
  public:
   Folder() {
     fs::create_directory_symlink(kRoot / "scenarios", path() / "scenarios");
-    fs::copy(kRoot / "sim/program/examples/store.py", path());
+    for (const char* server : {"store.py", "replicated.py"})
+      fs::copy(kRoot / "sim/program/examples" / server, path());
   }
   // As somebody types it who has quorate on the PATH, and no version manager such as pyenv.
   int play(const std::string& arguments) {

@@ -278,6 +278,7 @@ TEST_CASE("swarms: a seed is the same run in any number of jobs, whatever sizes 
 TEST_CASE(
     "swarms: the summary says what has never happened, and values stay as short as they must") {
   Programs programs;
+  programs.has_details = true;
   programs.write("store.c", std::string(Programs::kStore) + "int main(void) { serve(); }");
   programs.compile("store", "store.c");
   const auto sweep = [&](const std::string& keys) {
