@@ -1,4 +1,4 @@
-// How each node stands at a violation: whether it is up or leads, and what it has printed last.
+// Each node's state at a violation: whether it is up or leads, and what it has printed last.
 #pragma once
 
 #include <cstdint>

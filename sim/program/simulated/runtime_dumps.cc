@@ -16,7 +16,7 @@ namespace {
 
 // A dump counts as complete after this much silence. The JVM's has no last line to wait for.
 constexpr Duration kSilenceAfterDump = milliseconds(500);
-constexpr int kMostRoundsOfDump = 20;  // a JVM goes on, and may keep logging
+constexpr int kMostRoundsOfDump = 20;  // a JVM survives, and may keep logging
 
 bool is_code_of_file(const Region& region) {
   return (region.protection & PROT_EXEC) != 0 && region.shared == 0 && !region.path.empty();

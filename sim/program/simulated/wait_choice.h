@@ -15,7 +15,7 @@ struct SeenWait {
   Party node = 0;
   ThreadWait wait = {};  // its words do not name the node
   endings::WaitKind kind = endings::WaitKind::remark;
-  std::string state = {};  // threads with equal states and stacks are alike
+  std::string state = {};  // threads with equal states and stacks form one group
 
   // These identify a thread of Linux, and say how it waits.
   int pid = 0, thread = 0;
@@ -29,7 +29,7 @@ bool are_alike(const SeenWait& one, const SeenWait& other);
 void add_dump(const RuntimeDump& dump, std::vector<SeenWait>& to);
 
 // Sets FailureDetails::waits and ::all_stacks. Waits for locks come first, then those of the
-// nodes that the check has `named`. Idle threads are left out, and alike ones stand once.
+// nodes that the check has `named`. Idle threads are left out, and each group is listed once.
 void choose_waits(std::vector<SeenWait> seen, NodeSet named, Roles roles, FailureDetails& to);
 
 }  // namespace quorate::sim::program
