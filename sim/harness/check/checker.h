@@ -39,7 +39,7 @@ class Checker : public Observer, public ClientListener {
   }
   void fault_struck(FaultKind kind) {
     common_.faults_from = std::min(common_.faults_from, common_.now());
-    if (kind == FaultKind::damage_disk || kind == FaultKind::wipe_disk)
+    if (row_of(kind).destroys_data)
       common_.damaged_from = std::min(common_.damaged_from, common_.now());
   }
   void down_for_good(NodeSet gone) {

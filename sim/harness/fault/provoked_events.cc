@@ -22,13 +22,11 @@ bool depends_on_other_fault(const PlannedFault& fault) {
 std::optional<Time> time_of_event(const PlannedFault& cause, Moment event) {
   using enum FaultKind;
   const FaultKind kind = cause.kind;
-  const bool takes_down = kind == crash || kind == stop || kind == upgrade || kind == power_cut;
-  const bool cuts_off = kind == partition || kind == black_hole || kind == pause ||
-                        kind == late_news || kind == churn;
+  const bool takes_down = row_of(kind).takes_node_down;
+  const bool cuts_off = row_of(kind).cuts_node_off;
   const bool restarts = takes_down && (cause.restart_after || kind == power_cut);
   const Time begin = cause.at + cause.wait;
-  // These act on several nodes, one after the other.
-  const bool is_gradual = kind == power_cut || kind == churn || kind == seesaw;
+  const bool is_gradual = row_of(kind).is_gradual;
   const Time end = begin + (is_gradual ? microseconds(cause.lasts.us() / 2)
                                        : cause.restart_after.value_or(cause.lasts));
   const auto when = [](bool is_so, Time time) {

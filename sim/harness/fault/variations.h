@@ -19,12 +19,6 @@ const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& sto
 
 std::vector<std::string> variation_names(const Scenario& scenario, std::uint64_t on);
 
-using FaultKindSet = std::uint64_t;
-static_assert(kFaultKinds <= 64);
-constexpr FaultKindSet bit_of(FaultKind kind) {
-  return FaultKindSet{1} << static_cast<unsigned>(kind);
-}
-
 // Returns the kinds of fault that some seed may draw, with or without variations.
 FaultKindSet random_fault_kinds(const Scenario& scenario);
 

@@ -65,8 +65,7 @@ NodeSet affected_by(const PlannedFault& fault, const World& world) {
   if (fault.sides) return fault.sides->one | fault.restarted;
   if (!fault.named_sides.empty())
     return fault.named_sides.nodes() & ~std::ranges::max(fault.named_sides.all(), {}, count_of);
-  if (fault.client != 0 || fault.kind == FaultKind::churn || fault.kind == FaultKind::seesaw)
-    return 0;
+  if (fault.client != 0 || row_of(fault.kind).has_moving_sides) return 0;
   const NodeSet named = named_by(fault) | fault.companions;
   if (fault.kind == FaultKind::power_cut) return named | peers_in(world, fault);
   if (fault.kind != FaultKind::action || fault.peer.is_none()) return named;
@@ -284,8 +283,7 @@ void Recorder::struck(const PlannedFault& fault) {
   event.fault = fault.index;
   event.affected = affected_by(fault, world_) & world_.nodes();
   event.lasts = time_in_force(fault, world_.now());
-  if (fault.kind != FaultKind::churn && fault.kind != FaultKind::seesaw &&
-      fault.node.value() <= kMaxNodes)
+  if (!row_of(fault.kind).has_moving_sides && fault.node.value() <= kMaxNodes)
     event.peer = fault.node.value();
   causes_[0] = add(std::move(event));
 }

@@ -518,7 +518,7 @@ bool Runner::came_too_late(std::uint32_t fault) const {
   const Time at = faults_.struck_at(fault);
   if (!faults_.has_struck(fault) || at <= workload_ended_at_) return false;
   if (scenario_->tests_recovery || has_gone_on_at_end_) return false;
-  return !endangers_data(plan_.faults[fault].kind) || last_read_at_ < at;
+  return !row_of(plan_.faults[fault].kind).endangers_data || last_read_at_ < at;
 }
 
 std::vector<FaultFate> Runner::fault_fates() {

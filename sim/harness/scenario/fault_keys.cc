@@ -281,8 +281,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
     table.add(
         field("chained_percent", &RandomFault::chained_percent, whole(0, 100),
               {"a higher `chained_percent` for this kind than `random_faults` has", kUsersCode}));
-  if (kind.kind == FaultKind::crash || kind.kind == FaultKind::congestion ||
-      kind.takes("direction"))
+  if (kind.may_aim_at_leader)
     table.add(field("leader_percent", &RandomFault::leader_percent, whole(0, 100),
                     {"percentage of the faults that aim at the leader, even if they wait for an "
                      "event of another node",

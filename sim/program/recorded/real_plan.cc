@@ -57,10 +57,6 @@ std::size_t loose_tries_before(unsigned nth, bool has_many_holds) {
   return count;
 }
 
-bool is_among(FaultKind kind, std::initializer_list<FaultKind> kinds) {
-  return std::ranges::count(kinds, kind) > 0;
-}
-
 class RealPlanner {
  public:
   RealPlanner(const System& system, const Scenario& simulated, RealPlan& plan)
@@ -85,8 +81,7 @@ class RealPlanner {
   using Change = RecordedRun::Change;
 
   bool has_real_form(FaultKind kind) const {
-    const bool is_of_links = (row_of(kind).takes("peer") && kind != power_cut) ||
-                             is_among(kind, {churn, client_partition, late_news, congestion});
+    const bool is_of_links = row_of(kind).target == FaultTarget::links;
     return !(is_of_links && system_.shares_localhost) && row_of(kind).strikes_real_programs;
   }
 
@@ -113,7 +108,7 @@ class RealPlanner {
     if (fault.fault == crash && std::exchange(is_down_[NodeId(event.peer)], true)) return;
     if (fault.fault == crash && !fault.kills) note_limits_of_disk(fault, event);
     plan_.writes_back = plan_.writes_back || fault.survives_percent > 0 || fault.fault == power_cut;
-    if (is_among(fault.fault, {power_cut, strand})) {
+    if (fault.fault == power_cut || fault.fault == strand) {
       add_power_losses(event.at);
       if (fault.fault == power_cut || event.peer == 0) return;
       fault.fault = black_hole;
@@ -271,10 +266,8 @@ class RealPlanner {
 
 // A failure is a race if all its faults only slow things down.
 bool is_race(const Scenario& scenario) {
-  using enum FaultKind;
-  return std::ranges::all_of(scenario.faults, [](const FaultEntry& fault) {
-    return is_among(fault.fault, {delay, slow_disk, stall});
-  });
+  return std::ranges::all_of(
+      scenario.faults, [](const FaultEntry& fault) { return row_of(fault.fault).only_slows; });
 }
 
 // Gives a race more requests, closer together and under longer faults, as each is another chance.
@@ -290,11 +283,8 @@ void prolong_race(const System& system, RealPlan& plan) {
 
 // Returns whether each fault passes by itself, so that a system must bear any number of them.
 bool has_only_passing_faults(const Scenario& scenario) {
-  using enum FaultKind;
-  return std::ranges::all_of(scenario.faults, [](const FaultEntry& fault) {
-    return is_among(fault.fault, {delay, slow_disk, stall, hold, cut, partition, black_hole, churn,
-                                  pause, client_pause, client_partition});
-  });
+  return std::ranges::all_of(
+      scenario.faults, [](const FaultEntry& fault) { return row_of(fault.fault).is_repeatable; });
 }
 
 // Returns the node that comes that many places later in its role. Other names stay as they are.

@@ -57,7 +57,7 @@ std::vector<std::string> done_by_quorate(const RealPlan& plan) {
       add_once(all,
                "has returned ENOSPC from the calls that the simulated disk refused; the real disk "
                "was not full, and a full one may refuse others");
-    if (fault.fault == damage_disk || fault.fault == wipe_disk)
+    if (row_of(fault.fault).destroys_data)
       add_once(all, "has changed the files as in the simulation");
     if (fault.fault == slow_disk) add_once(all, "has delayed syncs");
     if ((row_of(fault.fault).takes("peer") && fault.fault != action) ||

@@ -704,7 +704,7 @@ Words faults_to_leave_out() {
 void leave_out(const std::vector<std::string>& names, const Place& at, Offers& offers) {
   using enum FaultKind;
   const Words known = faults_to_leave_out();
-  std::set<FaultKind> all;
+  FaultKindSet all = 0;
   for (const std::string& name : names) {
     const auto row = std::ranges::find(kFaultRows, name, &FaultRow::word);
     if (name == known.front())
@@ -712,23 +712,22 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
     else if (name == known[1])
       offers.may_keep_cache = false;
     else if (row != kFaultRows.end())
-      all.insert(row->kind);
+      all |= bit_of(row->kind);
     else
       at.complain("there is no fault " + in_quotes(name) + did_you_mean(name, known) +
                   " (faults: " + joined(known) + ")");
   }
+  const bool lacks_crashes = (all & bit_of(crash)) != 0;
+  const bool lacks_power_losses = lacks_crashes || !offers.has_power_losses;
   // After an error of its disk a node may exit, or be restarted by an operator.
   for (const FaultRow& row : kFaultRows)
-    if (row.may_end_node && all.contains(crash)) all.insert(row.kind);
-  if (all.contains(crash) || !offers.has_power_losses)
-    all.insert({power_cut, strand, seesaw, fail_sync});
-  if (all.contains(fail_sync) && all.contains(disk_full)) all.insert(fail_call);
-  if (all.contains(pause) || all.contains(delay)) all.insert(late_news);
-  if (all.contains(partition) || all.contains(delay)) all.insert(congestion);
-  if (all.contains(pause)) all.insert({stall, slow_node, client_pause});
-  if (all.contains(stall)) all.insert(preemption);
-  if (all.contains(partition)) all.insert({black_hole, churn, strand, seesaw, client_partition});
-  for (const FaultKind kind : all) offers.without[kind] = "the system is tested without this fault";
+    if ((row.may_end_node && lacks_crashes) || (row.needs_power_loss && lacks_power_losses) ||
+        (row.left_out_with & all) != 0)
+      all |= bit_of(row.kind);
+  if ((all & bit_of(fail_sync)) != 0 && (all & bit_of(disk_full)) != 0) all |= bit_of(fail_call);
+  for (const FaultRow& row : kFaultRows)
+    if ((all & bit_of(row.kind)) != 0)
+      offers.without[row.kind] = "the system is tested without this fault";
 }
 
 void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {

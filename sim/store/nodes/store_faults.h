@@ -19,8 +19,7 @@ class StoreFaults final : public FormatFaults {
   // The store is safe under any damage that it can detect. Hidden damage is safe only on a
   // minority.
   Cost cost_of(FaultKind kind) const override {
-    const bool loses_data = kind == FaultKind::damage_disk || kind == FaultKind::wipe_disk;
-    return loses_data && servers_.hides_damage() ? Cost::vote : Cost::none;
+    return row_of(kind).destroys_data && servers_.hides_damage() ? Cost::vote : Cost::none;
   }
   NoEffect obstacle_to(const World& world, const PlannedFault& fault) const override;
   std::optional<ArmedMoment> moment_for(const PlannedFault& fault) const override;
