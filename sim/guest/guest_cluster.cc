@@ -118,7 +118,7 @@ void GuestCluster::passed() {
       members_[NodeId(n)].server->exit_orderly();
 }
 
-void GuestCluster::dice_changed() {
+void GuestCluster::reseeded() {
   seed_offset_ = run().world->choice().draw(Purpose::server_seed, 0, 0);
   for (std::uint32_t n = 1; n <= run().world->node_count(); ++n)
     members_[NodeId(n)].dice += seed_offset_;

@@ -40,7 +40,7 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   }
   void stops(NodeId node) override { messages_.thaw(node); }
   void passed() override;
-  void dice_changed() override;
+  void reseeded() override;
   void add_coverage(Coverage& to) const override;
 
   void record_turn(NodeId /*node*/) override {}  // each call is recorded when it ends

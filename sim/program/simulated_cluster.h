@@ -27,7 +27,7 @@ class SimulatedCluster final : public ProgramCluster, MachineAccess {
   // As the last run has left it.
   const Kernel& last_kernel() const { return simulated_->kernel(); }
 
-  void dice_changed() override { simulated_->kernel().choice = run().world->choice(); }
+  void reseeded() override { simulated_->kernel().choice = run().world->choice(); }
   void happened(const Happening& happening) override;
   bool can_be_forked() const override { return RealMemory::helpers() == 0; }
   void forked() override;

@@ -54,7 +54,7 @@ class TestCluster final : public BlackBoxCluster {
     clients.writes = 0;
     run().world->set_alarm(machine_->next_at(), World::kBackendAlarm);
   }
-  void dice_changed() override { machine_->kernel().choice = run().world->choice(); }
+  void reseeded() override { machine_->kernel().choice = run().world->choice(); }
   void apply(const Effect& effect) override {
     if (const auto* const hold = std::get_if<effects::HoldThreads>(&effect))
       timing_.strike(machine_->kernel(), machine_->machine(), hold->fault);

@@ -63,7 +63,7 @@ class Cluster {
   virtual void equip(ClientsSettings& clients) = 0;
   virtual FormatFaults* format_faults() { return nullptr; }
   // Called when World::choice() has been replaced, so that the nodes' random numbers change too.
-  virtual void dice_changed() {}
+  virtual void reseeded() {}
   // Handles an event of one of the cluster's own parties: see World::is_of_stranger().
   virtual void happened(const Happening& /*happening*/) {}
   // For `explore`: times within the last step, if that has taken time, at which a fault can be

@@ -104,7 +104,7 @@ void members(Packing& each, RunResult& of) {
               of.history, of.openings, of.failure_details, of.holds, of.worker, of.warm_up_us,
               of.is_of_copy);
 }
-void members(Packing& each, Branch& of) { each.all_of(of, of.after, of.dice, of.spared); }
+void members(Packing& each, Branch& of) { each.all_of(of, of.after, of.later_seed, of.spared); }
 void members(Packing&, EventSink&) {}
 void members(Packing& each, RunOptions& of) {
   each.all_of(of, of.goes_on, of.records_events, of.explains_messages, of.on_event,

@@ -44,9 +44,9 @@ struct FaultFate {
 // Makes a run diverge from the one that its seed gives. Without dice and spared faults it changes
 // nothing, and only says where runs that follow each other may diverge (brancher.h).
 struct Branch {
-  Time after;                         // the last instant that is the same; before 0: none is
-  std::optional<std::uint64_t> dice;  // the seed of all later draws
-  std::vector<std::size_t> spared;    // the faults of the plan that are not injected
+  Time after;                               // the last instant that is the same; before 0: none is
+  std::optional<std::uint64_t> later_seed;  // the seed of all later draws
+  std::vector<std::size_t> spared;          // the faults of the plan that are not injected
 };
 
 struct RunOptions {

@@ -273,9 +273,9 @@ bool Runner::reach_branch() {
 
 void Runner::change_dice() {
   is_before_branch_ = false;
-  if (!options_.branch->dice) return;
-  world_.change_dice(Choice(*options_.branch->dice));
-  cluster_->dice_changed();
+  if (!options_.branch->later_seed) return;
+  world_.change_dice(Choice(*options_.branch->later_seed));
+  cluster_->reseeded();
 }
 
 // ---- steps

@@ -172,7 +172,7 @@ class WhySearch {
       Branch made{after, dice_of(nth), {}};
       for (std::size_t fault = 0; fault < struck_at_.size(); ++fault)
         if (struck_at_[fault] > after &&
-            Choice(*made.dice).percent(kLaterFaultPercent, Purpose::fault_on, fault, 0))
+            Choice(*made.later_seed).percent(kLaterFaultPercent, Purpose::fault_on, fault, 0))
           made.spared.push_back(fault);
       return made;
     };

@@ -70,7 +70,7 @@ Compared compare(void (*make_system)(Programs&),
     for (std::size_t i = 0; i < orders.size(); ++i) {
       const auto& [scenario, branch] = orders[i];
       RunOptions options;
-      if (branch.dice) options.branch = branch;
+      if (branch.later_seed) options.branch = branch;
       const RunResult plain = Runner(kind).run(scenario, whole.seed, options);
       one.copies += results[i].is_of_copy ? 1 : 0;
       if (plain.digest != results[i].digest || plain.faults != results[i].faults ||
@@ -97,10 +97,10 @@ TEST_CASE("searches: a branch of `why` has the digest of the run from the start"
   const Compared compared = compare(make_system, [](const NodeKind&, const Scenario& whole) {
     Orders orders;
     for (const std::int64_t ms : {0, 60, 250, 30})
-      for (std::uint64_t dice = 0; dice < 3; ++dice) {
-        Branch branch{Time() + milliseconds(ms), dice, {}};
+      for (std::uint64_t later_seed = 0; later_seed < 3; ++later_seed) {
+        Branch branch{Time() + milliseconds(ms), later_seed, {}};
         for (std::size_t fault = 0; fault < whole.faults.size(); ++fault)
-          if (fault % 2 == dice) branch.spared.push_back(fault);
+          if (fault % 2 == later_seed) branch.spared.push_back(fault);
         orders.emplace_back(whole, branch);
       }
     return orders;
