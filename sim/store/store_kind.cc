@@ -198,13 +198,13 @@ std::optional<std::string> command_that_shows(const Mistake& mistake,
   const StoreKind kind(mistake);
   Runner runner(kind);
   const Scenario* shortest = nullptr;
-  std::uint64_t happenings = Runner::kMostHappenings;
+  std::uint64_t fewest_steps = Runner::kMostHappenings;
   for (const Scenario& scenario : scenarios) {
     if (profile_of(scenario) != mistake.profile) continue;
     const RunResult outcome = runner.run(scenario, scenario.seed);
-    if (!outcome.violated() || outcome.happenings >= happenings) continue;
+    if (!outcome.violated() || outcome.happenings >= fewest_steps) continue;
     shortest = &scenario;
-    happenings = outcome.happenings;
+    fewest_steps = outcome.happenings;
   }
   const auto command = [&kind](const Scenario& scenario, std::uint64_t seed) {
     return command_for(kind, "replay", scenario.file, seed).with({"--trace"}).line();

@@ -78,7 +78,7 @@ class TestCluster final : public BlackBoxCluster {
       export_changes(machine_->users_files(), test_->program->disk().end(), options_.files_to);
     conclude();
   }
-  bool goes_on_at_end(const Aftermath& /*aftermath*/) override { return !machine_->status(); }
+  bool continues_at_end(const Aftermath& /*aftermath*/) override { return !machine_->status(); }
   bool can_be_forked() const override { return false; }
 
   void add_coverage(Coverage& to) const override {

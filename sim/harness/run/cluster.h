@@ -74,12 +74,12 @@ class Cluster {
   // Returns the nodes that no action has removed, if that is certain, even though one may have
   // tried.
   virtual NodeSet never_removed() const { return 0; }
-  // Called before goes_on_at_end(), and before the checker's own last requests, if the cluster must
-  // serve.
+  // Called before continues_at_end(), and before the checker's own last requests, if the cluster
+  // must serve.
   virtual ExtraLoad extra_load(Time /*faults_over_at*/) { return {}; }
   // Called after each step once the faults are over and the clients are done. Returns whether the
   // run must continue.
-  virtual bool goes_on_at_end(const Aftermath& /*aftermath*/) { return false; }
+  virtual bool continues_at_end(const Aftermath& /*aftermath*/) { return false; }
   // The run is over, and no check has objected. The nodes get no further turn.
   virtual void passed() {}
   // These two are called at the end of the run.

@@ -58,7 +58,7 @@ bool Runner::begin(const Scenario& scenario, std::uint64_t seed, RunOptions opti
 bool Runner::begin_attempt() {
   for (;;) {
     try {
-      return goes_on_ = set_up();
+      return is_running_ = set_up();
     } catch (const RunAgain&) {
       ++attempt_;
     }
@@ -101,7 +101,7 @@ bool Runner::set_up() {
   expectations_.reset();
   if (scenario_->expect != ExpectSpec())
     expectations_.emplace(kind_, *scenario_, *cluster_, *checker_);
-  clients_done_ = has_gone_on_at_end_ = is_given_up_ = has_reached_end_ = false;
+  clients_done_ = has_continued_at_end_ = is_given_up_ = has_reached_end_ = false;
   workload_ended_at_ = Time::never();
   last_read_at_ = Time();
   broken_.clear();
@@ -109,7 +109,7 @@ bool Runner::set_up() {
   is_before_branch_ = options_.branch.has_value();
   if (is_before_branch_ && options_.branch->after < Time()) change_dice();
   guarded([this] { start_all(); });
-  return checker_->verdict().sound() || goes_on_after_violation();
+  return checker_->verdict().sound() || continues_after_violation();
 }
 
 void Runner::plan_restarts(Plan& plan) const {
@@ -129,7 +129,7 @@ void Runner::give_up() {
                               world_.now());
 }
 
-bool Runner::goes_on_after_violation() {
+bool Runner::continues_after_violation() {
   const Violated violated = *checker_->verdict().violated();
   if (!options_.goes_on || violated.check == kInvariant || checker_->verdict().is_final)
     return false;
@@ -188,7 +188,7 @@ RunResult Runner::run(const Scenario& scenario, std::uint64_t seed, RunOptions o
 
 void Runner::run_to_end() {
   constexpr std::uint64_t kStepsPerSignOfLife = 256;
-  while (goes_on_ && !is_given_up_ && reach_branch() && advance(kStepsPerSignOfLife)) {
+  while (is_running_ && !is_given_up_ && reach_branch() && advance(kStepsPerSignOfLife)) {
     call_site->at_us = world_.now().us();
     is_given_up_ = world_.happenings() > options_.most_happenings || is_abandoned();
   }
@@ -229,7 +229,7 @@ bool Runner::is_abandoned() const {
 // ---- branches
 
 bool Runner::pause_at(Time last) {
-  while (goes_on_ && world_.next_at() <= last && !is_abandoned()) {
+  while (is_running_ && world_.next_at() <= last && !is_abandoned()) {
     advance();
     call_site->at_us = world_.now().us();
   }
@@ -266,7 +266,7 @@ bool Runner::turn_into(const Scenario& scenario) {
 bool Runner::reach_branch() {
   if (!is_before_branch_) return true;
   is_given_up_ = !pause_at(options_.branch->after) || is_given_up_;
-  if (!goes_on_ || is_given_up_) return false;
+  if (!is_running_ || is_given_up_) return false;
   change_dice();
   return true;
 }
@@ -280,19 +280,19 @@ void Runner::change_dice() {
 
 // ---- steps
 
-bool Runner::advance(std::uint64_t happenings) {
-  bool goes_on = false;
+bool Runner::advance(std::uint64_t steps) {
+  bool has_more = false;
   try {
-    guarded([&] { goes_on = take_steps(happenings); });
+    guarded([&] { has_more = take_steps(steps); });
   } catch (const RunAgain&) {
     ++attempt_;
     return begin_attempt();
   }
-  return goes_on_ = goes_on;
+  return is_running_ = has_more;
 }
 
-bool Runner::take_steps(std::uint64_t happenings) {
-  for (; happenings > 0; --happenings) {
+bool Runner::take_steps(std::uint64_t steps) {
+  for (; steps > 0; --steps) {
     const Happening next = world_.step(*checker_);
     last_ = next;
     switch (next.kind) {
@@ -321,7 +321,7 @@ bool Runner::take_steps(std::uint64_t happenings) {
       give_up();
       return false;
     }
-    if (!checker_->verdict().sound() && !goes_on_after_violation()) [[unlikely]]
+    if (!checker_->verdict().sound() && !continues_after_violation()) [[unlikely]]
       return false;
     if (clients_done_ && is_over()) return false;
   }
@@ -478,8 +478,8 @@ bool Runner::is_over() {
   const Next next = checker_->settle(settling);
   if (next == Next::wait) return false;
   if (next == Next::end) {
-    if (!cluster_->goes_on_at_end({faults_.over_at(), can_recover()})) return true;
-    has_gone_on_at_end_ = true;
+    if (!cluster_->continues_at_end({faults_.over_at(), can_recover()})) return true;
+    has_continued_at_end_ = true;
     return false;
   }
   clients_done_ = false;
@@ -517,7 +517,7 @@ Coverage Runner::coverage() const {
 bool Runner::came_too_late(std::uint32_t fault) const {
   const Time at = faults_.struck_at(fault);
   if (!faults_.has_struck(fault) || at <= workload_ended_at_) return false;
-  if (scenario_->tests_recovery || has_gone_on_at_end_) return false;
+  if (scenario_->tests_recovery || has_continued_at_end_) return false;
   return !row_of(plan_.faults[fault].kind).endangers_data || last_read_at_ < at;
 }
 
@@ -533,7 +533,7 @@ std::vector<FaultFate> Runner::fault_fates() {
   for (std::uint32_t i = 0; i < plan_.faults.size(); ++i) {
     const PlannedFault& fault = plan_.faults[i];
     FaultFate& fate = fault.entry ? fates[*fault.entry] : fates.emplace_back(FaultFate{fault.kind});
-    const bool is_late = !has_gone_on_at_end_ && faults_.struck_at(i) > clients_done_at_;
+    const bool is_late = !has_continued_at_end_ && faults_.struck_at(i) > clients_done_at_;
     if (faults_.has_struck(i)) fate.struck = is_late ? late : in_time;
     if (!fault.entry || !has_reached_end_) continue;
     fate.no_effect = came_too_late(i) ? NoEffect::after_workload : faults_.why_no_effect(world_, i);

@@ -40,7 +40,7 @@ class Runner {
   // To stop in the middle: run() is begin(), advance() for as long as each says that the run goes
   // on, end() and result(). After a RunAgain, advance() returns with the run at its start.
   bool begin(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
-  bool advance(std::uint64_t happenings = 1);
+  bool advance(std::uint64_t steps = 1);
   void end();  // makes the checks of a whole run, unless one is violated already
   RunResult result();
 
@@ -59,7 +59,7 @@ class Runner {
   const World& world() const { return world_; }
   const Cluster& cluster() const { return *cluster_; }
   const Verdict& verdict() const { return checker_->verdict(); }
-  bool is_running() const { return goes_on_; }
+  bool is_running() const { return is_running_; }
   const Plan& plan() const { return plan_; }
   const Happening& last() const { return last_; }  // what advance() has seen last
   // Sets a listener for the clients of later runs, or null for none. It must outlive those runs.
@@ -81,7 +81,7 @@ class Runner {
   void change_dice();
   void start_all();
   void begin_clients();
-  bool take_steps(std::uint64_t happenings);  // false: the run is over
+  bool take_steps(std::uint64_t steps);  // false: the run is over
   void tell_client(const Happening& happening);
   void turn_over(NodeId node);
   void turns_over();
@@ -94,7 +94,7 @@ class Runner {
   void await_connections();
   [[gnu::noinline]] void step_ended();
   void list_openings();
-  bool goes_on_after_violation();
+  bool continues_after_violation();
   [[gnu::cold, gnu::noinline]] void give_up();
   [[gnu::cold, gnu::noinline]] bool wait_for_end_of_faults();  // false: the run is over
   bool adds_extra_load();
@@ -119,10 +119,10 @@ class Runner {
   std::uint32_t attempt_ = 0;
   std::uint64_t events_told_ = 0;  // the events passed to on_event, by all attempts
   bool is_before_branch_ = false;
-  bool goes_on_ = false;  // what begin() or advance() has said last
+  bool is_running_ = false;  // what begin() or advance() has said last
   bool is_forked_ = false;
   bool must_recover_ = false;
-  bool has_gone_on_at_end_ = false;  // so the cluster has looked at what late faults did
+  bool has_continued_at_end_ = false;  // so the cluster has looked at what late faults did
   Plan plan_;
   Checker* checker_ = nullptr;
   World world_;

@@ -76,14 +76,14 @@ class Turn {
   // Returns when the machine wants its next turn.
   Time take() {
     catch_up_on_dozing();
-    bool may_go_on = now_ < ends_at_;
+    bool may_continue = now_ < ends_at_;
     Time next = now_;
-    while (may_go_on) {
+    while (may_continue) {
       if (machine_.next_timer_at <= now_) fire_timers();
       const Choosing chosen = choose_thread();
       next = chosen.next;
       if (chosen.thread != nullptr) {
-        may_go_on = run_for_a_while(*chosen.thread);
+        may_continue = run_for_a_while(*chosen.thread);
         next = now_;
       } else if (next == chosen.next_sleeper && next < ends_at_ &&
                  !kernel_.timing().interrupts(next)) {

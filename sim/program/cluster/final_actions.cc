@@ -16,7 +16,7 @@ constexpr int kRoundsOfFinalAction = 4;
 
 }  // namespace
 
-bool FinalActions::goes_on(Time faults_over_at) {
+bool FinalActions::must_continue(Time faults_over_at) {
   if (has_warned_) return false;  // later actions may fail only because of that one
   const std::vector<Operator::Unfinished>& all = operator_.unfinished();
   const auto next =

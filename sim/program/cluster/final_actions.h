@@ -20,7 +20,7 @@ class FinalActions {
 
   // Call it after each step once the other checks are done. Returns whether the run must go on. A
   // late fault makes it start over.
-  bool goes_on(Time faults_over_at);
+  bool must_continue(Time faults_over_at);
   bool has_acted() const { return has_acted_; }
 
  private:

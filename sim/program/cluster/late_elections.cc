@@ -25,7 +25,7 @@ void LateElections::elected(NodeId node, const std::string& log) {
   if (times.empty() || now >= times.back() + milliseconds(failover_ms)) times.push_back(now);
 }
 
-bool LateElections::goes_on(Time faults_over_at) {
+bool LateElections::must_continue(Time faults_over_at) {
   const Duration unsettled = milliseconds(kUnsettledFailovers * run_.system.failover_ms);
   for (const auto& [log, times] : times_) {
     const auto late = times.end() - std::ranges::lower_bound(times, faults_over_at + unsettled);

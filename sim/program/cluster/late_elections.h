@@ -18,7 +18,7 @@ class LateElections {
   void elected(NodeId node, const std::string& log);
   // Call it after each step once the checks are done. Returns whether the run must go on, to show
   // whether a recent election was the last one.
-  bool goes_on(Time faults_over_at);
+  bool must_continue(Time faults_over_at);
 
  private:
   const ProgramRun run_;

@@ -52,7 +52,7 @@ void OwnChecks::enter(Stage stage) {
   lives_.suspend_jobs(false);
 }
 
-// So that goes_on() is asked even while all programs sleep.
+// So that must_continue() is asked even while all programs sleep.
 void OwnChecks::tick() {
   if (now() < ticks_at_) return;
   ticks_at_ = now() + microseconds(failover_.us() / 2);
@@ -268,7 +268,7 @@ ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   return next;
 }
 
-bool OwnChecks::goes_on(const Aftermath& aftermath) {
+bool OwnChecks::must_continue(const Aftermath& aftermath) {
   aftermath_ = {std::max({aftermath.faults_over_at, drill_.struck_at(), idled_until_}),
                 aftermath.can_recover};
   // `finally` is left to end first, so that it leaves nothing half done.

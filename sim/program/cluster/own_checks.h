@@ -38,9 +38,9 @@ class OwnChecks {
   void answered(Party machine);
   // After look(). False: it is not the exit of one of its commands.
   bool take(Party machine, const Exit& exit);
-  // See Cluster::extra_load() and Cluster::goes_on_at_end().
+  // See Cluster::extra_load() and Cluster::continues_at_end().
   ExtraLoad extra_load(Time faults_over_at);
-  bool goes_on(const Aftermath& aftermath);
+  bool must_continue(const Aftermath& aftermath);
   // Whether a round of extra_load() is under way.
   bool has_extra_requests() const { return !extra_requests_.empty(); }
   // Whether the faults are over, and the nodes are yet to be judged.

@@ -195,16 +195,16 @@ ExtraLoad ProgramCluster::extra_load(Time faults_over_at) {
 }
 
 // The fault `stop` is not over before its node has ended.
-bool ProgramCluster::goes_on_at_end(const Aftermath& aftermath) {
+bool ProgramCluster::continues_at_end(const Aftermath& aftermath) {
   for (Party node = 1; node <= run().world->node_count(); ++node)
     if (status_->state(NodeId(node)) == NodeState::stopping) return true;
-  if (own_checks_->goes_on(aftermath)) return true;
+  if (own_checks_->must_continue(aftermath)) return true;
   if (!checker().verdict().sound() || !aftermath.can_recover || drill_of(*run().scenario))
     return false;
   // Repeated actions may cause elections.
-  if (!final_actions_->has_acted() && late_elections_->goes_on(aftermath.faults_over_at))
+  if (!final_actions_->has_acted() && late_elections_->must_continue(aftermath.faults_over_at))
     return true;
-  return final_actions_->goes_on(aftermath.faults_over_at);
+  return final_actions_->must_continue(aftermath.faults_over_at);
 }
 
 bool ProgramCluster::is_ending() const {

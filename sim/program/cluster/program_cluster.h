@@ -27,7 +27,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   FormatFaults* format_faults() override { return this; }
   void happened(const Happening& happening) override;
   ExtraLoad extra_load(Time faults_over_at) override;
-  bool goes_on_at_end(const Aftermath& aftermath) override;
+  bool continues_at_end(const Aftermath& aftermath) override;
   Time connections_resume_at() const override { return machines_->facts().connections_resume_at(); }
   NodeSet never_removed() const override { return status_->never_removed(); }
   void add_coverage(Coverage& to) const override;

@@ -112,11 +112,11 @@ class Rounds {
       if (took_us.empty()) end = std::max(end, write.ended_at());
       if (write.ended_at() >= begin && write.ended_at() <= end) took_us.push_back(write.took_us);
     };
-    const auto goes_on = [&] {
+    const auto should_continue = [&] {
       throw_if_interrupted(bench_.interrupted);
       return moment() < (took_us.empty() ? end + kBenchPatience : end);
     };
-    run(WriteLoad{{address}, clients, kBenchPatience, encode, count, fail, goes_on});
+    run(WriteLoad{{address}, clients, kBenchPatience, encode, count, fail, should_continue});
     if (took_us.empty()) fail(address + " took no connection");
     return {static_cast<double>(took_us.size()) * 1e6 / static_cast<double>((end - begin).us()),
             percentile(took_us, 50), percentile(took_us, 99), took_us.size()};

@@ -115,7 +115,7 @@ class Stress {
     history_.writes.reserve(std::size_t{1} << 20);
     const SignalsBlocked blocked;  // Ctrl-C is for the thread that kills
     return std::jthread([load](const std::stop_token& stop) mutable {
-      load.goes_on = [&stop] { return !stop.stop_requested(); };
+      load.should_continue = [&stop] { return !stop.stop_requested(); };
       cli::run(load);
     });
   }

@@ -20,14 +20,14 @@ class LoadLoop {
 
   // False: the load is over.
   bool turn() {
-    goes_on_ = goes_on_ && load_.goes_on();
+    is_running_ = is_running_ && load_.should_continue();
     const Time now = moment();
     Time next = Time::never();
     for (std::size_t place = 0; place < clients_.size(); ++place) {
       Client& client = clients_[place];
       if (client.waits && now >= client.due) close(client, WriteFate::unanswered, "no answer");
-      if (goes_on_ && now >= client.due) ask(client);
-      if (goes_on_ || client.waits) next = std::min(next, client.due);
+      if (is_running_ && now >= client.due) ask(client);
+      if (is_running_ || client.waits) next = std::min(next, client.due);
       set_.watch(place, client.connection ? client.connection->fd() : -1, POLLIN);
     }
     if (next == Time::never()) return false;
@@ -83,7 +83,7 @@ class LoadLoop {
       return reject(client,
                     answer->text.empty() ? std::string(to_text(answer->kind)) : answer->text);
     end(client, answer->is_ok() ? WriteFate::ok : WriteFate::timeout, answer->text);
-    if (goes_on_) ask(client);
+    if (is_running_) ask(client);
   }
 
   void reject(Client& client, const std::string& answer) {
@@ -110,7 +110,7 @@ class LoadLoop {
   PollSet set_;
   Bytes request_;
   std::uint64_t writes_ = 0;
-  bool goes_on_ = true;
+  bool is_running_ = true;
 };
 
 }  // namespace

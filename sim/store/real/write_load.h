@@ -45,7 +45,7 @@ struct WriteLoad {
   // Called for what no node may send: an unknown answer, a second one, bytes that are not RESP2.
   std::function<void(const std::string& answer)> on_odd_answer;
   // Asked at least every 50 ms. Once it is false, only the writes in flight are waited for.
-  std::function<bool()> goes_on;
+  std::function<bool()> should_continue;
 };
 
 // Runs on the calling thread. Throws PosixError, and what the functions throw.

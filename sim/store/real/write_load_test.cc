@@ -32,7 +32,7 @@ Loaded loaded(std::deque<std::string> replies, std::size_t writes,
     result.fates.push_back(write.fate);
   };
   load.on_odd_answer = [&](const std::string& answer) { result.odd.push_back(answer); };
-  load.goes_on = [&] {
+  load.should_continue = [&] {
     node.poll();
     return result.fates.size() < writes;
   };
