@@ -90,14 +90,14 @@ void ProgramKind::plan_drills() {
   for (const std::string& clause : passing)
     unnoticed += (unnoticed.empty() ? "" : ", and ") + clause;
   drills_.clear();
-  for (auto& [scenario, report, patient] : drill_scenarios(system_, scenarios_.front())) {
+  for (auto& [scenario, report, full_wait] : drill_scenarios(system_, scenarios_.front())) {
     report.detail = unnoticed;
-    drills_.push_back({scenario.name, report, own_checks, patient ? patient->name : ""});
+    drills_.push_back({scenario.name, report, own_checks, full_wait ? full_wait->name : ""});
     if (report.kind == DrillKind::cut_off && !report.role.empty())
       drills_.back().warnings_if_unnoticed =
           warnings_if_unobserved(*std::ranges::find(system_.roles, report.role, &Role::name));
     scenarios_.push_back(std::move(scenario));
-    if (patient) scenarios_.push_back(std::move(*patient));
+    if (full_wait) scenarios_.push_back(std::move(*full_wait));
   }
 }
 

@@ -77,8 +77,7 @@ void Clients::happened(const Happening& event) {
 
 void Clients::react(Client& client, const Happening& event) {
   switch (event.kind) {
-    case Happening::Kind::alarm:
-      return event.what % 2 == 0 ? woken(client) : check_patience(client);
+    case Happening::Kind::alarm: return event.what % 2 == 0 ? woken(client) : check_timeout(client);
     case Happening::Kind::connected: client.link = Link::connected; return send(client);
     case Happening::Kind::refused: choose_node(client); return pause(client);
     case Happening::Kind::writable: return flush(client);
@@ -184,7 +183,7 @@ NodeId Clients::old_leader() const {
 
 // If not, the client looks again after the next election, until the writes and the faults are over.
 bool Clients::sees_two_leaders(Client& client) {
-  client.has_asked_all = client.is_done || (writers_ == 0 && world_->now() >= patient_from_);
+  client.has_asked_all = client.is_done || (writers_ == 0 && world_->now() >= faults_over_at_);
   if (client.has_asked_all) return false;
   if (!old_leader().is_none()) return true;
   client.has_written_at_new_leader = false;
@@ -348,7 +347,7 @@ bool Clients::may_retry(const Place& request) const {
 // A session's write that is never answered must not be hidden by the success of the next one. But a
 // node that has dropped the session may answer every retry with TIMEOUT.
 bool Clients::insists(const Place& request) const {
-  return must_recover_ && settings_.manners.grows_patient && request.is_write() &&
+  return must_recover_ && settings_.manners.doubles_timeout && request.is_write() &&
          !request.session.is_none() && !request.is_unknown_to_node;
 }
 
@@ -437,7 +436,7 @@ void Clients::limit_overdue_writes() {
   if (settings_.period == Duration() || !draw_writes()) return;
   const std::uint32_t last_burst = (settings_.writes - 1) / settings_.clients / settings_.burst;
   const Time all_due_at(settings_.period.us() * last_burst);
-  overdue_writes_ = world_->now() < std::max(all_due_at, patient_from_) ? 0 : overdue_writes_ + 1;
+  overdue_writes_ = world_->now() < std::max(all_due_at, faults_over_at_) ? 0 : overdue_writes_ + 1;
   if (overdue_writes_ != settings_.overdue_writes) return;
   for (Client& client : clients_) client.script.cut_short();
 }
@@ -474,7 +473,7 @@ Duration Clients::rest_after(Client& client, const Request& request, Outcome out
 // down, long tries must not use up the time for recovery: short ones come between them.
 Duration Clients::try_lasts(const Client& client) const {
   constexpr std::uint32_t kTriesPerLongOne = 8;
-  if (settings_.carrier == nullptr || client.tried_at < patient_from_ ||
+  if (settings_.carrier == nullptr || client.tried_at < faults_over_at_ ||
       (client.timeouts + 1) % kTriesPerLongOne == 0)
     return client.timeout;
   const Duration brief =
@@ -484,7 +483,7 @@ Duration Clients::try_lasts(const Client& client) const {
   return client.timeout;
 }
 
-Time Clients::patience_ends(const Client& client) const {
+Time Clients::next_deadline(const Client& client) const {
   Time first = Time::never();
   for (const Place* request : client.line) first = std::min(first, request->gives_up_at);
   if (!settings_.manners.times_tries) return first;
@@ -493,10 +492,10 @@ Time Clients::patience_ends(const Client& client) const {
 
 void Clients::watch(Client& client) {
   if (client.line.empty() || std::exchange(client.is_watched, true)) return;
-  world_->set_alarm(patience_ends(client), kAlarms + 2 * client.number + 1);
+  world_->set_alarm(next_deadline(client), kAlarms + 2 * client.number + 1);
 }
 
-void Clients::check_patience(Client& client) {
+void Clients::check_timeout(Client& client) {
   client.is_watched = false;
   if (client.line.empty()) return;
   if (const Carrier* const carrier = settings_.carrier;
@@ -504,18 +503,18 @@ void Clients::check_patience(Client& client) {
     client.tried_at = carrier->paused_until(client.number);
     client.line[0]->gives_up_at = client.tried_at + client.timeout;
   }
-  if (world_->now() < patience_ends(client)) return watch(client);
-  if (settings_.manners.grows_patient && client.tried_at >= patient_from_ &&
+  if (world_->now() < next_deadline(client)) return watch(client);
+  if (settings_.manners.doubles_timeout && client.tried_at >= faults_over_at_ &&
       world_->now() >= client.tried_at + client.timeout)
     client.timeout = std::clamp(longest_try_, client.timeout, client.timeout + client.timeout);
-  if (client.tried_at >= patient_from_) ++client.timeouts;
+  if (client.tried_at >= faults_over_at_) ++client.timeouts;
   leave(client);
 }
 
 // Where nodes need not be quick, clients stop being awkward in time for the cluster to recover.
 bool Clients::is_cooperative() const {
-  return settings_.manners.grows_patient &&
-         world_->now() >= patient_from_ + microseconds(longest_try_.us() / 2);
+  return settings_.manners.doubles_timeout &&
+         world_->now() >= faults_over_at_ + microseconds(longest_try_.us() / 2);
 }
 
 // Not on the last requests, which show that the cluster has recovered.

@@ -33,10 +33,10 @@ class Clients {
              std::initializer_list<ClientListener*> listeners);
   // Handles `event`, which must be an event of a client's pipe, or one of the clients' alarms.
   void happened(const Happening& event);
-  // For Manners::grows_patient: the faults are over at `from`, and a try's timeout may then grow to
-  // `longest`. `must_recover` says that enough nodes are left for the cluster to serve again.
-  void be_patient(Time from, Duration longest, bool must_recover) {
-    patient_from_ = from;
+  // For Manners::doubles_timeout: the faults are over at `from`, and a try's timeout may then grow
+  // to `longest`. `must_recover` says that enough nodes are left for the cluster to serve again.
+  void allow_longer_timeouts(Time from, Duration longest, bool must_recover) {
+    faults_over_at_ = from;
     longest_try_ = longest;
     must_recover_ = must_recover;
   }
@@ -143,9 +143,9 @@ class Clients {
   Duration rest_after(Client& client, const Request& request, Outcome outcome) const;
 
   Duration try_lasts(const Client& client) const;
-  Time patience_ends(const Client& client) const;
+  Time next_deadline(const Client& client) const;
   void watch(Client& client);
-  void check_patience(Client& client);
+  void check_timeout(Client& client);
   bool is_cooperative() const;
   void maybe_hang_up(Client& client);
   void leave(Client& client);
@@ -165,7 +165,7 @@ class Clients {
   std::uint32_t begun_ = 0;           // the number of requests that have begun
   std::uint32_t overdue_writes_ = 0;  // the number of writes confirmed since the last fault
   bool has_written_ = false, has_read_ = false;
-  Time patient_from_ = Time::never();
+  Time faults_over_at_ = Time::never();
   Duration longest_try_;
   bool must_recover_ = false;
 };

@@ -35,7 +35,7 @@ struct Manners {
   bool times_tries = false;
   bool has_hasty = false;  // some clients time out after a quarter of the write timeout
   // After the end of the faults, each try that times out doubles the timeout. For slow nodes.
-  bool grows_patient = false;
+  bool doubles_timeout = false;
   bool follows_hints = false;  // the client follows answers such as "NOTLEADER ask node 2"
   // Where there are reads, every third client only reads. It never waits for a write, so it stays
   // with a leader that has lost its majority and is the first at a new one.

@@ -28,7 +28,7 @@ Checker& BlackBoxCluster::begin(const RunContext& run) {
 void BlackBoxCluster::equip(ClientsSettings& clients) {
   clients.manners = {.retry = Retry::if_harmless,
                      .times_tries = true,
-                     .grows_patient = true,
+                     .doubles_timeout = true,
                      .follows_hints = true,
                      .has_readers = true};
 }

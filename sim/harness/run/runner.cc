@@ -381,7 +381,7 @@ void Runner::tell_end_of_faults() {
   const bool must = must_recover_;
   const Duration within = milliseconds(scenario_->recover_within_ms);
   checker_->writes_must_succeed_from(must ? faults_.over_at() + within : Time::never(), within);
-  clients_.be_patient(faults_.over_at(), microseconds(within.us() / 2), must);
+  clients_.allow_longer_timeouts(faults_.over_at(), microseconds(within.us() / 2), must);
 }
 
 // TCP resumes only when its timer fires, which may take as long again as the partition has.

@@ -72,7 +72,7 @@ int Socket::tcp_option(int name) const {
   return option(IPPROTO_TCP, name, usual == std::end(kDefaults) ? 0 : usual->second);
 }
 
-Duration Socket::patience() const {
+Duration Socket::retry_timeout() const {
   const int user_timeout_ms = tcp_option(TCP_USER_TIMEOUT);
   return user_timeout_ms > 0          ? milliseconds(user_timeout_ms)
          : state == State::connecting ? kDialTimeout
@@ -330,7 +330,7 @@ bool Network::connect(Socket& socket, const Endpoint& to) {
 
 // Dials again if the answer is lost, after 1, 3, 7, ... seconds.
 void Network::await_answer(Socket& socket) {
-  const Time now = agenda_->now, gives_up_at = socket.heard_at + socket.patience();
+  const Time now = agenda_->now, gives_up_at = socket.heard_at + socket.retry_timeout();
   if (now >= gives_up_at) return break_off(socket, ETIMEDOUT);
   if (socket.peer != 0 && sockets_.at(socket.peer).sent.empty()) {
     sockets_.erase(std::exchange(socket.peer, 0));

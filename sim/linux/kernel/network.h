@@ -116,7 +116,7 @@ struct Socket {
   }
   int option(int level, int name, int otherwise = 0) const;
   int tcp_option(int name) const;  // returns Linux's default if the option is not set
-  Duration patience() const;       // how long a segment is retried before the connection fails
+  Duration retry_timeout() const;  // how long a segment is retried before the connection fails
   std::optional<int> linger_seconds() const;  // nullopt: SO_LINGER is off
   std::size_t buffer_size(int name) const;    // SO_SNDBUF or SO_RCVBUF
   std::size_t largest_record() const;  // the size limit of a Unix socket's records and datagrams

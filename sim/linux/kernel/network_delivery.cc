@@ -116,7 +116,7 @@ bool Network::hold(Socket& from) {
   const bool is_dial = from.sent.front().kind == Kind::dial;
   // A missing route ends only a dial early. An open connection reports it when it times out.
   const Time gives_up_at =
-      std::min(from.held_since + from.patience(),
+      std::min(from.held_since + from.retry_timeout(),
                is_dial ? unreachable_at(from, from.held_since) : Time::never());
   if (from.has_lost_power || now >= gives_up_at) {
     give_up(from, from.held_since);

@@ -81,7 +81,7 @@ void ClientMachines::equip(ClientsSettings& clients) {
                      .awaits_start = true,
                      .times_tries = true,
                      .has_hasty = system().answers_within_ms == 0,
-                     .grows_patient = true,
+                     .doubles_timeout = true,
                      .has_readers = true,
                      .reads_after_loss = true};
   if (system().answers_within_ms > 0)

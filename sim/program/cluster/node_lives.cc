@@ -284,8 +284,9 @@ bool NodeLives::needs_load(NodeId node, Time load_began_at, Time faults_over_at)
       std::max(load_began_at, life.steadiness.calm_since(run_.status.started_at(node)));
   const std::optional<Time> asked_at = run_.status.asked_at(node);
   if (life.loaded_at <= since && asked_at > since) life.loaded_at = *asked_at;
-  const Duration patience = milliseconds(asked_at ? run_.scenario.recover_within_ms / 4 : 0);
-  const Time from = life.loaded_at > since ? life.loaded_at : since + patience;
+  const Duration wait_for_request =
+      milliseconds(asked_at ? run_.scenario.recover_within_ms / 4 : 0);
+  const Time from = life.loaded_at > since ? life.loaded_at : since + wait_for_request;
   // Any command of `test` may be the one that makes it fail. But copies need not end.
   const bool lacks_command =
       oldest_test_ < from + failover_ &&

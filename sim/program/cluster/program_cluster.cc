@@ -316,9 +316,9 @@ void ProgramCluster::take_exit(Party machine, const Exit& exit) {
 // has seen to it.
 void ProgramCluster::restart_wedged_nodes() {
   constexpr std::int64_t kFailovers = 10;
-  const Duration patience = std::min(milliseconds(kFailovers * system().failover_ms),
-                                     milliseconds(run().scenario->recover_within_ms / 4));
-  const Time before(run().world->now().us() - patience.us() - 1);
+  const Duration grace_period = std::min(milliseconds(kFailovers * system().failover_ms),
+                                         milliseconds(run().scenario->recover_within_ms / 4));
+  const Time before(run().world->now().us() - grace_period.us() - 1);
   constexpr const char* kWhy = "is stopped by an operator: requests fail, and ";
   // A queue still answers while its workers stand still.
   const bool awaits_jobs =

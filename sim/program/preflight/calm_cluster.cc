@@ -39,9 +39,9 @@ std::string CalmCluster::ask(const Endpoint& server, const std::string& request,
   Network& network = kernel_.network;
   Socket& socket = network.open(kFirstClient, false, true);
   network.connect(socket, server);
-  wait(patience, [&] { return socket.state != Socket::State::connecting; });
+  wait(timeout, [&] { return socket.state != Socket::State::connecting; });
   if (socket.state == Socket::State::open) network.send(socket, request);
-  wait(patience, [&] { return socket.is_read_shut || is_whole(as_text(socket.in.bytes())); });
+  wait(timeout, [&] { return socket.is_read_shut || is_whole(as_text(socket.in.bytes())); });
   std::string answer(as_text(socket.in.bytes()));
   network.consume(socket, answer.size());
   network.close(socket);
@@ -56,7 +56,7 @@ std::string CalmCluster::ask_client(Party node, const std::string& request) {
   ++machine.pipes.at(client.input).news;
   kernel_.agenda.stir(kFirstClient);
   const auto output = [&] { return as_text(machine.pipes.at(client.output).bytes.bytes()); };
-  wait(patience, [&] { return output().ends_with('\n'); });
+  wait(timeout, [&] { return output().ends_with('\n'); });
   std::string line(output().substr(0, output().find('\n')));
   kernel_.kill_all(machine);
   return line;

@@ -38,10 +38,10 @@ class CalmCluster final : GapCollector {
   // Returns `problem`, followed by the node's last lines of output and the system's hints.
   std::string explained(Party node, const std::string& problem);
 
-  Duration patience = milliseconds(2000);  // the timeout of each wait in ask()
-  std::map<Party, std::string> exits;      // describes how each node's command has ended
-  std::set<Moment> moments;                // what the nodes have done
-  std::vector<NodeLine> lines;             // what the nodes have printed, without secrets
+  Duration timeout = milliseconds(2000);  // the timeout of each wait in ask()
+  std::map<Party, std::string> exits;     // describes how each node's command has ended
+  std::set<Moment> moments;               // what the nodes have done
+  std::vector<NodeLine> lines;            // what the nodes have printed, without secrets
 
  private:
   explicit CalmCluster(Testbed& bed) : bed_(bed), kernel_(bed.begin_run()) {}

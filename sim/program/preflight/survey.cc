@@ -343,16 +343,16 @@ class Surveyor {
       }
   }
 
-  // Negative if no write is confirmed. The patience grows with the time that has passed, so the
+  // Negative if no write is confirmed. The timeout grows with the time that has passed, so the
   // result is about equally precise for fast and for slow systems.
   std::int64_t ms_until_write(const System& system) {
-    constexpr Duration kFirstPatience = milliseconds(20);
-    constexpr std::int64_t kPatienceDivisor = 8;
+    constexpr Duration kFirstTimeout = milliseconds(20);
+    constexpr std::int64_t kTimeoutDivisor = 8;
     const Time start = cluster_->now();
     for (Duration past; past < kLongestStart; past = cluster_->now() - start) {
-      cluster_->patience = kFirstPatience + microseconds(past.us() / kPatienceDivisor);
+      cluster_->timeout = kFirstTimeout + microseconds(past.us() / kTimeoutDivisor);
       if (confirms_write(system)) return (cluster_->now() - start).us() / 1000;
-      cluster_->wait(cluster_->patience);
+      cluster_->wait(cluster_->timeout);
     }
     return -1;
   }

@@ -16,10 +16,10 @@ constexpr Duration kLongestSettling = milliseconds(250);
 
 }  // namespace
 
-CallPacer::CallPacer(const RealPlan& plan, Duration patience, World& world, Rack& rack,
+CallPacer::CallPacer(const RealPlan& plan, Duration longest_wait, World& world, Rack& rack,
                      MachineEvents& events, CallListener listener)
     : plan_(plan),
-      patience_(patience),
+      longest_wait_(longest_wait),
       world_(world),
       rack_(rack),
       events_(events),
@@ -278,7 +278,8 @@ Time CallPacer::limit_of(Aim& aim, const ClientsNeed& clients, Duration stood) {
     aim.node = node;
   }
   if (aim.is_passed) return Time::never();
-  if (now < anchor.at || clients.limit <= now || (stood < patience_ && is_on_its_way(aim, stood)))
+  if (now < anchor.at || clients.limit <= now ||
+      (stood < longest_wait_ && is_on_its_way(aim, stood)))
     return anchor.at;
   pass(aim, clients);
   return Time::never();

@@ -44,7 +44,7 @@ using CallListener = std::function<void(Party node, const CallClass& call, int e
 class CallPacer {
  public:
   // `plan`, `world`, `rack` and `events` must outlive the pacer.
-  CallPacer(const RealPlan& plan, Duration patience, World& world, Rack& rack,
+  CallPacer(const RealPlan& plan, Duration longest_wait, World& world, Rack& rack,
             MachineEvents& events, CallListener listener);
 
   void take(const TrappedCall& call);
@@ -104,7 +104,7 @@ class CallPacer {
   Time limit_of(Aim& aim, const ClientsNeed& clients, Duration stood);
 
   const RealPlan& plan_;
-  const Duration patience_;
+  const Duration longest_wait_;
   World& world_;
   Rack& rack_;
   MachineEvents& events_;

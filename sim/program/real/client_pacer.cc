@@ -9,7 +9,7 @@ void ClientPacer::began(Time now, Party party, const Request& request) {
   client.dialogue.begin_try(request);
   client.has_answer = false;
   last_begin_ = now;
-  if (!plan_.paces_clients || waited_in_vain_.us() > 2 * patience_for(system_).us()) return;
+  if (!plan_.paces_clients || waited_in_vain_.us() > 2 * longest_wait_for(system_).us()) return;
   const RecordedRun::Try* model = nullptr;
   for (const RecordedRun::Try& one : plan_.recorded->tries)
     if (one.client == party && one.request == client.dialogue.requests &&
@@ -50,7 +50,7 @@ Time ClientPacer::answer_due(Party party) const {
 }
 
 ClientsNeed ClientPacer::need(Time now, Duration stood) {
-  constexpr Duration kPatienceForFailure = milliseconds(250);
+  constexpr Duration kLongestWaitForFailure = milliseconds(250);
   ClientsNeed need{.answers = answers_};
   for (auto& [party, client] : clients_) {
     if (client.model == nullptr) continue;
@@ -61,8 +61,8 @@ ClientsNeed ClientPacer::need(Time now, Duration stood) {
       due = model.turns[client.dialogue.turns];
     else if (model.end != TryEnd::abandoned)
       due = std::max(model.ended, answer_due(party));
-    if (due <= now &&
-        stood > (model.end == TryEnd::succeeded ? patience_for(system_) : kPatienceForFailure)) {
+    if (due <= now && stood > (model.end == TryEnd::succeeded ? longest_wait_for(system_)
+                                                              : kLongestWaitForFailure)) {
       client.model = nullptr;
       waited_in_vain_ = waited_in_vain_ + stood;
     } else {

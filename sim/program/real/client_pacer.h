@@ -47,7 +47,7 @@ class ClientPacer {
 };
 
 // How long the clock waits for an event that may need an election.
-inline Duration patience_for(const System& system) {
+inline Duration longest_wait_for(const System& system) {
   return milliseconds(1000 + 2 * system.failover_ms);
 }
 

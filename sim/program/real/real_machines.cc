@@ -69,7 +69,7 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
       events_(events),
       rack_(system, *this, calls_to_trap(plan), plan.has_power_loss()),
       clients_(system, plan),
-      calls_(plan, patience_for(system), world, rack_, events, std::move(listener)) {
+      calls_(plan, longest_wait_for(system), world, rack_, events, std::move(listener)) {
   RealFirstStart first(system, rack_, plan.favourite);
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     for (const SystemCommand& command : system.nodes[node - 1].setup) {

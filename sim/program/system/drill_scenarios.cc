@@ -48,7 +48,7 @@ bool has_hopeless_wait(const System& system, const reports::Drill& drill) {
 }
 
 Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm& calm,
-                  bool is_patient) {
+                  bool waits_fully) {
   JsonValue whole = parse_json(calm.text, calm.name);
   auto& keys = std::get<JsonObject>(whole.held);
   const std::string kind(to_text(drill.kind));
@@ -59,7 +59,7 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
           (drill.kind == DrillKind::cut_off ? " are cut off permanently." : " lose their data."));
   set_member(keys, "drill", kind);
   if (!drill.role.empty()) set_member(keys, "drill_role", drill.role);
-  if (has_hopeless_wait(system, drill) && !is_patient)
+  if (has_hopeless_wait(system, drill) && !waits_fully)
     set_member(keys, "recover_within_ms", kFailoversOfHopelessWait * system.failover_ms);
   if (system.has_client()) {
     auto& workload =
@@ -69,7 +69,7 @@ Swarm scenario_of(const System& system, const reports::Drill& drill, const Swarm
     if (system.is_linearizable) set_member(workload, "keys", kWritesOfDrill);
     set_member(workload, "think_us", 1000 * system.failover_ms / kWritesOfDrill);
   }
-  return {std::string(is_patient ? "patient_" : "") + "drill_" + kind +
+  return {std::string(waits_fully ? "patient_" : "") + "drill_" + kind +
               (drill.role.empty() ? "" : '_' + drill.role),
           json_text(whole), false};
 }
@@ -89,7 +89,7 @@ std::vector<DrillScenario> drill_scenarios(const System& system, const Swarm& ca
     const reports::Drill drill = report_of(system, kind, role);
     all.push_back({scenario_of(system, drill, calm, false), drill});
     if (has_hopeless_wait(system, drill))
-      all.back().patient = scenario_of(system, drill, calm, true);
+      all.back().full_wait = scenario_of(system, drill, calm, true);
   };
   add(DrillKind::cut_off, nullptr);
   // The key `drills` can't excuse a promise.

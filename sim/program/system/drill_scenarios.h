@@ -11,8 +11,8 @@ namespace quorate::sim::program {
 
 struct DrillScenario {
   Swarm scenario;
-  reports::Drill report;              // without an outcome
-  std::optional<Swarm> patient = {};  // see PlannedDrill
+  reports::Drill report;                // without an outcome
+  std::optional<Swarm> full_wait = {};  // see PlannedDrill
 };
 
 // The drills of the whole system come first. `calm` is the system's scenario without faults.

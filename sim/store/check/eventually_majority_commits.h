@@ -51,7 +51,7 @@ class EventuallyMajorityCommits : public Diagnostic {
     const Duration asks_every = health().on_clock(fact.node, config_of(fact.node).election_timeout);
     if (refused_at_ == Time::never() || !has_majority_since(refused_at_ + -1 * asks_every))
       refused_at_ = now();
-    else if (now() > refused_at_ + patience())
+    else if (now() > refused_at_ + longest_step())
       near_miss("{} has refused writes for {} ms, although a healthy majority has room", fact.node,
                 (now() - refused_at_).us() / 1000);
   }
@@ -85,7 +85,7 @@ class EventuallyMajorityCommits : public Diagnostic {
       return;
     }
     stalled_at_ = std::min(stalled_at_, now());
-    const Duration limit = patience();
+    const Duration limit = longest_step();
     if (now() > stalled_at_ + limit && has_majority_since(now() + -1 * limit))
       near_miss("{} for {} ms, although a {} has been healthy and connected all that time",
                 leader == nullptr ? "no node has led" : "nothing has been committed",
@@ -100,7 +100,7 @@ class EventuallyMajorityCommits : public Diagnostic {
 
   // Returns the longest time that one step takes. A follower may have to campaign twice, an
   // election timeout apart: the first time, the others have not given up on their leader yet.
-  Duration patience() const {
+  Duration longest_step() const {
     const NodeConfig& config = cluster_config();
     Duration timers = config.no_space_pause + 3 * config.heartbeat;
     if (evidence().is(kElectedLeader)) {

@@ -17,7 +17,7 @@ namespace {
 constexpr std::uint32_t kFollowers = 2;
 constexpr std::size_t kValueBytes = 100;
 constexpr std::uint64_t kBenchKeys = 10'000;
-constexpr Duration kBenchPatience = milliseconds(20'000);
+constexpr Duration kBenchTimeout = milliseconds(20'000);
 constexpr const char* kFolder = "quorate_bench";
 
 using Figures = reports::RealBenchFigures;
@@ -114,9 +114,9 @@ class Rounds {
     };
     const auto should_continue = [&] {
       throw_if_interrupted(bench_.interrupted);
-      return moment() < (took_us.empty() ? end + kBenchPatience : end);
+      return moment() < (took_us.empty() ? end + kBenchTimeout : end);
     };
-    run(WriteLoad{{address}, clients, kBenchPatience, encode, count, fail, should_continue});
+    run(WriteLoad{{address}, clients, kBenchTimeout, encode, count, fail, should_continue});
     if (took_us.empty()) fail(address + " took no connection");
     return {static_cast<double>(took_us.size()) * 1e6 / static_cast<double>((end - begin).us()),
             percentile(took_us, 50), percentile(took_us, 99), took_us.size()};

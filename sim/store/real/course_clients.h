@@ -28,7 +28,7 @@ class CourseClients {
  public:
   struct Settings {
     std::vector<std::string> addresses;  // of node 1, 2, ...; they need not listen yet
-    Duration patience;                   // the timeout of one request, including its retries
+    Duration timeout;                    // the timeout of one request, including its retries
     const std::atomic<bool>* interrupted = nullptr;
   };
   // Gets the outcome of each request, in the words of decided.h.

@@ -16,9 +16,9 @@ constexpr bool kSession = true;
 
 // Node 1 is down, node 2 follows its script.
 struct Bed {
-  Bed(bool has_session, std::deque<std::string> replies, Duration patience = kTestPatience)
+  Bed(bool has_session, std::deque<std::string> replies, Duration timeout = kTestPatience)
       : node(std::move(replies)),
-        clients({{down.address(), node.address()}, patience, nullptr},
+        clients({{down.address(), node.address()}, timeout, nullptr},
                 [this](const sim::CourseRequest&, const std::string& words) { told = words; }) {
     request.op = OperationKind::set;
     request.key = "k";

@@ -27,7 +27,7 @@ class CoursePlayer {
  public:
   CoursePlayer(const sim::Course& course, const PlayOptions& options)
       : course_(course),
-        patience_(course.node.write_timeout + options.patience),
+        timeout_(course.node.write_timeout + options.patience),
         decisions_(course.node.profile),
         cluster_(settings_of(course, options)),
         faults_(cluster_, course.faults),
@@ -52,7 +52,7 @@ class CoursePlayer {
       take(step);
     }
     wait_for({{}, sim::Step::Does::end, 0, course_.end});
-    for (const Time until = moment() + patience_; !clients_.all_idle() && moment() < until;)
+    for (const Time until = moment() + timeout_; !clients_.all_idle() && moment() < until;)
       hear(until);
     faults_.end_all();
     if (cluster_.elects())
@@ -100,7 +100,7 @@ class CoursePlayer {
                  ? decisions_.marks().behind(step.before, course_.node.profile)
                  : "";
     };
-    const Time until = moment() + patience_;
+    const Time until = moment() + timeout_;
     std::string what;
     while (!(what = missing()).empty() && moment() < until) hear(until);
     if (played_.waited_for.empty()) played_.waited_for = what;
@@ -121,7 +121,7 @@ class CoursePlayer {
   // Requires that all faults are over.
   void check_guarantees() {
     std::string& broken = played_.broken;
-    const Time until = moment() + patience_ + course_.recover_within;
+    const Time until = moment() + timeout_ + course_.recover_within;
     while (!(broken = differing_logs(cluster_, cluster_.running())).empty() && moment() < until)
       cluster_.poll_for(kLook);
     for (const NodeId node : cluster_.running())
@@ -130,7 +130,7 @@ class CoursePlayer {
   }
 
   const sim::Course& course_;
-  Duration patience_;
+  Duration timeout_;
   sim::Decisions decisions_;
   PlayedCourse played_;
   LocalCluster cluster_;

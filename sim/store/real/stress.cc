@@ -18,7 +18,7 @@ namespace {
 using sim::Purpose;
 
 constexpr Duration kWriteTimeout = milliseconds(1000);
-constexpr Duration kStressPatience = milliseconds(30'000);
+constexpr Duration kStressTimeout = milliseconds(30'000);
 constexpr Duration kNoAnswer = milliseconds(10'000);  // behind all allowances: it never comes
 constexpr Duration kLastLoad = milliseconds(300);     // before the last kills, and between them
 constexpr Duration kStressTick = milliseconds(5);
@@ -32,7 +32,7 @@ ClusterSettings settings_of(const StressPlan& plan) {
   settings.node.snapshot_bytes = plan.snapshot_bytes;
   settings.node.log_kept_bytes = ByteCount(plan.snapshot_bytes.value() / 4);
   settings.every_fact = false;
-  settings.patience = kStressPatience;
+  settings.patience = kStressTimeout;
   settings.interrupted = plan.interrupted;
   return settings;
 }
@@ -100,7 +100,7 @@ class Stress {
     WriteLoad load;
     load.addresses = cluster_.serving_addresses();
     load.clients = plan_.clients;
-    load.patience = kWriteTimeout + plan_.allowance + kNoAnswer;
+    load.timeout = kWriteTimeout + plan_.allowance + kNoAnswer;
     load.encode = [this](std::uint64_t n, Bytes& to) {
       history_.writes.emplace_back();
       encode_request(to, {"SET", stress_key(n), stress_value(n, plan_.value_bytes)});
@@ -285,7 +285,7 @@ class Stress {
     for (const Time until = cluster_.deadline();; cluster_.poll_for(milliseconds(20))) {
       const std::string late = laggard(cluster_);
       if (late.empty()) return;
-      if (moment() > until) throw ClusterError(late + ", within " + ms_text(kStressPatience));
+      if (moment() > until) throw ClusterError(late + ", within " + ms_text(kStressTimeout));
     }
   }
 

@@ -58,7 +58,7 @@ class LoadLoop {
       load_.encode(client.write, request_);
       client.waits = true;
       client.asked_at = moment();
-      client.due = client.asked_at + load_.patience;
+      client.due = client.asked_at + load_.timeout;
       client.connection->send_encoded(request_, client.due);
     } catch (const ClusterError& error) {
       close(client, WriteFate::lost, error.what());

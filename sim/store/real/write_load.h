@@ -36,7 +36,7 @@ struct TimedWrite {
 struct WriteLoad {
   std::vector<std::string> addresses;  // "host:port"
   int clients = 1;
-  Duration patience;  // the timeout after which a write counts as unanswered
+  Duration timeout;  // the timeout after which a write counts as unanswered
 
   // Appends the request of write n = 0, 1, ...
   std::function<void(std::uint64_t n, Bytes& to)> encode;

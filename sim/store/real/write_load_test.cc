@@ -20,13 +20,13 @@ struct Loaded {
 
 // One client makes N writes. The first address that it tries refuses it.
 Loaded loaded(std::deque<std::string> replies, std::size_t writes,
-              Duration patience = kTestPatience) {
+              Duration timeout = kTestPatience) {
   const OwnPort down;
   ScriptedNode node(std::move(replies));
   Loaded result;
   WriteLoad load;
   load.addresses = {down.address(), node.address()};
-  load.patience = patience;
+  load.timeout = timeout;
   load.encode = [](std::uint64_t n, Bytes& to) { encode_request(to, {std::to_string(n)}); };
   load.on_end = [&](std::uint64_t, const TimedWrite& write, const std::string&) {
     result.fates.push_back(write.fate);
