@@ -82,24 +82,24 @@ std::optional<Observation> observation_named(std::string_view probe) {
   return {};
 }
 
-std::string struck_sites_text(const Observations& all) {
+std::string hit_sites_text(const Observations& all) {
   struct Count {
-    std::uint64_t seen = 0, struck = 0;
+    std::uint64_t seen = 0, hit = 0;
   };
   std::map<std::string, Count> by_fault;
   for (const auto& [one, runs] : all) {
     if (one.kind != Observation::Kind::site) continue;
     ++by_fault[one.fault].seen;
-    by_fault[one.fault].struck += runs > 0 ? 1 : 0;
+    by_fault[one.fault].hit += runs > 0 ? 1 : 0;
   }
   std::string text;
   for (const auto& [fault, count] : by_fault)
-    text += (text.empty() ? "" : ", ") + printable(fault) + ' ' + grouped(count.struck) + " of " +
+    text += (text.empty() ? "" : ", ") + printable(fault) + ' ' + grouped(count.hit) + " of " +
             grouped(count.seen);
   return text;
 }
 
-std::vector<std::string> unstruck_sites(const Observations& all) {
+std::vector<std::string> missed_sites(const Observations& all) {
   std::vector<std::string> lines;
   for (const auto& [one, runs] : all)
     if (one.kind == Observation::Kind::site && runs == 0)

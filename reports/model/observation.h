@@ -59,9 +59,9 @@ std::optional<Observation> observation_named(std::string_view probe);
 
 // "crash 20 of 31, stall 40 of 77": the sites that each fault has struck. Empty if none aims at
 // any.
-std::string struck_sites_text(const Observations& all);
+std::string hit_sites_text(const Observations& all);
 // "crash: NAME"
-std::vector<std::string> unstruck_sites(const Observations& all);
+std::vector<std::string> missed_sites(const Observations& all);
 
 // Returns "3 times after an error of its disk: MESSAGE" for each kind of excused abort. The rarest
 // come first, since the frequent ones tend to be a program's usual answer to the fault.

@@ -183,7 +183,7 @@ class SweepText {
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
                               " pairs of kinds have struck in the same run");
-    if (const std::string sites = struck_sites_text(sweep_.observations); !sites.empty())
+    if (const std::string sites = hit_sites_text(sweep_.observations); !sites.empty())
       table.row("sites", "struck by " + sites);
     if (!idle_faults_.empty())
       table.row("too late",
@@ -225,7 +225,7 @@ class SweepText {
     if (!pairs.empty() && sweep_.violations == 0)
       text += "\nKinds of fault that never struck in the same run:\n" +
               wrapped(pairs, 2, options_.columns);
-    return text + listed("Sites that were never struck", unstruck_sites(sweep_.observations)) +
+    return text + listed("Sites that were never struck", missed_sites(sweep_.observations)) +
            unused;
   }
 

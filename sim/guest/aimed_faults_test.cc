@@ -146,7 +146,9 @@ TEST_CASE("aimed faults: drawn chains strike, and the load lasts as long as the 
     CHECK(Runner(kind).run(drawn, drawn.seed).digest == run.digest);
     for (std::size_t i = 0; i < drawn.faults.size(); ++i)
       chains +=
-          drawn.faults[i].after && run.fault_fates[i].struck == FaultFate::Struck::in_time ? 1 : 0;
+          drawn.faults[i].after && run.fault_fates[i].injection == FaultFate::Injection::in_time
+              ? 1
+              : 0;
     const RunResult told = Runner(kind).run(swarm, seed, {.records_events = true});
     const auto last = std::ranges::find(told.events, 40U, &RunEvent::request);
     REQUIRE(last != told.events.end());

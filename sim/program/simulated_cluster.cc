@@ -136,7 +136,7 @@ void SimulatedCluster::add_sites(Coverage& to) const {
       to.observations[{.kind = Observation::Kind::site,
                        .text = site->name,
                        .fault = std::string(row_of(spec.fault).word)}] =
-          watcher.strikes().count({spec.fault, site->name});
+          watcher.hits().count({spec.fault, site->name});
   }
 }
 

@@ -21,9 +21,9 @@ using reports::Observations;
 // What has become of the drill of a run (sim/docs/drills.md).
 enum class DrillFate : std::uint8_t {
   pending,  // not injected yet, or the run has no drill
-  struck,
-  struck_scratch,  // a loss of data, on machines that had written only scratch files
-  no_data,         // its machines have written nothing that they could lose
+  injected,
+  injected_on_scratch,  // a loss of data, on machines that had written only scratch files
+  no_data,              // its machines have written nothing that they could lose
 };
 
 struct Coverage {

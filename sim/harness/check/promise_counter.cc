@@ -55,9 +55,9 @@ void PromiseCounter::add_to(reports::EvidenceByPromise& to, bool is_decided) con
   const auto add_after = [&](const char* name, const char* unit, const std::vector<Time>& times,
                              Time from, const std::string& fault) {
     const std::uint64_t count = count_since(times, from);
-    const bool has_struck = from != Time::never();
+    const bool had_fault = from != Time::never();
     to[name] = {unit, count, count,
-                (has_struck ? "no answer was checked after " : "no run had ") + fault, has_struck};
+                (had_fault ? "no answer was checked after " : "no run had ") + fault, had_fault};
   };
   const std::vector<Time> none, &checked = is_decided ? of_any_promise_ : none;
   constexpr const char* kLoss = "the permanent loss of a node";

@@ -122,10 +122,11 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   if (!run.violated() || reports::is_expectation(run.violated()->check))
     result.notices = fault_notices(scenario, result.seed, run.fault_fates, run.workload_ended_at);
   for (std::size_t i = 0; i < run.fault_fates.size() && !run.violated(); ++i) {
-    const auto [fault, struck, no_effect] = run.fault_fates[i];
+    const auto [fault, injection, no_effect] = run.fault_fates[i];
     const bool is_drawn = i >= scenario.faults.size();
-    if (struck == FaultFate::Struck::in_time || (is_drawn && row_of(fault).needs_cause)) continue;
-    (struck == FaultFate::Struck::never ? result.never_struck : result.struck_late)
+    if (injection == FaultFate::Injection::in_time || (is_drawn && row_of(fault).needs_cause))
+      continue;
+    (injection == FaultFate::Injection::never ? result.never_struck : result.struck_late)
         .push_back(place_of_fault(scenario, i, fault));
   }
 }

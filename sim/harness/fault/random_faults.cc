@@ -184,7 +184,7 @@ class Drawer {
       case FaultKind::black_hole:
       case FaultKind::partition: return partition(fault, nth, to);
       case FaultKind::pause: next_leader(fault, nth, to); break;
-      case FaultKind::late_news: strike_amid_requests(fault); break;
+      case FaultKind::late_news: inject_amid_requests(fault); break;
       case FaultKind::fail_call: fault.error = draw_error(nth); break;
       case FaultKind::corrupt: draw_corruption(fault, leader, some_follower, nth); break;
       case FaultKind::inject_ack:
@@ -252,7 +252,7 @@ class Drawer {
   }
 
   // The leader has answered a client, and has just sent something for the next request.
-  static void strike_amid_requests(PlannedFault& fault) {
+  static void inject_amid_requests(PlannedFault& fault) {
     constexpr Duration kRestOfRound = microseconds(50);
     if (fault.after) return;
     fault.node = kWhoLeads;

@@ -23,7 +23,7 @@ constexpr std::uint32_t kKeepsOwnValuesOneIn = 4;
 constexpr std::uint32_t kRequestsLeftOneIn = 4;
 constexpr std::int64_t kLongestActionMs = 50;
 // A fault at a site of recovery follows a crash, except for those that try the very first start.
-constexpr std::uint32_t kStrikesFirstStartOneIn = 6;
+constexpr std::uint32_t kAimsAtFirstStartOneIn = 6;
 constexpr std::uint32_t kKeepsCacheOneIn = 4;
 constexpr std::uint32_t kKillsOneIn = 3;  // the other crashes are power losses
 // What a fault has spoiled is mostly repaired or overwritten within a few requests.
@@ -52,7 +52,7 @@ std::vector<std::string_view> upkeep_in(const RandomFault& spec, const Offers& o
   return names;
 }
 
-NodeSet nodes_to_strike(const RandomFault& spec, const Site& site, const Scenario& scenario) {
+NodeSet target_nodes(const RandomFault& spec, const Site& site, const Scenario& scenario) {
   const FaultKind kind = spec.fault;
   NodeSet nodes = 0;
   for (const NodeId node : EachOf{site.suits(kind) ? site.nodes : 0}) {
@@ -122,7 +122,7 @@ class SiteFaults::Drawer {
   NodeId any_of(NodeSet nodes) { return nth_of(nodes, below(count_of(nodes))); }
 
   bool may_lose_power(const Site& site) const {
-    for (const NodeId node : EachOf{nodes_to_strike(spec_, site, scenario_)})
+    for (const NodeId node : EachOf{target_nodes(spec_, site, scenario_)})
       if (!offers_of(scenario_, node).has_power_losses) return false;
     return true;
   }
@@ -147,7 +147,7 @@ class SiteFaults::Drawer {
   }
 
   std::vector<SiteVisit> usable_visits(const Site& site) const {
-    const NodeSet nodes = nodes_to_strike(spec_, site, scenario_);
+    const NodeSet nodes = target_nodes(spec_, site, scenario_);
     const bool is_common = is_of_requests(site) || is_of_restarts(site);
     std::vector<SiteVisit> visits;
     for (const SiteVisit& visit : site.visits) {
@@ -222,7 +222,7 @@ class SiteFaults::Drawer {
     draw_nth(fault, calls_in(visit));
     const bool is_of_first_start = std::ranges::count(site.visits, 0U, &SiteVisit::restarts) > 0;
     if (!offers_->has_fault(FaultKind::crash) ||
-        (is_of_first_start && below(kStrikesFirstStartOneIn) == 0))
+        (is_of_first_start && below(kAimsAtFirstStartOneIn) == 0))
       return;
     fault.node = any_of(role_ != nullptr ? role_->founders : first_nodes(plan_.world.nodes));
     fault.at = at;
@@ -379,7 +379,7 @@ class SiteFaults::Drawer {
 std::vector<const Site*> sites_for(const RandomFault& spec, const Scenario& scenario) {
   std::vector<const Site*> sites;
   for (const Site& site : scenario.offers.sites)
-    if (nodes_to_strike(spec, site, scenario) != 0) sites.push_back(&site);
+    if (target_nodes(spec, site, scenario) != 0) sites.push_back(&site);
   return sites;
 }
 

@@ -276,7 +276,7 @@ void Recorder::used_disk(NodeId node, bool is_sync, std::string text) {
 
 // ---- the runner
 
-void Recorder::struck(const PlannedFault& fault) {
+void Recorder::injected(const PlannedFault& fault) {
   RunEvent event = new_event(Type::fault, 0);
   const bool names_leader = fault.kind != FaultKind::churn || cluster_.names_leader(fault.node);
   event.text = event.caption = describe(fault, topology_of(scenario_), names_leader);

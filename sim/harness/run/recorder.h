@@ -49,7 +49,7 @@ class Recorder final : public ClientListener {
 
   // For the runner.
   void keep_bytes() { keeps_bytes_ = true; }
-  void struck(const PlannedFault& fault);
+  void injected(const PlannedFault& fault);
   void violated(const Violated& what);
   void step_ended(const Happening& last);
 

@@ -33,10 +33,10 @@ struct Opening {
 // What became of one fault of the plan. Without padding, which Valgrind would report when it is
 // sent.
 struct FaultFate {
-  enum class Struck { never, late, in_time };  // late: the clients were done
+  enum class Injection { never, late, in_time };  // late: the clients were done
 
   FaultKind kind = FaultKind::crash;
-  Struck struck = Struck::never;
+  Injection injection = Injection::never;
   NoEffect no_effect =
       NoEffect::none;  // only for a listed fault, in a run that has reached its end
 };

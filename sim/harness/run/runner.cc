@@ -89,7 +89,7 @@ bool Runner::set_up() {
     recorder_.emplace(*scenario_, world_, *cluster_, options_.explains_messages,
                       options_.on_event ? tell : keep);
     if (options_.records_bytes) recorder_->keep_bytes();
-    faults_.announce = [this](const PlannedFault& fault) { recorder_->struck(fault); };
+    faults_.announce = [this](const PlannedFault& fault) { recorder_->injected(fault); };
   }
   if (options_.records_history) history_.emplace(world_);
   is_watched_ = options_.records_events || options_.lists_openings;
@@ -145,7 +145,7 @@ void Runner::start_all() {
     turns_over();
   }
   begin_clients();
-  strike_fired();
+  inject_fired();
   clients_done_at_ = world_.next_at();  // if they have nothing to ask
   if (recorder_) recorder_->step_ended({});
 }
@@ -306,13 +306,13 @@ bool Runner::take_steps(std::uint64_t steps) {
         break;
       case Happening::Kind::alarm:
         if (next.what < Faults::kAlarms) {
-          strike(next.what);
+          handle_fault_alarm(next.what);
           break;
         }
         [[fallthrough]];
       default: tell_client(last_); break;
     }
-    if (!world_.fired().empty()) strike_fired();
+    if (!world_.fired().empty()) inject_fired();
     if (is_watched_) [[unlikely]]
       step_ended();
     if (world_.is_lull()) checker_->lull();
@@ -342,7 +342,7 @@ void Runner::tell_client(const Happening& happening) {
   if (clients_.have_asked()) workload_ended_at_ = std::min(workload_ended_at_, world_.now());
 }
 
-void Runner::strike_fired() {
+void Runner::inject_fired() {
   for (std::size_t i = 0; i < world_.fired().size(); ++i)
     record(faults_.fired(world_, world_.fired()[i], *checker_));
   world_.fired().clear();
@@ -395,7 +395,7 @@ void Runner::await_connections() {
   tell_end_of_faults();
 }
 
-void Runner::strike(std::uint32_t alarm) {
+void Runner::handle_fault_alarm(std::uint32_t alarm) {
   if (alarm == kIdleAlarm) return;
   record(faults_.alarm(world_, alarm, *checker_));
   turns_over();
@@ -522,7 +522,7 @@ bool Runner::came_too_late(std::uint32_t fault) const {
 }
 
 std::vector<FaultFate> Runner::fault_fates() {
-  using enum FaultFate::Struck;
+  using enum FaultFate::Injection;
   std::vector<FaultFate> fates;
   fates.reserve(plan_.faults.size());
   for (const FaultEntry& entry : given_->faults)
@@ -534,7 +534,7 @@ std::vector<FaultFate> Runner::fault_fates() {
     const PlannedFault& fault = plan_.faults[i];
     FaultFate& fate = fault.entry ? fates[*fault.entry] : fates.emplace_back(FaultFate{fault.kind});
     const bool is_late = !has_continued_at_end_ && faults_.struck_at(i) > clients_done_at_;
-    if (faults_.has_struck(i)) fate.struck = is_late ? late : in_time;
+    if (faults_.has_struck(i)) fate.injection = is_late ? late : in_time;
     if (!fault.entry || !has_reached_end_) continue;
     fate.no_effect = came_too_late(i) ? NoEffect::after_workload : faults_.why_no_effect(world_, i);
     if (fate.no_effect == NoEffect::none && !scenario_->offers.has_files)

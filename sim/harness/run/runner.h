@@ -85,8 +85,8 @@ class Runner {
   void tell_client(const Happening& happening);
   void turn_over(NodeId node);
   void turns_over();
-  void strike(std::uint32_t alarm);
-  void strike_fired();
+  void handle_fault_alarm(std::uint32_t alarm);
+  void inject_fired();
   void record(const PlannedFault* fault);
   bool can_recover() const;
   void require_writes();

@@ -31,7 +31,7 @@ std::optional<Objection> objection_to(const FaultEntry& fault, const Topology& t
   const bool is_action = fault.fault == FaultKind::action;
   const char* const peer_key = is_action ? "subject" : "peer";
   const NodeId node = topology.node_named(fault.node), peer = topology.node_named(fault.peer);
-  const NodeId struck =
+  const NodeId target =
       node == kWhoActed && fault.after ? topology.node_named(fault.after->node) : node;
   const bool is_for_caller = !fault.site.empty() && fault.fault != FaultKind::stall;
   if (is_for_caller && node == kWhoActed && !fault.after)
@@ -45,11 +45,11 @@ std::optional<Objection> objection_to(const FaultEntry& fault, const Topology& t
                         topology.name_of(first_of(candidates_for(end)))}};
     if (end == kWhoWrites && (end == peer || is_action))
       return {{key, R"(this takes a machine's name, and not "writer")"}};
-    if (std::string cause = why_not(fault, end == node ? struck : end, topology.roles);
+    if (std::string cause = why_not(fault, end == node ? target : end, topology.roles);
         !cause.empty())
       return {{key, std::move(cause)}};
   }
-  const NodeSet from = candidates_for(struck), to = candidates_for(peer);
+  const NodeSet from = candidates_for(target), to = candidates_for(peer);
   if (from == kAllNodes || to == kAllNodes) return {};
   const NodeSet role = role_of(topology.roles, first_of(from)).nodes;
   if (is_action && (role & to) == 0) return {{peer_key, "must have the same role as `node`"}};

@@ -40,7 +40,7 @@ DrillFinding finding_of(const PlannedDrill& drill, const Scenario& scenario, con
   }
   if (!fresh && !run.has_ended_by_failure()) {
     // Scratch files are wiped all the same, since Kafka and ZooKeeper keep their data in /tmp.
-    if (run.coverage.drill == DrillFate::struck_scratch && !drill.report.is_needed)
+    if (run.coverage.drill == DrillFate::injected_on_scratch && !drill.report.is_needed)
       return {DrillOutcome::no_data};
     return {DrillOutcome::unnoticed, drill.report.detail};
   }

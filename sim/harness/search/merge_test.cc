@@ -39,10 +39,10 @@ class Arithmetic final : public NodeKind {
     if (seed == 4) result.open_check = RunResult::OpenCheck{"always_a"};
     if (seed == 6 || seed == 21) result.outcome = RunResult::TooLong();
     result.fault_fates.resize(2);
-    if (seed == 9) result.fault_fates[0].struck = FaultFate::Struck::in_time;
+    if (seed == 9) result.fault_fates[0].injection = FaultFate::Injection::in_time;
     for (const int kind : {0, 1, 2})
       if ((seed >> kind & 1) != 0)
-        result.fault_fates.push_back({static_cast<FaultKind>(kind), FaultFate::Struck::in_time});
+        result.fault_fates.push_back({static_cast<FaultKind>(kind), FaultFate::Injection::in_time});
     result.coverage.not_looked_at = {"this", "that"};
     if (seed == 10) result.coverage.not_looked_at = {"that"};
     if (seed < 20) result.coverage.reached["met_" + std::to_string(20 - seed)] = 1;

@@ -147,7 +147,7 @@ void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
   struck.listed.resize(listed);
   FaultKindSet kinds = 0;
   for (std::size_t i = 0; i < result.fault_fates.size(); ++i) {
-    if (result.fault_fates[i].struck != FaultFate::Struck::in_time) continue;
+    if (result.fault_fates[i].injection != FaultFate::Injection::in_time) continue;
     kinds |= bit_of(result.fault_fates[i].kind);
     if (i < listed)
       struck.listed[i] = true;

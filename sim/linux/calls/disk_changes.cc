@@ -39,7 +39,7 @@ void fail_sync(Machine& machine, const FileSystem::Mark& mark) {
 }
 
 // Whether the fault `fail_call` strikes this call, which is about to use that file or directory.
-bool is_struck(const Call& call, InodeId id, CallError error) {
+bool has_injected_error(const Call& call, InodeId id, CallError error) {
   return call.kernel.observer().watches_calls && !call.disk.at(id).is_in_memory &&
          call.kernel.disks().fails_call(call, error);
 }
@@ -52,8 +52,8 @@ void take_room(const Call& call, InodeId in, std::uint64_t bytes) {
 
 // Before a name is made in that directory.
 void take_room_for_name(const Call& call, InodeId directory, std::uint64_t bytes) {
-  require(!is_struck(call, directory, CallError::eio), EIO);
-  require(bytes == 0 || !is_struck(call, directory, CallError::enospc), ENOSPC);
+  require(!has_injected_error(call, directory, CallError::eio), EIO);
+  require(bytes == 0 || !has_injected_error(call, directory, CallError::enospc), ENOSPC);
   take_room(call, directory, bytes);
 }
 
@@ -68,7 +68,7 @@ std::size_t part_that_fits(const Call& call, InodeId file, std::uint64_t offset,
     return end - begin - inode.extents.bytes_within(begin, end);
   };
   if (call.kernel.observer().watches_calls && needed(size) > 0 &&
-      is_struck(call, file, CallError::enospc)) {
+      has_injected_error(call, file, CallError::enospc)) {
     const std::uint64_t last_page = page_down(offset + size - 1);
     require(last_page > offset && call.kernel.disks().takes_part(call), ENOSPC);
     return last_page - offset;
@@ -189,7 +189,7 @@ void link_on_disk(Call& call, const Found& place, InodeId file) {
 }
 
 void unlink_on_disk(Call& call, const Found& found) {
-  require(!is_struck(call, found.directory.inode, CallError::eio), EIO);
+  require(!has_injected_error(call, found.directory.inode, CallError::eio), EIO);
   call.disk.unlink(found.directory.inode, found.name, call.now());
   if (call.is_traced()) call.note("removes " + path_in(call, found));
   has_lost_name(call, found.file.inode);
@@ -247,7 +247,7 @@ void resize_on_disk(Call& call, InodeId file, std::uint64_t size) {
 void reserve_on_disk(Call& call, InodeId file, std::uint64_t begin, std::uint64_t end) {
   require(end < kLargestFile, EFBIG);
   const std::uint64_t needed = end - begin - call.disk.at(file).extents.bytes_within(begin, end);
-  require(needed == 0 || !is_struck(call, file, CallError::enospc), ENOSPC);
+  require(needed == 0 || !has_injected_error(call, file, CallError::enospc), ENOSPC);
   take_room(call, file, needed);
   call.disk.edit(file).extents.add(begin, end);
 }
@@ -280,7 +280,7 @@ long sync_to_disk(Call& call, const FileSystem::Mark& mark, FileNumber opened_as
   wait.progress = result;
   wait.mark = mark;
   wait.mark.opened_as = opened_as;
-  wait.mark.is_doomed = is_struck(call, mark.file, CallError::eio);
+  wait.mark.is_doomed = has_injected_error(call, mark.file, CallError::eio);
   call.did(Moment::syncing);
   return await_sync(call);
 }

@@ -39,10 +39,10 @@ bool Drill::has_written() const {
 }
 
 DrillFate Drill::fate() const {
-  if (fate_ != DrillFate::struck || kind_ != DrillKind::data_loss) return fate_;
+  if (fate_ != DrillFate::injected || kind_ != DrillKind::data_loss) return fate_;
   for (const NodeId node : EachOf{nodes_})
     if (run_.facts.has_data(node)) return fate_;
-  return DrillFate::struck_scratch;
+  return DrillFate::injected_on_scratch;
 }
 
 // The system must have worked before, or a test would only find it down from the start.
@@ -60,30 +60,30 @@ bool Drill::is_due(bool has_node_answered) const {
 
 void Drill::look(bool has_node_answered) {
   if (is_pending() && is_due(has_node_answered) && (kind_ == DrillKind::cut_off || has_written()))
-    strike();
+    inject();
   if (is_pending() && !has_node_answered)
     copies_work_until_ = std::max(
         copies_work_until_, std::min(run_.world.now() + failover_,
                                      Time() + milliseconds(run_.scenario.recover_within_ms / 4)));
 }
 
-void Drill::strike_at_last() {
+void Drill::inject_at_last() {
   if (!is_pending()) return;
   if (kind_ == DrillKind::data_loss && !has_written())
     fate_ = DrillFate::no_data;
   else
-    strike();
+    inject();
 }
 
 bool Drill::needs_copies() const {
   if (!kind_ || !run_.system.has_test()) return false;
-  const Time from = is_pending() ? copies_work_until_ : struck_at_;
+  const Time from = is_pending() ? copies_work_until_ : injected_at_;
   return run_.world.now() < from + microseconds(kFailoversAfterDrill * failover_.us());
 }
 
-void Drill::strike() {
-  fate_ = DrillFate::struck;
-  struck_at_ = run_.world.now();
+void Drill::inject() {
+  fate_ = DrillFate::injected;
+  injected_at_ = run_.world.now();
   for (const NodeId node : EachOf{nodes_}) {
     if (kind_ == DrillKind::cut_off) {
       run_.journal.note_outcome(node.value(),

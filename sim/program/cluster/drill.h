@@ -16,20 +16,20 @@ class Drill {
   // At each of the stranger's alarms: strikes if its moment has come.
   void look(bool has_node_answered);
   // The last moment for it: the copies of `test` have ended, and the other checks are to begin.
-  void strike_at_last();
+  void inject_at_last();
   // Whether further copies of `test` must start, so that some run before it and some after it.
   bool needs_copies() const;
-  bool has_struck_last() const { return is_last_ && fate_ == DrillFate::struck; }
-  bool has_cut_off() const { return kind_ == DrillKind::cut_off && fate_ == DrillFate::struck; }
+  bool was_injected_last() const { return is_last_ && fate_ == DrillFate::injected; }
+  bool has_cut_off() const { return kind_ == DrillKind::cut_off && fate_ == DrillFate::injected; }
   // 0 if it has not.
-  Time struck_at() const { return struck_at_; }
+  Time injected_at() const { return injected_at_; }
   DrillFate fate() const;
 
  private:
   bool is_pending() const { return kind_ && fate_ == DrillFate::pending; }
   bool is_due(bool has_node_answered) const;
   bool has_written() const;
-  void strike();
+  void inject();
 
   const ProgramRun run_;
   NodeLives& lives_;
@@ -39,7 +39,7 @@ class Drill {
   bool is_last_ = false;  // it follows all requests and copies
   Time copies_work_until_;
   DrillFate fate_ = DrillFate::pending;
-  Time struck_at_;
+  Time injected_at_;
 };
 
 }  // namespace quorate::sim::program

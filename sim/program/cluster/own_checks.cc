@@ -252,7 +252,7 @@ ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
   using enum ExtraLoad::Next;
   // Further writes could bring back what a drill has just taken. And a node that fails because of a
   // cut must not end the run before the client has had its turn to notice that.
-  if (!system_.has_client() || drill_.has_struck_last() || drill_.has_cut_off()) return {};
+  if (!system_.has_client() || drill_.was_injected_last() || drill_.has_cut_off()) return {};
   if (requests_after_idling_ > 0) return {--requests_after_idling_ > 0 ? read : write};
   const NodeSet nodes = recovery_.nodes_needing_load(faults_over_at);
   if (nodes == 0) return {};
@@ -269,7 +269,7 @@ ExtraLoad OwnChecks::extra_load(Time faults_over_at) {
 }
 
 bool OwnChecks::must_continue(const Aftermath& aftermath) {
-  aftermath_ = {std::max({aftermath.faults_over_at, drill_.struck_at(), idled_until_}),
+  aftermath_ = {std::max({aftermath.faults_over_at, drill_.injected_at(), idled_until_}),
                 aftermath.can_recover};
   // `finally` is left to end first, so that it leaves nothing half done.
   const bool is_outdated = stage_ >= Stage::recovery && stage_ != Stage::finally &&
@@ -299,14 +299,14 @@ void OwnChecks::end_copies() {
     for (auto& [machine, copy] : copies_) start_later(copy, 1000);
   };
   // Further copies could write again what a drill has just taken.
-  if (system_.has_test() && aftermath_.can_recover && !drill_.has_struck_last()) {
+  if (system_.has_test() && aftermath_.can_recover && !drill_.was_injected_last()) {
     if (recovery_.nodes_needing_load(aftermath_.faults_over_at) != 0)
       return start_more(Stage::faults);
     if (!unanswered().empty()) return start_more(Stage::serving);
   }
-  drill_.strike_at_last();
+  drill_.inject_at_last();
   judged_after_ = aftermath_.faults_over_at =
-      std::max(aftermath_.faults_over_at, drill_.struck_at());
+      std::max(aftermath_.faults_over_at, drill_.injected_at());
   recovery_.begin();
   enter(Stage::recovery);
 }
@@ -471,11 +471,11 @@ void OwnChecks::add_coverage(Coverage& to) const {
   if (system_.has_client()) return;  // then its answers are the evidence for these
   const auto add = [&](const char* promise, std::uint64_t checks, Time from,
                        const std::string& fault) {
-    const bool has_struck = from != Time::never();
+    const bool had_fault = from != Time::never();
     if (system_.promises.contains(promise))
       to.evidence[promise] = {"check", checks, checks,
-                              (has_struck ? "no check has run after " : "no run had ") + fault,
-                              has_struck};
+                              (had_fault ? "no check has run after " : "no run had ") + fault,
+                              had_fault};
   };
   const Evidence& evidence = run_.checker.evidence();
   for (const char* promise : {"survives_minority", "serves_without_minority"})

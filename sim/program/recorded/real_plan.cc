@@ -67,7 +67,7 @@ class RealPlanner {
     if (event.type == RunEvent::Type::down) terms_[NodeId(event.party)] = 0;
     if (event.type == RunEvent::Type::down || event.type == RunEvent::Type::up)
       is_down_[NodeId(event.party)] = event.type == RunEvent::Type::down;
-    if (event.type == RunEvent::Type::fault && struck_.insert(event.fault).second)
+    if (event.type == RunEvent::Type::fault && injected_.insert(event.fault).second)
       take_fault(simulated_.faults.at(event.fault), event);
     while (refusals_ < recorded_.refusals.size() && recorded_.refusals[refusals_].at <= event.at)
       add_full_disk(recorded_.refusals[refusals_++]);
@@ -82,7 +82,7 @@ class RealPlanner {
 
   bool has_real_form(FaultKind kind) const {
     const bool is_of_links = row_of(kind).target == FaultTarget::links;
-    return !(is_of_links && system_.shares_localhost) && row_of(kind).strikes_real_programs;
+    return !(is_of_links && system_.shares_localhost) && row_of(kind).applies_to_real_programs;
   }
 
   void take_fault(FaultEntry fault, const RunEvent& event) {
@@ -257,7 +257,7 @@ class RealPlanner {
   const Scenario& simulated_;
   const RecordedRun& recorded_;
   RealPlan& plan_;
-  std::set<std::uint32_t> struck_;
+  std::set<std::uint32_t> injected_;
   PerNode<std::uint64_t> terms_{};
   PerNode<bool> is_down_{}, keeps_cache_{};
   PerNode<Time> counted_from_{}, full_until_{};

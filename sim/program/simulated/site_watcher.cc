@@ -150,7 +150,7 @@ void SiteWatcher::called(const Call& call, long number, long result) {
     if (fault.kind == FaultKind::fail_call || !is_met(watch, call, number)) return false;
     if (fault.kind == FaultKind::stall) call.machine.stall.is_at_site = true;
     if (fault.kind == FaultKind::stall || --watch.left > 0) return false;
-    strikes_.emplace(fault.kind, watch.site);
+    hits_.emplace(fault.kind, watch.site);
     last_caller_ = call.process.pid;
     const ArmedMoment moment = moment_of_site(fault);
     world_.moment(NodeId(call.machine.party), moment.did, moment.lsn, moment.lsn);
@@ -178,7 +178,7 @@ bool SiteWatcher::fails(const Call& call, CallError error) {
            is_met(watch, call, number) && --watch.left == 0;
   });
   if (met == watches_.end()) return false;
-  strikes_.emplace(FaultKind::fail_call, met->site);
+  hits_.emplace(FaultKind::fail_call, met->site);
   if (!met->is_of_rest) world_.effects().confirm(met->fault.index);
   has_failed_rest_ = met->is_of_rest;
   watches_.erase(met);
@@ -199,7 +199,7 @@ bool SiteWatcher::takes_part(const Call& call) {
 void SiteWatcher::held(NodeId node) {
   for (const Watch& watch : watches_) {
     if (watch.fault.kind != FaultKind::stall || watch.fault.node != node) continue;
-    strikes_.emplace(FaultKind::stall, watch.site);
+    hits_.emplace(FaultKind::stall, watch.site);
     world_.effects().confirm(watch.fault.index);
   }
 }

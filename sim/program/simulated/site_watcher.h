@@ -21,7 +21,7 @@ std::string file_of(const Call& call, long number);
 class SiteWatcher {
  public:
   // The kind of a fault, and the site that it has named.
-  using Strikes = std::set<std::pair<FaultKind, std::string>>;
+  using Hits = std::set<std::pair<FaultKind, std::string>>;
 
   explicit SiteWatcher(World& world) : world_(world) {}
 
@@ -43,7 +43,7 @@ class SiteWatcher {
 
   // The process whose call has last set off a fault.
   int last_caller() const { return last_caller_; }
-  const Strikes& strikes() const { return strikes_; }
+  const Hits& hits() const { return hits_; }
   // Whether one of the plan's first faults, that many, still waits for its call.
   bool is_awaiting(std::size_t faults) const;
   std::vector<Site> sites() const;
@@ -75,7 +75,7 @@ class SiteWatcher {
 
   World& world_;
   std::list<Watch> watches_;
-  Strikes strikes_;
+  Hits hits_;
   int last_caller_ = 0;
   bool lists_all_ = false, has_failed_rest_ = false;
   NodeSet serving_ = 0;

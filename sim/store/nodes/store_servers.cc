@@ -241,12 +241,12 @@ void StoreServers::tapped(World& world, NodeId from, NodeId to, Stream& stream, 
     acks.dials = world.link(from.value(), to.value()).dials;
   }
   if (world.triggers().has_corruptions() || world.triggers().has_holds())
-    strike_frame(world, from, to, stream, frame, offset);
+    apply_frame_faults(world, from, to, stream, frame, offset);
   if (moments_matter(world)) moment_of(world, from, to, frame);
 }
 
-void StoreServers::strike_frame(World& world, NodeId from, NodeId to, Stream& stream,
-                                const TappedFrame& frame, std::uint64_t offset) {
+void StoreServers::apply_frame_faults(World& world, NodeId from, NodeId to, Stream& stream,
+                                      const TappedFrame& frame, std::uint64_t offset) {
   Target target;
   const auto aim = [&](const ArmedCorruption& armed) {
     target = target_in(frame, armed).value_or(Target());

@@ -118,9 +118,9 @@ class StoreServers final : public Servers, public Tap {
                                     ByteSpan written);
   void tapped(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes,
               std::uint64_t offset);
-  [[gnu::cold, gnu::noinline]] void strike_frame(World& world, NodeId from, NodeId to,
-                                                 Stream& stream, const TappedFrame& frame,
-                                                 std::uint64_t offset);
+  [[gnu::cold, gnu::noinline]] void apply_frame_faults(World& world, NodeId from, NodeId to,
+                                                       Stream& stream, const TappedFrame& frame,
+                                                       std::uint64_t offset);
   [[gnu::cold, gnu::noinline]] void moment_of(World& world, NodeId from, NodeId to,
                                               const TappedFrame& frame);
   [[gnu::cold, gnu::noinline]] void forget_undone(const Facts& facts, std::size_t done);

@@ -112,7 +112,7 @@ class CoursePlayer {
         if (clients_.is_idle(course_.requests[step.which].client))
           clients_.ask(course_.requests[step.which]);
         break;
-      case sim::Step::Does::strike: faults_.strike(step.which, moment()); break;
+      case sim::Step::Does::strike: faults_.inject(step.which, moment()); break;
       case sim::Step::Does::restart: faults_.restart(step.which); break;
       case sim::Step::Does::end: faults_.end(step.which); break;
     }

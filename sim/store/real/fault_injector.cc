@@ -17,7 +17,7 @@ using sim::FaultKind;
 using sim::PlannedFault;
 
 FaultInjector::FaultInjector(LocalCluster& cluster, std::vector<PlannedFault> faults)
-    : cluster_(cluster), faults_(std::move(faults)), has_struck_(faults_.size(), false) {
+    : cluster_(cluster), faults_(std::move(faults)), has_crashed_(faults_.size(), false) {
   for (const PlannedFault& fault : faults_)
     if (sim::row_of(fault.kind).takes("peer")) ways_of(fault);
 }
@@ -66,7 +66,7 @@ void FaultInjector::find_leader(PlannedFault& fault) const {
   if (fault.peer == fault.node) fault.peer = NodeId(fault.node.value() % members + 1);
 }
 
-void FaultInjector::strike(std::size_t index, Time now) {
+void FaultInjector::inject(std::size_t index, Time now) {
   PlannedFault& fault = faults_[index];
   find_leader(fault);
   switch (fault.kind) {
@@ -83,8 +83,8 @@ void FaultInjector::strike(std::size_t index, Time now) {
         way.relay.corrupt_next(fault.part, fault.lsn, static_cast<int>(fault.count), way.direction);
       break;
     case FaultKind::crash:
-      has_struck_[index] = cluster_.runs(fault.node);
-      if (has_struck_[index]) cluster_.kill(fault.node);
+      has_crashed_[index] = cluster_.runs(fault.node);
+      if (has_crashed_[index]) cluster_.kill(fault.node);
       pauses_.erase(fault.node);
       break;
     case FaultKind::pause:
@@ -135,7 +135,7 @@ void FaultInjector::set_link(std::size_t index, bool on) {
 
 void FaultInjector::restart(std::size_t index) {
   const NodeId node = faults_[index].node;
-  if (!has_struck_[index] || cluster_.runs(node)) return;
+  if (!has_crashed_[index] || cluster_.runs(node)) return;
   for (const std::size_t damaged : damages_)
     if (faults_[damaged].node == node) damage(faults_[damaged]);
   std::erase_if(damages_, [&](std::size_t damaged) { return faults_[damaged].node == node; });

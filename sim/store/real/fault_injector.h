@@ -24,7 +24,7 @@ class FaultInjector {
 
   // Arms the faults that the relays inject by themselves. Call it once the cluster is running.
   void begin();
-  void strike(std::size_t index, Time now);
+  void inject(std::size_t index, Time now);
   void end(std::size_t index);
   void restart(std::size_t index);
   // Drives the faults that repeat, which are those of kind `wake_up`.
@@ -58,7 +58,7 @@ class FaultInjector {
   // The delays and the partitions that are in force on each way, and the pauses of each node.
   std::map<std::tuple<NodeId, NodeId, sim::FaultKind>, std::set<std::size_t>> in_force_;
   std::map<NodeId, std::set<std::size_t>> pauses_;
-  std::vector<bool> has_struck_;      // by fault: crashes that took a node down
+  std::vector<bool> has_crashed_;     // by fault: crashes that took a node down
   std::vector<std::size_t> damages_;  // the `damage_disk` faults that wait for their node's restart
   std::vector<WakeUp> wake_ups_;
 };
