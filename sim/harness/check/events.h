@@ -55,7 +55,7 @@ struct RequestEnded {  // at its client
 struct FinalRead {
   Request read;
   Time at;
-  bool starts_anew = false;  // on a new connection, or in a new client program
+  bool reconnects = false;  // on a new connection, or in a new client program
 };
 
 // Told after each step once the clients are done and the faults are over. The run ends unless a

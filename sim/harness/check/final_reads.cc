@@ -60,7 +60,7 @@ void FinalReads::plan(const event::Settling& settling) {
   settled_at_ = now() + quiet;
   next_.at = now() + microseconds(settings_.failover.us() / 4);
   if (world().node_count() > 1) next_.at = std::max(next_.at, faults_over_at_ + quiet);
-  next_.starts_anew = true;
+  next_.reconnects = true;
   overdue_at_ = settled_at_ + within_;
 }
 
@@ -157,8 +157,8 @@ void FinalReads::hear_of_miss() {
   next_.at = std::max(
       now() + (has_tried_all ? pause() : microseconds(settings_.failover.us() / 16)), settled_at_);
   // A new start is costly for a client program, and a lone node needs only a few.
-  next_.starts_anew = misses_ % kMissesPerVisit == 0 && (!has_tried_all || nodes_.size() > 1);
-  if (next_.starts_anew) node_ = (node_ + 1) % nodes_.size();
+  next_.reconnects = misses_ % kMissesPerVisit == 0 && (!has_tried_all || nodes_.size() > 1);
+  if (next_.reconnects) node_ = (node_ + 1) % nodes_.size();
 }
 
 bool FinalReads::is_worth_waiting() {

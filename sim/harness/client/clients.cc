@@ -106,8 +106,8 @@ void Clients::read_once_more() {
   ask_once_more(clients_.front());
 }
 
-void Clients::read_finally(const Request& read, Time at, bool starts_anew) {
-  if (starts_anew && settings_.carrier != nullptr)
+void Clients::read_finally(const Request& read, Time at, bool reconnects) {
+  if (reconnects && settings_.carrier != nullptr)
     for (const Client& client : clients_) settings_.carrier->hang_up(client.number);
   Client& client = clients_.front();
   client.timeout = std::max(client.timeout, settings_.write_timeout);

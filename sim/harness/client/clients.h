@@ -53,8 +53,8 @@ class Clients {
     clients_.front().script.aim_at(node, not_before);
   }
   // Makes the first client send the final read `read` at the time `at`. `read` must stay valid
-  // until it has begun. With `starts_anew` and a Carrier, all clients hang up first.
-  void read_finally(const Request& read, Time at, bool starts_anew);
+  // until it has begun. With `reconnects` and a Carrier, all clients hang up first.
+  void read_finally(const Request& read, Time at, bool reconnects);
 
  private:
   enum class Link : std::uint8_t { none, pausing, dialing, connected, pausing_connected };

@@ -152,7 +152,7 @@ void annotate(const reports::ReplayResult& result, Page& page) {
 }
 
 // The store with a fixed leader gets ready in the same way each time.
-void play_down_start(Page& page) {
+void mark_start_as_minor(Page& page) {
   const auto first = std::ranges::find_if(page.events, [](const Page::Event& event) {
     return event.type == "request" || event.type == "fault";
   });
@@ -211,7 +211,7 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
   const RunResult run = run_one(kind, scenario, result.seed, options);
   add_ending(run, survived, window, page);
   annotate(result, page);
-  if (kind.is_trusted() && !scenario.elects) play_down_start(page);
+  if (kind.is_trusted() && !scenario.elects) mark_start_as_minor(page);
   if (!goes_on) page.drawn_until_us = page.violated_at_us;
   const bool is_whole = window.from == Time() && window.to == Time::never();
   page.tells_story = page.has_failed && is_whole && !goes_on;

@@ -4,15 +4,15 @@
 
 namespace quorate::sim {
 
-Churn::Churn(World& world, NodeId first, Time until, Duration longest_reign,
+Churn::Churn(World& world, NodeId first, Time until, Duration longest_leadership,
              Duration longest_election, std::uint32_t alarm)
     : until_(until),
-      longest_reign_(longest_reign),
+      longest_leadership_(longest_leadership),
       longest_election_(longest_election),
       alarm_(alarm),
       peers_(world.peers_of(first)),
       victim_(first),
-      draws_(Purpose::churn, longest_reign) {
+      draws_(Purpose::churn, longest_leadership) {
   world.set_alarm(world.now(), alarm_);
 }
 
@@ -21,7 +21,8 @@ void Churn::leads(World& world, NodeId node, Generation generation) {
   newest_ = generation;
   victim_ = node;
   // Each order of magnitude alike: before its first message arrives, after one round trip, later.
-  const auto longest = static_cast<std::uint64_t>(longest_reign_.us()) >> draws_.below(world, 6);
+  const auto longest =
+      static_cast<std::uint64_t>(longest_leadership_.us()) >> draws_.below(world, 6);
   cut_off_at_ = world.now() + microseconds(draws_.below(world, longest + 1));
   world.set_alarm(cut_off_at_, alarm_);
   if (draws_.below(world, 2) == 0) return;

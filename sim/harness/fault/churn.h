@@ -16,10 +16,10 @@ namespace quorate::sim {
 
 class Churn {
  public:
-  // Begins now, with `first` as its victim. A leader is cut off within `longest_reign`. The alarms
-  // that it sets have the number `alarm`.
-  Churn(World& world, NodeId first, Time until, Duration longest_reign, Duration longest_election,
-        std::uint32_t alarm);
+  // Begins now, with `first` as its victim. A leader is cut off within `longest_leadership`. The
+  // alarms that it sets have the number `alarm`.
+  Churn(World& world, NodeId first, Time until, Duration longest_leadership,
+        Duration longest_election, std::uint32_t alarm);
 
   std::uint32_t alarm() const { return alarm_; }
   const Sides& sides() const { return barrier_.sides(); }
@@ -36,7 +36,7 @@ class Churn {
   void regroup(World& world, NodeSet minority);
 
   Time until_;
-  Duration longest_reign_;
+  Duration longest_leadership_;
   Duration longest_election_;  // after this long without an election, a new victim is picked
   std::uint32_t alarm_;
   NodeSet peers_;  // the first victim's peers; all other nodes reach both sides

@@ -498,7 +498,7 @@ class Drawer {
         kind == 2 ? 0 : static_cast<std::int64_t>(below(101, Purpose::survives, nth));
     if (elects_ &&
         choice_.percent(spec_.minority_gone_percent, Purpose::fault_restart, whom_, 2000))
-      return take_for_good(fault, nth);
+      return crash_permanently(fault, nth);
     // Now and then one node never comes back, if the others can still be a quorum without it.
     const bool can_do_without =
         role_ != nullptr ? nth < role_->may_lose : nth == 0 && nodes_ > (elects_ ? 2 : 3);
@@ -553,7 +553,7 @@ class Drawer {
   }
 
   // If the crash waits for an event, that is one of its victim, which is then likely to lead.
-  void take_for_good(PlannedFault& crash, std::uint64_t nth) const {
+  void crash_permanently(PlannedFault& crash, std::uint64_t nth) const {
     if (nth >= (role_ != nullptr ? std::min(role_->may_lose, nodes_ - 1) : (nodes_ - 1) / 2))
       return;
     crash.node =

@@ -486,7 +486,7 @@ bool Runner::is_over() {
   if (next != Next::write) last_read_at_ = world_.now();
   if (!settling.node.is_none()) clients_.aim_at(settling.node, settling.not_before);
   if (const event::FinalRead* const last = settling.final_read)
-    clients_.read_finally(last->read, last->at, last->starts_anew);
+    clients_.read_finally(last->read, last->at, last->reconnects);
   else
     next == Next::write ? clients_.write_once_more(settling.wish) : clients_.read_once_more();
   if (recorder_) recorder_->step_ended({});  // the next step may already consume the request

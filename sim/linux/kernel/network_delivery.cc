@@ -101,10 +101,11 @@ void Network::deliver_oldest(Socket& from) {
 bool Network::hold(Socket& from) {
   const Time now = agenda_->now;
   const Party to = from.remote_machine;
-  const bool knocks =
+  const bool is_handshake =
       from.sent.front().kind == Kind::dial || from.sent.front().kind == Kind::confirm;
   const Time blocked = to == from.machine ? Time() : hooks_.links->blocked_until(from.machine, to);
-  const Socket* const listener = knocks ? bound_to(to, true, from.remote, from.local) : nullptr;
+  const Socket* const listener =
+      is_handshake ? bound_to(to, true, from.remote, from.local) : nullptr;
   const bool is_full = listener != nullptr && listener->backlog.size() >= listener->most_backlog;
   // After a timeout, TCP sends nothing new until it hears of the old.
   const bool awaits_peer =

@@ -187,7 +187,7 @@ void ClientMachines::kill(Party machine) {
 
 void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   const Request& request = *client.request;
-  if (is_preflight_) check_for_slip(client, reply);
+  if (is_preflight_) check_for_client_bug(client, reply);
   if (request.is_write())
     for (FailoverClock& clock : failovers)
       clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
@@ -289,7 +289,7 @@ void ClientMachines::check_value_path(const Request& request, Reply& reply) {
 
 // A value that was never written means a faulty client; whether one is stale is for the checker. A
 // client that says `fail` to every read of a register may simply not support reads.
-void ClientMachines::check_for_slip(const Client& client, const Reply& reply) {
+void ClientMachines::check_for_client_bug(const Client& client, const Reply& reply) {
   const Request& request = *client.request;
   const bool is_missing = request.key == workload::Registers::kMissingKey;
   const bool is_of_register = request.words.empty();

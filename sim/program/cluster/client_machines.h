@@ -77,7 +77,7 @@ class ClientMachines final : public Carrier {
   bool must_be_answered_in_time(const Client& client);
   void check_answer_time(const Client& client, bool has_succeeded);
   void check_value_path(const Request& request, Reply& reply);
-  void check_for_slip(const Client& client, const Reply& reply);
+  void check_for_client_bug(const Client& client, const Reply& reply);
 
   const ProgramRun run_;
   std::map<Party, NodeId> answerers_;  // the last node to send something to each client

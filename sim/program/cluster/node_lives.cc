@@ -63,7 +63,7 @@ void NodeLives::launch(NodeId node) {
                                       (is_upgraded ? ", upgraded" : ""));
   run_.output.forget(node.value());
   life.commands = &(is_upgraded ? upgraded : joins ? own.join : own.run);
-  life.bereft.reset();
+  life.killed_command.reset();
   life.processes.clear();
   life.was_starting = false;
   life.replaced_by = Time::never();
@@ -310,7 +310,7 @@ void NodeLives::end_life(NodeId node, Judgement judgement, const Exit& exit) {
   const std::string words = run_.output.words_of(node.value(), exit);
   if (!is(node, NodeState::up)) return run_.journal.note(node.value(), words);
   if (judgement == Judgement::lost_process && life.commands->size() > 1 &&
-      !run_.world.disk(node).lost && std::exchange(life.bereft, {}) == exit.command) {
+      !run_.world.disk(node).lost && std::exchange(life.killed_command, {}) == exit.command) {
     run_.journal.note_outcome(node.value(), words + "; that command is started again");
     run_.machines.restart_command(node, life.commands->at(exit.command.number), exit.command);
     return run_.machines.arm();

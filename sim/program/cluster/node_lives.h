@@ -44,7 +44,7 @@ class NodeLives {
   // At each alarm of the stranger, and after each turn of a node.
   void look();
   // See MachineEvents.
-  void lost_process(NodeId node, CommandId command) { all_[node].bereft = command; }
+  void lost_process(NodeId node, CommandId command) { all_[node].killed_command = command; }
   // Of any process on any machine. If a node's own command has ended, so does the node's life.
   void judge_exit(Party machine, Exit exit);
   // The same without an effect on any life, as for the exits of the warm-up.
@@ -77,7 +77,7 @@ class NodeLives {
     Time loaded_at;  // see needs_load()
     const std::vector<SystemCommand>* commands = nullptr;
     // After kill_process: whose process it was, and by when the node must have those of before.
-    std::optional<CommandId> bereft;
+    std::optional<CommandId> killed_command;
     ProcessCounts processes;
     bool was_starting = false;
     Time replaced_by = Time::never();

@@ -34,8 +34,8 @@ bool NodeStatus::has_stayed_up(NodeId node, std::int64_t failovers) const {
 // ---- role
 
 void NodeStatus::leads(NodeId node) {
-  Reign& reign = reigns_[first_of(role(node).nodes)];
-  if (reign.leader != node) reign = {node, ++term_};
+  Leadership& leadership = leaderships_[first_of(role(node).nodes)];
+  if (leadership.leader != node) leadership = {node, ++term_};
 }
 
 void NodeStatus::answered_client(NodeId node) {
@@ -45,7 +45,7 @@ void NodeStatus::answered_client(NodeId node) {
 
 void NodeStatus::lost_processes(NodeId node) {
   all_[node].emptied_at = world_.now();
-  if (leader(role(node)) == node) reigns_[first_of(role(node).nodes)].leader = {};
+  if (leader(role(node)) == node) leaderships_[first_of(role(node).nodes)].leader = {};
   if (last_to_answer_ == node) last_to_answer_ = {};
 }
 

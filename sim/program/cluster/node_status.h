@@ -59,10 +59,10 @@ class NodeStatus {
   // When a client's machine has last sent it something.
   std::optional<Time> asked_at(NodeId node) const { return all_[node].asked_at; }
   // These two are none once that node has lost its processes.
-  NodeId leader(const Role& of) const { return reigns_[first_of(of.nodes)].leader; }
+  NodeId leader(const Role& of) const { return leaderships_[first_of(of.nodes)].leader; }
   NodeId last_to_answer() const { return last_to_answer_; }
   // Grows with each new leader of the role. No two roles have the same.
-  std::uint64_t term(const Role& of) const { return reigns_[first_of(of.nodes)].term; }
+  std::uint64_t term(const Role& of) const { return leaderships_[first_of(of.nodes)].term; }
   // Of its role: the founders, with the changes that are known to have succeeded. Empty: members
   // never change.
   NodeSet voters(NodeId node) const { return voters_ & role(node).nodes; }
@@ -127,7 +127,7 @@ class NodeStatus {
 
     bool may_be_removed() const { return removals > past_removals; }
   };
-  struct Reign {
+  struct Leadership {
     NodeId leader;
     std::uint64_t term = 0;
   };
@@ -140,7 +140,7 @@ class NodeStatus {
   const System& system_;
   const World& world_;
   PerNode<Node> all_{};
-  PerNode<Reign> reigns_{};  // by the first node of each role
+  PerNode<Leadership> leaderships_{};  // by the first node of each role
   NodeId last_to_answer_;
   std::uint64_t term_ = 0;
   NodeSet voters_ = 0;

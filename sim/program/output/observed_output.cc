@@ -26,7 +26,7 @@ std::string how_it_ended(const Exit& exit) {
              : " was ended by signal " + std::to_string(signal) + " (" + ::strsignal(signal) + ')';
 }
 
-std::string what_it_said(const endings::LastWords& said) {
+std::string quoted_output(const endings::LastWords& said) {
   return said.quote.empty() ? "" : "; it has said: " + reading::shown(said.quote, 200);
 }
 
@@ -74,7 +74,7 @@ ObservedOutput::Failure failure_of_end(endings::LastWords said, const Exit& exit
     failure.sentence +=
         ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
   // What a program has said before a wild access is mostly about something else.
-  if (!endings::is_wild(signal)) failure.sentence += what_it_said(said);
+  if (!endings::is_wild(signal)) failure.sentence += quoted_output(said);
   return failure;
 }
 
@@ -167,12 +167,12 @@ ProcessEnd ObservedOutput::process_end(Party machine, const Exit& exit) const {
 }
 
 std::string ObservedOutput::words_of(Party machine, const Exit& exit) const {
-  return end_of(machine, exit, roles_) + what_it_said(last_words(machine, exit));
+  return end_of(machine, exit, roles_) + quoted_output(last_words(machine, exit));
 }
 
 std::string ObservedOutput::summary_of(Party machine, const Exit& exit) const {
   return reading::shown(exit.name, kLongestProgramName) + how_it_ended(exit) +
-         with_numbers_masked(secrets_.hidden_in(what_it_said(last_words(machine, exit))));
+         with_numbers_masked(secrets_.hidden_in(quoted_output(last_words(machine, exit))));
 }
 
 std::string ObservedOutput::message_of(Party machine, const Exit& exit) const {
@@ -233,7 +233,7 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
   const endings::LastWords said = endings::last_words(output, {}, endings::Speaker::test);
   const std::string role = role_name(machine, command);
   std::vector<Failure> all{
-      {sentence + what_it_said(said), endings::without_numbers(sentence), {.role = role}}};
+      {sentence + quoted_output(said), endings::without_numbers(sentence), {.role = role}}};
   for (const endings::Cause& check : said.failed_checks)
     attribute_to(printed.speaker, role,
                  all.emplace_back(failure_of_check(check, sentence, secrets_)));

@@ -65,14 +65,15 @@ void ValueTrail::hear_of(Party client, const Request& request) {
     is_written_ = true;
     writers_.insert(client);
   }
-  if (begin.size() > value_.size() && begin.starts_with(value_)) sequels_ += begin[value_.size()];
+  if (begin.size() > value_.size() && begin.starts_with(value_))
+    next_bytes_ += begin[value_.size()];
 }
 
 std::optional<std::uint64_t> ValueTrail::find(std::string_view bytes) const {
   if (text_) return text_->find_in(bytes);
   for (std::size_t at = 0; (at = bytes.find(value_, at)) != bytes.npos; ++at)
     if (at + value_.size() == bytes.size() ||
-        sequels_.find(bytes[at + value_.size()]) == sequels_.npos)
+        next_bytes_.find(bytes[at + value_.size()]) == next_bytes_.npos)
       return at;
   return {};
 }
@@ -102,9 +103,9 @@ ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const 
   return {{}, held, *offset, inode.data.size(), disk.path_of(id)};
 }
 
-std::string ValueTrail::change_of(const File& before, const File& after, const std::string& deed,
+std::string ValueTrail::change_of(const File& before, const File& after, const std::string& action,
                                   bool is_power_loss) {
-  const std::string where = deed.find(after.path) == std::string::npos ? " in " + after.path : "";
+  const std::string where = action.find(after.path) == std::string::npos ? " in " + after.path : "";
   switch (after.held) {
     case Held::unsynced: return "the value is there" + where + std::string(kNotSynced);
     case Held::synced: return "the value is durable" + where;
@@ -114,7 +115,7 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
   }
   const std::string gone =
       "the value is gone" +
-      (deed.find(before.path) == std::string::npos ? " from " + before.path : "");
+      (action.find(before.path) == std::string::npos ? " from " + before.path : "");
   if (!is_power_loss) return gone;
   if (before.held == Held::synced)
     return before.path + " is gone with the value, as its directory was not synced";

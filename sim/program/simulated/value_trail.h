@@ -82,7 +82,7 @@ class ValueTrail {
   std::vector<reports::Clue> clues() const;
   std::optional<std::uint64_t> find(std::string_view bytes) const;
   std::optional<std::uint64_t> find(const Contents& contents) const;
-  static std::string change_of(const File& before, const File& after, const std::string& deed,
+  static std::string change_of(const File& before, const File& after, const std::string& action,
                                bool is_power_loss);
   static LossCause cause_of(const File& before, const FileSystem& disk, InodeId id, Actor actor);
   File state_of(const FileSystem& disk, InodeId id) const;
@@ -94,7 +94,7 @@ class ValueTrail {
   bool is_written_ = false, is_confirmed_ = false;
   std::set<Party> writers_;  // the clients whose last try writes it
   std::uint64_t times_gone_ = 0;
-  std::string sequels_;  // the bytes that follow it in longer values: "c1.1" is not in "c1.12"
+  std::string next_bytes_;  // the bytes that follow it in longer values: "c1.1" is not in "c1.12"
   std::map<Party, Node> nodes_;
 };
 

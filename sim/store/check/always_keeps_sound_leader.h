@@ -35,7 +35,7 @@ class AlwaysKeepsSoundLeader : public Diagnostic {
   }
 
   void on(const event::Decided<FactKind::adoption_begun>& fact) { source_[fact.node] = fact.peer; }
-  void on(const event::Decided<FactKind::elected>& /*fact*/) { ++reigns_; }
+  void on(const event::Decided<FactKind::elected>& /*fact*/) { ++elections_; }
   void on(const event::Decided<FactKind::stepped_down>& fact) const {
     const NodeId leader = fact.node;
     const auto reason = static_cast<StepDown>(fact.b);
@@ -84,7 +84,7 @@ class AlwaysKeepsSoundLeader : public Diagnostic {
     const Time since = std::max({health().in_touch_since(leader, source),
                                  health().healthy_since(leader), health().healthy_since(source)});
     if (since < health().leading_since(leader) + -1 * timeout &&
-        (2 + reigns_) * health().round() < timeout && log(source).generation() == generation)
+        (2 + elections_) * health().round() < timeout && log(source).generation() == generation)
       near_miss("{} stepped down for want of the log of {}, which was in touch with it", leader,
                 source);
   }
@@ -100,7 +100,7 @@ class AlwaysKeepsSoundLeader : public Diagnostic {
   }
 
   PerPeer<NodeId> source_{};  // by leader: the node whose log it adopts
-  std::int64_t reigns_ = 0;
+  std::int64_t elections_ = 0;
 };
 
 }  // namespace quorate::sim

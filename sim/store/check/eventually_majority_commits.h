@@ -29,12 +29,12 @@ class EventuallyMajorityCommits : public Diagnostic {
     if (now() <= stood_at_[fact.node] + health().round()) step_by(fact.node);
   }
   void on(const event::Decided<FactKind::vote_given>& fact) {
-    if (fact.b == 0) start_anew();
+    if (fact.b == 0) reset_timers();
   }
   void on(const event::Decided<FactKind::elected>& fact) {
     have_led_ |= bit(fact.node);
-    ++reigns_;
-    start_anew();
+    ++elections_;
+    reset_timers();
   }
   void on(const event::Decided<FactKind::log_cut>& fact) { step_by(fact.node); }
   void on(const event::Decided<FactKind::snapshot_wanted>& fact) { step_by(fact.node); }
@@ -64,10 +64,10 @@ class EventuallyMajorityCommits : public Diagnostic {
     friend bool operator==(const Standing&, const Standing&) = default;
   };
 
-  void start_anew() { stalled_at_ = refused_at_ = Time::never(); }
+  void reset_timers() { stalled_at_ = refused_at_ = Time::never(); }
   void step_by(NodeId node) {
     const SimDisk& disk = world().disk(node);
-    if (std::max(disk.full_until, disk.late_until) <= now()) start_anew();
+    if (std::max(disk.full_until, disk.late_until) <= now()) reset_timers();
   }
 
   [[gnu::noinline]] void look() {
@@ -79,7 +79,7 @@ class EventuallyMajorityCommits : public Diagnostic {
       if (stalled_at_ == Time::never()) longest_ = std::max(longest_, log(node).last());
       standing.copied += std::min(log(node).durable_lsn(), longest_).value();
     }
-    if (std::exchange(seen_, standing) != standing) return start_anew();
+    if (std::exchange(seen_, standing) != standing) return reset_timers();
     if (leader != nullptr && is_able(standing.leader, *leader)) {
       stalled_at_ = Time::never();
       return;
@@ -114,7 +114,7 @@ class EventuallyMajorityCommits : public Diagnostic {
       if (!seen_.leader.is_none()) timers = timers + config.peer_silence;
     }
     // Finding where two logs agree may take a round for each election that there was.
-    return health().on_any_clock(timers) + (4 + reigns_) * health().round();
+    return health().on_any_clock(timers) + (4 + elections_) * health().round();
   }
 
   bool are_linked_since(NodeId a, NodeId b, Time since) const {
@@ -160,7 +160,7 @@ class EventuallyMajorityCommits : public Diagnostic {
   Time put_off_at_;  // when a snapshot last found no room, which is no reason to step down
   PerPeer<Time> stood_at_{};
   NodeSet have_led_ = 0;
-  std::int64_t reigns_ = 0;
+  std::int64_t elections_ = 0;
 };
 
 }  // namespace quorate::sim
