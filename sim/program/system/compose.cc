@@ -434,7 +434,7 @@ class ComposeTranslator {
     for (const auto& [other, need] : members_of(take("depends_on")))
       if (roles_.contains(other) && roles_.at(other) != roles_.at(name_) &&
           !after.contains(roles_.at(other)))
-        unordered_.insert(name_);
+        not_waiting_.insert(name_);
     add("after", JsonList(after.begin(), after.end()));
   }
 
@@ -510,7 +510,7 @@ class ComposeTranslator {
          ", or put the path of an archive into each `image`.");
     note(built_, "Build ",
          " with `docker compose build`, or put the path of an archive into each `image`.");
-    note(unordered_,
+    note(not_waiting_,
          "As with Compose, a plain `depends_on` does not wait until the other service is ready: ",
          ". If one can't cope with that, give it an `after`.");
     note(
@@ -536,7 +536,7 @@ class ComposeTranslator {
       left_out_;                                        // by key and reason
   std::map<std::string, std::set<std::string>> users_;  // by volume
   std::set<std::string> written_;  // those volumes that some service may change
-  std::set<std::string> pulled_, built_, stores_, dependencies_, unordered_, unsupervised_,
+  std::set<std::string> pulled_, built_, stores_, dependencies_, not_waiting_, unsupervised_,
       empty_folders_;
   // Of the present service:
   std::string name_;
