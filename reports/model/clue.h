@@ -10,10 +10,11 @@ namespace quorate::reports {
 
 struct Clue {
   std::string words;
-  std::uint64_t event = 0;                 // to which the page links it; 0: none
-  std::optional<std::int64_t> at_us = {};  // nothing: it tells how things stand at the violation
+  std::uint64_t event = 0;  // the event to which the page links the clue, or 0
+  // Nothing if the clue describes the state at the violation.
+  std::optional<std::int64_t> at_us = {};
   std::vector<std::string> stack = {};
-  std::uint32_t node = 0;  // for a step of a trail: the number of its node
+  std::uint32_t node = 0;  // for a step of a value's trail: the number of its node
 };
 
 }  // namespace quorate::reports

@@ -10,41 +10,42 @@
 namespace quorate::reports {
 
 struct Confirmation {
-  bool has_failure = true;  // the simulated run has
+  bool has_failure = true;  // whether the simulated run has failed
   std::uint32_t tries = 0;
-  std::uint32_t confirmed = 0;  // with the same damage
+  std::uint32_t confirmed = 0;  // tries that have failed with the same damage as that run
   std::uint32_t failed_otherwise = 0;
   std::uint32_t undecided = 0;
-  std::string reason = {};  // for those, or for having no tries
+  std::string reason = {};  // why tries were undecided, or why none was made
   std::string missed = {};  // if no try has reached its anchors: the first call that differed
   std::optional<bool> fails_without_faults = {};  // tried only after a confirmation
   std::uint32_t tries_without_faults = 0, confirmed_without_faults = 0;
   std::vector<std::string> left_out = {};  // faults that have no real form
-  // These are of one try: one that confirms, or else one that fails, or else the first.
-  std::string seen = {};  // its violation
+  // The remaining fields describe one try: one that confirms the failure, or else one that fails,
+  // or else the first.
+  std::string seen = {};  // the try's violation
   std::vector<std::string> steps = {};
-  // How it came by its faults, as clauses that follow "the kernel" and "quorate".
+  // How the faults were injected, as clauses that follow "the kernel" and "quorate".
   std::vector<std::string> by_kernel = {}, injected = {};
-  // For each fault that it injected at a nearby call: the anchor that it missed, and that call.
+  // For each fault that has missed its anchor: that anchor, and the nearby call that was used.
   std::vector<std::string> fallbacks = {};
-  // None of these is in JSON.
+  // The last three fields are not written to JSON.
   std::string cycle = {};               // as cycle_text() draws it
-  std::vector<std::string> trace = {};  // its faults, requests, and calls on files
+  std::vector<std::string> trace = {};  // the try's faults, requests, and calls on files
   std::map<std::string, std::vector<std::string>> logs = {};  // excerpts, by machine
 
   friend bool operator==(const Confirmation&, const Confirmation&) = default;
 };
 
-// "confirmed", "not confirmed", "anchor not reached" or "undecided"; without a simulated failure
-// "passed", "violated" or "undecided".
+// Returns "confirmed", "not confirmed", "anchor not reached" or "undecided". If the simulated run
+// has not failed, returns "passed", "violated" or "undecided".
 std::string verdict_of(const Confirmation& real);
-// One printable line, without its end.
+// Returns the verdict and its reason as one printable line, without a line feed.
 std::string headline_of(const Confirmation& real);
-// The headline, the steps and the remarks; on request after the trace.
+// Returns the headline, the steps and the remarks. `with_trace` puts the trace before them.
 std::string confirmation_text(const Confirmation& real, bool with_trace = false);
-// The headline and the remarks, a line each.
+// Returns the headline and the remarks, one line each.
 std::string evidence_text(const Confirmation& real);
-// A printable line for each, after its number.
+// Returns the steps as numbered, printable lines.
 std::string steps_text(const Confirmation& real, const std::string& indent = {});
 
 }  // namespace quorate::reports

@@ -19,7 +19,8 @@ struct CycleStep {
 
 using Cycle = std::vector<CycleStep>;
 
-// Indented lines that draw it: each transaction, and an arrow with its reason. Empty for no cycle.
+// Returns indented lines that draw the cycle: each transaction, and an arrow with its reason.
+// Returns an empty string for an empty cycle.
 std::string cycle_text(const Cycle& cycle);
 
 }  // namespace quorate::reports

@@ -13,25 +13,25 @@ struct Drill {
     noticed,
     unnoticed,
     no_data,   // left out, since the machines have written at most scratch files
-    not_made,  // no run has come to a verdict on it
+    not_made,  // no run of the drill has come to a verdict
   };
 
   Kind kind = Kind::cut_off;
   std::string role;        // empty: the whole system
-  bool is_needed = false;  // a sweep is undecided unless it is noticed
-  std::string promise;     // that must notice it; empty: any check may
+  bool is_needed = false;  // a sweep is undecided unless this drill is noticed
+  std::string promise;     // the promise whose check must notice the drill; empty: any check may
   Outcome outcome = Outcome::not_made;
-  // If it is noticed, the check or key that has done so. Otherwise a clause that says what has
-  // happened instead.
+  // The check or key that has noticed the drill. If none has, a clause that says what has happened
+  // instead.
   std::string detail = {};
   std::uint64_t runs = 0;
   std::string repro = {};         // the command that replays the run which `detail` is about
-  bool is_known_failure = false;  // it was noticed, but only as a failure that is marked as known
+  bool is_known_failure = false;  // noticed, but only as a failure that is marked as known
 
   bool is_missed() const { return outcome == Outcome::unnoticed || outcome == Outcome::not_made; }
 };
 
-// As in scenarios, system files and JSON.
+// Returns the word that scenarios, system files and JSON have for the kind.
 constexpr std::string_view to_text(Drill::Kind kind) {
   return kind == Drill::Kind::cut_off ? "cut_off" : "data_loss";
 }

@@ -1,4 +1,4 @@
-// How often a failure occurs, and the test whether that has jumped.
+// How often a failure occurs, and a statistical test of whether that rate has jumped.
 #pragma once
 
 #include <cstdint>
@@ -11,24 +11,24 @@ namespace quorate::reports {
 struct Rate {
   std::uint64_t failed = 0;
   std::uint64_t runs = 0;
-  std::uint64_t fingerprint = 0;  // of its scenario, which another path may lead to; 0: not known
+  std::uint64_t fingerprint = 0;  // identifies the scenario even under another path; 0 if unknown
   friend bool operator==(const Rate&, const Rate&) = default;
 };
 
 using Rates = std::map<std::string, Rate>;  // by scenario
 
-// `before`, with the name that `now` has for each scenario that has another path but the same
-// contents.
+// Returns `before` with its scenarios renamed as in `now`, where a scenario has a different path
+// but the same fingerprint.
 Rates named_as_in(const Rates& now, Rates before);
 
 struct Jump {
-  std::string scenario;  // empty: all that both sweeps have
+  std::string scenario;  // empty for the sum of all scenarios that both sweeps have
   Rate before, now;
 };
 
-// A rate that has at least doubled, overall or in one scenario, by more than chance explains. This
-// is Fisher's exact test, stratified: a scenario is compared only with itself, so their mix does
-// not matter. If no rate has risen, the chance of a jump is below 1 in 500.
+// Returns a rate that has at least doubled, overall or in one scenario, by more than chance
+// explains. This is Fisher's exact test, stratified: a scenario is compared only with itself, so
+// the mix of scenarios does not matter. The chance of a false alarm is below 1 in 500.
 std::optional<Jump> jump_between(const Rates& before, const Rates& now);
 
 }  // namespace quorate::reports

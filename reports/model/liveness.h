@@ -5,7 +5,7 @@
 
 namespace quorate::reports {
 
-// Stored results and kept failures know a check only by its name.
+// Decides by the name, because stored results and kept failures know nothing else about a check.
 constexpr bool is_liveness_check(std::string_view name) { return name.starts_with("eventually_"); }
 
 }  // namespace quorate::reports

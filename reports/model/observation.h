@@ -1,4 +1,4 @@
-// What runs have met that is no violation, but that a report must mention. Each is counted.
+// Counts of things that runs have met, which are no violations but must appear in a report.
 #pragma once
 
 #include <compare>
@@ -21,23 +21,24 @@ struct Observation {
     remark,        // text: a sentence
     // These are counted each time.
     client_failure,  // text: the last words of a client that has ended with an error
-    assertion,       // text: the message of one that must be met; with a count of 0 it is declared
+    assertion,       // text: the message of an assertion that must be met; a count of 0 declares it
     failover,        // with took_ms and stated_ms
     excused_end,     // text: why the end of a process is no violation
-    site,            // text: its name; counted for each run in which `fault` has struck there
-    // Its count does not matter.
+    site,            // text: the site's name; counted for each run that injects `fault` there
+    // The count of this kind does not matter.
     caveat,  // a warning, as raised by warn()
-    // Counted for each run in which it has matched a line; with a count of 0 it is only declared.
+    // Counted for each run in which the pattern has matched a line. A count of 0 only declares it.
     log_pattern,  // text: a key of `log_lines`, and its pattern
   };
 
   Kind kind = Kind::remark;
   std::string text = {};
-  std::string last_words = {};       // of an excused end, without what varies from run to run
-  std::uint32_t took_ms = 0;         // of a failover, rounded
+  // For an excused end: its summary, without what varies from run to run.
+  std::string last_words = {};
+  std::uint32_t took_ms = 0;         // for a failover: its duration, rounded
   std::uint32_t stated_ms = 0;       // the system's failover_ms
-  std::string fault = {};            // of a site: the kind that aims at it
-  bool is_unprovoked_abort = false;  // of an end: an abort that only `restarts` excuses
+  std::string fault = {};            // for a site: the kind of fault that aims at it
+  bool is_unprovoked_abort = false;  // for an excused end: an abort that only `restarts` excuses
   WarningName warning = {};          // the name of a caveat
   std::string abort_message = {};    // empty unless an excused end was an abort or another crash
 
@@ -51,23 +52,23 @@ std::optional<Observation::Kind> observation_kind(std::string_view word);
 
 std::vector<std::string> texts_of(const Observations& all, Observation::Kind kind);
 
-// Up to 0.3.0 observations were probes, and JSON and --need-probe still have those names. Empty for
-// a newer kind.
+// Returns the name that the observation has as a probe, in JSON and for --need-probe. Returns an
+// empty string for the kinds that were added after 0.3.0.
 std::string probe_name(const Observation& observation);
-// For the results of those releases.
+// The inverse of probe_name(), for reading results of 0.3.0 and earlier.
 std::optional<Observation> observation_named(std::string_view probe);
 
-// "crash 20 of 31, stall 40 of 77": the sites that each fault has struck. Empty if none aims at
-// any.
+// Returns how many of its sites each kind of fault has hit: "crash 20 of 31, stall 40 of 77".
+// Returns an empty string if no fault aims at a site.
 std::string hit_sites_text(const Observations& all);
-// "crash: NAME"
+// Returns a line such as "crash: NAME" for each site that a kind of fault has never hit, sorted.
 std::vector<std::string> missed_sites(const Observations& all);
 
 // Returns "3 times after an error of its disk: MESSAGE" for each kind of excused abort. The rarest
 // come first, since the frequent ones tend to be a program's usual answer to the fault.
 std::vector<std::string> excused_aborts(const Observations& all);
 
-// Paragraphs on the ends of clients and of nodes, the most frequent first. Empty if there are none.
+// Returns paragraphs on the ends of clients and nodes, the most frequent first, or an empty string.
 std::string ends_text(const Observations& all);
 
 }  // namespace quorate::reports

@@ -1,4 +1,4 @@
-// What a command has found when it replayed a kept failure, and the run was not the kept one.
+// The result of replaying a kept failure whose seed now gives a different run.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,11 @@ struct OtherRun {
 
   Outcome outcome = Outcome::passes;
   std::vector<std::string> other_builds;  // the files whose build ids have changed
-  std::string other_version;              // of the quorate that has kept it; empty: this one
-  std::uint64_t similar_runs = 0;         // that were searched
+  std::string other_version;       // the version that has kept the failure; empty if it is this one
+  std::uint64_t similar_runs = 0;  // how many similar runs were searched for the failure
 };
 
-// One line, without its end.
+// Returns one line, without a line feed.
 std::string other_run_text(const OtherRun& run);
 
 }  // namespace quorate::reports

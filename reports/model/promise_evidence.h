@@ -7,24 +7,26 @@
 
 namespace quorate::reports {
 
-// Under one combination of the settings that the seeds draw.
+// The evidence from the runs that have drawn one combination of the settings.
 struct SettingsEvidence {
-  std::uint64_t runs = 0;  // that needed evidence
+  std::uint64_t runs = 0;  // the runs that needed evidence
   std::uint64_t runs_with_any = 0;
   std::string why_none = {};
   friend bool operator==(const SettingsEvidence&, const SettingsEvidence&) = default;
 };
 
 struct PromiseEvidence {
-  std::string unit;               // "answer"; its plural takes an s
-  std::uint64_t judged = 0;       // only those that could have shown a violation
-  std::uint64_t after_fault = 0;  // of those
+  std::string unit;               // what is counted, such as "answer"; its plural takes an s
+  std::uint64_t judged = 0;       // counts only the units that could have shown a violation
+  std::uint64_t after_fault = 0;  // how many of these were judged after a fault
   std::string why_none = {};      // if none was judged: "no read has succeeded"
-  // A sweep that has judged none is undecided. False if the run lacks the fault that it takes.
+  // If true, a sweep that has judged nothing is undecided. It is false if the run lacks the fault
+  // that the promise is about.
   bool is_needed = true;
-  std::uint64_t runs = 0;         // that have judged any; the runner sets it
+  std::uint64_t runs = 0;         // the runs that have judged anything; the runner sets it
   bool faults_are_holds = false;  // the only faults that the runs can have are holds of threads
-  std::map<std::string, SettingsEvidence> by_settings = {};  // by their words; mostly empty
+  // The key describes the settings in words. Most systems have no entry.
+  std::map<std::string, SettingsEvidence> by_settings = {};
 
   static std::string reason_for(const std::string& why_none) {
     return why_none.empty() ? "no run that could show it has come to its end" : why_none;

@@ -19,27 +19,27 @@ struct ShortStory {
     std::int64_t at_us = 0;
     std::string who;  // a node or a client; empty for a fault of several nodes
     std::string what;
-    std::uint64_t event = 0;  // its number in the run
+    std::uint64_t event = 0;  // the event's number in the run
     bool is_fault = false;
     std::uint64_t rank = 0;  // a view that lacks room drops the rows with the highest ranks
   };
-  // A node at the time of the violation. What was not seen is empty.
+  // A node at the time of the violation. A field is empty if the run has not shown it.
   struct Node {
     std::string name;
     std::string state;           // "down", "leads in term 2"
     std::string value = {};      // "never received c1.7"
-    std::string last_line = {};  // that it has printed, in quotes and with its count
+    std::string last_line = {};  // the last line that it has printed, in quotes and with its count
   };
 
   std::vector<Row> rows;      // in the order of their times
-  std::string sentence = {};  // of this run's violation
-  std::string cause = {};     // "not synced"; empty: it is not known
+  std::string sentence = {};  // describes this run's violation
+  std::string cause = {};     // "not synced"; empty if unknown
   std::string replay = {};    // the command that repeats this very run
   // These three are set only if the run is a shrunk one.
   std::string shrunk_to = {};  // "1 write and 1 fault"
   std::string scenario = {};   // a name that every command accepts
   std::uint64_t seed = 0;
-  // As in Violation, but of this run.
+  // The next six fields are as in Violation, but describe this run.
   std::vector<std::string> stack = {};
   Cycle cycle = {};
   std::vector<Clue> waits = {};

@@ -6,9 +6,9 @@
 namespace quorate::reports {
 
 struct SystemId {
-  std::string fingerprint;  // of the keys of its file; empty: it is not known
+  std::string fingerprint;  // a hash of the keys of the system file; empty if unknown
   std::string without;      // the faults that the command line leaves out
-  // Of `quorate test`: its command, and the options that change its runs.
+  // For `quorate test`: the command, and the options that change its runs.
   std::string arguments = {};
 };
 

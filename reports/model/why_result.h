@@ -7,15 +7,16 @@
 
 namespace quorate::reports {
 
-// How many runs fail that are the same up to an instant, and have new random choices after it.
+// The failure rate of runs that repeat the failed run up to an instant, and then make new random
+// choices.
 struct Chance {
-  std::int64_t at_us = 0;    // -1: they have nothing in common
-  std::uint64_t failed = 0;  // in the same way, out of Why::runs
-  std::uint64_t event = 0;   // the most telling one of that instant; 0: it has none
-  std::string words = {};    // of that event
+  std::int64_t at_us = 0;    // the instant; -1 if the runs share nothing with the failed one
+  std::uint64_t failed = 0;  // how many of Why::runs fail in the same way
+  std::uint64_t event = 0;   // the most telling event of that instant, or 0
+  std::string words = {};    // describes that event
   // The chance is higher than at the previous rise, by more than luck would explain.
   bool is_rise = false;
-  bool is_sudden = false;  // and most of the rise has happened at this very instant
+  bool is_sudden = false;  // most of that rise has happened at this very instant
 };
 
 // How many runs fail with some faults and without them. The runs branch off just before the first
@@ -26,7 +27,7 @@ struct FailureCounts {
   std::uint64_t without = 0;
 };
 
-// A fault that has struck before the failure.
+// A fault that was injected before the failure, and whether the failure needs it.
 struct FaultNeed {
   std::int64_t at_us = 0;
   std::uint64_t event = 0;
@@ -34,25 +35,26 @@ struct FaultNeed {
   std::string kind;  // its word in a scenario; a crash is "kill" or "power_loss"
   FailureCounts failed = {};
   bool is_needed = false;
-  std::size_t group = 0;  // its place in Why::groups, from 1; 0: it is in none
+  std::size_t group = 0;  // its position in Why::groups, from 1; 0 if it is in no group
 };
 
 // Faults that can replace each other: the failure needs at least one, but no particular one.
 struct FaultGroup {
   std::vector<std::string> kinds;
-  std::uint64_t struck = 0;  // before the failure
-  std::uint64_t later = 0;   // planned, but had not struck by then
+  std::uint64_t struck = 0;  // how many were injected before the failure
+  std::uint64_t later = 0;   // how many were planned, but not injected by then
   FailureCounts failed = {};
 };
 
 struct Why {
-  std::uint64_t runs = 0;       // from each point
+  std::uint64_t runs = 0;       // how many runs are made from each instant
   std::vector<Chance> chances;  // in the order of their times
   std::vector<FaultNeed> faults;
   std::vector<FaultGroup> groups = {};
   bool fails_without_faults = false;  // known from a run that had none of them
-  bool is_cut_short = false;  // by the time limit or an interrupt: points or faults are missing
-  std::uint64_t without_verdict = 0;  // runs
+  // The time limit or an interrupt has stopped the search, so instants or faults are missing.
+  bool is_cut_short = false;
+  std::uint64_t without_verdict = 0;  // the number of runs that had no verdict
 };
 
 }  // namespace quorate::reports
