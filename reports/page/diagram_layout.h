@@ -27,7 +27,7 @@ struct DiagramLayout {
     int bottom() const { return top + height; }
   };
 
-  int left = 0, right = 0;  // of the lanes; the times are outside
+  int left = 0, right = 0;  // the edges of the lanes; the times are drawn outside
   int width = 0, height = 0;
   std::vector<int> lanes;  // the x of each lifeline
   std::vector<Box> boxes;  // by item

@@ -1,7 +1,8 @@
 // A run or a history as a page: one HTML file that needs no network.
 //
-// Data, and its writer. The markup, style and scripts are in reports/page, whose run.js reads what
-// is written here. Texts travel as JSON or as escaped SVG, and are shown only as text.
+// This file has the page's data and its writer. The markup, style and scripts are in reports/page,
+// where run.js reads the data. Strings travel as JSON or as escaped SVG, and are never interpreted
+// as markup.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +27,7 @@ struct Page {
   // How readily a diagram draws an event.
   enum class Weight : std::uint8_t {
     minor,     // only if the story depends on it
-    observed,  // unless its node describes that turn in its own words
+    observed,  // unless the node describes the same turn in its own words
     usual,
   };
   // Whether the failure needs a fault.
@@ -38,7 +39,7 @@ struct Page {
     int lane = kNoLane;
     int peer = kNoLane;
     std::string words = {};
-    std::string label = {};  // its words in a diagram; of a send, the message alone
+    std::string label = {};  // the words in a diagram; for a send, the message alone
     std::string lesson = {};
     std::uint64_t cause = 0;
     std::uint64_t step = 0;
@@ -46,25 +47,25 @@ struct Page {
     std::uint32_t affected = 0;  // the lanes that a fault affects, as bits
     std::uint64_t term = 0;
     std::uint64_t request = 0;
-    std::string_view outcome = {};  // of an answer, a literal: "ok", "refused" or "unknown"
+    std::string_view outcome = {};  // for an answer, a literal: "ok", "refused" or "unknown"
     bool is_routine = false;
     bool is_damaged = false;
-    bool is_logged = false;  // these two as in RunEvent
+    bool is_logged = false;  // this and `is_alarming` are as in RunEvent
     bool is_alarming = false;
-    bool is_harm = false;  // it reports the damage that a fault has done
+    bool is_harm = false;  // the event reports the damage that a fault has done
     bool is_needed_hold = false;
     Weight weight = Weight::usual;
-    std::int64_t before_start_us = 0;  // of a line that was printed in the warm-up
+    std::int64_t before_start_us = 0;  // for a line of the warm-up: how long before time 0
   };
 
   std::string verdict;  // "passed", "VIOLATED"
   bool has_failed = false;
   std::string title;
-  std::string about;               // the scenario's
+  std::string about;               // the scenario's `about`
   std::string sentence;            // what was violated, or else what the scenario is about
   std::vector<std::string> facts;  // "always_one_leader", "3 nodes"
-  std::string command;             // that repeats it
-  std::string debugger;            // the command to which the number of an event is added; or empty
+  std::string command;             // the command that repeats the run
+  std::string debugger;  // a command that takes an event's number as its last word, or empty
 
   std::vector<std::string> lanes;  // the nodes, then the clients
   std::size_t nodes = 0;
@@ -74,7 +75,7 @@ struct Page {
   bool is_cut_short = false;  // the run has later events
 
   std::optional<std::int64_t> violated_at_us;
-  std::uint64_t focus = 0;  // the event at which it opens; 0: none
+  std::uint64_t focus = 0;  // the event at which the page opens, or 0
   bool is_stall = false;    // `focus` is the last progress, and is not wrong itself
   std::vector<std::uint64_t> story;
   std::vector<std::string> stack;
@@ -86,7 +87,7 @@ struct Page {
 
   // For the diagrams.
   bool tells_story = false;  // the first diagram has only the steps that explain the failure
-  std::vector<std::uint64_t> short_story;      // its events
+  std::vector<std::uint64_t> short_story;      // the numbers of the short story's events
   std::set<std::uint64_t> disputed;            // the requests that contradict each other
   std::optional<std::int64_t> drawn_until_us;  // a check may find a violation long after it
   std::optional<Clue> ending;  // the violation that has ended the run, and so has no event

@@ -15,7 +15,7 @@ namespace quorate::reports {
 std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps);
 
 // Returns about ten screens of steps: those of the story, the faults and changes of leader, and
-// then all that lead up to the violation. Of a run that has passed, the first ones.
+// then the steps that lead up to the violation. For a run that has passed, returns the first steps.
 std::set<std::uint64_t> steps_in_detail(const Page& page, const RunSteps& steps);
 
 }  // namespace quorate::reports

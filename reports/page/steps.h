@@ -14,7 +14,7 @@ namespace quorate::reports {
 // A step is known by the number of its main event, which for a message is the send.
 class RunSteps {
  public:
-  // The page must outlive it.
+  // `page` must outlive this object.
   explicit RunSteps(const Page& page);
 
   // The numbers of the events that may be drawn are [first(), end()).
@@ -28,7 +28,7 @@ class RunSteps {
   std::uint64_t step_of(std::uint64_t number) const { return entry(number).step; }
   // Returns the arrival or loss of a message, the reply that led to an answer, or else 0.
   std::uint64_t link_of(std::uint64_t number) const { return entry(number).link; }
-  // Whether it is a step that is worth drawing even if no story asks for it.
+  // Returns whether the event is a step that is worth drawing even if no story asks for it.
   bool is_notable(std::uint64_t number) const { return entry(number).is_notable; }
 
   // Returns the step of a request's last try, or 0.
