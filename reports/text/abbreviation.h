@@ -8,9 +8,9 @@
 
 namespace quorate::reports {
 
-// A value of up to `width` bytes stays whole, and a longer one is cut: `"the beginning of...`.
-// If another of `all` has the same prefix, the parts that differ are kept, even beyond `width`:
-// `"the same<22 bytes>, then one"`. Never cuts within a character. Requires width >= 16.
+// Returns `value` whole if it has at most `width` bytes, and otherwise cut: `"the beginning of...`.
+// If another value of `all` has the same prefix, the parts that differ are kept, even beyond
+// `width`: `"the same<22 bytes>, then one"`. Never cuts within a character. Requires width >= 16.
 std::string abbreviated(std::string_view value, std::span<const std::string_view> all,
                         std::size_t width);
 

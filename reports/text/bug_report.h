@@ -10,27 +10,29 @@ inline constexpr const char* kScriptMark = "# Found by quorate";
 
 // A bash script that repeats the failure.
 struct Script {
-  std::string text = {};      // empty: there is none,
-  std::string why_none = {};  // for this reason
-  std::string file = {};      // beside the report; if empty, the report has the script
+  std::string text = {};      // empty if there is no script
+  std::string why_none = {};  // why there is no script
+  std::string file = {};  // the script's file beside the report; if empty, the report contains it
   bool needs_root = false;
-  bool has_control = false;  // it has faults, and has passed `tries` times without them
+  bool has_control = false;  // the script has faults, and has passed `tries` times without them
+  // The packages that the script needs.
   std::string packages = {};
+  // `shown` counts the tries that have shown the failure.
   std::uint32_t tries = 0, shown = 0;
-  std::int64_t seconds = 0;  // of its first try
-  // How long it waits for a recovery, by default and in its tries. 0: it does not wait for one.
+  std::int64_t seconds = 0;  // how long the first try took
+  // How long the script waits for a recovery, by default and in its tries. 0 if it waits for none.
   std::int64_t wait_s = 0, tried_wait_s = 0;
-  std::uint64_t others = 0;  // scripts that were tried before it, in vain
+  std::uint64_t others = 0;  // how many other scripts were tried before this one, in vain
 };
 
 struct BugReport {
   std::string subject = {};                 // the name of the main program
-  std::optional<Violation> violation = {};  // of the simulated run that the steps follow
-  std::string promise = {};                 // that it breaks
-  std::vector<std::string> requests = {};   // that contradict each other
+  std::optional<Violation> violation = {};  // the violation of the simulated run
+  std::string promise = {};                 // the promise that the violation breaks
+  std::vector<std::string> requests = {};   // the requests that contradict each other
   std::vector<std::string> removed_files = {};
   std::map<std::string, std::vector<std::string>> simulated_logs = {};  // excerpts, by machine
-  bool has_alarm = false;  // one of those has an error or a warning that is new
+  bool has_alarm = false;  // one of these logs has an error or a warning that is new
   Confirmation real = {};
   Script script = {};
   std::map<std::string, std::string> files = {};                   // by title
@@ -39,10 +41,12 @@ struct BugReport {
   std::vector<std::string> versions = {};
 };
 
-// In Markdown. Whatever comes from programs or their files is put into code blocks.
+// Returns the report in Markdown. Whatever comes from programs or their files is put into code
+// blocks.
 std::string bug_report_text(const BugReport& report);
 
-// How often it has shown the failure, or why there is none. One printable line, without its end.
+// Returns how often the script has shown the failure, or why there is no script, as one printable
+// line without a line feed.
 std::string script_sentences(const Script& script);
 
 }  // namespace quorate::reports

@@ -11,10 +11,12 @@
 
 namespace quorate::reports {
 
-// A sentence on each. They count events, so they are the same on every machine.
+// Returns a sentence on each costly scenario and run. Cost is counted in events, so the result is
+// the same on every machine.
 std::vector<std::string> costly_texts(const SweepResult& sweep);
 
-// "72 % of it in short_reigns", if such a scenario took most of the time. Otherwise empty.
+// Returns "72 % of it in short_reigns" if a costly scenario took most of the sweep's time, and
+// otherwise an empty string.
 std::string slowest_text(const SweepResult& sweep);
 
 }  // namespace quorate::reports

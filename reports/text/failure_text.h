@@ -9,17 +9,20 @@
 
 namespace quorate::reports {
 
-// "3 7 10..14 and 20 more": at most `most` seeds and ranges.
+// Returns at most `most` seeds and ranges, such as "3 7 10..14 and 20 more".
 std::string seeds_text(const BrokenSeeds& broken, std::size_t most = BrokenSeeds::kMostListed);
 
-// "no longer the same run; found again near it". Empty unless the file's own runs have passed.
+// Returns what the search around a kept failure has found, such as "no longer the same run; the
+// sweep found the failure again". Without such a search the result is empty, unless the failure is
+// not known and its run now fails in another way.
 std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep);
 
-// "known; 12 runs failed this way", or that it no longer occurs. Empty unless it is known.
+// Returns the state of a known failure, such as "known; 12 runs failed this way", or which other
+// file covers it. Returns an empty string if it is neither known nor covered.
 std::string known_text(const KeptFailure& kept, const SweepResult& sweep);
 
-// For each run without a verdict: a line with its scenario, its seed and the reason, and then an
-// indented one with the command that replays it.
+// Returns an entry for each run without a verdict: a line with its scenario, its seed and the
+// reason, and then an indented line with the command that replays it.
 std::vector<std::string> given_up_runs(const SweepResult& sweep);
 
 }  // namespace quorate::reports

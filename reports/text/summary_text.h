@@ -8,8 +8,8 @@
 
 namespace quorate::reports {
 
-// Returns "warning[NAME]: text" for each, with its advice and command. Without `options.details`,
-// lines are wrapped, and only the first few warnings of each name are listed.
+// Returns "warning[NAME]: text" for each warning, with its advice and command. Without
+// `options.details`, lines are wrapped, and only the first few warnings of each name are listed.
 std::string warnings_text(const Summary& summary, const TextOptions& options);
 
 // Returns a paragraph for each objection, except for an interrupt, which the last line states.

@@ -10,11 +10,12 @@
 
 namespace quorate::reports {
 
-// Those of the faults that have no notice.
+// Returns `faults` without those that one of the `notices` is about.
 std::vector<std::string> without_notice(std::vector<std::string> faults,
                                         const std::vector<FaultNotice>& notices);
 
-// All are paragraphs, each begun with an empty line; empty where there is nothing to say.
+// These three return paragraphs that each begin with an empty line, or an empty string if there is
+// nothing to say.
 std::string evidence_text(const EvidenceByPromise& all, std::uint64_t runs);
 std::string untested_text(const ReplayResult& run, std::size_t columns = kTextColumns);
 std::string untested_text(const SweepResult& sweep, std::size_t columns = kTextColumns);
