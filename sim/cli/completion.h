@@ -7,10 +7,10 @@
 
 namespace quorate::cli {
 
-// A script for bash: to be sourced, or installed as bash-completion/completions/quorate.
+// Returns a script for bash, to be sourced or installed as bash-completion/completions/quorate.
 std::string bash_completion(const Program& program);
 
-// A function for zsh: the file _quorate in a folder of its fpath.
+// Returns a function for zsh, to be installed as the file _quorate in a folder of its fpath.
 std::string zsh_completion(const Program& program);
 
 }  // namespace quorate::cli

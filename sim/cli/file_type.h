@@ -18,7 +18,7 @@ enum class FileType : std::uint8_t {
 
 FileType type_of_file(const std::string& path);
 
-// Judges by the name, or by the first line besides comments, such as "services:".
+// Decides by the file's name, or by its first line that is not a comment, such as "services:".
 bool looks_like_yaml(const std::string& path, const std::string& bytes);
 
 }  // namespace quorate::cli

@@ -1,4 +1,4 @@
-// quorate init COMPOSE-FILE
+// `quorate init COMPOSE-FILE`: writes a system file for the services of a compose file.
 #pragma once
 
 #include <string>
@@ -6,11 +6,13 @@
 
 namespace quorate::cli {
 
-// Whether that word of `init` names a compose file, and no program.
+// Returns whether this argument of `init` names a compose file rather than a program. Only the
+// suffix decides.
 bool is_compose_file(const std::string& word);
 
-// Writes the system file `out`, which must be new, and returns the exit code. Only where programs
-// can be run. `not_secret` names the outside values that go into that file.
+// Writes the system file `out`, which must not exist yet, and returns the exit code. Values from
+// outside the compose file count as secrets; those that `not_secret` names are written into `out`
+// all the same. Defined only in builds that can run programs.
 int init_from_compose(const std::string& compose_file, const std::string& out,
                       const std::vector<std::string>& not_secret);
 

@@ -1,5 +1,5 @@
 // Turns the commands that `init` is given into values of the key `run`. Each function throws
-// BadInput or ScenarioError. `folder` is that of the system file.
+// BadInput or ScenarioError. `folder` is the folder of the system file.
 #pragma once
 
 #include <filesystem>
@@ -8,11 +8,13 @@
 
 namespace quorate::cli {
 
-// For a command that would be started in the folder `from`.
+// Returns the line for a command that would be started in the folder `from`. Relative paths of
+// files are rewritten so that they start at `folder`.
 std::string run_line(std::vector<std::string> words, const std::filesystem::path& folder,
                      const std::filesystem::path& from = ".");
 
-// For commands as a README has them, perhaps with a prompt, several lines or a final &.
+// Returns the lines for commands that are pasted from a README. Each may have a prompt, several
+// lines or a final &.
 std::vector<std::string> pasted_run_lines(const std::vector<std::string>& commands,
                                           const std::filesystem::path& folder);
 

@@ -9,14 +9,15 @@
 
 namespace quorate::cli {
 
-// Returns the real folder in which that file is or will be.
+// Returns the real folder in which `file` is or will be.
 std::filesystem::path folder_around(const std::string& file);
 // Returns whether anything has that path, even a broken link.
 bool is_taken(const std::filesystem::path& path);
 
-// For one command that all nodes run. With 0 `nodes`, its placeholders decide how many there are.
+// Writes `file` for one command that all nodes run. If `nodes` is 0, the command's placeholders
+// decide how many nodes there are.
 int init_from_command(const std::string& run, std::int64_t nodes, const std::string& file);
-// For a command for each node.
+// Writes `file` for nodes that each have their own command.
 int init_from_nodes(const std::vector<std::string>& runs, const std::string& file);
 // Updates the measured keys of an existing file.
 int measure_system(const std::string& file);

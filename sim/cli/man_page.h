@@ -7,7 +7,7 @@
 
 namespace quorate::cli {
 
-// In the language of man(7).
+// Returns the page in the markup of man(7).
 std::string man_page(const Program& program);
 
 }  // namespace quorate::cli

@@ -7,27 +7,29 @@
 
 namespace quorate::cli {
 
-// What a pack's runs are of.
+// The programs or tests that a pack contains.
 struct PackSubject {
   std::unique_ptr<sim::NodeKind> kind;
-  sim::reading::JsonValue facts;  // from which its replay loads the kind again
-  std::string variables;          // a sentence on those of the caller
+  sim::reading::JsonValue facts;  // what a replay of the pack needs to load the kind again
+  std::string variables;          // a sentence on the values of variables that the pack has
   bool is_test = false;
 };
 
-// Makes that run, and writes its pack. `load` must be the first to look at the programs' files.
-// `folder` lies in the user's project. Returns the exit code. Throws as a command may.
+// Makes `run`, and writes its pack. Nothing may read the programs' files before `load` does.
+// `folder` lies in the user's project. Returns the exit code, and throws the same exceptions as a
+// command.
 int make_pack(const PackArguments& given, const std::string& folder, const RunArguments& run,
               const std::function<PackSubject()>& load);
 
-// Before a sweep: removes the pack of an earlier one, and throws if no pack could be written.
+// Call it before a sweep. Removes the pack of an earlier sweep, and throws if no pack could be
+// written.
 void prepare_pack(const PackArguments& given);
 // Packs the first failure that has failed the sweep, if --pack asks for that. After an interrupt,
-// prints the command that does.
+// only prints the command that would pack it.
 void pack_first_failure(const PackArguments& given, const sim::NodeKind& kind,
                         const SweepOutcome& sweep);
 
-// Returns whether `quorate test` has made the pack; false if it is damaged.
+// Returns whether `quorate test` has made the pack. Returns false for a damaged pack.
 bool is_pack_of_test(const std::string& pack);
 
 }  // namespace quorate::cli

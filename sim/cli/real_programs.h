@@ -9,7 +9,8 @@ namespace quorate::cli {
 int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& request,
                              const RealArguments& given);
 
-// Returns an empty function without --real. The kind must outlive the function.
+// Returns the function that repeats a failure with real processes, or an empty one without --real.
+// `kind` must outlive the function. `is_reticent` is as in SweepProgress.
 Confirmer confirmer_of(const sim::program::ProgramKind& kind, const RealArguments& given,
                        bool is_reticent);
 

@@ -38,7 +38,7 @@ struct Pack {
 
 using Subject = std::variant<Store, SystemFile, TestCommand, Pack>;
 
-// These take the subject out of the command's positional arguments, if it stands there. They throw
+// These take the subject out of the command's positional arguments, if it is among them. They throw
 // BadInput, which says what is missing, or which command a file is meant for.
 
 // For a command on one run, which `file` names. Only such a command takes tests and packs.
@@ -47,7 +47,7 @@ Subject identify_subject(const SubjectOptions& options, std::string& file);
 Subject identify_subject(const SubjectOptions& options, std::vector<std::string>& arguments);
 Subject identify_subject(const SubjectOptions& options);
 
-// Throws BadInput if the file belongs to another subject, and says how to name that.
+// Throws BadInput if `file` belongs to another kind of subject. The message has the right command.
 void check_is_for(const Subject& subject, const std::string& file);
 
 // Throws BadInput, ScenarioError and CannotRun.

@@ -34,7 +34,7 @@ struct ProgramArguments {
   std::string files;  // a folder for what the programs have written
   bool is_debugged = false;
 
-  // Throws BadInput if the folder has files already.
+  // Throws BadInput if the folder `files` is not empty.
   void check_files() const;
 };
 
@@ -43,13 +43,14 @@ struct SubjectOptions {
   SystemArguments system;
   TestArguments test;
   ProgramArguments programs;
+  // The positional argument of add_system_argument().
   std::string further_argument;
   std::vector<std::string> after_dashes;
 };
 
 struct PackArguments {
   std::string file;
-  std::vector<std::string> also;  // variables, and files of the home folder
+  std::vector<std::string> also;  // further variables, and files of the home folder, to pack
 };
 
 struct RealArguments {
@@ -61,24 +62,25 @@ struct RealArguments {
   bool is_wanted() const { return is_on || !report.empty(); }
 };
 
-// --system, and the options that describe a system without a file.
+// Adds --system, and the options that describe a system without a file.
 void add_system_options(Command& command, SubjectOptions& to);
 // Makes room for a system file beside a fixed number of positional arguments.
 void add_system_argument(Command& command, SubjectOptions& to);
-// --no-patch and --isolate.
+// Adds --no-patch and --isolate.
 void add_mechanism_options(Command& command, SystemArguments& to);
 
-// The options that change the runs of a test.
+// Adds the options that change the runs of a test.
 void add_test_options(Command& command, TestArguments& to);
 void add_memory_option(Command& command, TestArguments& to);
-// --without and --files, for a command that takes only tests.
+// Adds --without and --files, for a command that takes only tests.
 void add_test_program_options(Command& command, ProgramArguments& to);
-// The options that put a test into the surroundings of its sweep.
+// Adds the options that give a test the same surroundings as its sweep had.
 void add_surroundings_options(Command& command, TestArguments& to);
 
-// Returns --pack. `which` names the failure, as in "the first".
+// Adds --pack and its related options, and returns --pack. `which` names the failure in the help,
+// as in "the first".
 Option& add_pack_options(Command& command, PackArguments& to, const std::string& which);
-// Returns --tries.
+// Adds --tries, and returns it.
 Option& add_tries_option(Command& command, RealArguments& to);
 
 }  // namespace quorate::cli

@@ -12,7 +12,7 @@ namespace quorate::cli {
 // Throws BadInput, ScenarioError and CannotRun.
 std::unique_ptr<sim::program::ProgramKind> load_system(const SystemFile& subject);
 
-// Writes the pack of that run, and returns the exit code.
+// Writes the pack of `run`, and returns the exit code.
 int pack_system(const SystemFile& subject, const RunArguments& run, const PackArguments& pack);
 
 }  // namespace quorate::cli

@@ -16,11 +16,12 @@ namespace quorate::cli {
 // `stored` names the tests that have kept failures.
 std::unique_ptr<sim::program::TestKind> load_tests(const TestCommand& subject,
                                                    const std::set<std::string>& stored);
-// For one run. Changes to the test's folder, and warns if the sweep had other variables.
+// Loads the test of a single run. Changes to the test's folder, and warns if the sweep had
+// different variables.
 std::unique_ptr<sim::program::TestKind> load_chosen_test(const TestCommand& subject);
 std::unique_ptr<sim::program::TestKind> load_packed_test(const Pack& subject);
 
-// Writes the pack of that run, and returns the exit code.
+// Writes the pack of `run`, and returns the exit code.
 int pack_test(const TestCommand& subject, const RunArguments& run, const PackArguments& pack);
 
 }  // namespace quorate::cli
