@@ -16,11 +16,12 @@ struct Assertion {
   std::string place;         // "main.go:17", or empty
   std::string_view details;  // a part of the line, or empty
   bool condition = false;
-  bool is_hit = true;  // false: it is only declared
+  bool is_hit = true;  // false if the assertion is only declared
   bool must_hit = true;
 };
 
-// Objects of other sorts are skipped. Throws BadInput with the cause.
+// Returns the assertions in the line, and skips its other objects. Throws BadInput with the cause
+// if the line can't be read.
 std::vector<Assertion> assertions_in(std::string_view line);
 
 }  // namespace quorate::sim::program

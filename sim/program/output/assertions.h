@@ -2,7 +2,8 @@
 // machine has (kAssertionsFile).
 //
 // A failed "always" and a reached "unreachable" are violations. Each assertion that must be hit is
-// also a probe, which a program may declare before it meets it. Its message identifies it.
+// also a probe, which a program may declare before it gets there. An assertion is identified by its
+// message.
 #pragma once
 
 #include <set>
@@ -23,8 +24,9 @@ inline constexpr About kAssertionsHold{
 
 class Assertions {
  public:
-  // Takes any line. Returns words for the trace, which are empty unless the line has news.
-  // Throws CannotRun if there are too many.
+  // Takes a line that `process` has written, even a malformed one. Returns words for the trace,
+  // which are empty unless the line has news. Throws CannotRun if the run exceeds its limit of
+  // lines or bytes.
   std::string read(std::string_view line, const std::string& process, const std::string& host);
   // Hands over the assertions that have failed since the last call. Throws CannotRun if a line
   // could not be read and there is no violation.
@@ -37,7 +39,7 @@ class Assertions {
 
   std::vector<Violated> failures_;
   std::set<std::string> failed_messages_;
-  std::string unreadable_;  // a sentence on the first such line
+  std::string unreadable_;  // a sentence on the first line that could not be read
   std::uint64_t lines_ = 0, bytes_ = 0;
 };
 

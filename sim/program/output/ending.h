@@ -11,10 +11,10 @@ namespace quorate::sim::program {
 
 enum class Ending : std::uint8_t {
   success,           // an exit with 0
-  code_one,          // with 1
-  other_code,        // with any other
+  code_one,          // an exit with 1
+  other_code,        // an exit with any other code
   killed,            // by a signal that is no crash, such as SIGTERM
-  broken_pipe,       // by its own SIGPIPE, not a child's
+  broken_pipe,       // killed by its own SIGPIPE, not a child's
   failed_assertion,  // also abort(), and a panic of its own
   memory_fault,      // a segfault or the like, even if a handler or a runtime has made it an exit
 };
@@ -22,7 +22,8 @@ enum class Ending : std::uint8_t {
 enum class Owner : std::uint8_t {
   node,   // the main process of one of a node's commands
   child,  // any other process of those commands
-  // Any process of one of these three. Whoever has started the command reads its exit code.
+  // The next three stand for any process of their commands. The code that has started the command
+  // reads its exit code.
   client,
   action,
   check,  // `ready`, `agree` and the steps of the first start; also a child of a test
@@ -38,11 +39,11 @@ struct ProcessEnd {
 
 Owner owner_of(const Exit& exit);
 
-// Shells and the JVM pass a signal on as 128 + its number, which counts as that signal. But any
-// program may exit with such a code, so it is no crash where none was seen.
+// Shells and the JVM pass a signal on as 128 + its number, and such an exit code counts as that
+// signal. But any program may exit with such a code, so it counts as a crash only if one was seen.
 endings::Termination termination_of(const Exit& exit);
 
-// The cause counts only if it fits the exit, and can only make the ending graver.
+// `cause` counts only if it fits the exit, and can only make the ending more severe.
 Ending ending_of(const Exit& exit, const std::optional<endings::Cause>& cause);
 
 }  // namespace quorate::sim::program

@@ -17,12 +17,12 @@ struct LogFact {
   std::uint64_t number = 0;  // the term or the index
   std::string entry;
   std::string quote;         // the line; if it is long, only the part around the match
-  bool aims_faults = false;  // it names a leader, and the role has no `leader` for that purpose
+  bool aims_faults = false;  // the fact names a leader, and the role has no key `leader`
 };
 
 class LogReader {
  public:
-  // The reader serves every size of the system.
+  // The reader works for any number of the system's nodes.
   explicit LogReader(const System& system);
 
   // Returns whether the line matches the role's `leader`.

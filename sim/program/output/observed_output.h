@@ -16,7 +16,7 @@ namespace quorate::sim::program {
 
 class ObservedOutput {
  public:
-  // An end as a violation: the gravest of its failures, and the others.
+  // A command's end as a violation: its most severe failure, with the others in `also`.
   struct Failure {
     std::string sentence;  // begins with the cause, if the program has printed one
     std::string group;     // begins with the program and its role: "kv (db): Aborted, in merge"
@@ -24,48 +24,52 @@ class ObservedOutput {
     std::vector<FurtherFailure> also = {};
     NodeSet nodes = 0;  // the nodes that have failed
 
-    // With those words before each sentence.
+    // Returns a copy in which each sentence begins with `words`.
     Failure after(const std::string& words) const;
   };
 
-  // The roles name the machines, and must outlive it. Groups and summaries drop digits, after which
-  // no secret could be recognised, so they are made from text without the `secrets`.
+  // `roles` name the machines, and must outlive this object. Groups and summaries drop digits,
+  // after which no secret could be recognised, so the `secrets` are hidden first.
   explicit ObservedOutput(Roles roles = {}, Secrets secrets = {})
       : roles_(roles), secrets_(std::move(secrets)) {}
 
+  // Records a line that a process of the command has printed.
   void hear(Party machine, CommandId command, std::string_view process, std::string_view line);
   void forget(Party machine);
-  // Only what the commands of `run` have printed.
+  // Forgets only what the node's own commands have printed.
   void forget_node(Party machine);
 
   ProcessEnd process_end(Party machine, const Exit& exit) const;
-  // "redis-server on node-1 has exited with code 1; it has said: ..."
+  // Returns "redis-server on node-1 has exited with code 1; it has said: ...".
   std::string words_of(Party machine, const Exit& exit) const;
-  // Only what it has said.
+  // Returns only the output that words_of() quotes.
   std::string quote_of(Party machine, const Exit& exit) const {
     return last_words(machine, exit).quote;
   }
-  // words_of() without the machine and the numbers, so that a sweep counts like ends together.
+  // Returns words_of() without the machine and the output's numbers, so that a sweep counts similar
+  // ends together.
   std::string summary_of(Party machine, const Exit& exit) const;
   // Returns quote_of() without its numbers, or summary_of() if the process has printed nothing.
   std::string message_of(Party machine, const Exit& exit) const;
   // Returns whether one of the command's last lines matches.
   bool has_printed(Party machine, CommandId command, const LinePattern& pattern) const;
-  // `whose` precedes the name of its process.
+  // Returns the exit as a violation. `whose` is put before the name of the process.
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose = {}) const;
-  // Of one of the user's checks that does not end, as `sentence` says.
+  // Returns the violation for one of the user's checks that does not end. `sentence` describes the
+  // hang.
   Failure hang_of(Party machine, CommandId command, const std::string& sentence) const;
-  // See endings::reported_failure(). It has no numbers, so that a sweep counts like ones together.
+  // Returns endings::reported_failure() of the command's output without its numbers, so that a
+  // sweep counts similar failures together.
   std::string reported_failure(Party machine, CommandId command) const;
   endings::Causes causes_of_threads(Party machine) const;
 
  private:
   struct Printed {
     endings::Lines lines;
-    std::string speaker;  // the name of the process that has printed the last words
+    std::string speaker;  // the name of the process that has printed the last line
   };
 
-  // Nothing for a child, if the last words are not its own.
+  // For a child process, the result is empty unless the child itself has printed the words.
   endings::LastWords last_words(Party machine, const Exit& exit) const;
   // Returns "db", "finally" or "ready on db".
   std::string role_name(Party machine, CommandId command) const;
@@ -78,7 +82,7 @@ class ObservedOutput {
 // Replaces each number by N, except for a line of source code, as in "client.c:12".
 std::string with_numbers_masked(const std::string& words);
 
-// "kv on node-1 has exited with code 1"
+// Returns "kv on node-1 has exited with code 1".
 std::string end_of(Party machine, const Exit& exit, Roles roles);
 
 }  // namespace quorate::sim::program

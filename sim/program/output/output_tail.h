@@ -1,4 +1,4 @@
-// The last few lines of all processes of a machine, for a complaint where there is no trace.
+// The last few lines of all processes of a machine, for an error message where there is no trace.
 #pragma once
 
 #include <deque>
@@ -10,7 +10,7 @@ namespace quorate::sim::program {
 class OutputTail {
  public:
   void hear(std::string_view process, std::string_view line);
-  // Each line is indented, and follows a line break.
+  // Returns the lines, each indented and preceded by a line feed.
   std::string text() const;
 
  private:
