@@ -8,11 +8,11 @@
 
 namespace quorate::sim::program {
 
-// A backend derives from it, and tells it what the programs do.
-// Its functions throw CannotRun, or FaultySystem if a role never becomes ready.
+// A backend derives from this class, and reports to it what the programs do. The functions throw
+// CannotRun, or FaultySystem if a role never becomes ready.
 class FirstStart : public ProgramEvents {
  public:
-  // The system must outlive it.
+  // `system` must outlive this object.
   explicit FirstStart(const System& system);
 
   // Waits for the end of a command of `setup`, which has just been started.
@@ -32,33 +32,33 @@ class FirstStart : public ProgramEvents {
   void asserted(Party machine, const std::string& process, std::string_view line) override;
 
  protected:
-  static constexpr Duration kLongestSetup = milliseconds(600'000);  // of one command
+  static constexpr Duration kLongestSetup = milliseconds(600'000);  // the limit for one command
 
   virtual Time now() const = 0;
   virtual void start_node(Party node, const std::vector<SystemCommand>& commands) = 0;
   virtual void start_step(Party node, const SystemCommand& command) = 0;
   virtual void kill(Party node) = 0;
-  // Stops early once has_exit().
+  // Runs the programs until `end`, or until has_exit() is true.
   virtual void run_until(Time end) = 0;
-  // At the end of the warm-up. It may call pass_time().
+  // Called at the end of the warm-up. It may call pass_time().
   virtual void settle() {}
-  virtual std::string caveat() const { return {}; }  // as in Machines
+  virtual std::string caveat() const { return {}; }  // as in MachineFacts
 
   bool has_exit() const { return !ended_.empty(); }
-  // Stops early when a command ends, or a node is restarted.
+  // Runs the programs until `end`, or until a command ends or a node is restarted.
   void pass_time(Time end);
 
  private:
   // A command that is tried, with growing pauses, until it succeeds.
   struct Step {
     Party node = 0;
-    const SystemCommand* command = nullptr;  // null: it only waits (see end_of_wait())
+    const SystemCommand* command = nullptr;  // null for a step that only waits (see end_of_wait())
     std::string key = {};
     Duration pause = milliseconds(10);
     Time began_at = Time::never();
-    Time tries_at = {};  // never: it runs
+    Time tries_at = {};  // the time of the next try; Time::never() while the command runs
     std::uint64_t failures = 0;
-    bool starts_node = false;  // in place of a command; it then waits for `start_apart_ms`
+    bool starts_node = false;  // the step starts the node, and then waits for `start_apart_ms`
   };
   // The start of one role, or the `init` that follows all roles.
   struct Stage {
@@ -71,7 +71,7 @@ class FirstStart : public ProgramEvents {
              steps.front().tries_at == Time::never();
     }
   };
-  // A first start that fails has no trace, so complaints have the last lines.
+  // A first start that fails has no trace, so its error message quotes the last lines.
   struct Node {
     OutputTail own_lines, step_lines;
     ObservedOutput output;
@@ -91,7 +91,7 @@ class FirstStart : public ProgramEvents {
   const System& system_;
   const LogReader log_reader_;
   std::map<Party, Node> nodes_;
-  std::vector<Stage> stages_;  // that are not over
+  std::vector<Stage> stages_;  // the stages that are not over
   NodeSet ready_ = 0;
   std::vector<std::pair<Party, Exit>> ended_;
   WarmUp reported_;

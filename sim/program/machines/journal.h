@@ -12,7 +12,7 @@ namespace quorate::sim::program {
 // How a client's try of a request has ended. An `abandoned` try has had no answer.
 enum class TryEnd : std::uint8_t { succeeded, failed, abandoned };
 
-// By default it records nothing.
+// The default functions record nothing.
 class Journal {
  public:
   virtual ~Journal() = default;

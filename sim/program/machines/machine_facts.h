@@ -19,27 +19,29 @@ class MachineFacts {
   virtual bool is_running(NodeId node) const = 0;
   // Returns the processes of the node's own commands.
   virtual ProcessCounts processes_of(NodeId node) const = 0;
-  // Whether a client's present command has made a socket that can reach other machines.
+  // Returns whether a client's present command has made a socket that can reach other machines.
   virtual bool has_used_network(Party machine) const = 0;
-  // Whether the node's programs have changed its disk since the set-up.
+  // Returns whether the node's programs have changed its disk since the set-up.
   virtual bool has_written(NodeId node) const = 0;
   // Returns the time by which TCP has retransmitted what the partitions have blocked.
   virtual Time connections_resume_at() const = 0;
-  // The end of the client's last pause.
+  // Returns the end of the client's last pause.
   virtual Time paused_until(Party client) const = 0;
 
   // ---- what only a simulator can see; the defaults are for a backend that can't
 
-  // Whether the node has written more than scratch files.
+  // Returns whether the node has written more than scratch files.
   virtual bool has_data(NodeId node) const { return has_written(node); }
-  // Whether the node listened on a socket before its last start, but has not since. Unless it
-  // `has_waited` for a connection, the same goes for accepting one. False if unknown.
+  // Returns whether the node listened on a socket before its last start, but has not since. If
+  // `has_waited` is false, it also counts that the node used to accept connections and has not
+  // since. Returns false if this is unknown.
   virtual bool has_given_up_serving(NodeId /*node*/, bool /*has_waited*/) const { return false; }
-  // Ends a sentence that blames the programs: "; the programs have asked for ...", or empty.
+  // Returns a clause to append to a sentence that blames the programs, such as "; the programs have
+  // asked for ...", or an empty string.
   virtual std::string caveat() const { return {}; }
-  // Whether a program has asked for io_uring in vain. Most do without it, but some give up.
+  // Returns whether a program has asked for io_uring in vain. Most do without it, but some give up.
   virtual bool has_refused_io_uring() const { return false; }
-  // Whether the machine has refused an unsupported socket option within the last millisecond.
+  // Returns whether the machine has refused an unsupported socket option in the last millisecond.
   virtual bool has_just_refused_option(Party /*machine*/) const { return false; }
 };
 

@@ -38,7 +38,8 @@ class Channel {
   virtual std::string_view received() const = 0;
   virtual void consume(std::size_t count) = 0;
   virtual State state() const = 0;
-  // Closes the connection, or kills all processes of the command's machine. Must be its last use.
+  // Closes the connection, or kills all processes of the command's machine. The channel must not be
+  // used afterwards.
   virtual void close() = 0;
 };
 
@@ -65,17 +66,20 @@ class MachineEvents : public ProgramEvents {
  public:
   virtual void transmitted(Party from, Party to) = 0;
   virtual void disk_error(NodeId node, DiskError error) = 0;
-  // A fault holds up the node's threads until then.
+  // A fault delays the node's threads until that time.
   virtual void delayed(NodeId node, Time until) = 0;
   // A fault has killed a process of that command.
   virtual void lost_process(NodeId node, CommandId command) = 0;
-  // The fault client_crash has set in, and the client is to be killed.
+  // The fault client_crash has begun, and the client is to be killed.
   virtual void client_crashed(Party client) = 0;
-  // The machine's programs have run, or its channels have news. False: run_due() must return.
+  // The machine's programs have run, or its channels have news. If this returns false, run_due()
+  // must return at once.
   virtual bool after_turn(Party machine) = 0;
-  // Whether the nodes work against a limit of time, so that a backend must not skip any.
+  // Returns whether the nodes are working against a time limit, so that a backend must not skip any
+  // time.
   virtual bool is_timed() const = 0;
-  // Whether the run's last checks have begun. From then on no datagram is lost, late or repeated.
+  // Returns whether the run's last checks have begun. From then on no datagram is lost, late or
+  // repeated.
   virtual bool is_ending() const = 0;
 };
 
@@ -106,7 +110,7 @@ struct WarmUp {
   Assertions assertions;
   // For each node that may be in a crash loop: how long its last start had lasted when it failed.
   std::map<Party, Duration> failed_after;
-  std::vector<End> exits;  // that have not ended the warm-up, and are yet to be judged
+  std::vector<End> exits;  // the exits that have not ended the warm-up, and are yet to be judged
   Partners partners;
   std::vector<std::string> alarms;  // the first errors and warnings that the nodes have printed
 };
@@ -150,7 +154,7 @@ class Machines {
   virtual std::unique_ptr<Channel> connect(Party client, const Endpoint& to) = 0;
   // Puts the client on the same side of every partition as the machine `beside`.
   virtual void place_client(Party client, Party beside) = 0;
-  // Whether a client has a network socket open, or has made one since the previous call.
+  // Returns whether a client has a network socket open, or has made one since the previous call.
   virtual bool is_trying_network(Party machine) { return facts().has_used_network(machine); }
 
   // ---- faults and drills

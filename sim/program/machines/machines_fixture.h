@@ -14,13 +14,13 @@ class ScriptedMachines : public Machines, MachineFacts, Journal {
   // The programs' end of a channel.
   struct Peer {
     Party machine = 0;
-    Endpoint server = {};  // of a connection
+    Endpoint server = {};  // for a connection: the address that was dialed
     std::string got = {}, answer = {};
     Channel::State state = Channel::State::open;
-    bool was_closed = false;  // by the test's end
+    bool was_closed = false;  // the code under test has closed its end
   };
 
-  // The text of a system file.
+  // `system` is the text of a system file.
   explicit ScriptedMachines(const std::string& system)
       : system_(read_system(reading::parse_json(system, "system"), "system", ".")) {}
 
