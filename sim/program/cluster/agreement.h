@@ -21,28 +21,28 @@ class Agreement {
  public:
   explicit Agreement(const ProgramRun& run) : run_(run) {}
 
-  // Also after a late fault, which makes the present round void.
+  // Begins the check. Call it again after a late fault, which voids the present round.
   void begin();
-  // After each step. Returns whether it has come to a verdict.
+  // Call it after each step. Returns whether the check has come to a verdict.
   bool compare(bool is_overdue);
-  // That machine has had a turn.
+  // Collects the output of `agree` after a turn of the machine.
   void look(Party machine);
-  // After look(). False: it is not the exit of `agree`.
+  // Handles the exit and returns true if it is an exit of `agree`. Call it after look().
   bool take(Party machine, const Exit& exit);
-  // Whether restarts of nodes keep ending its commands.
+  // Returns whether restarts of nodes keep ending the commands.
   bool needs_quiet() const { return rounds_cut_short_ > 1; }
-  // Whether it has failed the run by not ending.
+  // Returns whether `agree` has failed the run by not ending.
   bool has_hung() const { return has_hung_; }
-  // Whether two nodes of any role have printed the same.
+  // Returns whether two nodes of any role have printed the same.
   bool has_evidence() const { return of_any_role_.judged > 0; }
   void add_evidence(reports::EvidenceByPromise& to) const;
 
  private:
-  // Of one node in one round.
+  // The result of the command on one node in one round.
   struct Statement {
     std::unique_ptr<Channel> command;
     std::string output = {};
-    std::optional<std::string> error = {};  // nothing: it runs; empty: it has exited with 0
+    std::optional<std::string> error = {};  // nothing while it runs; empty after an exit with 0
   };
   using Statements = std::vector<std::pair<Party, const Statement*>>;
 
@@ -57,7 +57,7 @@ class Agreement {
 
   const ProgramRun run_;
   Time began_at_, round_at_;
-  int round_ = 0;  // the number of its commands, by which late exits are known
+  int round_ = 0;  // the number in this round's CommandIds, which tells late exits apart
   int rounds_cut_short_ = 0;
   std::map<Party, Statement> statements_;
   std::optional<Overtime> overtime_;

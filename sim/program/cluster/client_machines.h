@@ -20,14 +20,14 @@ namespace quorate::sim::program {
 inline constexpr About kAnswersInTime{"always_answers_in_time", "", kAnyLeader,
                                       "nodes that are well answer within `answers_within_ms`"};
 
-// The kinds of write that its clients ask beside plain ones.
+// Returns the kinds of write that the system's clients send besides plain ones.
 std::vector<WriteKind> other_writes_of(const System& system);
 
 class ClientMachines final : public Carrier {
  public:
   explicit ClientMachines(const ProgramRun& run);
 
-  // Sets the clients' manners, and this as their carrier.
+  // Sets the clients' Manners, and makes this object their carrier.
   void equip(ClientsSettings& clients);
 
   void send(const Request& request) override;
@@ -36,40 +36,45 @@ class ClientMachines final : public Carrier {
     return run_.facts.paused_until(kFirstClient + client);
   }
 
-  // Requires that none has an open request.
+  // Requires that no client has an open request.
   void hang_up_all() {
     for (std::uint32_t client = 0; client < clients_.size(); ++client) hang_up(client);
   }
-  // The node has sent it something. Throws CannotRun if an answer has no end.
+  // Notes that the node has sent bytes to a client's machine. Throws CannotRun if an answer has no
+  // end.
   void heard_from(Party machine, NodeId node);
-  // A client's machine has sent the node something.
+  // Notes that a client's machine has sent bytes to the node.
   void sent_to(Party machine, NodeId node);
   // See EventuallyServes::await_each_node().
   bool have_skipped_node(bool of_writes, Time since) const;
-  // That machine has had a turn. Throws CannotRun if its client is faulty.
+  // Collects the client's reply after a turn of its machine. Throws CannotRun if the client is
+  // faulty.
   void look(Party machine);
-  // Its program has ended by itself. Before look(). Throws CannotRun if it will never work.
+  // Notes that the client's program has ended by itself. Call it before look(). Throws CannotRun if
+  // the program will never work.
   void has_ended(Party machine, const Exit& exit);
-  // The fault client_crash.
+  // Kills the client, for the fault client_crash.
   void kill(Party machine);
-  // Whether the nodes are working against a limit of time, so that none must be skipped.
+  // See MachineEvents::is_timed().
   bool is_timed() const;
   void add_coverage(Coverage& to) const;
-  // Of registers, the oldest first.
+  // Returns the values of the confirmed writes to registers, the oldest first.
   const std::vector<std::string>& confirmed_values() const { return confirmed_values_; }
-  // Since when requests have failed, and none has succeeded. Time::never(): the last one has.
+  // Returns the time since which requests have failed without a success in between, or
+  // Time::never() if they succeed.
   Time failing_since() const { return failing_since_; }
 
-  std::vector<FailoverClock> failovers;  // of each role with a leader
+  std::vector<FailoverClock> failovers;  // one for each role with a leader
 
  private:
   struct Client {
-    std::unique_ptr<ClientTransport> transport;  // null: it has not asked yet
-    const Request* request = nullptr;            // of its open try
+    std::unique_ptr<ClientTransport> transport;  // null until the client's first request
+    const Request* request = nullptr;            // null unless a try is open
     Time tried_at;
     bool is_answered = false;  // a node has sent the last bytes of this try
-    std::uint64_t pieces = 0;  // that nodes have sent since its last reply, over all tries
-    std::string last_exit;     // in words, if its program has ended during this try
+    // The pieces that nodes have sent since its last reply, over all tries.
+    std::uint64_t pieces = 0;
+    std::string last_exit;  // in words, if its program has ended during this try
   };
 
   const System& system() const { return run_.system; }
@@ -84,14 +89,15 @@ class ClientMachines final : public Carrier {
   std::vector<Client> clients_;
   AskedNodes asked_;
   bool has_withheld_answer_ = false;  // a client has stayed silent after a node's answer
-  bool has_replied_ = false;          // any client, to any request
+  bool has_replied_ = false;          // some client has replied to some request
   std::vector<std::string> confirmed_values_;
-  bool has_abandoned_ =
-      false;  // a request, since the last confirmed write: a node may be busy with it
+  // A request was abandoned since the last confirmed write, so a node may still be busy with it.
+  bool has_abandoned_ = false;
   Time failing_since_ = Time::never();
   bool has_slow_hardware_ = false;  // then `answers_within_ms` does not apply
   reports::PromiseEvidence timed_{"answer", 0, 0, "no node that was well has answered"};
-  // In the first run without faults a bad answer is taken for a slip of the user's client.
+  // This is the first run without faults, in which a bad answer counts as a bug of the user's
+  // client.
   bool is_preflight_ = false;
   std::set<std::pair<std::string, std::string>> written_;  // keys and values
   std::uint32_t failed_final_reads_ = 0;                   // in a row

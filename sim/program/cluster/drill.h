@@ -1,7 +1,7 @@
 // The drill of a run, if its scenario has one: it breaks the system on purpose
 // (sim/docs/drills.md).
 //
-// A drill is no fault of the plan, so it excuses nothing and puts off no limit of time.
+// A drill is not a fault of the plan, so it excuses nothing and extends no time limit.
 #pragma once
 
 #include "sim/program/cluster/node_lives.h"
@@ -10,18 +10,20 @@ namespace quorate::sim::program {
 
 class Drill {
  public:
-  // `lives` must outlive it.
+  // `lives` must outlive this object.
   Drill(const ProgramRun& run, NodeLives& lives);
 
-  // At each of the stranger's alarms: strikes if its moment has come.
+  // Injects the drill if it is due. Call it at each World::kBackendAlarm.
   void look(bool has_node_answered);
-  // The last moment for it: the copies of `test` have ended, and the other checks are to begin.
+  // Injects the drill unless that has happened. Call it when the copies of `test` have ended,
+  // before the other checks begin.
   void inject_at_last();
-  // Whether further copies of `test` must start, so that some run before it and some after it.
+  // Returns whether further copies of `test` must start, so that some run before the drill and some
+  // after it.
   bool needs_copies() const;
   bool was_injected_last() const { return is_last_ && fate_ == DrillFate::injected; }
   bool has_cut_off() const { return kind_ == DrillKind::cut_off && fate_ == DrillFate::injected; }
-  // 0 if it has not.
+  // Returns time 0 if the drill has not been injected.
   Time injected_at() const { return injected_at_; }
   DrillFate fate() const;
 
@@ -36,7 +38,7 @@ class Drill {
   const std::optional<DrillKind> kind_;
   const Duration failover_;
   NodeSet nodes_ = 0;
-  bool is_last_ = false;  // it follows all requests and copies
+  bool is_last_ = false;  // the drill follows all requests and copies
   Time copies_work_until_;
   DrillFate fate_ = DrillFate::pending;
   Time injected_at_;

@@ -15,32 +15,32 @@ inline constexpr About kEventuallyUp{
     "after the faults every machine that is not lost stays up, and its `ready` succeeds again"};
 
 // The excuses that are in force when a process ends, each with the event that ends it. All but the
-// last are of the node on whose machine it has run.
+// last are about the node on whose machine the process has run.
 struct Circumstances {
-  // Its disk is damaged, under `survives_damage`. Until it gets an empty disk.
+  // The node's disk is damaged, under `survives_damage`. Lasts until it gets an empty disk.
   bool is_damaged = false;
-  // It has got SIGTERM. Until its next start.
+  // The node has got SIGTERM. Lasts until its next start.
   bool is_stopping = false;
-  // Its removal was asked for, and has not certainly failed. Until it is added again.
+  // The node's removal was asked for, and may have succeeded. Lasts until it is added again.
   bool may_be_removed = false;
-  // It joins, as a spare or with an empty disk. Until it is a voter that has answered a client or
-  // has stayed up, or is overdue.
+  // The node joins, as a spare or with an empty disk. Lasts until it is overdue, or is a voter that
+  // has answered a client or has stayed up.
   bool is_newcomer = false;
-  // Until its next start.
+  // The node's disk has returned an error. Lasts until its next start.
   bool had_disk_error = false;
-  // The fault kill_process has struck it. Until its next start.
+  // The fault kill_process has killed one of the node's processes. Lasts until its next start.
   bool has_lost_process = false;
-  // The key. Until it is overdue.
+  // The node's role has the key `restarts`. Lasts until the node is overdue.
   bool restarts = false;
-  // It has not stayed up within `recover_within_ms` after the faults. This is no excuse.
+  // The node has not stayed up within `recover_within_ms` after the faults. This is not an excuse.
   bool is_overdue = false;
-  // Whether the role's `ok_exits` has this exit. Nothing: only an exit with 0 is normal.
+  // Whether the role's `ok_exits` has this exit. Without a value, only an exit with 0 is normal.
   std::optional<bool> is_ok_exit = {};
-  // A program was refused what the simulator lacks. For io_uring, until the system has shown that
-  // it does without; for an option of sockets, until the next millisecond.
+  // A program was refused something that the simulator lacks. For io_uring, this lasts until the
+  // system has shown that it does without; for a socket option, one millisecond.
   bool may_need_more = false;
-  // A late fault has struck, or a node has failed, while `finally` ran. Until that is started
-  // again.
+  // A late fault was injected, or a node has failed, while `finally` ran. Lasts until `finally` is
+  // started again.
   bool is_disturbed = false;
 };
 
@@ -60,13 +60,14 @@ enum class Judgement : std::uint8_t {
   late_fault,
 };
 
-// Whether an end is one of those that, under `restarts`, must stop after the faults.
+// Returns whether the ending is an error. Under `restarts`, errors must stop after the faults.
 bool is_error(Ending ending, const Circumstances& now);
 
 // No other code may excuse the end of a process.
 Judgement judge_end(const ProcessEnd& end, const Circumstances& now);
 
-// For the summary: "after an error of its disk". Empty if it is no excuse.
+// Returns a phrase for the summary, such as "after an error of its disk", or an empty string if the
+// judgement is not an excuse.
 std::string_view reason_of(Judgement excuse);
 
 }  // namespace quorate::sim::program

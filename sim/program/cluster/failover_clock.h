@@ -1,4 +1,4 @@
-// Measures the failovers of one role in one run, and changes nothing in it.
+// Measures the failovers of one role in one run, without affecting the run.
 //
 // A failover begins when the leader loses its majority while another node has one. It ends when
 // another node prints `leader`. Without that key some other node must fail a write, and then one
@@ -14,11 +14,11 @@ namespace quorate::sim::program {
 
 class FailoverClock {
  public:
-  // The role must outlive it.
+  // `role` must outlive this object.
   FailoverClock(const ProgramRun& run, const Role& role)
       : run_(run), role_(role), is_announced_(run.status.announces_lead(first_of(role.nodes))) {}
 
-  // After each happening.
+  // Call it at each World::kBackendAlarm.
   void look();
   // A try of a write has ended.
   void tried_write(NodeId node, Time tried_at, bool is_confirmed);
@@ -31,10 +31,10 @@ class FailoverClock {
   const ProgramRun run_;
   const Role& role_;
   const bool is_announced_;
-  NodeId leader_;  // the last one, even if it has stopped
+  NodeId leader_;  // the last leader, even if it has stopped
   bool has_majority_ = false;
-  Time lost_at_ = Time::never();      // never: there is no failover now
-  std::map<NodeId, Time> failed_at_;  // the last try at each other node that has failed
+  Time lost_at_ = Time::never();      // when the present failover began, if there is one
+  std::map<NodeId, Time> failed_at_;  // the last failed try at each other node
 };
 
 }  // namespace quorate::sim::program

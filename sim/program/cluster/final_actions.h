@@ -14,12 +14,12 @@ namespace quorate::sim::program {
 
 class FinalActions {
  public:
-  // `the_operator` must outlive it.
+  // `the_operator` must outlive this object.
   FinalActions(const ProgramRun& run, Operator& the_operator)
       : run_(run), operator_(the_operator) {}
 
-  // Call it after each step once the other checks are done. Returns whether the run must go on. A
-  // late fault makes it start over.
+  // Call it after each step once the other checks are done. Returns whether the run must continue.
+  // After a late fault the tries start over.
   bool must_continue(Time faults_over_at);
   bool has_acted() const { return has_acted_; }
 
@@ -29,10 +29,10 @@ class FinalActions {
     Operator::Unfinished action;
     Time faults_over_at;
     int rounds = 0;
-    std::deque<NodeId> receivers = {};  // those that are left in this round
+    std::deque<NodeId> receivers = {};  // the nodes that are left in this round
     bool awaits_answer = false;
     Time due = {};  // the time limit of the present try, or the end of the pause after a round
-    std::string first_answer = {};  // of this round, and so the leader's if there is one
+    std::string first_answer = {};  // this round's first answer, so the leader's if there is one
   };
 
   bool should_succeed(const Operator::Unfinished& action) const;

@@ -16,8 +16,8 @@ class LateElections {
 
   // The node has printed that it has become leader. Each `log` has its own count.
   void elected(NodeId node, const std::string& log);
-  // Call it after each step once the checks are done. Returns whether the run must go on, to show
-  // whether a recent election was the last one.
+  // Call it after each step once the checks are done. Returns whether the run must continue, to
+  // show whether a recent election was the last one.
   bool must_continue(Time faults_over_at);
 
  private:

@@ -1,5 +1,5 @@
-// When the programs of each node run: their starts, their stops, and whether an exit is a
-// violation.
+// Starts and stops the programs of each node, and judges their exits. A life is the time from one
+// start of a node's programs to their end.
 #pragma once
 
 #include "sim/program/cluster/program_run.h"
@@ -23,60 +23,68 @@ class NodeLives {
   void apply(const effects::Terminate& stop);
   // Requires that the node is up, and has several processes.
   void apply(const effects::KillProcess& loss);
-  // Leaves the files of its set-up. From then on it runs `join`.
+  // Resets the node's disk to the files of its set-up. From then on the node runs `join`.
   void wipe(NodeId node);
-  // For a drill: starts it again at once, with only the files of its set-up, and with no excuse.
+  // For a drill: starts the node again at once, with only the files of its set-up, and with no
+  // excuse.
   void reset(NodeId node);
-  // A spare, or a node that has left, is to start within that time.
+  // Lets a spare, or a node that has left, start within that time.
   void invite(NodeId node, Duration within);
-  // While they are suspended, periodic jobs are not started again. Each start of a node kills all
-  // else on its machine.
+  // Suspends or resumes the restarts of periodic jobs. Each start of a node would kill all other
+  // processes on its machine.
   void suspend_jobs(bool is_so) { are_jobs_suspended_ = is_so; }
-  // Whether a try of its `ready` is under way. The end of all processes of its machine ends that.
+  // Notes whether a try of the node's `ready` is under way. Killing all processes of the machine
+  // resets this.
   void set_runs_ready(NodeId node, bool is_so) { all_[node].runs_ready = is_so; }
   bool runs_ready(NodeId node) const { return all_[node].runs_ready; }
-  // Halts the node, if it has had an error of its disk or lost a process, at or before that time.
-  // `why` begins the line of the trace.
+  // Halts the node if it has had a disk error or lost a process at or before `before`. `why` begins
+  // the line of the trace.
   void restart_if_harmed(NodeId node, Time before, const std::string& why);
 
   // ---- events
 
-  // At each alarm of the stranger, and after each turn of a node.
+  // Starts or halts the nodes that are due. Call it at each World::kBackendAlarm, and after each
+  // turn of a node.
   void look();
   // See MachineEvents.
   void lost_process(NodeId node, CommandId command) { all_[node].killed_command = command; }
-  // Of any process on any machine. If a node's own command has ended, so does the node's life.
+  // Judges the exit of any process on any machine. If one of a node's own commands has ended, the
+  // node's life ends, too.
   void judge_exit(Party machine, Exit exit);
-  // The same without an effect on any life, as for the exits of the warm-up.
+  // Judges an exit without ending any life, as for the exits of the warm-up.
   Judgement judge(Party machine, const Exit& exit, const ObservedOutput& output);
-  // Whether its last life has ended normally under `restarts`.
+  // Returns whether the node's last life has ended normally under `restarts`.
   bool is_periodic_job(NodeId node) const { return all_[node].steadiness.is_job_since(Time()); }
-  // Whether it has shown, after the faults that ended then, that it stays up or is a periodic job.
+  // Returns whether the node has shown, since the faults, that it stays up or is a periodic job.
   bool is_steady(NodeId node, Time faults_over_at) const;
-  // Whether it has failed, and has not yet stayed up under the load that has begun then.
+  // Returns whether the node has failed, and has not yet stayed up under the load that began at
+  // `load_began_at`.
   bool needs_load(NodeId node, Time load_began_at, Time faults_over_at);
-  // After that: whether it has been under load for less than a failover since it last failed.
+  // Returns whether the node has been under load for less than a failover since it last failed.
+  // Call it after needs_load().
   bool is_newly_loaded(NodeId node) const;
-  // If `test` is a list: each of its commands has been started at or after that time.
+  // If `test` is a list: notes that each of its commands has been started at or after that time.
   void set_oldest_test(Time started_at) { oldest_test_ = started_at; }
-  // Whether `restarts` has excused an error or a crash on any node, at or after that time.
+  // Returns whether `restarts` has excused an error or a crash at or after `time`, on any node or
+  // on the given one.
   bool has_failed_since(Time time) const { return failed_at_ >= time; }
   bool has_failed_since(NodeId node, Time time) const { return all_[node].failed_at >= time; }
-  // Of the first exit that was a violation.
+  // Returns the summaries of the errors and crashes that were excused so far.
   const std::set<std::string>& excused_errors() const { return excused_errors_; }
 
  private:
   struct Life {
-    Time due = Time::never();  // of the start of one that rests, or the kill of one that stops
+    Time due = Time::never();  // when a resting node is started, or a stopping one is killed
     bool is_invited = true;
     bool is_upgraded = false;
     int rests = 0, restarts = 0;
     bool runs_ready = false;
-    std::optional<Time> failed_at;  // as failed_at_
+    std::optional<Time> failed_at;  // like failed_at_, but for this node alone
     Steadiness steadiness;
     Time loaded_at;  // see needs_load()
     const std::vector<SystemCommand>* commands = nullptr;
-    // After kill_process: whose process it was, and by when the node must have those of before.
+    // After kill_process: the command that has lost a process, the processes that the node had
+    // before, and the time by which it must have them again.
     std::optional<CommandId> killed_command;
     ProcessCounts processes;
     bool was_starting = false;

@@ -21,7 +21,7 @@ enum class NodeState : std::uint8_t {
 
 class NodeStatus {
  public:
-  // Both must outlive it.
+  // Both arguments must outlive this object.
   NodeStatus(const System& system, const World& world);
 
   // ---- state
@@ -30,18 +30,18 @@ class NodeStatus {
   // NodeState::up begins a new life.
   void enter(NodeId node, NodeState state);
   Time started_at(NodeId node) const { return all_[node].started_at; }
-  // When all processes of its machine were last killed.
+  // Returns when all processes of the node's machine were last killed.
   Time emptied_at(NodeId node) const { return all_[node].emptied_at; }
-  // Whether one of its lives on its present disk has lasted that many failovers.
+  // Returns whether one of the node's lives on its present disk has lasted that many failovers.
   bool has_stayed_up(NodeId node, std::int64_t failovers = 1) const;
 
   // ---- role
 
   const Role& role(NodeId node) const { return role_of(system_.roles, node); }
-  // Whether its role has the key `leader` or `log_lines.leads`.
+  // Returns whether the node's role has the key `leader` or `log_lines.leads`.
   bool announces_lead(NodeId node) const { return system_.settings_of(node).announces_lead(); }
 
-  // It has printed that, or has confirmed a write.
+  // Notes that the node has printed that it leads, or has confirmed a write.
   void leads(NodeId node);
   void asked_by_client(NodeId node) { all_[node].asked_at = world_.now(); }
   void answered_client(NodeId node);
@@ -49,26 +49,26 @@ class NodeStatus {
   void wiped(NodeId node);
   void became_voter(NodeId node) { voters_ |= bit(node); }
   void removal_asked(NodeId node) { ++all_[node].removals; }
-  // One request for its removal has certainly had no effect.
+  // Notes that one request for the node's removal has certainly had no effect.
   void removal_refused(NodeId node) { --all_[node].removals; }
   void removed(NodeId node);
-  // Returns whether it had been removed. `open_removals` is the number of requests for its removal
-  // that have not ended.
+  // Returns whether the node had been removed. `open_removals` is the number of requests for its
+  // removal that have not ended.
   bool addition_asked(NodeId node, std::int64_t open_removals);
 
-  // When a client's machine has last sent it something.
+  // Returns when a client's machine has last sent bytes to the node.
   std::optional<Time> asked_at(NodeId node) const { return all_[node].asked_at; }
-  // These two are none once that node has lost its processes.
+  // These two return none once the node in question has lost its processes.
   NodeId leader(const Role& of) const { return leaderships_[first_of(of.nodes)].leader; }
   NodeId last_to_answer() const { return last_to_answer_; }
-  // Grows with each new leader of the role. No two roles have the same.
+  // Returns a number that grows with each new leader of the role. No two roles have the same.
   std::uint64_t term(const Role& of) const { return leaderships_[first_of(of.nodes)].term; }
-  // Of its role: the founders, with the changes that are known to have succeeded. Empty: members
-  // never change.
+  // Returns the voters of the node's role: its founders, with the changes that are known to have
+  // succeeded. The set is empty if the role's members never change.
   NodeSet voters(NodeId node) const { return voters_ & role(node).nodes; }
-  // The nodes whose removal was never asked for, or has certainly failed each time.
+  // Returns the nodes whose removal was never asked for, or has certainly failed each time.
   NodeSet never_removed() const;
-  // Whether it runs `join`: it is a spare, or was wiped.
+  // Returns whether the node runs `join`, because it is a spare or was wiped.
   bool joins(NodeId node) const { return all_[node].joins; }
 
   // ---- excuses: Circumstances has the event that ends each
@@ -76,36 +76,37 @@ class NodeStatus {
   void disk_error(NodeId node, DiskError error);
   void lost_process(NodeId node) { all_[node].lost_process_at = world_.now(); }
   void damaged(NodeId node) { all_[node].is_damaged = true; }
-  // A fault has wiped its disk. It counts as lost, since it may refuse to rejoin.
+  // Notes that a fault has wiped the node's disk. The node counts as lost, since it may refuse to
+  // rejoin.
   void lost_data(NodeId node) { all_[node].has_lost_data = true; }
   void set_overdue(NodeId node, bool is_overdue) { all_[node].is_overdue = is_overdue; }
   void io_uring_refused() { io_uring_refused_at_ = std::min(io_uring_refused_at_, world_.now()); }
   void final_read_began() { has_final_read_begun_ = true; }
   void write_confirmed() { has_confirmed_write_ = true; }
-  // It need not answer in time before that.
+  // Notes that the node need not answer in time before `until`.
   void delayed(NodeId node, Time until);
 
-  // The last one of its present life; Time::never(): none.
+  // These two return the time of the last such event in the node's present life, or Time::never().
   Time disk_error_at(NodeId node) const { return all_[node].disk_error_at; }
-  Time lost_process_at(NodeId node) const { return all_[node].lost_process_at; }  // likewise
-  // Whether it has had no reason to be slow from then on.
+  Time lost_process_at(NodeId node) const { return all_[node].lost_process_at; }
+  // Returns whether the node has had no reason to be slow from `since` on.
   bool is_well_since(NodeId node, Time since) const;
   bool has_final_read_begun() const { return has_final_read_begun_; }
   bool has_confirmed_write() const { return has_confirmed_write_; }
-  // The voters whose machines are up, and that are not damaged, wiped by a fault or perhaps
+  // Returns the voters whose machines are up, and that are not damaged, wiped by a fault or perhaps
   // removed.
   NodeSet healthy_nodes() const;
-  // Those, and the wiped ones that have joined again.
+  // Returns the healthy nodes, and the wiped ones that have joined again.
   NodeSet working_nodes() const;
-  // Whether its machine is up, and no fault has damaged or wiped its disk.
+  // Returns whether the node's machine is up, and no fault has damaged or wiped its disk.
   bool is_intact(NodeId node) const {
     return world_.is_up(node) && !all_[node].is_damaged && !all_[node].has_lost_data;
   }
   bool are_voters_intact(const Role& of) const;
-  // Whether the healthy nodes of each role are a majority of its voters, or lack no more than the
-  // role may lose.
+  // Returns whether the healthy nodes of each role are a majority of its voters, or lack no more
+  // than the role may lose.
   bool has_healthy_majorities() const;
-  // A client's machine has none.
+  // Returns the excuses that are in force on the machine. A client's machine has none.
   Circumstances circumstances(Party machine) const;
 
  private:
@@ -114,9 +115,9 @@ class NodeStatus {
     Time started_at, emptied_at, delayed_until;
     Time disk_error_at = Time::never(), lost_process_at = Time::never();
     std::optional<Time> asked_at;
-    Duration longest_life;  // that has ended, since it was last wiped
+    Duration longest_life;  // the longest finished life since the node was last wiped
     bool joins = false;
-    bool has_answered = false;  // a client, since it was last wiped
+    bool has_answered = false;  // it has answered a client since it was last wiped
     bool is_damaged = false;
     // The requests for its removal that may have an effect, and how many of them had ended when it
     // was last added again.

@@ -1,5 +1,5 @@
-// Carries out the `actions` of a system: each is a command on the node's machine, or a request to
-// it.
+// Carries out the `actions` of a system. Each is a command on a node's machine, or a request to the
+// node.
 //
 // A change of members that succeeds changes the voters. An action that fails may still have had an
 // effect, unless it was never sent, or was refused.
@@ -34,19 +34,19 @@ class Operator {
     bool operator==(const Unfinished&) const = default;
   };
 
-  // `lives` must outlive it.
+  // `lives` must outlive this object.
   Operator(const ProgramRun& run, NodeLives& lives) : run_(run), lives_(lives) {}
 
-  // Throws CannotRun.
+  // Starts the action at the node. Throws CannotRun.
   void act(NodeId node, const Action& action);
-  // kMachine has had a turn.
+  // Collects the answers to requests. Call it after each turn of kMachine.
   void look();
   // The command of an action has ended on that node.
   void has_ended(NodeId node, const Exit& exit);
   bool has_carried_out(const Role& role, const std::string& name) const {
     return succeeded_.contains({role.name, name});
   }
-  // In the order in which they were first asked for.
+  // Returns the unfinished actions in the order in which they were first asked for.
   const std::vector<Unfinished>& unfinished() const { return unfinished_; }
   // Returns the message with which the latest action has ended, without its numbers, or nothing
   // while that action is under way.

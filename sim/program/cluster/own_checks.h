@@ -1,10 +1,11 @@
 // What runs beside the clients and after them: a system's commands `test`, `finally` and `agree`,
 // and the recovery of its nodes.
 //
-// Copies of `test` run during the faults, and after those a node must answer one more copy. Then
-// the nodes must be up and ready, and get a few failovers of quiet. Then `finally` runs, and then
-// `agree`. A fault that waits for an event may strike even then; all that follows the faults is
-// then repeated. Last, a few seeds leave the nodes alone for a while, which has that effect, too.
+// Copies of `test` run during the faults, and afterwards a node must answer one more copy. Then the
+// nodes must be up and ready, and get a few failovers of quiet. Then `finally` runs, and then
+// `agree`. A fault that waits for an event may be injected even that late; all checks that follow
+// the faults are then repeated. Last, a few seeds leave the nodes idle for a while, and repeat
+// those checks once more.
 #pragma once
 
 #include <deque>
@@ -25,27 +26,29 @@ inline constexpr About kFinallyPasses{
 
 class OwnChecks {
  public:
-  // `lives` and `drill` must outlive it.
+  // `lives` and `drill` must outlive this object.
   OwnChecks(const ProgramRun& run, NodeLives& lives, Drill& drill, bool may_idle);
 
-  // Before the first step: how many copies of `test` the scenario asks for.
+  // Call it before the first step. `copies` is how many copies of `test` the scenario asks for.
   void begin(std::uint32_t copies);
-  // At each of the stranger's alarms, some of which are its own.
+  // Starts the copies that are due. Call it at each World::kBackendAlarm.
   void wake();
-  // That machine has had a turn. Returns whether it is one of the test's, and no client's.
+  // Call it after each turn of a machine. Returns whether the machine is one for `test` or
+  // `finally`, rather than a client's or a node's.
   bool look(Party machine);
-  // A node has sent something to that client's machine.
+  // Notes that a node has sent bytes to this client's machine.
   void answered(Party machine);
-  // After look(). False: it is not the exit of one of its commands.
+  // Handles the exit and returns true if it is an exit of `test`, `finally`, `agree` or `ready`.
+  // Call it after look().
   bool take(Party machine, const Exit& exit);
   // See Cluster::extra_load() and Cluster::continues_at_end().
   ExtraLoad extra_load(Time faults_over_at);
   bool must_continue(const Aftermath& aftermath);
-  // Whether a round of extra_load() is under way.
+  // Returns whether a round of extra_load() is under way.
   bool has_extra_requests() const { return !extra_requests_.empty(); }
-  // Whether the faults are over, and the nodes are yet to be judged.
+  // Returns whether the faults are over, and the nodes are yet to be judged.
   bool is_ending() const { return stage_ != Stage::faults && stage_ < Stage::idle; }
-  // Whether `ready`, `finally` or `agree` has failed the run by not ending.
+  // Returns whether `ready`, `finally` or `agree` has failed the run by not ending.
   bool has_hung() const { return has_hung_ || recovery_.has_hung() || agreement_.has_hung(); }
   void add_coverage(Coverage& to) const;
 
@@ -61,14 +64,14 @@ class OwnChecks {
     idle,
     done
   };
-  // On a client's machine.
+  // A copy of `test`, which runs on a client's machine.
   struct Copy {
     Time starts_at = Time::never();
-    std::uint64_t id = 0;  // 0: it does not run
+    std::uint64_t id = 0;  // 0 while no copy runs
     bool was_answered = false;
-    std::size_t command = 0;  // in System::tests
+    std::size_t command = 0;  // an index into System::tests
   };
-  // Of `finally`. It is judged once no fault is in force.
+  // The result of `finally`. It is judged once no fault is in force.
   struct Audit {
     ProcessEnd end;
     Failure failure;
@@ -87,7 +90,8 @@ class OwnChecks {
   void start(Party machine, const SystemCommand& command, CommandId which, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
-  // `fate`: why no exit code of the check says that it has failed.
+  // Warns if the command has printed a failure although no exit code says so. `fate` says why there
+  // is no such code, as in "exited with 0".
   void tell_of_lost_failure(Party machine, CommandId command, const char* fate);
   void count_copy(Party machine, bool has_ended);
   void count_survival();
@@ -118,19 +122,21 @@ class OwnChecks {
   Time first_last_check_at_ = Time::never();
   bool has_hung_ = false;
   std::uint64_t idle_from_event_ = 0;
-  Time idled_until_;  // counts as the end of a fault; 0: the nodes have not been left alone yet
-  int requests_after_idling_ = 0;  // that are yet to come
+  // Counts as the end of a fault. It is 0 until the nodes have been left idle.
+  Time idled_until_;
+  int requests_after_idling_ = 0;  // how many are yet to be sent
   Time stage_began_at_, ticks_at_, loads_at_, writes_again_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;
-  std::deque<ExtraLoad> extra_requests_;     // of the present round
+  std::deque<ExtraLoad> extra_requests_;     // the rest of the present round
   std::map<std::size_t, Time> answered_at_;  // by command: when a node has last sent a copy a byte
-  std::vector<Time> started_at_ = std::vector<Time>(system_.tests.size());  // and its last copy
+  // By command: when its last copy was started.
+  std::vector<Time> started_at_ = std::vector<Time>(system_.tests.size());
   // In Stage::serving: whether a copy has tried the network, and when one first did so in the
   // second half of `recover_within_ms`, or later.
   bool has_tried_again_ = false;
   Time late_try_at_ = Time::never();
-  std::optional<Audit> audit_;  // nothing: it has not ended
+  std::optional<Audit> audit_;  // nothing until `finally` has ended
   reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
   std::vector<reports::PromiseEvidence> tested_by_command_{system_.tests.size(), tested_};
   reports::PromiseEvidence audited_{"check"};

@@ -1,7 +1,7 @@
 // The test of a system of programs during a run, on any Machines.
 //
-// For the world each node is a Server that does nothing: its faults go to the node's machine, which
-// runs by the stranger's alarm. A backend derives from this class, and brings the machines.
+// For the world each node is a Server that does nothing. The node's faults go to its machine, which
+// runs at each World::kBackendAlarm. A backend derives from this class, and supplies the machines.
 #pragma once
 
 #include <optional>
@@ -46,9 +46,9 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   NodeSet partners(NodeId node) const override { return partners_.of(node); }
 
  protected:
-  // For run(). They must stay until the next call.
+  // Returns the machines for run(). They must stay valid until the next call.
   virtual Machines& make_machines(MachineEvents& events) = 0;
-  // False: time passes at its real speed.
+  // Returns false if time passes at its real speed.
   virtual bool is_waiting_free() const { return true; }
   // Returns whether the run may end with a quiet period, in which late timers fire.
   virtual bool may_idle() const { return true; }
@@ -56,7 +56,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   const System& system() const { return machines_->system(); }
   const ObservedOutput& output() const { return output_; }
   bool has_node_answered() const { return has_node_answered_; }
-  // Whether the run has failed because something did not answer or end.
+  // Returns whether the run has failed because something did not answer or end.
   bool has_hung() const;
 
  private:
@@ -67,7 +67,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
     Time until = {};
   };
   struct Leaders {
-    Claim told, deposed;  // the one of which the world knows, and the one before it
+    Claim told, deposed;  // the leader of which the world knows, and the one before it
     NodeId first;
     bool has_changed = false;
   };
@@ -116,7 +116,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<ReplicaLogs> replica_logs_;
   std::optional<LateElections> late_elections_;
   std::optional<FinalActions> final_actions_;
-  std::vector<std::pair<Party, Exit>> exits_;  // these two wait for the end of the turn
+  std::vector<std::pair<Party, Exit>> exits_;  // this and the next wait for the turn's end
   std::vector<Party> crashed_clients_;
   PerNode<Leaders> leaders_{};                             // by the first node of each role
   PerNode<std::optional<std::uint64_t>> printed_terms_{};  // from each node's last line `leads`

@@ -1,4 +1,4 @@
-// What the parts of a cluster work on during one run. All of it outlives them.
+// What the parts of a cluster share during one run. Everything that it refers to outlives them.
 #pragma once
 
 #include "sim/harness/run/cluster.h"
@@ -21,12 +21,12 @@ struct ProgramRun {
   Observations& observations;
   bool has_overtime = false;  // checks may keep looking after their limits
 
-  // For the summary of a sweep, which counts the runs that have made it.
+  // Adds a remark to the summary of a sweep, which counts the runs that have made it.
   void remark(std::string sentence) const {
     observations[{Observation::Kind::remark, std::move(sentence)}] = 1;
   }
-  // For the summary. `summary`: see ObservedOutput::summary_of().
-  // `abort_message` is empty unless the process has crashed.
+  // Counts an excused end for the summary of a sweep. `summary` comes from
+  // ObservedOutput::summary_of(). `abort_message` is empty unless the process has crashed.
   void count_excuse(Judgement excuse, std::string summary, std::string abort_message = {}) const {
     const bool is_unprovoked_abort = excuse == Judgement::restarts && !abort_message.empty();
     ++observations[{.kind = Observation::Kind::excused_end,
@@ -35,14 +35,15 @@ struct ProgramRun {
                     .is_unprovoked_abort = is_unprovoked_abort,
                     .abort_message = std::move(abort_message)}];
   }
-  // Between two tries of something that has `recover_within_ms` from `began_at` on. Pauses grow
-  // with the wait, so that a long one stays cheap, and shrink again towards its limit.
+  // Returns the pause between two tries of something that must succeed within `recover_within_ms`
+  // of `began_at`. Pauses grow with the wait, so that a long wait stays cheap, and shrink again
+  // towards the limit.
   Duration pause_of_wait(Time began_at) const {
     const std::int64_t waited_us = (world.now() - began_at).us();
     const std::int64_t left_us = 1000 * scenario.recover_within_ms - waited_us;
     return microseconds(std::max(1000 * system.failover_ms / 2, std::min(waited_us, left_us) / 3));
   }
-  // One more thing has been judged now.
+  // Adds one unit that has just been judged to `evidence`.
   void count(reports::PromiseEvidence& evidence) const {
     ++evidence.judged;
     evidence.after_fault += world.now() >= checker.evidence().faults_from ? 1 : 0;

@@ -23,30 +23,30 @@ namespace quorate::sim::program {
 
 class Recovery {
  public:
-  // `lives` must outlive it.
+  // `lives` must outlive this object.
   Recovery(const ProgramRun& run, NodeLives& lives) : run_(run), lives_(lives) {}
 
-  // Forgets what the nodes have shown, since another fault has struck.
+  // Begins the check. After a further fault, call it again to forget what the nodes have shown.
   void begin();
-  // After each step. Once `is_overdue`, a node that is not ready, or that ends with an error again,
-  // violates kEventuallyUp.
+  // Call it after each step. Returns whether all healthy nodes have recovered. Once `is_overdue`, a
+  // node that is not ready, or that ends with an error again, violates kEventuallyUp.
   bool is_complete(Time faults_over_at, bool is_overdue);
-  // Before begin(). The nodes for which requests or copies of `test` must go on: a node that has
-  // failed may do so only under load, and would seem to recover without it.
+  // Call it before begin(). Returns the nodes for which requests or copies of `test` must continue.
+  // A node that has failed may do so only under load, and would seem to recover without it.
   NodeSet nodes_needing_load(Time faults_over_at);
   bool is_loading() const { return loaded_ != 0; }
-  // False: it is not the exit of `ready`.
+  // Handles the exit and returns true if it is an exit of `ready`.
   bool take(Party machine, const Exit& exit);
-  // Whether `ready` has failed the run by not ending.
+  // Returns whether `ready` has failed the run by not ending.
   bool has_hung() const { return has_hung_; }
 
  private:
   // The tries of `ready` on one node.
   struct Readiness {
-    Time life_began_at = Time::never();  // the life that the others are of
+    Time life_began_at = Time::never();  // the start of the life that the next two are about
     Time tries_at = {};
     bool has_succeeded = false;
-    std::optional<ObservedOutput::Failure> failure = {};  // the last one, of any life
+    std::optional<ObservedOutput::Failure> failure = {};  // the last failure, in any life
   };
 
   bool is_ready(NodeId node, bool is_overdue);

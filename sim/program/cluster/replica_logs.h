@@ -13,12 +13,12 @@ namespace quorate::sim::program {
 
 class ReplicaLogs {
  public:
-  // `checker` must outlive it.
+  // `checker` must outlive this object.
   ReplicaLogs(const ProgramRun& run, BlackBoxChecker& checker) : run_(run), checker_(checker) {}
 
   // Returns whether the fact is a claim to lead in a term below the highest one of its log.
   bool is_outdated(const LogFact& fact) const;
-  // Returns whether the fact is the first one with its term or index.
+  // Passes the fact to the checker. Returns whether it is the first one with its term or index.
   bool compare(const LogFact& fact);
   void add_coverage(Coverage& to) const;
 

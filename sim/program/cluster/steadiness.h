@@ -15,7 +15,7 @@ namespace quorate::sim::program {
 class Steadiness {
  public:
   Steadiness() = default;
-  // A node must run for `least`, and after its first failure for at most `most_margin` more.
+  // A node must run for `least`. After its first failure it must run at most `most_margin` longer.
   Steadiness(Duration least, Duration most_margin) : least_(least), most_margin_(most_margin) {}
 
   // `started_at` is always the beginning of the node's present life.
@@ -48,20 +48,21 @@ class Steadiness {
     successes_ = 0;
     job_began_at_.reset();
   }
-  // It has ended for a reason that a restart removes.
+  // Forgets the node's failures. Call it when the node has ended for a reason that a restart
+  // removes.
   void forget() { *this = Steadiness(least_, most_margin_); }
 
   bool has_run_long_enough(Time started_at, Time now) const {
     return now >= calm_since(started_at) + needed();
   }
-  // Its last life has ended with 0, and had begun at or after that time.
+  // Returns whether the node's last life has ended with 0, and had begun at or after `time`.
   bool is_job_since(Time time) const { return job_began_at_ >= time; }
-  // The later of its start and the last crash of a child.
+  // Returns the later of the node's start and the last crash of a child.
   Time calm_since(Time started_at) const {
     return std::max(started_at, child_failed_at_.value_or(started_at));
   }
   bool has_failed() const { return failures_in_a_row_ > 0; }
-  // It has failed again before it had run long enough.
+  // Returns whether the node has failed again before it had run long enough.
   bool has_failed_repeatedly() const { return failures_in_a_row_ > 1; }
 
  private:
@@ -73,8 +74,8 @@ class Steadiness {
   }
 
   Duration least_, most_margin_;
-  Duration interval_;  // that it had run for before its last failure
-  // The length of its last life, if a child had crashed in that. A job may pause after each crash.
+  Duration interval_;  // how long the node had run before its last failure
+  // The length of the node's last life, if a child crashed in it. A job may pause after each crash.
   Duration failed_life_;
   int failures_ = 0, failures_in_a_row_ = 0;
   int successes_ = 0, needed_successes_ = 1;  // in a row
