@@ -7,10 +7,11 @@
 
 namespace quorate::sim::program {
 
-// Replaces `to`. Keeps holes, links and permissions. Throws CannotRun.
+// Copies the files of `disk` into the folder `to`, which it replaces. Keeps holes, links and
+// permissions. Throws CannotRun.
 void export_data(FileSystem disk, const std::filesystem::path& to);
-// The same for the files that are new or copied up since FileSystem::end() was `first`, each at its
-// whole path below `to`.
+// Like export_data(), but only for the files that are new or copied up since FileSystem::end() was
+// `first`. Each gets its whole path below `to`.
 void export_changes(FileSystem disk, InodeId first, const std::filesystem::path& to);
 
 }  // namespace quorate::sim::program

@@ -1,7 +1,7 @@
 // Lets the programs of a kernel go on after their run is over, so that they can be asked questions.
 //
-// The run hears nothing of it: there are no events, checks or new faults. Clocks keep their
-// offsets, and a link that is blocked stays so. All other hardware is healthy. Clients are stopped.
+// The run sees none of this: there are no events, checks or new faults. Clocks keep their offsets,
+// and a blocked link stays blocked. All other hardware is healthy. Clients are stopped.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@ class Epilogue final : LinkModel, TimeModel {
  public:
   static constexpr std::size_t kMostOutputBytes = 16 << 20;
 
-  // Replaces the kernel's hooks for as long as it exists. Both arguments must outlive it.
+  // Replaces the kernel's hooks for as long as this object exists. Both arguments must outlive it.
   Epilogue(Kernel& kernel, KernelObserver& observer);
   Epilogue(const Epilogue&) = delete;
   Epilogue& operator=(const Epilogue&) = delete;
@@ -23,8 +23,8 @@ class Epilogue final : LinkModel, TimeModel {
 
   // Stops the processes that the machine has now. New ones will run.
   static void freeze(Machine& machine);
-  // Redirects the standard output and error of the process into a new pipe, which takes
-  // kMostOutputBytes.
+  // Redirects the standard output and error of the process into a new pipe with room for
+  // kMostOutputBytes, and returns that pipe.
   const Pipe& capture_output(Machine& machine, Process& process);
   // Runs the programs until `is_done` returns true, or for at most `limit`. Throws CannotRun, after
   // which the kernel can't run any more.

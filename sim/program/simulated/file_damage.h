@@ -10,8 +10,9 @@
 
 namespace quorate::sim::program {
 
-// Requires that no process runs on the disk. Half of the time it aims at one of `values`, where a
-// file has its bytes; otherwise at any byte but a zero.
+// Damages one file, and returns what has changed. Half of the time it aims at one of `values`, if a
+// file contains that value; otherwise at any byte that is not zero. Requires that no process runs
+// on the disk.
 FileDamage damage_file(FileSystem& disk, Damage how, std::span<const std::string> values,
                        std::uint64_t noise, Time now);
 

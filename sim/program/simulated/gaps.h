@@ -12,24 +12,26 @@
 namespace quorate::sim::program {
 
 struct Gaps {
-  std::set<long> limited_calls;  // partial or refused
+  std::set<long> limited_calls;  // the numbers of the calls that are partial or refused
   std::set<std::string> missing_calls;
-  std::set<std::string> missing_paths;  // of /proc and /sys, as the programs have spelled them
+  // Paths in /proc and /sys, as the programs have spelled them.
+  std::set<std::string> missing_paths;
 
   std::set<std::string> exceeded_limits;  // see KernelObserver::exceeds()
-  bool has_crashed_at_limit = false;      // at one of those; then a failure has no verdict
+  // A program has crashed at such a limit, so a failure has no verdict.
+  bool has_crashed_at_limit = false;
   // Whether caveat() and add_to() present a probe, as for io_uring, as a possible cause of failure.
   // A server may give up without it, but a test rarely does.
   bool blames_probes = true;
 
   // See MachineFacts::caveat().
   std::string caveat() const;
-  // The sorted names of the calls, features, paths and amounts that the programs have asked for in
-  // vain, without those that runtimes probe for and then do without.
+  // Returns the sorted names of the calls, features, paths and amounts that the programs have asked
+  // for in vain. Leaves out those that runtimes probe for and then do without.
   std::vector<std::string> lacking() const;
-  // "a program has asked for ..., which is beyond the simulator's limits".
+  // Returns "a program has asked for ..., which is beyond the simulator's limits", if one has.
   std::optional<std::string> limit_met() const;
-  // The limited calls and missing paths, each as "what: how it differs".
+  // Returns the limited calls and missing paths, each as "what: how it differs".
   std::vector<std::string> limits() const;
   void add_to(reports::Observations& all) const;
 };

@@ -9,7 +9,7 @@ class RunDisks final : public DiskModel {
  public:
   RunDisks(KernelRun& run, RunTrace& trace, const RunContext& context);
 
-  // Whether a node has read its files after a restart.
+  // Returns whether a node has read its files after a restart.
   bool has_read_data() const { return has_read_data_; }
 
   Duration sync_time(Party machine) override;
@@ -25,7 +25,8 @@ class RunDisks final : public DiskModel {
 
  private:
   struct Room {
-    std::pair<Time, ByteCount> fault;  // the SimDisk::full_until and full_at that have left it
+    std::pair<Time, ByteCount> fault;  // SimDisk::full_until and full_at, which identify the fault
+    // The room that is left.
     std::uint64_t bytes = 0;
   };
 

@@ -1,4 +1,4 @@
-// The links of a simulated run: they follow the world's faults, and set off those of the clients.
+// The links of a simulated run. They follow the world's faults, and trigger the clients' faults.
 #pragma once
 
 #include <map>
@@ -14,9 +14,9 @@ class RunLinks final : public LinkModel {
   RunLinks(KernelRun& run, RunTrace& trace, RunProcessors& processors)
       : run_(run), trace_(trace), processors_(processors) {}
 
-  // The client is on that node's side of every partition.
+  // Puts the client on the same side of every partition as `node`.
   void place_client(Party client, Party node) { homes_[client] = node; }
-  // A client's fault, which sets in at one of that client's next messages.
+  // Arms a client's fault, which begins at one of that client's next messages.
   void disturb(Party client, FaultKind how, Duration lasts);
   // Blocks all links of the node for the rest of the run.
   void cut_off(NodeId node);
@@ -50,7 +50,7 @@ class RunLinks final : public LinkModel {
   const NodeSet lossy_ = nodes_where(run_.system.roles, has_lossy_udp);
   const Duration failover_ = milliseconds(run_.system.failover_ms);
   std::map<Party, Party> homes_;
-  std::map<Party, std::vector<Disturbance>> disturbances_;  // that have not set in yet
+  std::map<Party, std::vector<Disturbance>> disturbances_;  // the faults that have not begun yet
   std::map<Party, Time> cut_off_until_;                     // by the world's time
 };
 

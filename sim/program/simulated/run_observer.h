@@ -17,20 +17,23 @@ class RunObserver final : public GapCollector {
 
   // Starts to watch for the call that the fault is aimed at, if there is one.
   void watch_site(const PlannedFault& fault);
-  // Before a command starts on that machine.
+  // Notes the files that copies of `test` have written. Call it before any command starts.
   void remember_files_of_tests(const Testbed& bed, Party machine, CommandId id);
-  // Empty: `finally` has missed no file that a copy of `test` has written.
+  // Returns a file that a copy of `test` has written and `finally` has not found, or an empty
+  // string.
   const std::string& missed_file_of_test() const { return missed_file_of_test_; }
-  // The ends of the calls by which nodes have changed a disk or sent, since forget_instants().
+  // Returns the end of each call by which a node has changed its disk or sent bytes, since
+  // forget_instants().
   std::span<const Time> instants() const { return instants_; }
   void forget_instants() { instants_.clear(); }
   std::uint64_t bytes_sent() const { return bytes_sent_; }
   void node_starts(NodeId node);
   void node_stops(NodeId node) { serves_from_[node] = Time::never(); }
-  // Whether a node has shortened, renamed or removed a file while it served. Programs also do that
-  // as they start or stop, but to locks and temporary files, which says nothing about snapshots.
+  // Returns whether a node has shortened, renamed or removed a file while it served. Programs also
+  // do that as they start or stop, but to locks and temporary files, which says nothing about
+  // snapshots.
   bool has_shortened_file() const { return has_shortened_file_; }
-  // Where a client was last refused a connection.
+  // Returns the address at which a client was last refused a connection.
   const Endpoint& last_refusal() const { return last_refusal_; }
 
   void sent(Party from, Party to, std::size_t size) override;

@@ -16,7 +16,7 @@ class RunProcessors final : public TimeModel {
   void draw_settings();
   // Injects the fault `stall` or `preemption`.
   void hold_threads(const PlannedFault& fault);
-  // Lets a fault go on holding threads once the fault that has interrupted it is over.
+  // Lets an interrupted fault hold threads again, once the fault that interrupted it is over.
   void resume_holds();
   // Applies the fault slow_node after a node's turn.
   void keep_busy(NodeId node, std::uint64_t nth);
@@ -39,7 +39,7 @@ class RunProcessors final : public TimeModel {
   PerNode<Duration> skews_{};
   std::map<Party, Time> held_until_;
   std::map<std::uint32_t, PlannedFault> holding_faults_;  // by Holding::fault
-  std::vector<Holding> interrupted_;                      // by a later fault that ends sooner
+  std::vector<Holding> interrupted_;  // interrupted by a later fault that ends sooner
 };
 
 }  // namespace quorate::sim::program

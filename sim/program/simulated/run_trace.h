@@ -31,7 +31,8 @@ class RunTrace final : public KernelTrace {
   void tell_of_outcome(Party machine, const std::string& text);
   // A fault has damaged or wiped the node's disk.
   void tell_of_damage(NodeId node, const std::string& words);
-  // The node has done what `words` say, which may have changed its disk.
+  // Updates the value's trail after the node has done what `words` say, which may have changed its
+  // disk.
   void follow_value(NodeId node, const std::string& words,
                     ValueTrail::Actor actor = ValueTrail::Actor::program);
 

@@ -1,4 +1,4 @@
-// Machines on the simulated Linux: it joins a kernel to the world of one run.
+// Machines on the simulated Linux. This class joins a kernel to the world of one run.
 #pragma once
 
 #include "sim/program/simulated/run_disks.h"

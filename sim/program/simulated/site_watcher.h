@@ -1,4 +1,4 @@
-// The sites of the nodes' calls in one run: it counts them, and tells when a fault's site is met.
+// Counts the sites of the nodes' calls in one run, and triggers the faults that wait for a site.
 //
 // A site's name is the call, what it is made on, and the program's own functions that have led to
 // it: "fsync wal/*.log < Log::sync < Server::commit". Stacks are walked only where needed.
@@ -14,7 +14,8 @@
 
 namespace quorate::sim::program {
 
-// Of a call that has been tried, and whose registers are still as the program has set them.
+// These two describe a call that has been tried. Its registers must still be as the program has set
+// them.
 CallClass class_of(const Call& call, long number);
 std::string file_of(const Call& call, long number);
 
@@ -25,26 +26,27 @@ class SiteWatcher {
 
   explicit SiteWatcher(World& world) : world_(world) {}
 
-  // From now on it counts every site. The nodes that run already are serving.
+  // Counts every site from now on. The `running` nodes count as serving already.
   void list_all(NodeSet running);
-  // Throws FaultySystem if its site begins with no call. A stall replaces its node's earlier one.
+  // Waits for the fault's site. A stall replaces its node's earlier stall. Throws FaultySystem if
+  // the site does not begin with the name of a system call.
   void watch(const PlannedFault& fault);
 
   // ---- what the nodes do
 
   void started(NodeId node);
   void has_sent(NodeId node) { serving_ |= bit(node); }
-  // Sets off the faults that wait for it, and sets Holding::is_at_site.
+  // Triggers the faults that wait for this call, and sets Holding::is_at_site.
   void called(const Call& call, long number, long result);
   // See DiskModel::fails_call() and takes_part().
   bool fails(const Call& call, CallError error);
   bool takes_part(const Call& call);
   void held(NodeId node);
 
-  // The process whose call has last set off a fault.
+  // Returns the pid of the process whose call has last triggered a fault.
   int last_caller() const { return last_caller_; }
   const Hits& hits() const { return hits_; }
-  // Whether one of the plan's first faults, that many, still waits for its call.
+  // Returns whether a fault whose index in the plan is below `faults` still waits for its call.
   bool is_awaiting(std::size_t faults) const;
   std::vector<Site> sites() const;
 
@@ -52,14 +54,14 @@ class SiteWatcher {
   struct Watch {
     PlannedFault fault;
     std::string site;
-    long number = -1;  // of its call; -1: any
+    long number = -1;  // the number of the system call, or -1 for any
     std::int64_t left = 1;
-    bool is_of_rest = false;  // of a write that was cut short
+    bool is_of_rest = false;  // it waits for the rest of a write that was cut short
   };
   struct Seen {
     Site site;
     PerNode<std::uint32_t> calls{};                   // since each node's start
-    std::array<PerNode<std::uint32_t>, 2> chances{};  // likewise, by CallError
+    std::array<PerNode<std::uint32_t>, 2> chances{};  // also since each node's start, by CallError
   };
   // Calls from one instruction, at one depth of the stack. Mostly they have the same site.
   struct Similar {

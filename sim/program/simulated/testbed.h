@@ -1,6 +1,7 @@
 // The machines of a system in one worker process: it sets them up once, and gives each run a copy.
 //
-// Set-up and warm-up do not depend on a run's seed, and have no faults. Its time 0 is their end.
+// Set-up and warm-up do not depend on a run's seed, and have no faults. A run's time 0 is their
+// end.
 #pragma once
 
 #include <optional>
@@ -26,8 +27,8 @@ struct EarlyLine {
 // All functions throw CannotRun.
 class Testbed {
  public:
-  // The system must outlive it. Each number of a `warm_up` gives the programs different random
-  // bytes before time 0.
+  // The system must outlive this object. Each value of `warm_up` gives the programs different
+  // random bytes before time 0.
   Testbed(const System& of, Mechanics mechanics, bool has_distinct_pids = true,
           std::uint64_t warm_up = 0);
 
@@ -35,25 +36,26 @@ class Testbed {
   // Coverage. Requires that no kernel of a run exists.
   std::uint64_t prepare();
 
-  // The kernel at time 0, which needs Kernel::attach(). Its nodes run if the system starts early.
-  // Requires that the kernel of the run before is gone.
+  // Returns the kernel at time 0, which still needs Kernel::attach(). Its nodes run if the system
+  // starts early. Requires that the previous run's kernel is gone.
   Kernel begin_run();
-  // These three are of the time before 0, and require a begin_run().
+  // These three describe the time before 0. They require a call of begin_run().
   const WarmUp& warm_up() const { return warm_up_; }
   const Gaps& gaps() const { return gaps_; }
   const std::vector<EarlyLine>& early_lines() const { return early_lines_; }
   void start_node(Kernel& kernel, Party node, const std::vector<SystemCommand>& commands);
-  // As its set-up has left it.
+  // Returns the node's disk as its set-up has left it.
   const FileSystem& blank_disk(Party node) const { return blank_disks_.at(node); }
-  // The id of the first file that a program can have made or changed on that machine.
+  // Returns the id of the first file that a program can have made or changed on the machine.
   InodeId first_new_file(Party machine) const {
     return is_client(machine) ? client_disk_.end() : first_new_files_.at(machine);
   }
-  // On a machine that is new, or whose processes are gone. `node`: the value of {node}, or 0.
+  // Starts System::client on a fresh machine. `node` is the value of {node}, or 0.
   Started start_client(Kernel& kernel, Party client, Party node);
-  // A client's machine starts afresh.
+  // Starts any other command. On a client's machine, the processes and the disk are reset first.
   Started start_own(Kernel& kernel, Party party, const SystemCommand& command, CommandId id);
-  // Of the programs that it has started or that run now, and of their libraries: "ID PATH".
+  // Returns "ID PATH" for each program that was started or runs now, and for each of their
+  // libraries.
   std::vector<std::string> build_ids(const Kernel& kernel) const;
 
   const System& system;
@@ -65,12 +67,12 @@ class Testbed {
 
   Mechanics mechanics_;
   bool has_distinct_pids_;
-  Choice choice_;  // until time 0
+  Choice choice_;  // the source of random numbers until time 0
   std::uint64_t work_ = 0;
   FileSystem client_disk_;
   std::map<Party, FileSystem> blank_disks_;
   std::map<Party, InodeId> first_new_files_;
-  std::shared_ptr<FileSystem::SharedFiles> shared_files_;  // of the present run
+  std::shared_ptr<FileSystem::SharedFiles> shared_files_;  // the present run's {shared}
   Launcher launcher_;
   std::optional<Snapshot> warm_;
   WarmUp warm_up_;

@@ -9,7 +9,8 @@
 
 namespace quorate::sim::program {
 
-// As MachineAccess::run_command(), with the command of each node. `bed` is that of the machines.
+// Implements MachineAccess::run_command(), with a command for each node. `bed` is the testbed of
+// the `machines`.
 std::vector<CommandOutcome> run_users_command(SimulatedMachines& machines, Testbed& bed,
                                               const std::map<Party, SystemCommand>& commands,
                                               Time at);

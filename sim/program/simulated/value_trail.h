@@ -1,5 +1,5 @@
 // Follows one value over the nodes' disks, for the report of a write that a read has missed: where
-// it was, whether it was synced, and what took it.
+// the value was, whether it was synced, and what removed it.
 //
 // It looks for the value's bytes, so it does not see one that is stored compressed or encoded.
 #pragma once
@@ -24,10 +24,10 @@ enum class LossCause : std::uint8_t {
   never_confirmed,  // a read has shown it, but its write was never answered
   never_stored,
   still_stored,
-  not_synced,  // these three by a power loss
+  not_synced,  // this and the next two: lost in a power loss
   failed_sync,
   directory_not_synced,
-  renamed_over,  // these four by the program
+  renamed_over,  // this and the next three: removed by the program
   removed,
   truncated,
   overwritten,
@@ -39,7 +39,8 @@ class ValueTrail {
  public:
   enum class Actor : std::uint8_t { program, power_loss, damage };
 
-  // A value of the workload, or a text that `follow` has matched. The system must outlive it.
+  // `value` is a value of the workload, or a string that `follow` has matched. `system` must
+  // outlive this object.
   ValueTrail(const std::string& value, const System& system);
 
   // A client tries a request.
@@ -48,7 +49,8 @@ class ValueTrail {
   void hear_of_success(Party client) { is_confirmed_ = is_confirmed_ || writers_.contains(client); }
   // A power loss or a failed sync has harmed that file.
   void add_loss(Party node, InodeId file, const reports::Clue& event);
-  // The machine's disk may have changed by `event`, whose words say what the node has done.
+  // Looks for the value on the machine's disk, which `event` may have changed. The event's words
+  // say what the node has done.
   void look(const Machine& machine, const reports::Clue& event, Actor actor);
   // Sets the trail, and the nodes that have or had the value.
   void add_to(FailureDetails& details) const;
@@ -59,23 +61,24 @@ class ValueTrail {
  private:
   enum class Held : std::uint8_t { no, unsynced, synced, only_cached };
   struct File {
-    std::tuple<std::uint64_t, std::uint64_t, std::size_t, std::uint32_t> stamp;  // changes with it
+    // These numbers change whenever the file does.
+    std::tuple<std::uint64_t, std::uint64_t, std::size_t, std::uint32_t> stamp;
     Held held = Held::no;
-    std::uint64_t offset = 0, size = 0;  // of the value; of the file
+    std::uint64_t offset = 0, size = 0;  // the value's offset, and the file's size
     std::string path;
-    std::size_t step = 0;  // that has made it so
+    std::size_t step = 0;  // the step that has led to this state
   };
   struct Gone {
-    std::uint64_t nth = 0;  // among the losses of all nodes
+    std::uint64_t nth = 0;  // its position among the losses of all nodes
     LossCause cause = LossCause::never_stored;
   };
   struct Node {
-    std::optional<Gone> last_gone;  // from any of its files
+    std::optional<Gone> last_gone;  // the last time that any of the node's files lost the value
     std::map<InodeId, File> files;
     std::vector<reports::Clue> steps;
-    std::vector<std::pair<InodeId, reports::Clue>>
-        losses;                 // of any file, by a power loss or a failed sync
-    std::set<InodeId> holders;  // the files that have held it
+    // The harm that power losses and failed syncs have done to any file.
+    std::vector<std::pair<InodeId, reports::Clue>> losses;
+    std::set<InodeId> holders;  // the files that have contained the value
   };
 
   // Returns the steps in the order of their times, and then what each node has in the end.
@@ -90,11 +93,12 @@ class ValueTrail {
   Roles roles_;
   std::string value_;
   std::string whole_value_;
-  std::optional<SoughtText> text_;  // unless it is of a register
+  std::optional<SoughtText> text_;  // nothing for the value of a register
   bool is_written_ = false, is_confirmed_ = false;
-  std::set<Party> writers_;  // the clients whose last try writes it
+  std::set<Party> writers_;  // the clients whose last try writes the value
   std::uint64_t times_gone_ = 0;
-  std::string next_bytes_;  // the bytes that follow it in longer values: "c1.1" is not in "c1.12"
+  // The bytes that follow the value in longer values, so that "c1.1" is not found in "c1.12".
+  std::string next_bytes_;
   std::map<Party, Node> nodes_;
 };
 

@@ -25,7 +25,8 @@ struct SeenWait {
 
 bool are_alike(const SeenWait& one, const SeenWait& other);
 
-// Gives the threads of that process the stacks in their own language, or adds its goroutines.
+// Gives the threads of the dumped process their stacks in the program's language, or adds its
+// goroutines.
 void add_dump(const RuntimeDump& dump, std::vector<SeenWait>& to);
 
 // Sets FailureDetails::waits and ::all_stacks. Waits for locks come first, then those of the

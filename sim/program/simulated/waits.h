@@ -1,6 +1,6 @@
-// The report of a hang: for each stuck thread of the nodes the call in which it waits, since when,
-// what for, and its stack; and the connections, threads and processes that nobody attends to any
-// more.
+// The report of a hang. For each stuck thread of the nodes it has the call in which the thread
+// waits, since when, what for, and the stack. It also lists the connections, threads and processes
+// that nobody attends to any more.
 #pragma once
 
 #include "sim/harness/run/failure_details.h"
@@ -13,7 +13,7 @@ namespace quorate::sim::program {
 // the check names. It ends or stops the programs (runtime_dumps.h), so the run must be over.
 void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeSet named,
                FailureDetails& to);
-// For a machine that is alone: all its threads.
+// Adds the waits of all threads, for a machine that is alone.
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to);
 
 }  // namespace quorate::sim::program
