@@ -24,19 +24,19 @@ class DurableMark {
  public:
   explicit DurableMark(const std::string& folder) : path_(folder + "/durable") {}
 
-  // Nothing if the file is missing or damaged.
+  // Returns nothing if the file is missing or damaged.
   std::optional<SyncMark> read() const;
   bool exists() const;
   // Begins to keep the mark, and syncs it. The caller syncs the folder.
   void open(ByteCount offset);
   void set(ByteCount offset);
-  // Before open(), this only says what to store then.
+  // Stores the loss. Before open(), only remembers it for open() to store.
   void set_loss(TailLoss loss);
   // Syncs the mark, unless the disk has one beyond `offset` already.
   void sync_beyond(ByteCount offset);
   // Syncs the mark if it has changed.
   void flush();
-  // Nothing is written afterwards.
+  // Removes the file. Nothing is written afterwards.
   void remove();
 
  private:

@@ -74,7 +74,7 @@ class ProgramKind final : public NodeKind {
   PreflightCache cache_of_sites() const;
   TourPlan plan_tours() const;
   reports::Observations warnings_if_unobserved(const Role& role) const;
-  // That scenario, once for each combination of the settings.
+  // Returns a copy of `scenario` for each combination of the settings.
   std::vector<Scenario> with_each_choice(const Scenario& scenario) const;
   void plan_drills();
   std::string remark_on_cache(const Scenario& scenario, std::uint64_t seed) const;

@@ -24,7 +24,7 @@ class SimulatedCluster final : public ProgramCluster, MachineAccess {
         warm_ups_(std::move(warm_ups)),
         run_recorder_(run_recorder) {}
 
-  // As the last run has left it.
+  // Returns the kernel as the last run has left it.
   const Kernel& last_kernel() const { return simulated_->kernel(); }
 
   void reseeded() override { simulated_->kernel().choice = run().world->choice(); }
@@ -59,8 +59,9 @@ class SimulatedCluster final : public ProgramCluster, MachineAccess {
   Testbed* bed_ = nullptr;
   std::string remark_on_warm_up_;
   std::unique_ptr<SimulatedMachines> simulated_;
-  std::map<std::uint64_t, Address> counting_loops_;  // that earlier attempts at this run have met
-  mutable int searches_left_ = 0;                    // see holds()
+  // The loops that earlier attempts at this run have met.
+  std::map<std::uint64_t, Address> counting_loops_;
+  mutable int searches_left_ = 0;  // see holds()
 };
 
 }  // namespace quorate::sim::program

@@ -33,7 +33,7 @@ struct ClientTotals {
   std::int64_t least_write_us = std::numeric_limits<std::int64_t>::max();
   std::int64_t most_write_us = 0;
   Time must_succeed_from = Time::never();  // requests that begin from then on (L2)
-  Duration recover_within;                 // the faults are over this long before that
+  Duration recover_within;                 // the faults end this long before `must_succeed_from`
   Time first_settling = Time::never();     // not put off by the writes that checks ask for
   // The times of the first fault, the first damaged disk, and the first permanent loss of a node.
   Time faults_from = Time::never(), damaged_from = Time::never(), lost_from = Time::never();
@@ -45,11 +45,12 @@ struct Evidence : ClientTotals {
   const World* world = nullptr;
   Topology topology = kWithElections;
   std::vector<NodeId> nodes;
-  int quorum = 0;                            // nodes that must be up for a write to succeed
-  workload::Workload* workload = nullptr;    // it has the history
-  std::function<std::string(NodeId)> state;  // of a node that is up; empty: it doesn't say
+  int quorum = 0;                          // nodes that must be up for a write to succeed
+  workload::Workload* workload = nullptr;  // has the history of the requests
+  // Returns how a node that is up describes its state, or an empty string.
+  std::function<std::string(NodeId)> state;
 
-  // Begins again, in the storage of the run before.
+  // Resets the evidence for a new run, and reuses its storage.
   void begin(const World& of, const Topology& shape, workload::Workload& asked);
   void count(const Request& request, Outcome outcome);
 

@@ -46,13 +46,13 @@ class Storyteller {
   using Rows = std::deque<Row>;
   // What a client has met since the beginning of its last try.
   struct Try {
-    Party node = 0;  // that has answered, or else was asked
+    Party node = 0;  // the node that has answered, or else was asked
     std::optional<RunEvent> remark = {};
   };
 
   struct Node {
     RunEvent state;                        // its last description of itself
-    std::optional<RunEvent> last_message;  // that it has received
+    std::optional<RunEvent> last_message;  // the last message that it has received
     std::string last_harm;
     std::uint64_t starts = 0;
     std::uint64_t end_of_banner = 0;  // its last event before its first send, and before any fault

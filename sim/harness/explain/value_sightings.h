@@ -36,7 +36,7 @@ class ValueSightings {
   bool is_written_ = false;
   std::string last_written_;        // the value of the latest write
   bool peers_show_values_ = false;  // some written value was seen in a message between nodes
-  std::map<std::pair<Party, Party>, std::string> tails_;  // of the last send on each link
+  std::map<std::pair<Party, Party>, std::string> tails_;  // the end of the last send on each link
   // The sends that may contain the text, and whether that is certain. In binary data a digit may
   // follow "c1.7" by chance, so "c1.70" decides nothing.
   std::map<std::uint64_t, bool> under_way_;

@@ -12,8 +12,9 @@
 
 namespace quorate::sim {
 
-// The nodes of that role on which `value` is durable, if they are less than half of the voters.
-// Nothing if no disk has it even unsynced: then it may be stored in another form.
+// Returns the nodes of `role` on which `value` is durable, if they are less than half of the
+// voters. Returns nothing if no disk has the value even unsynced, since it may then be stored in
+// another form.
 inline std::optional<NodeSet> minority_that_holds(const World& world, NodeSet role,
                                                   std::string_view value) {
   NodeSet durable = 0;

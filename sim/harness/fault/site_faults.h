@@ -46,8 +46,8 @@ class SiteFaults {
   // The plan has its settings already.
   SiteFaults(const Scenario& scenario, Plan& plan) : scenario_(scenario), plan_(plan) {}
 
-  // Appends the nth fault of that kind, and those that follow it. `at` is the time that it has
-  // drawn. False: no site suits it.
+  // Appends the nth fault of that kind, and those that follow it. `at` is the time that was drawn
+  // for the fault. Returns false if no site suits it.
   bool draw(const RandomFault& spec, Time at, std::uint64_t nth);
   // Call it after the last draw(). If a site needs a tour, gives the plan that tour's faults and
   // requests, and returns true.

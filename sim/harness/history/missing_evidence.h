@@ -7,8 +7,8 @@
 
 namespace quorate::cli {
 
-// A sentence that names the kinds of request that never succeed. Empty: there are none. A cas that
-// answers "no" has succeeded, and so has an unanswered write whose effect an answer shows.
+// Returns a sentence that names the kinds of request that never succeed, or an empty string. A cas
+// that answers "no" has succeeded, and so has an unanswered write whose effect an answer shows.
 std::string missing_evidence(const HistoryFile& file);
 
 }  // namespace quorate::cli

@@ -16,7 +16,7 @@ namespace quorate::sim {
 
 class Expectations final : public ClientListener {
  public:
-  // All four must outlive it.
+  // All four arguments must outlive this object.
   Expectations(const NodeKind& kind, const Scenario& scenario, const Cluster& cluster,
                Checker& checker)
       : kind_(kind), scenario_(scenario), cluster_(cluster), checker_(checker) {}
@@ -39,7 +39,7 @@ class Expectations final : public ClientListener {
   struct Miss {
     const char* check;
     std::string sentence;
-    std::string correction;  // of the file
+    std::string correction;  // advice on how to correct the file
   };
 
   Totals totals_so_far() const;

@@ -51,8 +51,9 @@ class Runner {
   // Makes all steps up to that time. False: the run is abandoned. Throws CannotRun.
   bool pause_at(Time last);
   void forked() { is_forked_ = true; }
-  // The same result as run() with this scenario, which has the same run so far (shared_prefix.h),
-  // and with these options, whose branch is at the time of the pause.
+  // Finishes a paused run, and returns the same as run() would for `scenario` and `options`. The
+  // scenario's run must be the same up to now (shared_prefix.h), and the options must branch at the
+  // time of the pause.
   RunResult finish_as(const Scenario& scenario, RunOptions options);
 
   // These are valid after begin().

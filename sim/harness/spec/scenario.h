@@ -25,7 +25,7 @@
 
 namespace quorate::sim {
 
-inline constexpr std::int64_t kMostEvents = 20'000'000;  // of one run
+inline constexpr std::int64_t kMostEvents = 20'000'000;  // the limit for one run
 inline constexpr std::int64_t kMostVariations = 64;      // one bit each
 inline constexpr std::int64_t kMostWarmUps = 4;  // each costs time and memory in each worker
 
@@ -35,7 +35,7 @@ struct Range {
   friend bool operator==(const Range&, const Range&) = default;
 };
 
-// uniform: every value of the range alike. long_tail: mostly near min, now and then far out: each
+// `uniform` draws every value of the range equally often. `long_tail` mostly draws near min: each
 // doubling of the distance to min is half as likely, up to max.
 enum class Distribution { uniform, long_tail };
 
@@ -68,7 +68,7 @@ struct NetworkSpec {
   std::int64_t early_error_percent = 0;
   std::int64_t stale_percent = 0;
   std::int64_t lost_percent = 0;
-  std::int64_t segment_bytes = 1448;  // of TCP over Ethernet
+  std::int64_t segment_bytes = 1448;  // as for TCP over Ethernet
   std::int64_t unreachable_percent = 50;
   friend bool operator==(const NetworkSpec&, const NetworkSpec&) = default;
 };
@@ -93,13 +93,13 @@ enum class ExpectedOutcome { ok, not_found, timeout, error, lost };
 
 struct ExpectedAnswer {
   std::optional<ExpectedOutcome> outcome = {};
-  std::optional<std::string> value = {};    // that a read returns
-  std::optional<std::int64_t> number = {};  // that any other operation returns
+  std::optional<std::string> value = {};    // the value that a read returns
+  std::optional<std::int64_t> number = {};  // the number that any other operation returns
   friend bool operator==(const ExpectedAnswer&, const ExpectedAnswer&) = default;
 };
 
-// One request of one client, at a stated time at the earliest: a client has no more requests at a
-// time than its pipeline holds.
+// One request of one client. It may start later than its stated time, since a client has no more
+// open requests than its pipeline has room for.
 struct Operation {
   std::int64_t at_ms = 0;
   std::int64_t client = 1;
@@ -152,15 +152,15 @@ struct WorkloadSpec {
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
-enum class Direction { both, to_peer, from_peer };              // of a partition
+enum class Direction { both, to_peer, from_peer };              // the links that a partition blocks
 enum class CorruptPart { record, head, ack, forward, repair };  // where the byte changes
 enum class InjectedAck { duplicate, stale, foreign, beyond };
-enum class Damage { bit, zeros, tail, last_record };  // of a file
+enum class Damage { bit, zeros, tail, last_record };  // how a file is damaged
 // Narrows the nodes from which the subject of an action is drawn.
 enum class SubjectIs { any, self, other, away, learner };
 // A sequence of actions and faults: see sim/harness/fault/procedures.h.
 enum class Procedure { absent_subject, interruption, catch_up, long_learner, replacement };
-// What a node has just done. Up to `commit` it concerns a record.
+// What a node has just done. The moments up to `commit` concern a record.
 enum class Moment {
   append,
   sync,
@@ -190,14 +190,14 @@ enum class Moment {
   site,  // it has made the call that a fault with the key `site` has waited for
 };
 
-// Whether a part of a message has arrived at that moment, and the rest has not.
+// Returns whether a part of a message has arrived at that moment, and the rest has not.
 constexpr bool is_within_message(Moment moment) {
   return moment == Moment::sending || moment == Moment::receiving ||
          moment == Moment::receiving_bulk;
 }
 
-// Strikes right after `node` did that to that LSN, within the same turn: what the node still wanted
-// to do in that turn is lost with it when the fault is a crash.
+// Injects a fault right after `node` has done that to that LSN, within the same turn. A crash
+// discards the rest of the turn.
 struct After {
   std::string node;
   Moment did = Moment::append;
@@ -209,7 +209,8 @@ struct After {
   friend bool operator==(const After&, const After&) = default;
 };
 
-// Strikes who is elected next, so long after that; nobody, if nobody is within that time.
+// Injects a fault at the next leader, some time after its election. Nothing is injected if no node
+// is elected within the time limit.
 struct NextLeader {
   std::int64_t within_ms = 0;
   std::int64_t after_us = 0;
@@ -240,7 +241,7 @@ struct FaultEntry {
   std::int64_t room_bytes = 0;
   std::int64_t group = 1;
   std::int64_t among_last = 0;
-  std::string name = {};  // of an action, whose `subject` is `peer`
+  std::string name = {};  // the name of an action, whose `subject` is `peer`
   SubjectIs subject_is = SubjectIs::any;
   bool back = false;
   Damage how = Damage::bit;
@@ -251,7 +252,7 @@ struct FaultEntry {
   std::int64_t nth = 1;
   CallError error = CallError::eio;
   bool keeps_cache = false;
-  std::vector<std::vector<std::string>> sides = {};  // of a partition, in place of `node`
+  std::vector<std::vector<std::string>> sides = {};  // a partition's sides, in place of `node`
 
   std::int64_t time_us() const { return at_ms * 1000 + at_us; }
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;
@@ -287,7 +288,7 @@ enum class Episode { none, catch_up, failover, new_member };
 
 struct RandomFaultsSpec {
   Range window_ms{0, 0};
-  std::vector<RandomFault> faults;  // at most one entry a kind
+  std::vector<RandomFault> faults;  // at most one entry for each kind
   std::int64_t aimed_percent = 0;
   std::int64_t bunched_percent = 0;
   std::int64_t chained_percent = 0;
@@ -303,7 +304,7 @@ struct RandomFaultsSpec {
   friend bool operator==(const RandomFaultsSpec&, const RandomFaultsSpec&) = default;
 };
 
-// What must come out, with every seed; the digest only with the scenario's own seed.
+// The outcome that every seed must have. The digest applies only to the scenario's own seed.
 struct ExpectSpec {
   std::optional<Range> ok;
   std::optional<Range> timeout;
@@ -319,7 +320,7 @@ struct ExpectSpec {
 
 struct Scenario;
 
-// A change to the scenario that some of its seeds play with (sim/harness/fault/variations.h).
+// A change to the scenario that some of its seeds apply (sim/harness/fault/variations.h).
 struct Variation {
   std::string name;
   std::int64_t chance_percent = 0;

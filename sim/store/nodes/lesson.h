@@ -8,7 +8,7 @@
 
 namespace quorate::sim {
 
-// Empty if the fact is no part of the lesson or of the book chapter.
+// Returns an empty string if the fact is not part of the lesson or of the book chapter.
 std::string_view lesson_of(FactKind kind);
 
 }  // namespace quorate::sim

@@ -27,12 +27,14 @@ struct FolderFinding {
 struct LogContents {
   Lsn base;  // The usable records are those after `base`, up to `last`.
   Lsn last;
-  Generation last_generation;  // That of the record at `last`.
+  // The generation of the record at `last`.
+  Generation last_generation;
   SnapshotId snapshot;
   Generation generation;
   NodeId voted_for;
-  Lsn restore_until;              // None, unless damage has cost records up to this LSN.
-  ClusterIdentity identity = {};  // That of its founding record, which may not be committed.
+  Lsn restore_until;  // None, unless damage has cost records up to this LSN.
+  // From the log's founding record, which may not be committed.
+  ClusterIdentity identity = {};
 };
 
 struct FolderCheck {
