@@ -1,4 +1,13 @@
 // The disk model against ext4: both get the same drawn calls, and then lose power.
+//
+// The model must be able to lose whatever ext4 loses. It also loses three things that ext4 has
+// never lost in this test, but may lose:
+// - A direct write, or a part of a page. A drive has a volatile cache, which only barriers flush
+//   (`barrier` in Linux's admin-guide/ext4.rst).
+// - A later name of another file, despite a sync. A sync waits only for its own file's transaction
+//   (ext4_fsync_journal()), which may have ended earlier.
+// - Unsynced bytes, sizes and pages, in any order. Blocks are allocated and written late
+//   (`delalloc` and `commit` in that guide).
 #include <fcntl.h>
 
 #include "core/base/mix.h"
