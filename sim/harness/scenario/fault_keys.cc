@@ -29,7 +29,7 @@ Fields<After> after_keys() {
             {"the LSN of the record that the event is about; 0 for any", kRecords}),
       field("from_ms", &After::from_ms, whole(0, kLongestMs), "earlier events do not count"),
       field("wait_us", &After::wait_us, whole(0, kLongestUs),
-            "how long after the event it strikes"),
+            "how long after the event the fault is injected"),
       field("since", &After::since, words(words_of<Moment>()),
             {"an event that must come first; `did` must then happen at the same node", kUsersCode}),
       field("nth", &After::nth, whole(1, kMostEvents),
@@ -42,7 +42,7 @@ Fields<NextLeader> next_leader_keys() {
       field("within_ms", &NextLeader::within_ms, whole(1, kLongestMs),
             {"how long to wait for the next leader; after that nothing happens", Need::required}),
       field("after_us", &NextLeader::after_us, whole(0, kLongestUs),
-            "how long after the election it strikes"),
+            "how long after the election the fault is injected"),
   }};
 }
 
@@ -94,7 +94,7 @@ Field<FaultEntry> holds_key() {
 const Fields<FaultEntry>& all_keys() {
   static const Fields<FaultEntry> table{
       field("node", &FaultEntry::node, node_name(),
-            "the node that it strikes, or the sending side of a link; `actor` is the "
+            "the node that gets the fault, or the sending side of a link; `actor` is the "
             "node whose event (`after`) or call (`site`) set the fault off"),
       field("peer", &FaultEntry::peer, node_name(),
             "the other side of the link; without it, all other nodes"),
@@ -115,9 +115,9 @@ const Fields<FaultEntry>& all_keys() {
             "whether only the process ends: its machine keeps everything that was written, synced "
             "or not"),
       field("at_next_append", &FaultEntry::at_next_append, of_kind(ShapeKind::flag),
-            "whether it waits for the node's next append and strikes in the middle of it"),
+            "whether the crash comes in the middle of the node's next append"),
       part("next_leader", &FaultEntry::next_leader, next_leader_keys(),
-           "with an elected `leader` as the node: wait for the next election, and strike its "
+           "with an elected `leader` as the node: wait for the next election, and crash its "
            "winner"),
       field("direction", &FaultEntry::direction, words(words_of<Direction>()),
             "the direction that is blocked"),
@@ -136,7 +136,7 @@ const Fields<FaultEntry>& all_keys() {
       field("group", &FaultEntry::group, whole(1, kMaxNodes - 1),
             "how many nodes are cut off together, including `node`; the seed picks the others"),
       field("among_last", &FaultEntry::among_last, whole(0, kHighestLsn),
-            "the damage strikes one of the last N records that can be damaged, including snapshots "
+            "the damage hits one of the last N records that can be damaged, including snapshots "
             "and internal records; 0: any record; not for programs"),
       field("name", &FaultEntry::name, action_name(), "the action, one that the nodes offer"),
       field("subject", &FaultEntry::peer, node_name(),
@@ -152,16 +152,16 @@ const Fields<FaultEntry>& all_keys() {
              "in the store, `bit` spares the last record unless `lsn` names it, and `last_record` "
              "flips a bit there",
              kCoarseDamage}),
-      field("client", &FaultEntry::client, whole(1, kMostClients), "the client that it strikes"),
+      field("client", &FaultEntry::client, whole(1, kMostClients), "the client with the fault"),
       field("sites", &FaultEntry::sites, words(words_of<Sites>()),
             "over how many calls or instructions the thread holds are spread; see the fault model"),
       holds_key(),
       field("site", &FaultEntry::site, text(1, kLongestSite),
-            {"the call at which it strikes, or the first words of its name, such as `fsync "
+            {"the call that triggers the fault, or the first words of its name, such as `fsync "
              "wal/*.log`; see the fault model",
              kProcesses}),
       field("nth", &FaultEntry::nth, whole(1, kMostEvents),
-            {"it strikes at this call at its `site`, counted from its time on", kProcesses}),
+            {"which call at the `site` triggers the fault, counted from its start", kProcesses}),
       field("error", &FaultEntry::error, words(words_of<CallError>()), "what the call returns"),
       field("keeps_cache", &FaultEntry::keeps_cache, of_kind(ShapeKind::flag),
             {"whether the node restarts without a reboot after the failed sync, and so still reads "
@@ -181,11 +181,11 @@ Fields<FaultEntry> keys_of(const FaultRow& kind) {
   Fields<FaultEntry> table{{
       field("fault", &FaultEntry::fault, words({kind.word}),
             {kind.about, Need::required, kind.features}),
-      field("at_ms", &FaultEntry::at_ms, whole(0, kLongestMs), "when it strikes"),
+      field("at_ms", &FaultEntry::at_ms, whole(0, kLongestMs), "when the fault begins"),
       field("at_us", &FaultEntry::at_us, whole(0, kLongestUs),
-            "when it strikes, to the microsecond"),
+            "when the fault begins, to the microsecond"),
       part("after", &FaultEntry::after, after_keys(),
-           "strike right after this event, in place of a fixed time"),
+           "the event after which the fault begins, in place of a fixed time"),
   }};
   if (kind.takes("sides")) {
     table.exactly_one_of = {"node", "sides"};
@@ -215,7 +215,7 @@ void add_action_keys(Fields<RandomFault>& table) {
 Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   Fields<RandomFault> table{{
       field("chance_percent", &RandomFault::chance_percent, whole(0, 100),
-            {"percentage of seeds in which this kind strikes at all", Need::required}),
+            {"percentage of seeds in which this kind of fault occurs", Need::required}),
       field("count", &RandomFault::count, range(1, kMostRandomFaults),
             "how many faults such a seed draws"),
   }};
@@ -237,7 +237,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.kind == FaultKind::damage_disk)
     table.add(field("elsewhere_percent", &RandomFault::elsewhere_percent, whole(0, 100),
                     "for `damage_disk`: percentage of the faults that draw their own node, which "
-                    "may exceed the budget (B3); all others strike the same node"));
+                    "may exceed the budget (B3); all others hit the same node"));
   if (kind.takes("how"))
     table.add(field("how", &RandomFault::how, some_of<Damage>(),
                     {"each fault draws one of these; without it, `bit` in the store, and for "
@@ -275,7 +275,7 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
                      kUsersCode}));
   if (kind.kind != FaultKind::inject_ack && !kind.needs_cause)
     table.add(field("after", &RandomFault::after, some_of<Moment>(),
-                    "events, as in `did`; each fault draws one, and strikes at the first such "
+                    "events, as in `did`; each fault draws one, and begins at the first such "
                     "event after its drawn time"));
   if (kind.kind != FaultKind::inject_ack && kind.names_node())
     table.add(

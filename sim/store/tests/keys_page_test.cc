@@ -31,6 +31,25 @@ elected one). The keys of a fault exist only where that fault does.
 fault model](faults.md) says what each fault does.
 )";
 
+constexpr const char* kOpeningOfSwarmKeys = R"(
+## Keys for swarms
+
+The built-in swarms tune their search with these further keys, which a scenario of your own does not
+need. [The schema](../../scenarios/schema/scenario.schema.json) describes each.
+
+)";
+
+// clang-format off
+constexpr std::string_view kSwarmKeys[] = {
+    "active_keys", "aimed_percent", "alone", "bunched_percent", "burst", "chained_percent",
+    "chained_to", "elsewhere_percent", "episode", "final_cut_percent", "final_failovers",
+    "final_restart_percent", "first_key", "follows_tours", "gives_up_percent",
+    "leader_gone_percent", "leader_percent", "minority_gone_percent", "overdue_writes", "period_us",
+    "procedures", "provokes_events", "relapses", "repeats_percent", "salt", "shares",
+    "site_percent", "spreads_load", "stale_percent", "tests_old_leader_percent",
+    "varied_lengths_percent", "victim_percent"};
+// clang-format on
+
 // Returns "only replicas, programs", or "" if every kind of node has the key.
 std::string restriction_of(const KeyShape& key) {
   const Kinds kinds = kinds_with(key);
@@ -116,13 +135,20 @@ class PageWriter {
       page += each.lines + each.rules;
       if (!each.as_at_top.empty()) page += "\nAs in the scenario: " + each.as_at_top + ".\n";
     }
+    page += kOpeningOfSwarmKeys;
+    for (const Section& each : sections_) {
+      if (each.for_swarms.empty()) continue;
+      const bool is_top = &each == &sections_.front();
+      page += "- " + (is_top ? "At the top level" : "In " + link_to(each.title)) + ": " +
+              each.for_swarms + '\n';
+    }
     return page;
   }
 
  private:
   struct Section {
     std::string_view title;
-    std::string kinds = {}, lines = {}, rules = {}, as_at_top = {};
+    std::string kinds = {}, lines = {}, rules = {}, as_at_top = {}, for_swarms = {};
   };
 
   // The kinds of an object share a section, and most of its lines.
@@ -178,6 +204,8 @@ class PageWriter {
                      link_to(key.shape.family) +
                      ",\nwhich needs `for_ms` and `by_us` if [that fault](#faults) does.\n");
         add_keys(key.shape, section(key.shape.family));
+      } else if (std::ranges::count(kSwarmKeys, key.key) > 0) {
+        add_name(to.for_swarms, key.key);
       } else if (sections_.front().lines.find(key.use.about) != std::string::npos) {
         add_name(to.as_at_top, key.key);
       } else {
