@@ -71,9 +71,9 @@ TEST_CASE("reports: JUnit of a stopped sweep, one case passed, one failed, one s
                                      R"(Seed 7, the lowest of them: 1 of 8 runs violated
 
 1 &lt; 2 &amp; &quot;so&quot; on.
-  check         always_a
-  breaks        S6 of the fault model: every wait ends
-  virtual time  301.234 ms
+  check           always_a
+  breaks          S6 of the fault model: every wait ends
+  simulated time  301.234 ms
 
 What led to it:
   leader -&gt; follower-1

@@ -20,7 +20,7 @@ std::string figures_of(const ReplayResult& run) {
   for (std::size_t n = 0; n < run.variations.size(); ++n)
     table.row(n == 0 ? "variations" : "", run.variations[n]);
   if (!run.mistake.empty()) table.row("mistake", run.mistake + ", switched on");
-  table.row("virtual time", virtual_time(run.virtual_us));
+  table.row("simulated time", virtual_time(run.virtual_us));
   table.row("events", grouped(run.happenings));
   table.row("faults", grouped(run.faults));
   if (run.committed > 0 || run.answers.ok == 0)  // programs do not say what they have committed

@@ -70,13 +70,13 @@ TEST_CASE("reports: a replay that passed, the verdict and the figures") {
         "passed: scenarios/five-records.json, seed 4711\n"
         "  Five records, two followers; each is on both before the client hears OK.\n"
         "\n"
-        "  cluster       1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks\n"
-        "  virtual time  1,834.567 ms\n"
-        "  events        12,345\n"
-        "  faults        0\n"
-        "  committed     5 records\n"
-        "  answers       5 ok, 1 timeout, 0 error, 0 lost\n"
-        "  digest        0000000000c0ffee\n"
+        "  cluster         1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks\n"
+        "  simulated time  1,834.567 ms\n"
+        "  events          12,345\n"
+        "  faults          0\n"
+        "  committed       5 records\n"
+        "  answers         5 ok, 1 timeout, 0 error, 0 lost\n"
+        "  digest          0000000000c0ffee\n"
         "\n"
         "Probes reached, and how often:\n"
         "  sometimes_late_ack_refused      2\n"
@@ -87,17 +87,17 @@ TEST_CASE("reports: a replay that broke something, its command stands last") {
   CHECK(text_of(violated()) ==
         "VIOLATED: b.json, seed 7\n"
         "\n"
-        "  mistake       ok_before_quorum, switched on\n"
-        "  virtual time  0.000 ms\n"
-        "  events        0\n"
-        "  faults        0\n"
-        "  committed     1 record\n"
-        "  answers       0 ok, 0 timeout, 0 error, 0 lost\n"
-        "  digest        0000000000000000\n"
+        "  mistake         ok_before_quorum, switched on\n"
+        "  simulated time  0.000 ms\n"
+        "  events          0\n"
+        "  faults          0\n"
+        "  committed       1 record\n"
+        "  answers         0 ok, 0 timeout, 0 error, 0 lost\n"
+        "  digest          0000000000000000\n"
         "\n"
         "LSN 3 was answered OK before its quorum.\n"
-        "  check         always_ok_is_durable\n"
-        "  virtual time  301.234 ms\n"
+        "  check           always_ok_is_durable\n"
+        "  simulated time  301.234 ms\n"
         "\n"
         "What led to it:\n"
         "  one line\n"
@@ -110,7 +110,7 @@ TEST_CASE("reports: a history that nobody could judge, is told") {
   ReplayResult run = five_records();
   CHECK_FALSE(contains(text_of(run), "not judged"));
   run.not_judged = "always_linearizable";
-  CHECK(contains(text_of(run), "not judged    always_linearizable: too many possible orders"));
+  CHECK(contains(text_of(run), "not judged      always_linearizable: too many possible orders"));
   SweepResult sweep = two_scenarios();
   CHECK_FALSE(contains(text_of(sweep), "not judged"));
   sweep.not_judged = 2;

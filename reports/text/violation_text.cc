@@ -117,7 +117,7 @@ std::string violation_text(const ReplayResult& run) {
   facts.row("check", check_text(first));
   if (!first.clause.empty())
     facts.row("breaks", first.clause + " of the fault model: " + first.clause_says);
-  facts.row("virtual time", virtual_time(first.at_us));
+  facts.row("simulated time", virtual_time(first.at_us));
   if (first.stalled_at_us) facts.row("progress stops", virtual_time(*first.stalled_at_us));
   if (!first.needed_speed.empty()) facts.row("needs", first.needed_speed);
   if (!first.advice.empty()) facts.row("advice", first.advice);

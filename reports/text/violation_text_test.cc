@@ -17,8 +17,8 @@ TEST_CASE("reports: one violation, from what broke to the command that shows it"
   run.repro = "quorate replay a.json --seed 7";
   CHECK(violation_text(run) ==
         "LSN 3 was answered OK before its quorum.\n"
-        "  check         always_ok_is_durable\n"
-        "  virtual time  1,301.234 ms\n"
+        "  check           always_ok_is_durable\n"
+        "  simulated time  1,301.234 ms\n"
         "\n"
         "What led to it:\n"
         "  first line\n"
@@ -36,8 +36,8 @@ TEST_CASE("reports: several violations in a run, the further ones take a line ea
   run.repro = "quorate replay a.json --seed 7";
   CHECK(violation_text(run) ==
         "A broke.\n"
-        "  check         always_a\n"
-        "  virtual time  1.000 ms\n"
+        "  check           always_a\n"
+        "  simulated time  1.000 ms\n"
         "\n"
         "Also broken in this run:\n"
         "  always_b at 2.000 ms: B broke.\n"
@@ -53,8 +53,8 @@ TEST_CASE("reports: the tier of a check stands beside its name") {
                     {"always_b", "B broke.", 2000, {}, "S2", "", "diagnostic"}};
   CHECK(violation_text(run) ==
         "A broke.\n"
-        "  check         always_a (guarantee)\n"
-        "  virtual time  1.000 ms\n"
+        "  check           always_a (guarantee)\n"
+        "  simulated time  1.000 ms\n"
         "\n"
         "Also broken in this run:\n"
         "  always_b (diagnostic, S2) at 2.000 ms: B broke.\n");
@@ -78,8 +78,8 @@ TEST_CASE("reports: a run whose history was written, says how to judge that") {
   run.history = "all seen.jsonl";
   CHECK(violation_text(run) ==
         "A broke.\n"
-        "  check         always_a\n"
-        "  virtual time  1.000 ms\n"
+        "  check           always_a\n"
+        "  simulated time  1.000 ms\n"
         "\n"
         "To check only what its clients saw:\n"
         "  quorate check 'all seen.jsonl'\n");
@@ -91,9 +91,9 @@ TEST_CASE("reports: a check that rests on a clause, says on which") {
                     {"always_b", "B broke.", 2000, {}, "S2", "an ack is true"}};
   CHECK(violation_text(run) ==
         "A broke.\n"
-        "  check         always_a\n"
-        "  breaks        S1 of the fault model: nothing that was OK'd is lost\n"
-        "  virtual time  1.000 ms\n"
+        "  check           always_a\n"
+        "  breaks          S1 of the fault model: nothing that was OK'd is lost\n"
+        "  simulated time  1.000 ms\n"
         "\n"
         "Also broken in this run:\n"
         "  always_b (S2) at 2.000 ms: B broke.\n");
@@ -104,8 +104,8 @@ TEST_CASE("reports: no lines and no command, no empty headings") {
   run.violations = {{"invariant", "A check in the core threw.", 0, {}}};
   CHECK(violation_text(run) ==
         "A check in the core threw.\n"
-        "  check         invariant\n"
-        "  virtual time  0.000 ms\n");
+        "  check           invariant\n"
+        "  simulated time  0.000 ms\n");
 }
 
 TEST_CASE("reports: an escape in a narrated line, the terminal never sees it") {
@@ -113,8 +113,8 @@ TEST_CASE("reports: an escape in a narrated line, the terminal never sees it") {
   run.violations = {{"always_a", "A broke\nin two lines.", 0, {"key \x1b[2J and \xff"}}};
   CHECK(violation_text(run) ==
         "A broke in two lines.\n"
-        "  check         always_a\n"
-        "  virtual time  0.000 ms\n"
+        "  check           always_a\n"
+        "  simulated time  0.000 ms\n"
         "\n"
         "What led to it:\n"
         "  key ?[2J and ?\n");

@@ -150,7 +150,7 @@ TEST_CASE("history: replay writes it, and check judges the file") {
   CHECK(says_so.code() == 1);
   Run sound(folder, {"replay", path_of("deposed_leader_that_reads"), "--history", file});
   CHECK(sound.code() == 0);
-  CHECK(sound.out().find("history       " + file) != std::string::npos);
+  CHECK(sound.out().find("history         " + file) != std::string::npos);
   Run holds(folder, {"check", file});  // what was there is gone
   CHECK(holds.code() == 0);
   Run without(folder, {"replay", path_of("five_records"), "--json"});

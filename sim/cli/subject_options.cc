@@ -50,8 +50,8 @@ void add_mechanism_options(Command& command, SystemArguments& to) {
 void add_test_options(Command& command, TestArguments& to) {
   command.add("--whole", &to.is_whole, "treat the whole command as one test");
   command.add("--time-limit DURATION", &to.time_limit,
-              "fail a test that takes more virtual time than this (default: give the run up after "
-              "1h, as undecided)");
+              "fail a test that takes more simulated time than this (default: give the run up "
+              "after 1h, as undecided)");
   command.add("--hold DURATION", &to.hold,
               "fail a test that fails if one thread is held for up to this long; a failure that "
               "needs a longer hold is only listed (default: 4ms)");

@@ -192,7 +192,7 @@ class TestCluster final : public BlackBoxCluster {
     std::vector<SeenFailure> failures = machine_->failed_checks();
     const bool is_deadlock = machine_->examine_hang(failure_details_);
     const std::string spent = is_busy ? reports::counted(kMostEvents / 2, "system call")
-                                      : reports::virtual_time(limit.us()) + " of virtual time";
+                                      : reports::virtual_time(limit.us()) + " of simulated time";
     const SeenFailure hang =
         is_deadlock ? SeenFailure{"deadlock", "deadlock: threads wait, and nothing will wake them"}
                     : SeenFailure{"time limit", "it has not ended after " + spent};

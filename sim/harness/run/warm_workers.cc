@@ -300,7 +300,7 @@ void WarmWorkers::tell_progress(const Slot& slot) const {
            ? "warming up"
            : "still running " + task->order.file + ", seed " + std::to_string(task->order.seed)) +
       ", after " + std::to_string(seconds) + " s, at " + std::to_string(now.at_us / 1000) +
-      " ms of virtual time" + (now.obstacle[0] != 0 ? std::string("; ") + now.obstacle : ""));
+      " ms of simulated time" + (now.obstacle[0] != 0 ? std::string("; ") + now.obstacle : ""));
 }
 
 // Without a job: the worker has ended between two runs.
