@@ -291,6 +291,7 @@ Lines call_in(const std::string& code) {
   });
   if (word == words.end() || ++word == words.end()) return {};
   if (std::islower(static_cast<unsigned char>(word->front())) == 0) return {};
+  if (*word == "has") return {};  // a sentence of a report, such as "quorate has waited"
   Lines call{*word};
   for (; word != words.end() && !contains({"#", "|", "||", "&&", "--", "--'"}, *word); ++word)
     if (word->starts_with("--")) call.push_back(*word);
