@@ -83,7 +83,8 @@ class Witness {
     return has_returned;
   }
 
- private:
+ protected:
+  // Returns the name of the exception's type. Requires that one is being handled, as in threw().
   static std::string thrown_type() {
     const std::type_info* const type = abi::__cxa_current_exception_type();
     if (type == nullptr) return "unknown";

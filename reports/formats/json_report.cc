@@ -54,11 +54,13 @@ void map_frame(const JsonMapping& json, sim::endings::Frame& frame) {
 }
 
 void map_finding(const JsonMapping& json, sim::endings::Finding& finding) {
-  if (json.has("role", !finding.role.empty())) json["role"].text(finding.role);
+  sim::endings::Signature& signature = finding.signature;
+  if (json.has("role", !signature.role.empty())) json["role"].text(signature.role);
   if (json.has("message", !finding.message.empty())) json["message"].text(finding.message);
   map_source_line(json, finding.source);
   if (json.has("frames", !finding.frames.empty())) json["frames"].list(finding.frames, map_frame);
-  if (json.has("functions", !finding.functions.empty())) json["functions"].texts(finding.functions);
+  if (json.has("functions", !signature.functions.empty()))
+    json["functions"].texts(signature.functions);
 }
 
 void add_proposal(const JsonMapping& json, const std::optional<ProposedMatch>& proposal) {
@@ -380,6 +382,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   json.derived("id", failure_id(failure.check, failure.place));
   json["check"].text(failure.check);
   json["place"].text(failure.place);
+  map_signature(json, failure.check, failure.signature);
   if (json.has("message", !failure.message.empty())) json["message"].text(failure.message);
   if (json.has("test", !failure.test.empty())) json["test"].text(failure.test);
   json.derived("runs", runs_of(failure));
@@ -407,6 +410,11 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   if (json.has("rare")) json["rare"].flag(failure.is_rare);
   if (json.has("symptoms", !failure.messages.empty()))
     json["symptoms"].list(failure.messages, map_message, sweep);
+  if (json.has("sources", !failure.sources.empty())) {
+    std::vector<std::string> sources(failure.sources.begin(), failure.sources.end());
+    json["sources"].texts(sources);
+    if (json.reads()) failure.sources = {sources.begin(), sources.end()};
+  }
   if (!json.reads()) add_proposal(json, proposed_match(failure, sweep));
 }
 
@@ -417,6 +425,11 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.reads()) kept.is_new = state == to_text(KeptState::is_new);
   json["check"].text(kept.check);
   json["place"].text(kept.place);
+  map_signature(json, kept.check, kept.signature);
+  if (json.has("released_place", !kept.released_place.empty()))
+    json["released_place"].text(kept.released_place);
+  if (json.has("other_place", !kept.other_place.empty()))
+    json["other_place"].text(kept.other_place);
   if (json.has("message", !kept.message.empty())) json["message"].text(kept.message);
   json["commit"].text_or_null(kept.commit);
   json["was_mended"].flag(kept.was_mended);
@@ -571,6 +584,35 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
 }
 
 }  // namespace
+
+void map_signature(const JsonMapping& parent, const std::string& check,
+                   std::optional<sim::endings::Signature>& given) {
+  if (!parent.has("signature", given.has_value())) return;
+  if (parent.reads()) given = {.check = check};
+  sim::endings::Signature& signature = *given;
+  const JsonMapping json = parent["signature"];
+  const auto text = [&json](std::string_view key, std::string& value) {
+    if (json.has(key, !value.empty())) json[key].text(value);
+  };
+  const auto texts = [&json](std::string_view key, std::vector<std::string>& values) {
+    if (json.has(key, !values.empty())) json[key].texts(values);
+  };
+  text("program", signature.program);
+  text("role", signature.role);
+  text("subtest", signature.subtest);
+  text("kind", signature.kind);
+  text("message", signature.message);
+  text("origin", signature.origin);
+  text("ending", signature.ending);
+  text("cause_of_loss", signature.cause_of_loss);
+  text("file", signature.file);
+  if (json.has("line", signature.line != 0)) json["line"].count(signature.line, 1);
+  texts("functions", signature.functions);
+  texts("waiting", signature.waiting);
+  if (json.has("waits_for_lock", signature.waits_for_lock))
+    json["waits_for_lock"].flag(signature.waits_for_lock);
+  text("wording", signature.wording);
+}
 
 void map_rates(const JsonMapping& parent, Rates& rates) {
   map_entries(parent, "rates", rates, [](const JsonMapping& json, std::string& name, Rate& rate) {

@@ -212,6 +212,7 @@ TEST_CASE("summary: a known failure that was reworded counts once, and a match i
   KeptFailure kept{"a.json", "always_alive", "cannot create kv.pid: File exists", ""};
   kept.is_known = kept.shows_another = true;
   kept.story = run;
+  kept.other_place = "failed to lock";
   sweep.kept = {kept};
   SUBCASE("in its own run") {}
   SUBCASE("in the runs of two files") { sweep.kept.push_back(kept); }
@@ -228,6 +229,7 @@ TEST_CASE("summary: a known failure that was reworded counts once, and a match i
 
   sweep.kept.push_back(kept);
   sweep.kept.back().story->violations[0].finding.message = "the log is torn";
+  sweep.kept.back().other_place = "the log is torn";
   CHECK(summarize(sweep).failures.size() == 2);
 }
 

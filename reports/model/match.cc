@@ -23,6 +23,11 @@ const Violation* own_violation(const KeptFailure& kept, const SweepResult& sweep
   return failure == nullptr ? nullptr : first_violation(failure->first);
 }
 
+// Messages of one shape count as the same.
+std::string shape_of(const std::string& message) {
+  return sim::without_digits(sim::endings::wording_of(printable(message)));
+}
+
 std::string literal_pattern(const std::string& text) {
   return sim::with_backslashes(text, R"(\^$.|?*+()[]{})");
 }
@@ -52,24 +57,27 @@ std::string shared_words(const std::string& one, const std::string& other) {
 }
 
 std::string shared_pattern(const Finding& one, const Finding& other) {
-  if (one.role != other.role) return {};
-  if (one.functions.empty() || other.functions.empty()) {
+  if (one.signature.role != other.signature.role) return {};
+  if (one.signature.functions.empty() || other.signature.functions.empty()) {
     // The failed checks of a framework share their words, whatever they are about.
     if (one.source && other.source && one.source->line != other.source->line) return {};
     return literal_pattern(shared_words(one.message, other.message));
   }
-  if (one.functions.front() != other.functions.front()) return {};
-  return "in " + literal_pattern(one.functions.front()) + "([,;]|$)";
+  if (one.signature.functions.front() != other.signature.functions.front()) return {};
+  return "in " + literal_pattern(one.signature.functions.front()) + "([,;]|$)";
 }
 
 // If the file's run now fails in another way, only its stored fields describe its failure.
 std::optional<Finding> own_finding(const KeptFailure& kept, const SweepResult& sweep) {
   if (const Violation* const own = own_violation(kept, sweep)) return own->finding;
   if (!kept.shows_another) return {};
-  return Finding{.role = kept.role,
-                 .message = kept.place,
-                 .source = source_line_in(kept.place),
-                 .functions = kept.functions};
+  if (!kept.signature)  // it is a released file
+    return Finding{.signature = {.role = kept.role, .functions = kept.functions},
+                   .message = kept.place,
+                   .source = source_line_in(kept.place)};
+  Finding finding{.signature = *kept.signature, .message = kept.signature->wording};
+  if (kept.signature->line != 0) finding.source = {kept.signature->file, kept.signature->line};
+  return finding;
 }
 
 std::optional<ProposedMatch> proposal_for(const Violation* seen, const SweepResult& sweep) {
@@ -95,18 +103,30 @@ std::string advice_for(const std::optional<ProposedMatch>& proposal) {
 std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResult& sweep) {
   const Failure* const failure = failure_of(kept, sweep);
   if (!kept.is_known || failure == nullptr) return {};
-  std::set<std::string> expected;
-  for (const std::string& text : kept.listed_messages) expected.insert(shape_of_message(text));
-  if (const Violation* const own = own_violation(kept, sweep))
-    expected.insert({shape_of_message(own->finding.message), shape_of_message(own->sentence)});
+  std::set<std::string> expected{shape_of(kept.place)};
+  for (const std::string& text : kept.listed_messages) expected.insert(shape_of(text));
+  if (kept.signature && kept.match.empty())
+    expected.insert(shape_of(kept.signature->wording));
+  else if (const Violation* const own = own_violation(kept, sweep))
+    expected.insert(shape_of(own->finding.message));
+  if (kept.signature) expected.insert(shape_of(place_text(*kept.signature)));
   expected.erase("");
   std::vector<std::string> others;
   for (const SeenMessage& one : failure->messages) {
     // A file may list a line without the exit code that precedes it in the message.
-    const std::string shape = shape_of_message(one.text);
+    const std::string shape = shape_of(one.text);
     if (!expected.contains(shape) && !expected.contains(sim::between(shape, "exit code : ")))
       others.push_back(one.text);
   }
+  return others;
+}
+
+std::vector<std::string> other_sources(const KeptFailure& kept, const SweepResult& sweep) {
+  const Failure* const failure = failure_of(kept, sweep);
+  const Violation* const own = own_violation(kept, sweep);
+  if (!kept.is_known || failure == nullptr || own == nullptr) return {};
+  std::vector<std::string> others(failure->sources.begin(), failure->sources.end());
+  if (own->finding.source) std::erase(others, line_text(*own->finding.source));
   return others;
 }
 

@@ -4,7 +4,6 @@
 #include <cctype>
 #include <cmath>
 #include <map>
-#include <tuple>
 
 #include "reports/model/liveness.h"
 #include "reports/model/test_outcome.h"
@@ -14,63 +13,46 @@ namespace quorate::reports {
 
 namespace {
 
-// `group` is the name that the failure has in every run.
-std::string cause_of_failure(const std::string& group, const std::optional<ReplayResult>& run) {
+// A group such as "a stale read" says best what has failed. A pattern or a line of code does not.
+template <class Named>
+bool has_telling_name(const Named& failure, const Violation& first) {
+  if (!failure.signature)  // it is from a released result
+    return failure.place.find('*') == failure.place.npos && !first.finding.source;
+  return failure.signature->message.empty() && failure.signature->line == 0;
+}
+
+// Returns ", waiting in load" for a hang, whose sentence is the same wherever it waits.
+std::string waits_of(const sim::endings::Signature& signature) {
+  return place_text(sim::endings::Signature{.waiting = signature.waiting,
+                                            .waits_for_lock = signature.waits_for_lock});
+}
+
+// `failure` is a Failure or a KeptFailure, whose place is `group`.
+template <class Named>
+std::string cause_of_failure(const Named& failure, const std::string& group,
+                             const std::optional<ReplayResult>& run) {
   if (!run || run->violations.empty()) return group;
   if (std::string obstacle = obstacle_in(*run); !obstacle.empty()) return obstacle;
   const Violation& first = run->violations.front();
   const std::optional<ShortStory>& story = run->short_story;
   const sim::endings::Finding& finding =
       story && !story->finding.message.empty() ? story->finding : first.finding;
+  const std::vector<std::string>& functions = finding.signature.functions;
   if (!finding.message.empty())
-    return finding.message + (finding.functions.empty() ? "" : ", in " + finding.functions.front());
-  // A group such as "a stale read" says it best. A pattern, a line of code or a scenario does not.
-  // Nor does the group of an outage that needed no fault, since its name assumes one.
+    return finding.message + (functions.empty() ? "" : ", in " + functions.front());
+  // The name of an outage assumes a fault, and that of an expectation is its scenario.
   const bool is_calm_outage = first.check == "eventually_serves" && run->faults == 0;
-  if (group.find('*') == group.npos && !finding.source && !is_expectation(first.check) &&
+  if (group == failure.place && has_telling_name(failure, first) && !is_expectation(first.check) &&
       !is_calm_outage)
     return group;
   if (story && !story->cause.empty()) return "a confirmed write was lost (" + story->cause + ')';
-  return story ? story->sentence : first.sentence;
+  return (story ? story->sentence : first.sentence) +
+         (failure.signature && group == failure.place ? waits_of(*failure.signature) : "");
 }
 
-bool fail_alike(const std::optional<ReplayResult>& one, const std::optional<ReplayResult>& other) {
-  const auto traits = [](const Violation& violation) {
-    const sim::endings::Finding& finding = violation.finding;
-    return std::tuple(
-        violation.check, finding.role, finding.functions, finding.source ? finding.source->line : 0,
-        shape_of_message(finding.message.empty() ? violation.sentence : finding.message));
-  };
-  const Violation* const left = first_violation(one);
-  const Violation* const right = first_violation(other);
-  return left != nullptr && right != nullptr && traits(*left) == traits(*right);
-}
-
-std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
-  std::vector<FailureSummary> all;
-  for (const Failure& failure : sweep.failures) {
-    std::uint64_t runs = 0;  // that could have shown it
-    for (const auto& [scenario, rate] : rates_of(&failure, sweep)) runs += rate.runs;
-    all.push_back({.check = failure.check,
-                   .cause = cause_of_failure(failure.place, failure.first),
-                   .rate = grouped(runs_of(failure)) + " of " + counted(runs, "run"),
-                   .is_known = is_known(failure, sweep),
-                   .run = failure.first ? &*failure.first : nullptr,
-                   .failure = &failure,
-                   .kept = kept_of(failure, sweep)});
-  }
-  for (const KeptFailure& kept : sweep.kept)
-    if (adds_failure(kept, sweep))
-      all.push_back({.check = kept.check,
-                     .cause = cause_of_failure(kept.place, kept.story),
-                     .rate = "kept",
-                     .is_known = !kept.fails_sweep(),
-                     .run = &*kept.story,
-                     .kept = &kept});
-  std::ranges::stable_sort(all, std::greater(), [](const FailureSummary& one) {
-    return std::pair(!one.is_known, one.failure == nullptr ? 0 : runs_of(*one.failure));
-  });
-  return all;
+// Returns the place of the failure that the file's run shows. A released result may lack it.
+const std::string& shown_place_of(const KeptFailure& kept) {
+  return kept.shows_another ? kept.other_place : kept.place;
 }
 
 std::vector<std::string> what_was_checked(const SweepResult& sweep) {
@@ -152,14 +134,50 @@ std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
 
 }  // namespace
 
+std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
+  std::vector<FailureSummary> all;
+  for (const Failure& failure : sweep.failures) {
+    std::uint64_t runs = 0;  // that could have shown it
+    for (const auto& [scenario, rate] : rates_of(&failure, sweep)) runs += rate.runs;
+    all.push_back({.check = failure.check,
+                   .cause = cause_of_failure(failure, failure.place, failure.first),
+                   .rate = grouped(runs_of(failure)) + " of " + counted(runs, "run"),
+                   .is_known = is_known(failure, sweep),
+                   .run = failure.first ? &*failure.first : nullptr,
+                   .failure = &failure,
+                   .kept = kept_of(failure, sweep),
+                   .is_tolerated = is_tolerated(failure)});
+  }
+  for (const KeptFailure& kept : sweep.kept)
+    if (adds_failure(kept, sweep))
+      all.push_back({.check = kept.check,
+                     .cause = cause_of_failure(kept, shown_place_of(kept), kept.story),
+                     .rate = "kept",
+                     .is_known = !kept.fails_sweep(),
+                     .run = &*kept.story,
+                     .kept = &kept});
+  std::ranges::stable_sort(all, std::greater(), [](const FailureSummary& one) {
+    return std::pair(!one.is_known, one.failure == nullptr ? 0 : runs_of(*one.failure));
+  });
+  return all;
+}
+
+std::vector<std::reference_wrapper<const Failure>> new_failures_of(const Summary& summary) {
+  std::vector<std::reference_wrapper<const Failure>> failures;
+  for (const FailureSummary& one : summary.failures)
+    if (one.failure != nullptr && !one.is_known) failures.emplace_back(*one.failure);
+  return failures;
+}
+
 bool adds_failure(const KeptFailure& kept, const SweepResult& sweep) {
   if (!kept.story) return false;
   if (!kept.shows_another) return failure_of(kept, sweep) == nullptr;
+  if (kept.other_place.empty()) return true;
   for (const Failure& failure : sweep.failures)
-    if (!is_known(failure, sweep) && fail_alike(failure.first, kept.story)) return false;
+    if (failure.place == kept.other_place) return false;
   return std::ranges::none_of(sweep.kept, [&](const KeptFailure& other) {
     const bool takes_precedence = !other.shows_another || &other < &kept;
-    return takes_precedence && other.fails_sweep() && fail_alike(other.story, kept.story);
+    return takes_precedence && other.fails_sweep() && shown_place_of(other) == kept.other_place;
   });
 }
 

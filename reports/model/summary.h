@@ -4,6 +4,7 @@
 // The strings may contain text from users' programs. Each writer escapes them.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct FailureSummary {
   const ReplayResult* run = nullptr;  // the run to show, with its command and page; may be null
   const Failure* failure = nullptr;   // null if only the kept file has shown it
   const KeptFailure* kept = nullptr;  // null if it has no file
+  bool is_tolerated = false;          // it is known because it needs an extreme speed
 };
 
 struct Summary {
@@ -43,6 +45,10 @@ struct Summary {
 };
 
 Summary summarize(const SweepResult& sweep);
+// Returns only Summary::failures.
+std::vector<FailureSummary> summarize_failures(const SweepResult& sweep);
+// Returns those that a seed has shown, and that fail the sweep, in the same order.
+std::vector<std::reference_wrapper<const Failure>> new_failures_of(const Summary& summary);
 
 // Returns whether the file's run shows a failure that is not reported for a seed or another file.
 // `kept` must be an element of `sweep.kept`.

@@ -14,7 +14,7 @@ namespace quorate::reports {
 
 namespace {
 
-// A hidden_place() ends with these words and the digits of its id.
+// In results of release 0.6.0, a place may end with these words and the digits of its id.
 constexpr std::string_view kBeforeId = "; id ";
 constexpr std::size_t kDigitsOfId = 8;
 
@@ -153,11 +153,6 @@ const Violation* first_violation(const std::optional<ReplayResult>& story) {
   return story && !story->violations.empty() ? &story->violations.front() : nullptr;
 }
 
-std::string shape_of_message(std::string text) {
-  std::erase_if(text, [](unsigned char c) { return std::isdigit(c) != 0; });
-  return text;
-}
-
 // The path of a scenario that has a name is that of a file of quorate, or of the program.
 const std::string& rate_name(const SweptScenario& scenario) {
   const std::size_t slash = scenario.file.rfind('/');
@@ -254,15 +249,6 @@ std::string failure_id(const std::string& check, const std::string& place) {
   return name + '-' + id_of_place(place);
 }
 
-std::string hidden_place(const std::string& secret, const std::string& shown) {
-  return secret == shown ? shown : shown + std::string(kBeforeId) + id_of_place(printable(secret));
-}
-
-std::string shown_place(const std::string& place) {
-  const std::string end = std::string(kBeforeId) + id_of_place(place);
-  return place.ends_with(end) ? place.substr(0, place.size() - end.size()) : place;
-}
-
 std::vector<std::string> missed_probes(const SweepResult& sweep) {
   std::vector<std::string> missed = sweep.needed_probes;
   for (const Probe& probe : all_probes(sweep.probes, sweep.observations))
@@ -328,15 +314,15 @@ std::optional<double> failure_rate_bound(const SweepResult& sweep) {
       verdict == SweepVerdict::undecided)
     return {};
   if (is_of_tests(sweep)) return bound_for_each_test(sweep);
+  if (sweep.violations > 0) return {};
   std::uint64_t runs = 0;
   for (const SweptScenario& scenario : sweep.scenarios) {
     if (!scenario.notices.empty()) return {};
     if (scenario.is_swarm) runs += scenario.runs;
   }
   if (runs == 0) runs = sweep.runs;
-  const std::uint64_t unchecked = sweep.not_judged + sweep.violations;
-  if (runs <= unchecked) return {};
-  return rate_bound_after(runs - unchecked);
+  if (runs <= sweep.not_judged) return {};
+  return rate_bound_after(runs - sweep.not_judged);
 }
 
 }  // namespace quorate::reports

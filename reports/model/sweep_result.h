@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -110,14 +111,11 @@ struct SeenMessage {
   friend auto operator<=>(const SeenMessage&, const SeenMessage&) = default;
 };
 
-// Returns the text without its digits. Messages of one shape count as the same.
-std::string shape_of_message(std::string text);
-
-// All runs that broke the same check at the same place. A run may belong to several of these.
+// All runs whose failures are in one group. A run may belong to several of these.
 struct Failure {
   std::string check;
-  // "src/log.cc:17" where the violation names a line of code; else its sentence without the parts
-  // that vary from run to run.
+  // The name of the group: the place_text() of its signature, or the place of the known file that
+  // covers it.
   std::string place;
   std::vector<BrokenSeeds> broken = {};    // in the order of the scenarios; never empty
   std::optional<ReplayResult> first = {};  // the story of broken.front().told_seed()
@@ -128,7 +126,9 @@ struct Failure {
   std::string message = {};        // its sentence in the shrunk run, or else in the quickest
   std::uint64_t shrunk_digest = 0;
   std::string test = {};  // of `quorate test`, which may have run among others; none up to 0.4.0
-  std::vector<SeenMessage> messages = {};  // sorted, and each of another shape
+  std::vector<SeenMessage> messages = {};                 // sorted; they differ in more than digits
+  std::optional<sim::endings::Signature> signature = {};  // of the quickest run; none up to 0.6.0
+  std::set<std::string> sources = {};  // the line_text() of each line at which a run has failed
 };
 
 // The runs of one scenario that had just these failures, two or more.
@@ -172,6 +172,9 @@ struct KeptFailure {
   std::string match = {}, role = {}, former_place = {};
   std::vector<std::string> functions = {}, listed_messages = {};
   std::string covered_by = {};  // a known file that covers the failure of this one
+  std::optional<sim::endings::Signature> signature = {};  // as in the file, or as a run now has it
+  std::string released_place = {};                        // as in the file
+  std::string other_place = {};  // with `shows_another`: the place of that other failure
 
   bool is_accepted() const { return (is_known || !covered_by.empty()) && !shows_another; }
   bool fails_sweep() const { return story && !is_accepted(); }
@@ -325,10 +328,6 @@ inline bool is_expectation(const std::string& check) { return check.starts_with(
 std::uint64_t fingerprint_of(std::string_view text);
 // "always_logs_match-5f3a09c1": names a failure from one sweep to the next. Safe as a file name.
 std::string failure_id(const std::string& check, const std::string& place);
-// Returns a place that reads as `shown`, in which values are hidden, but has the id of `secret`.
-std::string hidden_place(const std::string& secret, const std::string& shown);
-// Returns the `shown` of such a place, and any other place as it is.
-std::string shown_place(const std::string& place);
 
 // The needed probes that no run reached.
 std::vector<std::string> missed_probes(const SweepResult& sweep);
@@ -347,7 +346,7 @@ std::string unjudged_text(const SweepResult& sweep);
 
 // The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there
 // are swarms only their runs count. Of tests, it holds for each one that has passed. Nothing after
-// a violation, or with a FaultNotice.
+// a violation, even a known one, or with a FaultNotice.
 std::optional<double> failure_rate_bound(const SweepResult& sweep);
 
 }  // namespace quorate::reports

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "reports/model/match.h"
 #include "reports/model/test_outcome.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::reports {
@@ -72,6 +74,38 @@ void add_drill_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   }
 }
 
+// Any signature is the same for some pair of bugs, so this says where a known file may hide one.
+void add_coverage_warning(const KeptFailure& kept, const SweepResult& sweep,
+                          std::vector<Warning>& to) {
+  const auto add = [&](const char* what, const std::vector<std::string>& others,
+                       const char* further_advice) {
+    if (others.empty()) return;
+    to.push_back(
+        {WarningName::known_covers_more,
+         sim::without_folder(kept.file) + " also covers " + what + others.front() +
+             (others.size() == 1 ? "" : " (and " + grouped(others.size() - 1) + " more)"),
+         std::string("That may be a second bug. Give the file a `match` that says what it covers") +
+             further_advice});
+  };
+  add("a failure at ", other_sources(kept, sweep), ".");
+  add("another message: ", other_messages(kept, sweep), ", or list the message in its `symptoms`.");
+}
+
+void add_known_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
+  for (const KeptFailure& kept : sweep.kept) {
+    if (!kept.is_known || kept.shows_another) continue;
+    if (kept.match.empty()) add_coverage_warning(kept, sweep, to);
+    const KeptState state = state_of(kept, sweep);
+    const std::string failure = "the known failure of " + sim::without_folder(kept.file);
+    if (state == KeptState::failing_again)
+      to.push_back({WarningName::known_again, failure + " had been fixed, and is back",
+                    R"(With "known": false in that file, it would fail the sweep.)"});
+    if ((state == KeptState::mended || state == KeptState::still_mended) && is_whole(sweep))
+      to.push_back({WarningName::known_gone, failure + " no longer occurs",
+                    R"(Set "known": false in that file, so that its return fails the sweep.)"});
+  }
+}
+
 void add_scenario_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   std::uint64_t reported = 0;  // runs that are not judged, and are reported in another way
   for (const SweptScenario& scenario : sweep.scenarios) {
@@ -133,6 +167,7 @@ std::vector<Warning> warnings_of(const SweepResult& sweep) {
   add_observed_warnings(sweep, all);
   add_failover_warning(sweep.observations, all);
   add_drill_warnings(sweep, all);
+  add_known_warnings(sweep, all);
   add_scenario_warnings(sweep, all);
   add_seed_warnings(sweep, all);
   for (const Failure& failure : sweep.failures) {

@@ -80,7 +80,7 @@ std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
   const KeptState state = state_of(kept, sweep);
   if (state != KeptState::mended && state != KeptState::still_mended)
     return known + "; no seed of this sweep showed it";
-  return known + R"(, but it no longer occurs; with "known": false its return would fail a sweep)";
+  return known + ", but it no longer occurs";
 }
 
 }  // namespace quorate::reports

@@ -8,7 +8,7 @@
 #include "sim/harness/commands/out_file.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/kept_runs.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/world/cannot_run.h"
@@ -126,7 +126,7 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
     return run;
   constexpr std::int64_t kLongestSearchUs = 30'000'000;
   sought.search_us = kLongestSearchUs;
-  sought.known.add(failure->check, failure_place(*failure, run.scenario));
+  sought.known.add(failure->check, place_text(signature_of(*failure, run.scenario)));
   const auto found =
       search_nearby(kind, sought, sim::kNearbyRuns, {}, [](const std::string&) {}).found;
   if (found && sought.record.find_in(*found->result.violated(), found->scenario))
@@ -142,8 +142,9 @@ std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subj
   const sim::NodeKind& kind = *subject.kind;
   const std::optional<sim::FailureFile> original = sim::read_if_failure_file(arguments.file);
   const auto [text, scenario, run] = run_to_pack(subject, arguments, original);
+  const sim::Signature signature = signature_of(*run.violated(), scenario);
   const sim::FailureFile file{.check = run.violated()->check,
-                              .place = failure_place(*run.violated(), scenario),
+                              .place = place_text(signature),
                               .scenario = original ? original->scenario : arguments.file,
                               .seed = scenario.seed,
                               .mistake = {},
@@ -154,7 +155,8 @@ std::pair<sim::FailureFile, std::string> failure_to_pack(const PackSubject& subj
                               .known_assertions = kind.known_assertions(),
                               .grouping = sim::FailureFile::kPresentGrouping,
                               .digest = run.digest,
-                              .other_keys = subject.is_test ? kOfTest : ""};
+                              .other_keys = subject.is_test ? kOfTest : "",
+                              .signature = signature};
   return {file, run.violated()->sentence};
 }
 

@@ -13,6 +13,7 @@
 #include "core/replica/watched_server.h"
 #include "sim/guest/refused_calls.h"
 #include "sim/guest/simulated_system.h"
+#include "sim/guest/throw_site.h"
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/check/always_invariant.h"
 #include "sim/harness/run/recorder.h"
@@ -398,9 +399,14 @@ void GuestCluster::broken(NodeId node, std::string_view why) {
 }
 
 void GuestCluster::threw(NodeId node, std::string_view what) {
-  checker().violate(AlwaysAlive::kAbout,
-                    kWithElections.name_of(node) + " has thrown an exception: " + std::string(what),
-                    bit(node));
+  checker().verdict().violate(
+      {.check = AlwaysAlive::kAbout.name,
+       .clause = AlwaysAlive::kAbout.clause,
+       .sentence = kWithElections.name_of(node) + " has thrown an exception: " + std::string(what),
+       .at = checker().evidence().now(),
+       .finding = {.signature = {.kind = thrown_type()}, .message = std::string(what)},
+       .nodes = bit(node),
+       .throw_stack = stack_of_last_throw()});
 }
 
 }  // namespace quorate::sim

@@ -78,12 +78,11 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
   const std::vector<std::string> passed = names_in(results, TestResult::State::passed),
                                  failed = names_in(results, TestResult::State::failed);
   std::vector<FurtherFailure> failures;
-  const auto add = [&failures](FurtherFailure one, const std::string& secret_anomaly) {
-    one.anomaly =
-        reports::hidden_place(one.test + ": " + secret_anomaly, one.test + ": " + one.anomaly);
-    one.finding.role = one.test;
-    if (!one.finding.former_group.empty()) one.finding.former_group.insert(0, one.test + ": ");
-    if (std::ranges::count(failures, one.anomaly, &FurtherFailure::anomaly) == 0)
+  const auto add = [&failures](FurtherFailure one) {
+    one.finding.signature.role = one.test;
+    if (std::ranges::none_of(failures, [&one](const FurtherFailure& earlier) {
+          return is_same_group(compare(earlier.finding.signature, one.finding.signature));
+        }))
       failures.push_back(std::move(one));
   };
   for (std::size_t nth = 0; nth < seen.size(); ++nth) {
@@ -101,17 +100,22 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
     const bool is_beside_test =
         test.is_listed() && std::ranges::count(passed, test.listed.name) > 0;
     const std::string part = program.invocation().without_values(one.test);
-    add({(names_part ? part + ": " : "") + one.anomaly,
-         (is_beside_test ? "the test passes, but its program fails: " : "") + one.sentence +
+    endings::Finding finding = one.finding;
+    if (names_part) finding.signature.subtest = part;
+    if (!finding.former_signature) {
+      finding.former_signature = one.secret_signature;
+      if (names_part) finding.former_signature->subtest = one.test;
+    }
+    add({(is_beside_test ? "the test passes, but its program fails: " : "") + one.sentence +
              (names_part ? " (in " + reading::shown(part, kLongestPartName) + ')' : ""),
-         name, one.finding},
-        (names_part ? one.test + ": " : "") +
-            (one.secret_anomaly.empty() ? one.anomaly : one.secret_anomaly));
+         name, std::move(finding)});
   }
   if (is_of_several && std::ranges::count(culprits, "") == 0)
     for (const std::string& name : failed)
       if (std::ranges::count(culprits, name) == 0)
-        add({"no message", "it fails without a message", program.name_of(name)}, "no message");
+        add({"it fails without a message",
+             program.name_of(name),
+             {.signature = {.kind = "no message"}}});
   return failures;
 }
 

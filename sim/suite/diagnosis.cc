@@ -2,7 +2,7 @@
 
 #include "sim/harness/explain/needed_holds.h"
 #include "sim/harness/run/runs.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/shrink.h"
 
 namespace quorate::sim::program {
@@ -40,8 +40,11 @@ class Diagnosis {
 
  private:
   bool shows_failure(const RunResult& run) const {
+    const Signature sought = signature_of(seen_, scenario_);
     return run.violated() &&
-           std::ranges::count(failures_in(*run.violated()), seen_.anomaly, &Violated::anomaly) > 0;
+           std::ranges::any_of(failures_in(*run.violated()), [&](const Violated& one) {
+             return is_same_group(compare(sought, signature_of(one, scenario_)));
+           });
   }
 
   // Without holds it must be frequent at that seed's speed, and not show in twice as many runs at

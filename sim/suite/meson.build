@@ -12,4 +12,4 @@ suite_dep = declare_dependency(dependencies: program_dep,
     kwargs: linux_cold, dependencies: common_dep))
 
 test_runners += {'suite': {'tests': suite_tests, 'dependencies': suite_dep,
-                           'runs': example_programs}}
+                           'runs': [example_programs, installed_libraries]}}

@@ -155,7 +155,9 @@ class TestCluster final : public BlackBoxCluster {
       case RunOutcome::Kind::skipped: skip_reason_ = with_gaps(reason); return;
       case RunOutcome::Kind::failed:
         if (!reason.empty())
-          return violate(blame(*test_, results, {{endings::without_numbers(reason), reason}}));
+          return violate(
+              blame(*test_, results,
+                    {SeenFailure::named({.message = endings::without_numbers(reason)}, reason)}));
         return violate(
             blame(*test_, results,
                   machine_->failures(framework != nullptr ? framework->traits.failure_exit_code : 0,
@@ -179,7 +181,6 @@ class TestCluster final : public BlackBoxCluster {
                                  .clause = {},
                                  .sentence = failures.front().sentence,
                                  .at = run().world->now(),
-                                 .anomaly = failures.front().anomaly,
                                  .is_at_extreme_speed = timing_.is_extreme(machine_->kernel()),
                                  .also = {failures.begin() + 1, failures.end()},
                                  .test = failures.front().test,
@@ -194,8 +195,9 @@ class TestCluster final : public BlackBoxCluster {
     const std::string spent = is_busy ? reports::counted(kMostEvents / 2, "system call")
                                       : reports::virtual_time(limit.us()) + " of simulated time";
     const SeenFailure hang =
-        is_deadlock ? SeenFailure{"deadlock", "deadlock: threads wait, and nothing will wake them"}
-                    : SeenFailure{"time limit", "it has not ended after " + spent};
+        is_deadlock ? SeenFailure::named({.kind = "deadlock"},
+                                         "deadlock: threads wait, and nothing will wake them")
+                    : SeenFailure::named({.kind = "time limit"}, "it has not ended after " + spent);
     if (is_deadlock || ((options_.time_limit || test_->program->time_limit()) && !is_busy)) {
       failures.insert(failures.begin(), hang);
       return failures;

@@ -3,7 +3,7 @@
 #include "reports/model/test_outcome.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_format.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/repository_path.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/program/system/date.h"

@@ -30,22 +30,24 @@ bool is_of_go_testing(const CodeAddress& code) {
 // Those that run a test come last, where a short report begins.
 void add_goroutines(const endings::Lines& lines, FailureDetails& to) {
   using Key = std::pair<bool, std::string>;  // whether it runs a test; its state and stack
-  std::map<Key, std::pair<endings::Cause, std::uint64_t>> groups;
+  std::map<Key, std::pair<ThreadWait, std::uint64_t>> groups;
   for (endings::Cause& one : endings::goroutines_in(endings::Output(lines))) {
     const bool runs_test =
         std::ranges::count(one.frames, "testing.tRunner", &CodeAddress::function) > 0;
+    const bool is_waiting = !starts_with_any(one.headline, {"running", "runnable", "sleep"});
+    const endings::WaitKind kind = is_waiting ? wait_kind_of(one) : endings::WaitKind::remark;
     std::erase_if(one.frames, [](const CodeAddress& code) {
       return is_in_runtime(code) || is_of_go_testing(code) ||
              code.function.starts_with("created by ");
     });
     std::string key = one.headline;
     for (const CodeAddress& frame : one.frames) key += frame.place;
-    if (!one.frames.empty()) ++groups.try_emplace({runs_test, key}, one, 0).first->second.second;
+    const ThreadWait wait{one.headline, 0, one.frames, kind};
+    if (!one.frames.empty()) ++groups.try_emplace({runs_test, key}, wait, 0).first->second.second;
   }
   for (const auto& [key, group] : groups)
-    to.waits.push_back(
-        {reports::counted(group.second, "goroutine") + " [" + group.first.headline + ']', 0,
-         group.first.frames});
+    to.waits.emplace_back(group.first).words =
+        reports::counted(group.second, "goroutine") + " [" + group.first.words + ']';
 }
 
 // A framework may name a file from the folder of its test.
@@ -70,22 +72,30 @@ SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
   set_finding(failure, finding_of_end(said, end, exit.crash.frames, exit.crash.memo), invocation);
   const bool has_line = said.is_certain && !said.cause->source.empty();
   // An edit can move another assertion to this line, so the condition counts where it is known.
-  const auto group = [&] {
-    if (!has_line) return group_of_end(said, end, failure.finding);
-    return said.cause->place() + (said.cause->quotes_code ? ": " + said.cause->message : "");
+  const auto signature = [&] {
+    if (!has_line) return signature_of_end(said, end, failure.finding);
+    endings::Signature line = endings::signature_of_line(said.cause->source);
+    if (said.cause->quotes_code) line.message = said.cause->message;
+    return line;
   };
-  failure.secret_anomaly = group();
+  failure.secret_signature = signature();
   said.message = invocation.without_values(said.message);
   if (said.cause)
     for (std::string* const text : {&said.cause->headline, &said.cause->message})
       *text = invocation.without_values(*text);
-  failure.anomaly = group();
+  // The goroutine that a runtime prints first in a hang is only one of those that wait.
+  failure.finding.signature =
+      said.is_certain && said.cause->is_hang
+          ? endings::Signature{.message = endings::without_numbers(said.cause->headline)}
+          : signature();
   failure.sentence = failure.finding.message;
   if (said.is_certain) failure.test = said.cause->test;
   if (has_line) {
     failure.sentence = said.cause->place() + ": " + said.cause->message;
   } else if (!said.is_certain && end.signal != 0) {
-    failure.sentence = failure.anomaly + (said.message.empty() ? "" : ": " + said.message);
+    failure.sentence = failure.finding.termination +
+                       endings::in_functions(failure.finding.signature.functions) +
+                       (said.message.empty() ? "" : ": " + said.message);
   }
   failure.sentence = reading::shown(failure.sentence, kLongestOutputLine);
   return failure;
@@ -110,13 +120,16 @@ bool has_address_sanitizer(const std::string& path) {
 std::vector<SeenFailure> seen_in(const endings::Causes& checks, const Invocation& invocation) {
   std::vector<SeenFailure> failures;
   for (const endings::Cause& check : checks) {
-    SeenFailure& one =
-        failures.emplace_back(SeenFailure{check.place(), "", check.test, /*is_check=*/true});
+    SeenFailure& one = failures.emplace_back();
+    one.test = check.test;
+    one.is_check = true;
     set_finding(one, finding_of(check), invocation);
     one.sentence = reading::shown(one.finding.message, kLongestOutputLine);
+    one.finding.signature = one.secret_signature = endings::signature_of_line(check.source);
     if (!check.source.empty()) continue;
-    one.secret_anomaly = endings::without_numbers(check.message);
-    one.anomaly = endings::without_numbers(invocation.without_values(check.message));
+    one.secret_signature.message = endings::without_numbers(check.message);
+    one.finding.signature.message =
+        endings::without_numbers(invocation.without_values(check.message));
   }
   return failures;
 }
@@ -256,7 +269,7 @@ std::vector<SeenFailure> TestMachine::failures(int usual_exit_code,
   std::vector<SeenFailure> own = failures_under_tool(*test, failure_details);
   FailureDetails unused;
   const SeenFailure of_tool = failures_of(lines(), exit_, 0, unused).front();
-  if (!of_tool.is_check) own.front().finding.former_group = of_tool.secret_anomaly;
+  if (!of_tool.is_check) own.front().finding.former_signature = of_tool.secret_signature;
   return own;
 }
 
@@ -266,7 +279,7 @@ std::vector<SeenFailure> TestMachine::failures_under_tool(const ToolFailure& tes
   const endings::Lines all = lines_of(test.output);
   if (!test.later_tests || *test.later_tests >= children_.size()) {
     failure_details.output = excerpt_at(all, all.size());
-    return {{"not started", "its tool can't start it"}};
+    return {SeenFailure::named({.kind = "not started"}, "its tool can't start it")};
   }
   const Exit& exit = children_[children_.size() - 1 - *test.later_tests];
   std::vector<SeenFailure> failures = failures_of(all, exit, 0, failure_details);
@@ -291,7 +304,11 @@ std::vector<SeenFailure> TestMachine::failures_of(const endings::Lines& all, con
     failures.insert(failures.begin(), failure_of_test(said, exit, invocation_));
     if (said.cause && said.is_certain) {
       line = said.cause->line;
-      if (endings::goroutines_in(output).size() > 1) add_goroutines(all, failure_details);
+      if (said.cause->is_hang || endings::goroutines_in(output).size() > 1)
+        add_goroutines(all, failure_details);
+      failure_details.is_deadlock = said.cause->is_hang;
+      if (!said.cause->is_hang)  // these only happen to wait while another has panicked
+        for (ThreadWait& wait : failure_details.waits) wait.kind = endings::WaitKind::remark;
     }
   }
   failure_details.output = excerpt_at(all, line);
@@ -330,10 +347,11 @@ bool TestMachine::examine_hang(FailureDetails& to) {
   const endings::ThreadDump dump = endings::thread_dump_in(endings::Output(printed[Runtime::java]));
   if (!dump.threads.empty() && is_only_java) to.waits.clear();
   for (const endings::DumpedThread& thread : dump.threads)
-    to.waits.push_back({invocation_.without_values(thread.words), 0, thread.frames});
+    to.waits.push_back({invocation_.without_values(thread.words), 0, thread.frames, thread.kind});
   add_goroutines(printed[Runtime::go], to);
-  return is_deadlocked || dump.has_cycle ||
-         (dump.waits_forever && is_only_java && of_java.size() == 1);
+  to.is_deadlock = is_deadlocked || dump.has_cycle ||
+                   (dump.waits_forever && is_only_java && of_java.size() == 1);
+  return to.is_deadlock;
 }
 
 std::vector<std::string> TestMachine::suspect_gaps() const {

@@ -20,11 +20,16 @@ struct TestImage {
 
 // A failure as the output or the end of a process shows it.
 struct SeenFailure {
-  std::string anomaly, sentence;  // as in Violated
-  std::string test = {};          // as the output names it
-  bool is_check = false;  // a check has failed; false: the failure is the end of the process
+  std::string sentence;
   endings::Finding finding = {};
-  std::string secret_anomaly = {};  // `anomaly` before values were hidden in it; may be empty
+  endings::Signature secret_signature = {};  // that of `finding`, before values were hidden in it
+  std::string test = {};                     // as the output names it
+  bool is_check = false;  // a check has failed; false: the failure is the end of the process
+
+  // Returns a failure that has only this signature.
+  static SeenFailure named(const endings::Signature& signature, std::string sentence) {
+    return {std::move(sentence), {.signature = signature}, signature};
+  }
 };
 
 class TestMachine final : public LoneMachine {

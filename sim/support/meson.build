@@ -11,7 +11,7 @@ support_hot = static_library('support_hot', workers_hot_sources,
 support_warm = static_library('support_warm', support_text_sources, json_sources,
   kwargs: warm, dependencies: [common_dep, nlohmann_json_dep])
 support_lib = static_library('support', support_system_sources, endings_sources, workers_sources,
-  kwargs: cold, dependencies: common_dep)
+  kwargs: cold, dependencies: [common_dep, dl_dep, libdw_dep])
 support_dep = declare_dependency(link_with: [support_hot, support_warm, support_lib],
   dependencies: base_dep)
 

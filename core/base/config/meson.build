@@ -8,7 +8,8 @@ configure_file(input: 'config.h.in', output: 'config.h', configuration: {
   'data_folder': get_option('prefix') / data_folder,
   'pages_folder': get_option('prefix') / pages_folder,
   'runs_programs': runs_programs.to_int(),
-  'has_archives': has_archives.to_int()})
+  'has_archives': has_archives.to_int(),
+  'has_libdw': has_libdw.to_int()})
 
 # The libraries are position-independent, so that users can link them into shared ones. Without this
 # flag gcc would then inline no function that another library might replace.

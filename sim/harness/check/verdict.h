@@ -25,10 +25,9 @@ namespace quorate::sim {
 // A further failure of the same run under the same check: another failed check or subtest, or the
 // way in which the process has ended. The fields mean the same as in Violated.
 struct FurtherFailure {
-  std::string anomaly;  // never empty
   std::string sentence;
   std::string test = {};
-  endings::Finding finding = {};
+  endings::Finding finding = {};  // its signature is named
 };
 
 struct Violated {
@@ -39,7 +38,7 @@ struct Violated {
   // The requests that contradict each other, numbered from 0 in the order in which they began.
   std::vector<std::uint32_t> requests = {};
   reports::Cycle cycle = {};      // if those requests are transactions that have no order
-  std::string anomaly = {};       // "write skew", or the cause of a crash; sweeps group by it
+  std::string anomaly = {};       // "write skew"; sweeps group by it
   std::string missed_value = {};  // of the write that a read should have found
   bool is_passed_over = false;    // a known assertion, after which the run has passed all checks
   bool is_at_extreme_speed = false;  // it had a speed or a hold that tests need not stand
@@ -55,11 +54,15 @@ struct Violated {
   std::string subject = {};  // the disputed record or command, as the nodes' own lines have it
   std::string detail = {};   // a clause after the sentence, which does not affect the grouping
   std::string caveat = {};  // a clause on what the simulator has refused before the failure
+  // add_users_frames() turns these two into fields of `finding`.
+  std::vector<std::vector<CodeAddress>> stuck_stacks = {};
+  std::optional<std::vector<CodeAddress>> throw_stack = {};
 
   // Code in the simulator's own process fails with nothing but a message, such as an exception's.
   // Its source is then the line that this message names.
   std::optional<reports::SourceLine> source() const {
-    return finding.source || !anomaly.empty() ? finding.source : reports::source_line_in(sentence);
+    const bool is_named = !anomaly.empty() || finding.signature.is_named();
+    return finding.source || is_named ? finding.source : reports::source_line_in(sentence);
   }
 };
 

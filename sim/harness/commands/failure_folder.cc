@@ -1,6 +1,7 @@
 #include "sim/harness/commands/failure_folder.h"
 
 #include <strings.h>
+#include <algorithm>
 
 #include <filesystem>
 #include <utility>
@@ -26,8 +27,8 @@ bool was_rare(const reports::Failure& failure, const reports::SweepResult& resul
 }
 
 // A run that something else has ended might have shown the failure, too, so it does not count.
-reports::Rates rates_to_keep(const FailureFile& file, const reports::SweepResult& result) {
-  const reports::Failure* const failure = failure_of(kept_entry({}, file), result);
+reports::Rates rates_to_keep(const FailureFile& file, const reports::Failure* failure,
+                             const reports::SweepResult& result) {
   reports::Rates rates = rates_of(failure, result);
   if (file.check == reports::kTestCheck)
     std::erase_if(rates, [&file](const auto& one) { return one.first != file.scenario; });
@@ -52,7 +53,7 @@ reports::Rates updated_rates(const FailureFile& file, const reports::KeptFailure
   if (kept.rates.empty() && !kept.is_known) return {};  // an older file stays as it is
   const bool has_jumped = jump_of(kept, result).has_value();
   if (!is_whole(result) || (has_jumped && kept.is_known)) return kept.rates;
-  const reports::Rates now = rates_to_keep(file, result);
+  const reports::Rates now = rates_to_keep(file, failure_of(kept, result), result);
   reports::Rates rates = named_as_in(now, kept.rates);
   for (const auto& [scenario, rate] : now)
     if (has_jumped || rate.runs / kMuchMore >= rates[scenario].runs) rates[scenario] = rate;
@@ -65,12 +66,14 @@ int grouping_of(const reports::SweepResult& result) {
   return result.system.fingerprint.empty() ? 1 : FailureFile::kNamedGrouping;
 }
 
-// Only a line can shift, and only then does the message have to identify the failure.
-void set_place(FailureFile& file, const std::string& place, const std::string& message,
-               const reports::SweepResult& result) {
-  file.place = place;
-  file.message = names_line(place) ? message : "";
-  file.grouping = grouping_of(result);
+// `of` is a Failure or a KeptFailure. It has no signature if it is from a released result.
+template <class Named>
+void set_identity(FailureFile& file, const Named& of, const reports::SweepResult& result) {
+  file.signature = of.signature;
+  file.place = of.signature ? place_text(*of.signature) : of.place;
+  file.message = (of.signature ? of.signature->line != 0 : names_line(of.place)) ? of.message : "";
+  file.grouping = of.signature ? FailureFile::kPresentGrouping
+                               : std::min(grouping_of(result), FailureFile::kGroupingByFunctions);
 }
 
 void set_known_assertions(FailureFile& file, const reports::SweepResult& result) {
@@ -92,12 +95,12 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
       .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>(),
       .real = failure.first ? failure.first->real : std::nullopt};
   file.digest = failure.shrunk.empty() ? 0 : failure.shrunk_digest;
-  set_place(file, failure.place, failure.message, result);
+  set_identity(file, failure, result);
   set_known_assertions(file, result);
-  file.rates = rates_to_keep(file, result);
+  file.rates = rates_to_keep(file, &failure, result);
   if (const reports::Violation* const first = first_violation(failure.first)) {
-    file.role = first->finding.role;
-    file.functions = first->finding.functions;
+    file.role = first->finding.signature.role;
+    file.functions = first->finding.signature.functions;
   }
   return file;
 }
@@ -109,7 +112,8 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
   if (kept.story) {
     const bool stays_old = file.rates.empty() && !file.is_known && kept.shrunk.empty();
     if (kept.match.empty() && (kept.place != file.place || (!kept.message.empty() && !stays_old))) {
-      set_place(file, kept.place, kept.message, result);
+      set_identity(file, kept, result);
+      file.released_place = kept.released_place;
       file.role = kept.role;
       file.functions = kept.functions;
       file.former_place = kept.former_place;
@@ -137,6 +141,9 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     if (!kept.match.empty()) {
       renewed.place = file.place;
       renewed.role = kept.role;
+    } else if (file.is_known && renewed.signature && renewed.signature->line == 0) {
+      renewed.released_place = file.signature ? file.released_place : file.place;
+      if (file.signature) renewed.signature->wording = file.signature->wording;
     }
     renewed.other_keys = file.other_keys;
     renewed.rates = updated_rates(renewed, kept, result);

@@ -45,4 +45,11 @@ std::vector<std::string> conditions_of(const Plan& plan) {
   return all;
 }
 
+std::string clock_scale_of(const Scenario& scenario) {
+  const auto [shorter, longer] = std::minmax(scenario.node_time_scale_ms, scenario.time_scale_ms);
+  if (shorter == 0 || longer < 2 * shorter) return {};
+  return "clocks that run " + std::to_string((longer + shorter / 2) / shorter) + " times as " +
+         (longer == scenario.node_time_scale_ms ? "fast" : "slowly");
+}
+
 }  // namespace quorate::sim

@@ -1,7 +1,7 @@
 #include "sim/harness/explain/needed_holds.h"
 
-#include "sim/harness/explain/crash_stack.h"
 #include "sim/harness/explain/hold_words.h"
+#include "sim/harness/explain/stack_lines.h"
 #include "sim/harness/run/runs.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"

@@ -5,9 +5,9 @@
 #include "core/base/bad_input.h"
 #include "reports/model/sweep_result.h"
 #include "sim/harness/explain/conditions.h"
-#include "sim/harness/explain/crash_stack.h"
 #include "sim/harness/explain/fault_notices.h"
 #include "sim/harness/explain/needed_holds.h"
+#include "sim/harness/explain/stack_lines.h"
 #include "sim/harness/explain/storyteller.h"
 #include "sim/harness/fault/plan.h"
 #include "sim/harness/fault/variations.h"
@@ -33,7 +33,8 @@ void copy_to_story(const reports::Violation& violation, reports::ShortStory& sto
 endings::Finding reported(endings::Finding finding) {
   finding.frames = users_frames(finding.frames);
   finding.frames.resize(std::min(finding.frames.size(), kCrashFrames));
-  finding.secret_message = finding.former_group = finding.former_sentence = "";
+  finding.secret_message = finding.former_sentence = "";
+  finding.former_signature.reset();
   return finding;
 }
 
@@ -61,7 +62,6 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
     first.sentence = recorded.violated()->sentence;
   endings::Finding finding = run.violated()->finding;
   finding.source = first.finding.source;
-  if (run.died_of_signal() != 0) finding.frames = crash_stack(kind, scenario, result.seed);
   first.stack = stack_lines(finding.frames);
   first.finding = reported(finding);
   first.waits = clues_of(recorded.failure_details.waits);
@@ -84,6 +84,8 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
     Plan plan;
     draw_plan(scenario, result.seed, plan);
     story.conditions = conditions_of(plan);
+    if (std::string scale = clock_scale_of(scenario); !scale.empty())
+      story.conditions.push_back(std::move(scale));
     result.short_story = std::move(story);
   }
   for (const Violated& further : run.further_violations())

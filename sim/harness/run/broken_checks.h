@@ -9,13 +9,9 @@
 #include <vector>
 
 #include "sim/harness/check/verdict.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim {
-
-inline std::string without_digits(std::string sentence) {
-  std::erase_if(sentence, [](char c) { return c >= '0' && c <= '9'; });
-  return sentence;
-}
 
 class BrokenChecks {
  public:

@@ -21,6 +21,7 @@ struct FailureDetails {
   // The nodes that have the followed value in a file at the end, and those that ever had it in one.
   NodeSet have_value = 0, had_value = 0;
   std::vector<CodeStack> all_stacks = {};  // whole, and also of idle threads; only for a `match`
+  bool is_deadlock = false;                // none of `waits` can end
 };
 
 }  // namespace quorate::sim

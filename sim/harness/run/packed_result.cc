@@ -5,6 +5,8 @@
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/run/sanitize.h"
+#include "sim/harness/run/users_frames.h"
+#include "sim/support/endings/groups.h"
 #include "sim/support/endings/output.h"
 
 namespace quorate::reports {
@@ -33,11 +35,16 @@ void members(sim::Packing& each, SourceLine& of) { each.all_of(of, of.file, of.l
 namespace quorate::sim::endings {
 
 void members(Packing& each, Frame& of) {
-  each.all_of(of, of.function, of.source, of.origin, of.is_inlined, of.label);
+  each.all_of(of, of.function, of.source, of.origin, of.is_inlined, of.label, of.unscoped);
+}
+void members(Packing& each, Signature& of) {
+  each.all_of(of, of.check, of.program, of.role, of.subtest, of.kind, of.message, of.origin,
+              of.ending, of.cause_of_loss, of.file, of.line, of.functions, of.waiting,
+              of.waits_for_lock, of.wording);
 }
 void members(Packing& each, Finding& of) {
-  each.all_of(of, of.role, of.message, of.source, of.frames, of.functions, of.is_native_crash,
-              of.secret_message, of.former_group, of.former_sentence);
+  each.all_of(of, of.signature, of.message, of.source, of.frames, of.termination,
+              of.is_native_crash, of.secret_message, of.former_signature, of.former_sentence);
 }
 
 }  // namespace quorate::sim::endings
@@ -45,13 +52,13 @@ void members(Packing& each, Finding& of) {
 namespace quorate::sim {
 
 void members(Packing& each, FurtherFailure& of) {
-  each.all_of(of, of.anomaly, of.sentence, of.test, of.finding);
+  each.all_of(of, of.sentence, of.test, of.finding);
 }
 void members(Packing& each, Violated& of) {
   each.all_of(of, of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly,
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
               of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy,
-              of.nodes, of.subject, of.detail, of.caveat);
+              of.nodes, of.subject, of.detail, of.caveat, of.stuck_stacks, of.throw_stack);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);
@@ -60,7 +67,9 @@ void members(Packing& each, Opening& of) { each.all_of(of, of.at, of.after); }
 void members(Packing& each, CodeAddress& of) {
   each.all_of(of, of.file, of.address, of.function, of.place);
 }
-void members(Packing& each, ThreadWait& of) { each.all_of(of, of.words, of.event, of.stack); }
+void members(Packing& each, ThreadWait& of) {
+  each.all_of(of, of.words, of.event, of.stack, of.kind);
+}
 void members(Packing& each, SeenThread& of) {
   each.all_of(of, of.process, of.name, of.id, of.is_main, of.is_of_runtime, of.has_ended, of.stacks,
               of.slept, of.stack_of_sleep);
@@ -76,7 +85,7 @@ void members(Packing& each, Hold& of) {
 void members(Packing& each, MadeHold& of) { each.all_of(of, of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {
   each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus, of.have_value, of.had_value,
-              of.all_stacks);
+              of.all_stacks, of.is_deadlock);
 }
 
 void members(Packing& each, Coverage& of) {
@@ -125,6 +134,7 @@ RunResult result_of(const JobResult& job) {
     result.ended_at = Time(job.death->place.at_us);
   } else {
     result = unpacked<RunResult>(job.answer);
+    if (result.violated()) add_users_frames(*result.violated());
   }
   const endings::Causes checks = complaints(job.output);
   if (!job.death && !checks.empty()) sentence = checks.front().headline;
@@ -133,10 +143,19 @@ RunResult result_of(const JobResult& job) {
   const int signal = job.death && job.death->cause == Death::Cause::signal ? job.death->code : 0;
   result.outcome =
       RunResult::Failed{{alive.name, alive.clause, sentence, result.ended_at}, {}, signal};
+  Violated& violated = *result.violated();
+  const auto finding_of_check = [](const endings::Cause& check) {
+    endings::Finding finding = finding_of(check);
+    finding.signature = endings::signature_of_line(check.source);
+    return finding;
+  };
+  if (!job.death)
+    violated.finding = finding_of_check(checks.front());
+  else if (signal != 0 || job.death->cause == Death::Cause::exit)
+    violated.finding = finding_of(*job.death, job.output);
   for (const endings::Cause& check : checks)
     if (check.source != endings::source_in(sentence))
-      result.violated()->also.push_back(
-          {check.source, check.headline, {}, {.source = reports::source_at(check.source)}});
+      violated.also.push_back({check.headline, {}, finding_of_check(check)});
   return sanitized(std::move(result), {});  // code in the worker's own process has no secrets
 }
 

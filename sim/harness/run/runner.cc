@@ -5,6 +5,7 @@
 
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/run/sanitize.h"
+#include "sim/harness/run/users_frames.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/node_names.h"
 #include "sim/support/text/words.h"
@@ -614,6 +615,7 @@ RunResult Runner::raw_result() {
   FailureDetails details = cluster_->failure_details();
   result.violated()->waiting_stacks = std::exchange(details.all_stacks, {});
   for (const auto& wait : details.waits) result.violated()->waiting_stacks.push_back(wait.stack);
+  record_stuck_threads(details, *result.violated());
   if (options_.wants_failure_details) result.failure_details = std::move(details);
   if (Violated& lost = *result.violated(); lost.is_loss && cluster_->follows_values() &&
                                            !lost.missed_value.empty() &&

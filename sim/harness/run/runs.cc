@@ -98,6 +98,7 @@ WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs) {
   settings.jobs = static_cast<unsigned>(std::max(jobs.count, 1));
   settings.interrupted = jobs.interrupted;
   settings.restores_image = !kind.is_trusted() && kind.shares_process();
+  settings.records_stacks = settings.restores_image;
   if (kind.traits().code != KindTraits::Code::linked) {
     // These runs may be large, and sleep only for other processes, or if the machine swaps.
     settings.cpu_ms *= 10;

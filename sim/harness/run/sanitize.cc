@@ -27,11 +27,13 @@ class Sanitizer {
   }
 
   void clean(Violated& violated) const {
-    clean_failure(violated.anomaly, violated.sentence, violated.finding);
+    if (const std::string raw = violated.anomaly; has_cleaned(violated.anomaly))
+      violated.finding.former_signature = {.kind = raw};
+    clean_failure(violated.sentence, violated.finding);
     clean(violated.caveat);
     clean(violated.subject);
     clean(violated.detail);
-    for (FurtherFailure& one : violated.also) clean_failure(one.anomaly, one.sentence, one.finding);
+    for (FurtherFailure& one : violated.also) clean_failure(one.sentence, one.finding);
     for (reports::CycleStep& step : violated.cycle) {
       clean(step.words);
       clean(step.reason);
@@ -71,8 +73,19 @@ class Sanitizer {
     make_utf8(text);
   }
 
-  void clean_failure(std::string& group, std::string& sentence, endings::Finding& finding) const {
-    clean_with_copy(group, finding.former_group);
+  // Returns whether the text had a secret.
+  bool has_cleaned(std::string& text) const {
+    std::string raw;
+    clean_with_copy(text, raw);
+    return !raw.empty();
+  }
+
+  void clean_failure(std::string& sentence, endings::Finding& finding) const {
+    endings::Signature& signature = finding.signature;
+    const endings::Signature raw = signature;
+    for (std::string* const text : {&signature.subtest, &signature.kind, &signature.message,
+                                    &signature.origin, &signature.ending, &signature.file})
+      if (has_cleaned(*text) && !finding.former_signature) finding.former_signature = raw;
     clean_with_copy(sentence, finding.former_sentence);
     clean_with_copy(finding.message, finding.secret_message);
     // An address such as app:password@db.local:5432 looks like a line of source.

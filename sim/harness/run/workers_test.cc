@@ -199,6 +199,14 @@ TEST_CASE("workers: a run that advances, but takes too long, is not judged") {
   CHECK(result.is_given_up());
 }
 
+TEST_CASE("workers: long output loses only whole lines") {
+  const auto print_much = [] {
+    for (int nth = 0; nth < 10'000; ++nth) std::puts("test.cc:12: no");
+    return std::string();
+  };
+  CHECK(in_worker(print_much).value().output.starts_with("test.cc:12: no\n"));
+}
+
 TEST_CASE("workers: what a run prints, belongs to its outcome") {
   const auto play = [](std::uint64_t item) {
     if (item == 1) std::printf("one");

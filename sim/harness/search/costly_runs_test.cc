@@ -406,7 +406,8 @@ TEST_CASE("costly runs: an exception of the simulator is no violation, and ends 
 
 TEST_CASE("costly runs: the search near a failure ends when its time is up") {
   const ScriptedKind kind;
-  SoughtFailure fixed{{"invariant", "gone"}, kind.two_crashes, {}};
+  SoughtFailure fixed{
+      {"invariant", Signature{.check = "invariant", .message = "gone"}}, kind.two_crashes, {}};
   const auto search = [&] { return search_nearby(kind, fixed, 5, {}, [](const std::string&) {}); };
   const NearbySearch whole = search();
   CHECK((whole.runs == 5 && !whole.is_cut_short));
@@ -439,7 +440,8 @@ TEST_CASE("costly runs: the longer they are, the fewer tell whether a failure is
   SUBCASE("ones that meet a limit") {
     kind.on_start = [](const Start& /*start*/) { throw CannotRun("too many calls"); };
   }
-  SoughtFailure sought{{"invariant", "once only"}, kind.two_crashes, {}};
+  SoughtFailure sought{
+      {"invariant", Signature{.check = "invariant", .message = "once only"}}, kind.two_crashes, {}};
   sought.shrunk->faults.clear();
   sought.shrunk->workload.writes = {1, 1};
   CHECK(is_rare(kind, sought, {}, [&runs](const std::string&) { ++runs; }));

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "reports/formats/json_parts.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/repository_path.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
@@ -22,11 +22,12 @@ bool is_failure_file(const JsonMapping& json) { return json.has("check") && json
 
 // All that map_failure_file() may read.
 constexpr std::string_view kFailureKeys[] = {
-    "check",  "place",   "message",   "grouping",     "scenario",
-    "seed",   "mistake", "commit",    "version",      "build_ids",
-    "mended", "known",   "reason",    "rates",        "known_assertions",
-    "rare",   "real",    "shrunk",    "digest",       "symptoms",
-    "match",  "role",    "functions", "former_place", "rates_match"};
+    "check",     "place",         "message",   "grouping",     "scenario",
+    "seed",      "mistake",       "commit",    "version",      "build_ids",
+    "mended",    "known",         "reason",    "rates",        "known_assertions",
+    "rare",      "real",          "shrunk",    "digest",       "symptoms",
+    "match",     "role",          "functions", "former_place", "rates_match",
+    "signature", "released_place"};
 
 void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["check"].text(file.check);
@@ -37,6 +38,12 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("functions", !file.functions.empty())) json["functions"].texts(file.functions);
   if (json.has("message", !file.message.empty())) json["message"].text(file.message);
   if (json.has("grouping", file.grouping > 1)) json["grouping"].count(file.grouping, 1);
+  // An earlier release keeps these keys as they are, even if it gives the file another place.
+  if (file.grouping >= FailureFile::kPresentGrouping) {
+    reports::map_signature(json, file.check, file.signature);
+    if (json.has("released_place", !file.released_place.empty()))
+      json["released_place"].text(file.released_place);
+  }
   json["scenario"].text(file.scenario);
   json["seed"].count(file.seed);
   if (json.has("mistake", !file.mistake.empty())) json["mistake"].text(file.mistake);

@@ -9,6 +9,7 @@
 
 #include "reports/model/confirmation.h"
 #include "reports/model/failure_rate.h"
+#include "sim/support/endings/signature.h"
 
 namespace quorate::sim {
 
@@ -16,9 +17,11 @@ struct FailureFile {
   // The rules by which failures get their places. 2: programs' assertions, crashes and failed tests
   // have names. 3: names have their role and program, or the way in which a value was lost.
   // 4: crashes are named by the user's own functions, and not by their messages.
+  // 5: the file has a signature.
   static constexpr int kNamedGrouping = 2;
   static constexpr int kGroupingByRole = 3;
-  static constexpr int kPresentGrouping = 4;
+  static constexpr int kGroupingByFunctions = 4;
+  static constexpr int kPresentGrouping = 5;
 
   std::string check;
   std::string place;
@@ -42,10 +45,12 @@ struct FailureFile {
   std::string message = {};     // in the run that it replays; only if the place names a line
   std::uint64_t digest = 0;     // of the run that it replays; 0: it is not known
   std::string other_keys = {};  // its user's, or a later release's, as the text of a JSON object
-  std::string role = {};        // see endings::Finding
-  std::vector<std::string> functions = {};  // see endings::Finding
-  std::string former_place = {};            // the place that an earlier grouping gave it
-  std::string rates_match = {};             // the `match` with which `rates` were measured
+  std::string role = {};        // as in its signature
+  std::vector<std::string> functions = {};           // as in its signature
+  std::string former_place = {};                     // the place that an earlier grouping gave it
+  std::string rates_match = {};                      // the `match` with which `rates` were measured
+  std::optional<endings::Signature> signature = {};  // what identifies it; `place` only names that
+  std::string released_place = {};  // what a known file covered before it got its signature
 
   std::string effective_match() const { return is_known ? match : ""; }
   bool is_older_than(const char* release) const;

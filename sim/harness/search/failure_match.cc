@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/harness/explain/crash_stack.h"
+#include "sim/harness/explain/stack_lines.h"
+#include "sim/harness/search/released_failure.h"
 #include "sim/support/endings/symbolizer.h"
 #include "sim/support/text/utf8.h"
 
@@ -12,10 +13,11 @@ namespace quorate::sim {
 FailureMatch::FailureMatch(const std::string& pattern, std::string role)
     : pattern_(std::make_shared<LinePattern>(pattern)), role_(std::move(role)) {}
 
-bool FailureMatch::fits(const Violated& failure, const std::string& place) const {
+bool FailureMatch::fits(const Violated& failure, const Scenario& scenario) const {
   constexpr std::size_t kMostFrames = 100;  // an endless recursion has thousands
   const endings::Finding& finding = failure.finding;
-  if (!role_.empty() && reports::printable(finding.role) != reports::printable(role_)) return false;
+  if (!role_.empty() && reports::printable(finding.signature.role) != reports::printable(role_))
+    return false;
   const std::string& message = !finding.secret_message.empty() ? finding.secret_message
                                : !finding.message.empty()      ? finding.message
                                                                : failure.sentence;
@@ -27,8 +29,10 @@ bool FailureMatch::fits(const Violated& failure, const std::string& place) const
     }
     return pattern_->is_in(whole);
   };
-  return pattern_->is_in(message) || pattern_->is_in(failure.sentence) || pattern_->is_in(place) ||
-         fits_stack(finding.frames) ||
+  return pattern_->is_in(message) || pattern_->is_in(failure.sentence) ||
+         (!finding.former_sentence.empty() && pattern_->is_in(finding.former_sentence)) ||
+         pattern_->is_in(place_text(signature_of(failure, scenario))) ||
+         pattern_->is_in(released_place(failure, scenario)) || fits_stack(finding.frames) ||
          std::ranges::any_of(failure.waiting_stacks, [&](const std::vector<CodeAddress>& stack) {
            return fits_stack(endings::symbolize(stack));
          });

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/harness/check/verdict.h"
+#include "sim/harness/spec/scenario.h"
 #include "sim/support/json/line_pattern.h"
 
 namespace quorate::sim {
@@ -16,7 +17,7 @@ class FailureMatch {
 
   // Returns whether the failure is of that role, and the pattern is found in its message, its
   // group, its stack or the stack of a waiting thread. The pattern may span a message and a stack.
-  bool fits(const Violated& failure, const std::string& place) const;
+  bool fits(const Violated& failure, const Scenario& scenario) const;
 
  private:
   std::shared_ptr<const LinePattern> pattern_;

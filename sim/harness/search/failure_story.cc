@@ -5,7 +5,7 @@
 
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/run/runs.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/repository_path.h"
 #include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim {

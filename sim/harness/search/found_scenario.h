@@ -24,13 +24,4 @@ inline std::string about_found(const char* how, const NodeKind& kind, const Scen
                         kLongest);
 }
 
-// Returns the violation's sentence from such an `about`. Empty if no search has found the scenario.
-inline std::string sentence_of(const Scenario& found) {
-  const std::string& about = found.about;
-  const std::size_t colon = about.find(": ", about.find(", seed "));
-  if (colon == about.npos) return {};
-  const std::string sentence = about.substr(colon + 2);
-  return sentence.ends_with('.') ? sentence.substr(0, sentence.size() - 1) : sentence;
-}
-
 }  // namespace quorate::sim

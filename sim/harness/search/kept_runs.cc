@@ -7,7 +7,7 @@
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/scenario/scenario_json.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/found_scenario.h"
 #include "sim/harness/search/scenario_source.h"
@@ -28,27 +28,6 @@ std::optional<std::int64_t> share_us(const SweepOptions& options, std::size_t fa
   const std::optional<std::int64_t> all_us = follow_up_us(options);
   if (!all_us) return {};
   return *all_us / static_cast<std::int64_t>(failures);
-}
-
-RecordedFailure::Naming naming_of(const NodeKind& kind, const FailureFile& file) {
-  using enum RecordedFailure::Naming;
-  if (file.grouping >= FailureFile::kGroupingByRole) return present;
-  if (file.has_coarse_place()) return coarse;
-  const bool was_named_later =
-      !kind.shares_process() || file.check == EventuallyServes::kAbout.name;
-  return was_named_later && file.is_grouped_by_sentence() ? sentences : shorter_names;
-}
-
-// Earlier groupings had the role only as the beginning of the place: "kv (db): " or "TestLog: ".
-std::string role_in(const FailureFile& file) {
-  if (file.grouping >= FailureFile::kPresentGrouping) return file.role;
-  const std::string head = between(file.place, "", ": ");
-  if (file.check == reports::kTestCheck)
-    return file.place.starts_with(file.scenario + ": ") ? file.scenario : head;
-  const bool has_role = file.grouping == FailureFile::kGroupingByRole &&
-                        file.check != reports::kAssertionCheck && head != file.place &&
-                        head.ends_with(')');
-  return has_role ? between(head, " (", ")") : "";
 }
 
 // The system, or one of its roles, is now tested without a fault of this scenario.
@@ -74,7 +53,7 @@ std::optional<Shrunk> shrunk_run(const NodeKind& kind, const Scenario& failing,
                                  const std::string& check, const Jobs& jobs,
                                  std::optional<std::int64_t> lasts_us, const Doing& doing) {
   // A copy of a wrong expectation would go on failing after the scenario has been corrected.
-  if (is_expectation(check) || jobs.is_interrupted()) return {};
+  if (reports::is_expectation(check) || jobs.is_interrupted()) return {};
   const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
     doing("shrinking a failure of " + check + ": " + is + " left");
   };
@@ -82,7 +61,8 @@ std::optional<Shrunk> shrunk_run(const NodeKind& kind, const Scenario& failing,
                 {.interrupted = jobs.interrupted,
                  .progress = tell,
                  .lasts_us = lasts_us,
-                 .jobs = jobs.count});
+                 .jobs = jobs.count,
+                 .keeps_group = true});
 }
 
 // The sought failure, as a shrunk run shows it.
@@ -103,14 +83,19 @@ class KeptRuns {
         doing_(doing),
         sought_(sought_by(kind, kept.file, file)) {}
 
+  // Call it before any file is replayed, since that changes its record.
+  void find_twins(const std::vector<KeptRuns>& folder) {
+    for (const KeptRuns& other : folder)
+      if (&other != this && record().is_twin_of(other.record())) twins_.push_back(&other.kept_);
+  }
+
   // Makes the file's own runs, until one shows its failure.
-  void replay(const std::vector<KeptRuns>& folder) {
+  void replay(std::size_t files) {
     if (!can_run()) return;
     doing_("running " + kept_.file);
-    sought_.search_us = share_us(options_, folder.size());
-    for (const KeptRuns& other : folder)
-      if (&other != this && sought_.record.is_twin_of(other.record()))
-        sought_.record.places_of_twins.push_back(other.kept_.place);
+    sought_.search_us = share_us(options_, files);
+    for (const reports::KeptFailure* const twin : twins_)
+      sought_.record.places_of_twins.push_back(twin->place);
     run(sought_.shrunk);
     has_failing_shrunk_ = own_.has_value();
     if (!own_) run(sought_.original);
@@ -132,10 +117,12 @@ class KeptRuns {
     kept_.is_given_up = false;
     kept_.reason.clear();
     kept_.shows_another = other.has_value();
-    if (other)
+    if (other) {
+      kept_.other_place = place_text(signature_of(other->failure, other->run.scenario));
       tell(*other);
-    else if (!shrink_own())
+    } else if (!shrink_own()) {
       tell(*own_);
+    }
   }
 
  private:
@@ -160,22 +147,35 @@ class KeptRuns {
   }
 
   // Gives the file the place and the fields that its failure has now.
-  void follow(const Violated& failure, const std::string& place) {
-    const bool has_moved = reports::failure_id({}, place) != reports::failure_id({}, kept_.place);
-    // The new group may unite several old ones, and so have a higher rate.
-    if (has_moved && file_.is_known && kept_.former_place == kept_.place &&
-        record().has_formerly_covered(failure, place))
-      kept_.rates.clear();
-    if (has_moved || !file_.is_known) kept_.place = sought_.record.place = place;
-    kept_.role = failure.finding.role;
-    kept_.functions = failure.finding.functions;
+  void follow(const Violated& failure, const Scenario& scenario) {
+    Signature signature = signature_of(failure, scenario);
+    const std::string place = place_text(signature);
+    // A known file keeps its wording, so that a sweep can tell if another message replaces it.
+    if (file_.is_known && kept_.signature && signature.line == 0) {
+      if (is_same_group(compare(*record().signature, signature))) return;
+      signature.wording = kept_.signature->wording;
+    }
+    if (!kept_.signature && file_.is_known) {
+      // The new group may unite several old ones, and so have a higher rate.
+      const std::string old_place = released_place(failure, scenario);
+      if (old_place != kept_.place && kept_.former_place == kept_.place &&
+          record().released.has_formerly_covered(failure, scenario))
+        kept_.rates.clear();
+      if (signature.line == 0 && old_place == kept_.place && old_place != place)
+        kept_.released_place = old_place;
+    }
+    kept_.place = place;
+    kept_.role = signature.role;
+    kept_.functions = signature.functions;
     if (kept_.functions.empty() || kept_.former_place == place) kept_.former_place.clear();
+    sought_.record.signature = kept_.signature = std::move(signature);
+    sought_.record.released = record_of(kept_).released;
   }
 
   void add(FailingRun run) {
     const Violated violated = *run.result.violated();
     if (const std::optional<Violated> own = record().find_in(violated, run.scenario)) {
-      if (!record().match) follow(*own, failure_place(*own, run.scenario));
+      if (!record().match) follow(*own, run.scenario);
       kept_.message = own->sentence;
       if (!violated.also.empty()) others_.push_back(run);
       own_ = {std::move(run), *own};
@@ -197,9 +197,9 @@ class KeptRuns {
   void search_near(const KnownFailures& known) {
     const Jobs& jobs = options_.jobs;
     sought_.known = known;
-    const std::uint64_t runs = is_expectation(file_.check) ? 0
-                               : file_.is_mended           ? kRunsNearMended
-                                                           : kNearbyRuns;
+    const std::uint64_t runs = reports::is_expectation(file_.check) ? 0
+                               : file_.is_mended                    ? kRunsNearMended
+                                                                    : kNearbyRuns;
     NearbySearch search = search_nearby(kind_, sought_, runs, jobs, doing_);
     kept_.is_played = search.found || !jobs.is_interrupted();
     if (kept_.is_played) kept_.nearby_runs = search.runs;
@@ -227,6 +227,7 @@ class KeptRuns {
     kept_.shrunk = write_scenario(kind_.format(), scenario);
     kept_.is_rare = is_seldom;
     if (!kept_.message.empty()) kept_.message = failure.sentence;
+    if (kept_.signature && !record().match) follow(failure, scenario);
     scenario.file = kept_.file;
     kept_.story =
         story_about(kind_, scenario, failure, file_.is_known,
@@ -250,6 +251,7 @@ class KeptRuns {
   const SweepOptions& options_;
   const Doing& doing_;
   SoughtFailure sought_;
+  std::vector<const reports::KeptFailure*> twins_;
   std::optional<Shown> own_;        // the file's failure
   std::vector<FailingRun> others_;  // the runs that have any other failure
   bool has_failing_shrunk_ = false;
@@ -258,11 +260,10 @@ class KeptRuns {
 }  // namespace
 
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file) {
-  SoughtFailure sought{{file.check, file.place, file.message, naming_of(kind, file)}, {}, {}};
-  const reports::KeptFailure entry = kept_entry(path, file);
-  sought.record.functions = entry.functions;
-  sought.record.former_place = entry.former_place;
-  if (!entry.match.empty()) sought.record.match.emplace(entry.match, entry.role);
+  SoughtFailure sought{record_of(kept_entry(path, file)), {}, {}};
+  ReleasedFailure& released = sought.record.released;
+  released.message = file.message;
+  released.naming = naming_of(kind, file);
   if (!kind.covers(file.scenario)) return sought;
   try {
     if (!file.shrunk.empty())
@@ -271,7 +272,7 @@ SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const Fai
     if (has_left_out_fault(kind.format(), reading::parse_json(file.shrunk, path))) return sought;
     throw;
   }
-  if (sought.shrunk && file.message.empty()) sought.record.message = sentence_of(*sought.shrunk);
+  if (sought.shrunk && file.message.empty()) released.message = sentence_of(*sought.shrunk);
   try {
     sought.original = with_seed(find_scenario(kind, file.scenario), file.seed);
   } catch (const ScenarioError&) {
@@ -303,9 +304,11 @@ reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file
           .match = match,
           .role = role,
           .former_place =
-              file.grouping < FailureFile::kPresentGrouping ? file.place : file.former_place,
+              file.grouping < FailureFile::kGroupingByFunctions ? file.place : file.former_place,
           .functions = file.functions,
-          .listed_messages = file.listed_messages};
+          .listed_messages = file.listed_messages,
+          .signature = file.signature,
+          .released_place = file.released_place};
 }
 
 std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder) {
@@ -322,7 +325,8 @@ std::vector<reports::KeptFailure> run_kept(
   std::vector<KeptRuns> files;
   for (reports::KeptFailure& one : kept)
     files.emplace_back(kind, folder.at(one.file), one, options, doing);
-  for (KeptRuns& file : files) file.replay(files);
+  for (KeptRuns& file : files) file.find_twins(files);
+  for (KeptRuns& file : files) file.replay(files.size());
 
   // Whether a run has a new failure depends on the places of all files, so these are settled first.
   std::multimap<int, std::size_t> by_turn;
@@ -352,13 +356,17 @@ void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenario
     const std::optional<std::int64_t> lasts_us = share_us(options, result.failures.size());
     if (is_new) shrunk = shrunk_run(kind, original, failure.check, options.jobs, lasts_us, doing);
     if (!shrunk) continue;
-    SoughtFailure sought{{failure.check, failure.place}, shrunk->scenario, original};
+    SoughtFailure sought{{failure.check, failure.signature, {failure.check, failure.place}},
+                         shrunk->scenario,
+                         original};
     sought.search_us = lasts_us;
     const bool is_seldom = is_rare(kind, sought, options.jobs, doing);
     if (options.jobs.is_interrupted()) return;  // a file that is half shrunk would stay so
     failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
     failure.shrunk_digest = shrunk->digest;
-    failure.message = failure_in(*shrunk, sought).sentence;
+    const Violated own = failure_in(*shrunk, sought);
+    failure.message = own.sentence;
+    if (failure.signature) failure.signature->wording = signature_of(own, shrunk->scenario).wording;
     failure.is_rare = is_seldom;
     if (options.checkpoint) options.checkpoint(result);
   }

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <map>
 
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 
 namespace quorate::sim {
 
@@ -22,20 +22,12 @@ KnownFailures::KnownFailures(const std::vector<reports::KeptFailure>& kept) {
   std::multimap<std::uint64_t, std::string> assertions_by_rate;
   for (const reports::KeptFailure& one : kept) {
     if (!one.is_known) continue;
-    by_id_.emplace(reports::failure_id(one.check, one.place), Entry{one.place, one.file});
+    file_by_group_.emplace(Group{one.check, one.place}, one.file);
+    records_.emplace_back(record_of(one), one.place);
     files_.push_back(std::filesystem::path(one.file).filename().string());
-    if (!one.match.empty()) {
+    if (!one.match.empty())
       files_.back() += " with the match " + one.match;
-      patterns_.push_back(
-          {.check = one.check, .place = one.place, .match = FailureMatch(one.match, one.role)});
-      continue;
-    }
-    if (!one.former_place.empty())
-      patterns_.push_back({.check = one.check,
-                           .place = one.place,
-                           .functions = one.functions,
-                           .former_place = one.former_place});
-    if (one.check == reports::kAssertionCheck)
+    else if (one.check == reports::kAssertionCheck)
       assertions_by_rate.emplace(failures_per_million(one.rates), one.place);
   }
   std::ranges::sort(files_);
@@ -43,38 +35,24 @@ KnownFailures::KnownFailures(const std::vector<reports::KeptFailure>& kept) {
 }
 
 void KnownFailures::add(const std::string& check, const std::string& place) {
-  by_id_.emplace(reports::failure_id(check, place), Entry{place, ""});
-}
-
-const std::string* KnownFailures::known_place(const Violated& failure,
-                                              const std::string& place) const {
-  if (const auto same = by_id_.find(reports::failure_id(failure.check, place));
-      same != by_id_.end())
-    return &same->second.place;
-  if (reports::shown_place(place) != place)  // a hidden value may have changed, and with it the id
-    for (const auto& [id, entry] : by_id_)
-      if (reports::shown_place(entry.place) == reports::shown_place(place)) return &entry.place;
-  for (const RecordedFailure& one : patterns_)
-    if (one.check == failure.check &&
-        (one.match ? one.match->fits(failure, place) : one.has_formerly_covered(failure, place)))
-      return &one.place;
-  return nullptr;
+  file_by_group_.emplace(Group{check, place}, "");
 }
 
 std::string KnownFailures::place_of(const Violated& failure, const Scenario& scenario) const {
-  const std::string place = failure_place(failure, scenario);
-  const std::string* known = known_place(failure, place);
-  if (const std::optional<Violated> former = as_formerly_kept(failure); former && known == nullptr)
-    known = known_place(*former, failure_place(*former, scenario));
-  return known != nullptr ? *known : place;
+  const Signature seen = signature_of(failure, scenario);
+  std::string place = place_text(seen);
+  if (has(failure.check, place)) return place;
+  for (const auto& [record, its_place] : records_)
+    if (record.covers(failure, seen, scenario)) return its_place;
+  return place;
 }
 
 std::string KnownFailures::file_at(const std::string& check, const std::string& place) const {
-  return has(check, place) ? by_id_.at(reports::failure_id(check, place)).file : "";
+  return has(check, place) ? file_by_group_.at({check, place}) : "";
 }
 
 bool KnownFailures::has(const std::string& check, const std::string& place) const {
-  return by_id_.contains(reports::failure_id(check, place));
+  return file_by_group_.contains({check, place});
 }
 
 std::optional<Violated> KnownFailures::first_new(const Violated& violated,

@@ -4,11 +4,12 @@
 // whole sweep, which reports::is_known() answers.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include <map>
 #include "reports/model/sweep_result.h"
 #include "sim/harness/check/verdict.h"
 #include "sim/harness/search/recorded_failure.h"
@@ -25,7 +26,7 @@ class KnownFailures {
 
   void add(const std::string& check, const std::string& place);
   // Returns the place under which a sweep counts one failure of a run: that of the known file which
-  // covers it, or else its failure_place().
+  // covers it, or else that of its signature.
   std::string place_of(const Violated& failure, const Scenario& scenario) const;
   // Returns the path of the known file that has this place, or an empty string.
   std::string file_at(const std::string& check, const std::string& place) const;
@@ -40,15 +41,10 @@ class KnownFailures {
   const std::vector<std::string>& assertions() const { return assertions_; }
 
  private:
-  struct Entry {
-    std::string place, file;
-  };
+  using Group = std::pair<std::string, std::string>;  // a check and a place
 
-  // Returns the place of the known failure that covers this one, or null.
-  const std::string* known_place(const Violated& failure, const std::string& place) const;
-
-  std::map<std::string, Entry> by_id_;
-  std::vector<RecordedFailure> patterns_;  // those with a match or a former place
+  std::map<Group, std::string> file_by_group_;
+  std::vector<std::pair<RecordedFailure, std::string>> records_;  // each with its place
   std::vector<std::string> files_;
   std::vector<std::string> assertions_;
 };

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "sim/harness/search/failure_place.h"
 #include "sim/harness/search/found_scenario.h"
+#include "sim/harness/search/same_failure.h"
 #include "sim/harness/search/work_budget.h"
 #include "sim/support/workers/wall_clock.h"
 
@@ -18,15 +18,6 @@ constexpr std::uint64_t kSortsOfRun = 3;  // which nearby.h lists
 // The WorkBudget of is_rare(). It allows all nearby runs of a small server, and of any other system
 // as many as its shrinking has had. Ending sooner can only call a failure rare, never fixed.
 constexpr std::uint64_t kWorkForRarity = kNearbyRuns * 1'000, kLeastRunsForRarity = 200;
-
-bool shrinks_by_check(const NodeKind& kind, const Violated& violated) {
-  return !violated.clause.empty() || kind.is_trusted();
-}
-
-// That of a lost value, which shrinking does keep.
-std::string cause_in(const std::string& place) {
-  return place.ends_with(')') ? place.substr(std::min(place.rfind('('), place.size())) : "";
-}
 
 struct Sort {
   Scenario scenario;
@@ -89,11 +80,11 @@ NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure,
           std::to_string(++search.runs));
     const Sort& sort = sort_of(nth);
     const Violated* const violated = result.violated();
-    const bool is_hit =
-        violated && violated->check == failure.record.check &&
-        (failure.record.find_in(*violated, sort.scenario) ||
-         (!sort.compares_place && !violated->is_passed_over && shrinks_by_check(kind, *violated) &&
-          failure.known.first_new(*violated, sort.scenario)));
+    const bool is_hit = violated && violated->check == failure.record.check &&
+                        (failure.record.find_in(*violated, sort.scenario) ||
+                         (!sort.compares_place && !violated->is_passed_over &&
+                          usual_likeness(kind, *violated) == Likeness::related &&
+                          failure.known.first_new(*violated, sort.scenario)));
     if (!is_hit || --hits > 0) {
       if (work) work->add(result);
       search.is_cut_short =
@@ -110,14 +101,9 @@ NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure,
 }  // namespace
 
 bool SoughtFailure::is_as_shrunk(const NodeKind& kind, const Violated& violated) const {
-  if (!shrunk || record.match || violated.check != record.check ||
-      !shrinks_by_check(kind, violated))
-    return false;
-  const auto pattern = [this](const std::string& sentence) {
-    return failure_place({record.check, {}, sentence, {}}, *shrunk);
-  };
-  return pattern(violated.sentence) == pattern(sentence_of(*shrunk)) &&
-         cause_in(failure_place(violated, *shrunk)) == cause_in(record.place);
+  return shrunk && !record.match && !record.signature &&
+         usual_likeness(kind, violated) == Likeness::related &&
+         record.released.is_as_shrunk(violated, *shrunk);
 }
 
 NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,

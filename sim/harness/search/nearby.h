@@ -33,7 +33,7 @@ struct SoughtFailure {
   KnownFailures known = {};                    // a search passes over these
 
   // Returns whether `violated` is the violation that the shrunk run had when it was written.
-  // Shrinking may preserve only the check, so that violation's place can differ from the record's.
+  // In a file without a signature, that violation's place can differ from the record's.
   bool is_as_shrunk(const NodeKind& kind, const Violated& violated) const;
 };
 

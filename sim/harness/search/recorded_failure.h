@@ -1,50 +1,36 @@
 // What a kept file records of its failure, and which failure of a run is that one.
 //
-// Mostly check and place decide. A failure gets another place if an edit shifts its line, if a
-// compiler turns a call into a jump, or if a later release names its group differently; then the
-// rest of the record must prove that it is the same. That the file's seed shows it proves nothing.
+// That the file's seed shows a failure proves nothing: only the record decides.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "reports/model/sweep_result.h"
 #include "sim/harness/check/verdict.h"
 #include "sim/harness/search/failure_match.h"
-#include "sim/harness/spec/scenario.h"
+#include "sim/harness/search/released_failure.h"
 
 namespace quorate::sim {
 
 struct RecordedFailure {
-  // The rules by which `place` was named, newest first. Each enumerator's comment also applies to
-  // those after it.
-  enum class Naming : std::uint8_t {
-    present,
-    shorter_names,  // without role and program, or the way in which a value was lost
-    sentences,      // programs' failures were grouped by their sentences
-    coarse,         // one place stood for all anomalies of its check
-  };
-
   std::string check;
-  std::string place;
-  std::string message = {};  // its sentence in the run that the file replays; empty: not recorded
-  Naming naming = Naming::present;
-  std::vector<std::string> places_of_twins = {};  // see is_twin_of()
-  std::vector<std::string> functions = {};        // see endings::Finding
-  std::string former_place = {};                  // the place that it had up to grouping 3
+  std::optional<Signature> signature = {};  // nothing for a file of release 0.6.0 or earlier
+  // The record of such a file. Beside a signature, it is what the file covered before it got one.
+  ReleasedFailure released = {};
   std::optional<FailureMatch> match = {};         // if there is one, it alone decides
+  std::vector<std::string> places_of_twins = {};  // it does not move to these; see is_twin_of()
+  bool is_current = false;  // a run of this build has shown it, so it can't have moved
 
-  // Returns the failure among failures_in(violated) that matches this record, if any.
+  // Returns the failure among failures_in(violated) that is the recorded one, if any.
   std::optional<Violated> find_in(const Violated& violated, const Scenario& scenario) const;
-  // Returns whether the failure, which is now at `new_place`, used to be at `former_place`. If the
-  // record has functions, the innermost must be the same, too.
-  bool has_formerly_covered(const Violated& failure, const std::string& new_place) const;
-  // Returns whether `other` differs from this record only in a line number or a caller.
+  // Returns whether a sweep counts `failure`, whose signature is `seen`, as the recorded one.
+  bool covers(const Violated& failure, const Signature& seen, const Scenario& scenario) const;
+  // Returns whether an edit could turn this failure into `other`.
   bool is_twin_of(const RecordedFailure& other) const;
 };
 
-// Returns whether `text` names a source line, such as "log.cc:17".
-bool names_line(const std::string& text);
+RecordedFailure record_of(const reports::KeptFailure& kept);
 
 }  // namespace quorate::sim

@@ -1,7 +1,10 @@
 #include "sim/harness/search/repository_path.h"
 
 #include <filesystem>
+#include <map>
+#include <utility>
 #include <vector>
+
 #include "sim/support/system/tool.h"
 
 namespace quorate::sim {
@@ -31,11 +34,9 @@ std::optional<std::string> only_tracked_file(const std::string& name) {
   return paths.substr(0, paths.size() - 1);
 }
 
-}  // namespace
-
-std::optional<std::string> repository_path(const std::string& file) {
+std::optional<std::string> find_in_repository(const std::string& file,
+                                              const std::filesystem::path& here) {
   std::error_code none;
-  const std::filesystem::path here = std::filesystem::current_path(none);
   const std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe", none);
   for (const std::filesystem::path& start : {here, program.parent_path()}) {
     for (const std::filesystem::path& folder : folders_around(start)) {
@@ -48,6 +49,31 @@ std::optional<std::string> repository_path(const std::string& file) {
     }
   }
   return only_tracked_file(file);
+}
+
+}  // namespace
+
+// Each failing run asks, and an answer may take a call of git.
+std::optional<std::string> repository_path(const std::string& file) {
+  static std::map<std::pair<std::string, std::string>, std::optional<std::string>> answers;
+  std::error_code none;
+  const std::filesystem::path here = std::filesystem::current_path(none);
+  const auto [answer, is_new] = answers.try_emplace({here.string(), file});
+  if (is_new) answer->second = find_in_repository(file, here);
+  return answer->second;
+}
+
+std::string project_path(const std::string& path) {
+  const std::string normal = std::filesystem::path(path).lexically_normal().string();
+  std::error_code error;
+  const std::string folder = (std::filesystem::current_path(error) / "").string();
+  return !error && normal.starts_with(folder) ? normal.substr(folder.size()) : normal;
+}
+
+std::string plain_path(const std::string& path) {
+  std::error_code error;
+  const std::string inner = project_path(std::filesystem::absolute(path, error).string());
+  return error || inner.starts_with('/') ? project_path(path) : inner;
 }
 
 std::optional<reports::SourceLine> source_in_repository(const NodeKind& kind) {

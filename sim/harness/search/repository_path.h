@@ -16,6 +16,12 @@ namespace quorate::sim {
 // git tracks. Returns nothing if the repository has no such file.
 std::optional<std::string> repository_path(const std::string& file);
 
+// Returns `path` as a code host shows it: without "." and "..", and relative if it is below the
+// working directory.
+std::string project_path(const std::string& path);
+// The same for a path that is relative to the working directory, and may lead back into it.
+std::string plain_path(const std::string& path);
+
 // Returns NodeKind::source(), with its repository_path() if it has one.
 std::optional<reports::SourceLine> source_in_repository(const NodeKind& kind);
 

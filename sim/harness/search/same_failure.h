@@ -2,29 +2,40 @@
 #pragma once
 
 #include <algorithm>
+#include <vector>
 
 #include "reports/model/sweep_result.h"
-#include "sim/harness/run/broken_checks.h"
 #include "sim/harness/run/node_kind.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 
 namespace quorate::sim {
 
-// Usually it is enough that the checks are equal. But one check covers all of a scenario's expected
-// answers, and a run with fewer requests soon fails it differently, so there the sentences must be
-// equal too. For a crash or a failed assertion they must be equal apart from their data. Further
-// failures and the cause of a lost value must also match.
+// Returns the most distant likeness at which a smaller run still shows the failure. For a check of
+// the fault model, any violation will do. But one check covers all crashes, and another all of a
+// scenario's expected answers, which a run with fewer requests soon misses differently.
+inline Likeness usual_likeness(const NodeKind& kind, const Violated& failure) {
+  if (reports::is_expectation(failure.check)) return Likeness::identical;
+  return !failure.clause.empty() || kind.is_trusted() ? Likeness::related : Likeness::reworded;
+}
+
+// Returns whether the first failures of both runs have that likeness or a closer one, and their
+// further failures are in the same groups.
+inline bool is_same_failure(const Violated& one, const Violated& other, const Scenario& scenario,
+                            Likeness likeness) {
+  const auto compared = [&scenario](const Violated& left, const Violated& right) {
+    return compare(signature_of(left, scenario), signature_of(right, scenario));
+  };
+  if (compared(one, other) > likeness) return false;
+  const std::vector<Violated> all = failures_in(one), others = failures_in(other);
+  return std::is_permutation(all.begin() + 1, all.end(), others.begin() + 1, others.end(),
+                             [&](const Violated& left, const Violated& right) {
+                               return is_same_group(compared(left, right));
+                             });
+}
+
 inline bool is_same_failure(const NodeKind& kind, const Scenario& scenario, const Violated& one,
                             const Violated& other) {
-  if (one.check != other.check || one.cause_of_loss != other.cause_of_loss) return false;
-  if (!std::ranges::is_permutation(one.also, other.also, {}, &FurtherFailure::anomaly,
-                                   &FurtherFailure::anomaly))
-    return false;
-  if (is_expectation(one.check)) return one.sentence == other.sentence;
-  if (!one.clause.empty() || kind.is_trusted()) return true;
-  if (!one.anomaly.empty() || !other.anomaly.empty()) return one.anomaly == other.anomaly;
-  return without_digits(one.sentence) == without_digits(other.sentence) ||
-         failure_place(one, scenario) == failure_place(other, scenario);
+  return is_same_failure(one, other, scenario, usual_likeness(kind, one));
 }
 
 }  // namespace quorate::sim

@@ -21,7 +21,6 @@
 #include "sim/harness/search/shrink_steps.h"
 #include "sim/harness/search/work_budget.h"
 #include "sim/harness/spec/topology.h"
-#include "sim/support/endings/groups.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/words.h"
 #include "reports/model/liveness.h"
@@ -330,7 +329,7 @@ class Shrinker {
       spent_ += result.happenings + kWorkOfStart;
       const bool is_too_long = result.happenings > most_events || result.happenings == 0;
       useless_within_[key] = is_too_long ? most_events : UINT64_MAX;
-      if (fails_alike(result) &&
+      if (shows_failure(result) &&
           take(with_seed(candidates[index], key.second), result, most_events))
         taken = index;
       if (is_costly_ && nth + 1 >= candidates.size() && !has_effort()) return false;
@@ -369,16 +368,13 @@ class Shrinker {
     has_failed_[key] = true;
   }
 
-  bool fails_alike(const RunResult& result) const {
-    const Violated* const violated = result.violated();
-    if (!violated || !is_same_failure(kind_, best_.scenario, *violated, best_.violated))
-      return false;
+  bool shows_failure(const RunResult& result) const {
+    Likeness likeness = usual_likeness(kind_, best_.violated);
+    if (options_.keeps_group) likeness = std::min(likeness, Likeness::reworded);
     // Two bugs may crash in the same function, such as one that checks every error.
-    const auto identity = [this](const Violated& one) {
-      return std::pair(failure_place(one, best_.scenario),
-                       endings::without_numbers(one.finding.message));
-    };
-    return !is_brief_ || identity(*violated) == identity(best_.violated);
+    if (is_brief_ && !best_.violated.finding.message.empty()) likeness = Likeness::same;
+    return result.violated() &&
+           is_same_failure(*result.violated(), best_.violated, best_.scenario, likeness);
   }
 
   bool fails_with_all_patience(Scenario scenario) {
@@ -499,13 +495,15 @@ std::optional<reports::ShortStory> shrink_briefly(const NodeKind& kind, const Sc
                                                   const ShrinkOptions& options) {
   if (!failed.has_failed()) return {};
   const Violated& violated = *failed.violated();
-  if (is_expectation(violated.check) || violated.check == AlwaysRepeats::kAbout.name ||
+  if (reports::is_expectation(violated.check) || violated.check == AlwaysRepeats::kAbout.name ||
       !violated.also.empty() || may_have_hung(failed))
     return {};
   Scenario bare = pinned(kind, scenario, seed);
   drop_expectations(bare);
-  const ShrinkOptions how{
-      .interrupted = options.interrupted, .progress = options.progress, .jobs = options.jobs};
+  const ShrinkOptions how{.interrupted = options.interrupted,
+                          .progress = options.progress,
+                          .jobs = options.jobs,
+                          .keeps_group = true};
   Shrinker shrinker(kind, how, /*is_brief=*/true);
   shrinker.begin(bare, failed);
   Scenario shrunk = shrinker.go().scenario;

@@ -52,6 +52,8 @@ struct ShrinkOptions {
   std::uint64_t costly_runs = 200;
   // It reduces only the holds of threads (fewer_holds.h), and keeps the seed and all else.
   bool only_holds = false;
+  // The failure stays in its group. Otherwise it may become another violation of the same check.
+  bool keeps_group = false;
 };
 
 // Nothing, if no check is broken with that seed. Unless time or an interrupt ends the search, the

@@ -1,4 +1,5 @@
 #include "sim/harness/search/sums.h"
+#include "sim/support/text/strings.h"
 
 #include <algorithm>
 #include <set>
@@ -37,7 +38,7 @@ void add_messages(std::vector<reports::SeenMessage>& sum,
   std::ranges::sort(sum);
   std::set<std::string> shapes;
   for (reports::SeenMessage& one : std::exchange(sum, {}))
-    if (sum.size() < one.kMostKept && shapes.insert(reports::shape_of_message(one.text)).second)
+    if (sum.size() < one.kMostKept && shapes.insert(without_digits(one.text)).second)
       sum.push_back(std::move(one));
 }
 
@@ -50,11 +51,13 @@ void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   if (rank_of_story(part) < rank_of_story(sum)) sum.first = part.first;
   sum.extreme_runs += part.extreme_runs;
   add_messages(sum.messages, part.messages);
+  sum.sources.insert(part.sources.begin(), part.sources.end());
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;
     sum.shrunk_digest = part.shrunk_digest;
     sum.message = part.message;
+    sum.signature = part.signature;
     sum.is_rare = part.is_rare;
   }
   const auto key = [](const auto& one) { return one.scenario; };

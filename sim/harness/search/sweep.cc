@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/model/summary.h"
 #include "reports/model/test_outcome.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/run/warm_workers.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/pace.h"
 #include "sim/harness/search/shrink.h"
@@ -213,12 +214,10 @@ void Sweeper::shorten_stories(reports::SweepResult& sum,
                               const std::function<void(const std::string&)>& doing) const try {
   constexpr int kMostShrunk = 3;  // so that a sweep with many failures still ends soon
   int shrunk = 0;
-  std::vector<std::reference_wrapper<reports::Failure>> as_shown(sum.failures.begin(),
-                                                                 sum.failures.end());
-  std::ranges::stable_sort(as_shown, std::greater(),
-                           [](const reports::Failure& one) { return runs_of(one); });
-  for (reports::Failure& failure : as_shown) {
-    if (!failure.first || !failure.first->short_story || is_known(failure, sum)) continue;
+  for (const reports::FailureSummary& shown : summarize_failures(sum)) {
+    if (shown.is_known || shown.failure == nullptr) continue;
+    reports::Failure& failure = sum.failures.begin()[shown.failure - sum.failures.data()];
+    if (!failure.first || !failure.first->short_story) continue;
     if (is_spoiled_ || options_.jobs.is_interrupted() || ++shrunk > kMostShrunk) return;
     const PlannedRun run{failure.broken.front().scenario, failure.first->seed};
     const Scenario& scenario = scenarios_[run.scenario];

@@ -12,7 +12,7 @@
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/failure_file.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/repository_path.h"
 #include "sim/harness/search/scenario_source.h"
@@ -96,6 +96,9 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   add_faults(run, result);
   add_effects(run, result);
   if (!result.is_given_up() || result.happenings > 0) add_coverage(result.coverage);
+  // A run whose process has died does not say what it has left out.
+  if (result.happenings > 0 || (!result.is_given_up() && !result.has_failed()))
+    add_gaps(result.coverage.not_looked_at);
   return result.violated() && add_broken(run, result);
 }
 
@@ -113,19 +116,24 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
   bool is_news = false;
   for (const Violated& one : failures_in(*result.violated())) {
     const auto usual_seed = one.is_at_extreme_speed ? std::nullopt : std::optional(run.seed);
+    const Signature signature = signature_of(one, scenarios_[run.scenario]);
     reports::Failure part{.check = one.check,
                           .place = known_.place_of(one, scenarios_[run.scenario]),
                           .broken = {{run.scenario, 1, {run.seed}, usual_seed}},
                           .quickest = {result.happenings, run.scenario, run.seed},
                           .extreme_runs = one.is_at_extreme_speed ? 1U : 0U,
                           .message = one.sentence,
-                          .test = one.test};
+                          .test = one.test,
+                          .signature = signature};
     if (!places.insert(part.place).second) continue;
     if (!one.finding.message.empty())
-      part.messages = {{run.scenario, run.seed, one.finding.message}};
-    else if (known_.has(one.check, part.place) &&
-             part.place != failure_place(one, scenarios_[run.scenario]))
-      part.messages = {{run.scenario, run.seed, one.sentence}};
+      part.messages.push_back({run.scenario, run.seed, one.finding.message});
+    // Without a message of its own, or for a hang, only the group shows what a known file covers.
+    if (const std::string place = place_text(signature);
+        place != part.place && (part.messages.empty() || !signature.waiting.empty()))
+      part.messages.push_back({run.scenario, run.seed, place});
+    if (const std::optional<reports::SourceLine> source = one.source())
+      part.sources = {reports::line_text(*source)};
     const reports::Failure& failure = add_failure(result_, part);
     for (const reports::BrokenSeeds& broken : failure.broken)
       if (broken.scenario == run.scenario &&
@@ -193,8 +201,11 @@ void Tally::add_coverage(const Coverage& coverage) {
   add_evidence(result_, coverage.evidence);
   for (const auto& [verb, requests] : coverage.requests)
     add_requests(result_, {verb, requests.asked, requests.answered});
-  if (!std::exchange(has_coverage_, true)) result_.not_looked_at = coverage.not_looked_at;
-  keep_common(result_.not_looked_at, coverage.not_looked_at);
+}
+
+void Tally::add_gaps(const std::vector<std::string>& not_looked_at) {
+  if (!std::exchange(has_coverage_, true)) result_.not_looked_at = not_looked_at;
+  keep_common(result_.not_looked_at, not_looked_at);
 }
 
 void Tally::count_fault_pairs(reports::SweepResult& sum) const {

@@ -69,6 +69,7 @@ class Tally {
   void add_faults(const PlannedRun& run, const RunResult& result);
   void add_effects(const PlannedRun& run, const RunResult& result);
   void add_coverage(const Coverage& coverage);
+  void add_gaps(const std::vector<std::string>& not_looked_at);
   bool add_broken(const PlannedRun& run, RunResult result);
   void count_fault_pairs(reports::SweepResult& sum) const;
   std::vector<std::string> idle_faults(std::size_t index) const;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/support/endings/code_address.h"
+#include "sim/support/endings/wait_kind.h"
 
 namespace quorate::sim {
 
@@ -18,6 +19,7 @@ struct ThreadWait {
   std::string words;        // "kv [100] has waited in poll() since 252.952 ms"
   std::uint64_t event = 0;  // the event after which the thread waits; 0: none
   CodeStack stack = {};
+  endings::WaitKind kind = endings::WaitKind::remark;
 };
 
 // A thread that is held, or that runs while another one is.

@@ -141,16 +141,14 @@ bool Agreement::compare(bool is_overdue) {
 void Agreement::report_late_agreement() const {
   const std::string when = "the nodes agreed only after " +
                            std::to_string((round_at_ - began_at_).us() / 1'000'000) + " s; ";
-  const auto group_of_role = [](const std::string& role) {
-    return (role.empty() ? "" : role + ": ") + Overtime::kLateAgreement;
+  const auto make_late = [&when](auto& failure) {
+    failure.sentence.insert(0, when);
+    failure.finding = {
+        .signature = {.role = failure.finding.signature.role, .kind = Overtime::kLateAgreement}};
   };
   ObservedOutput::Failure late = overdue_;
-  late.sentence.insert(0, when);
-  late.group = group_of_role(late.finding.role);
-  for (FurtherFailure& further : late.also) {
-    further.sentence.insert(0, when);
-    further.anomaly = group_of_role(further.finding.role);
-  }
+  make_late(late);
+  for (FurtherFailure& further : late.also) make_late(further);
   run_.violate(kAgreesAtEnd, late);
 }
 
@@ -177,20 +175,21 @@ ObservedOutput::Failure Agreement::disagreements() const {
     const std::string sentence = disagreement(role);
     if (sentence.empty() || is_cut_short(role)) continue;
     const NodeSet nodes = odd_nodes(role);
-    if (!run_.system.has_roles) return {.sentence = sentence, .group = "", .nodes = nodes};
+    if (!run_.system.has_roles) return {.sentence = sentence, .nodes = nodes};
     const bool has_outputs = std::ranges::all_of(
         statements_of(role), [](const auto& one) { return one.second->error == ""; });
-    const auto group_of = [&](const std::string& text) {
-      return role.name + ": " +
-             (has_outputs ? "the nodes disagree" : endings::without_numbers(text));
+    const auto signature_of = [&](const std::string& text) {
+      return has_outputs
+                 ? endings::Signature{.role = role.name, .kind = "the nodes disagree"}
+                 : endings::Signature{.role = role.name, .message = endings::without_numbers(text)};
     };
-    const std::string group = group_of(run_.system.all_secrets.values.hidden_in(sentence));
-    endings::Finding finding{.role = role.name};
-    if (group != group_of(sentence)) finding.former_group = group_of(sentence);
+    const endings::Finding finding{
+        .signature = signature_of(run_.system.all_secrets.values.hidden_in(sentence)),
+        .former_signature = signature_of(sentence)};
     if (all.sentence.empty())
-      all = {sentence, group, finding, {}, nodes};
+      all = {sentence, finding, {}, nodes};
     else
-      all.also.push_back({group, sentence, {}, finding});
+      all.also.push_back({sentence, {}, finding});
   }
   return all;
 }

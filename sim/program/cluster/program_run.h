@@ -54,7 +54,6 @@ struct ProgramRun {
                                .clause = check.clause,
                                .sentence = failure.sentence,
                                .at = world.now(),
-                               .anomaly = failure.group,
                                .also = failure.also,
                                .waited = waited,
                                .finding = failure.finding,

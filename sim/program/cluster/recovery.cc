@@ -54,8 +54,9 @@ bool Recovery::is_ready(NodeId node, bool is_overdue) {
     has_hung_ = !own.failure;
     const ObservedOutput::Failure hang{
         "`ready` does not end",
-        "`ready` of " + run_.status.role(node).name + " does not end",
-        {.role = "ready on " + run_.status.role(node).name}};
+        {.signature = {.role = "ready on " + run_.status.role(node).name,
+                       .kind = endings::kCommandHangs,
+                       .message = "`ready` of " + run_.status.role(node).name + " does not end"}}};
     ObservedOutput::Failure failure = own.failure.value_or(hang).after(
         run_.system.name_of(node.value()) + " is not ready again within " +
         std::to_string(limit_ms) + " ms: ");

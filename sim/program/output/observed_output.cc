@@ -40,20 +40,21 @@ endings::Cause without_secrets(endings::Cause cause, const Secrets& secrets) {
   return cause;
 }
 
-std::string group_of_check(const endings::Cause& check) {
-  return (check.test.empty() ? "" : check.test + ": ") +
-         (check.source.empty() ? "" : check.place() + ": ") +
-         endings::without_numbers(check.message);
+endings::Signature signature_of_check(const endings::Cause& check) {
+  endings::Signature signature = endings::signature_of_line(check.source);
+  signature.subtest = check.test;
+  signature.message = endings::without_numbers(check.message);
+  return signature;
 }
 
 // `end`: the words for the end of the process that has printed it.
 ObservedOutput::Failure failure_of_check(const endings::Cause& check, const std::string& end,
                                          const Secrets& secrets) {
   endings::Finding finding = finding_of(check);
-  if (!secrets.empty()) finding.former_group = group_of_check(check);
+  finding.signature = signature_of_check(without_secrets(check, secrets));
+  if (!secrets.empty()) finding.former_signature = signature_of_check(check);
   const std::string test = check.test.empty() ? "" : check.test + ": ";
-  return {reading::shown(test + finding.message, kLongestCause) + " (" + end + ')',
-          group_of_check(without_secrets(check, secrets)), finding};
+  return {reading::shown(test + finding.message, kLongestCause) + " (" + end + ')', finding};
 }
 
 ObservedOutput::Failure failure_of_end(endings::LastWords said, const Exit& exit,
@@ -61,15 +62,16 @@ ObservedOutput::Failure failure_of_end(endings::LastWords said, const Exit& exit
   const int signal = exit.crash.signal;
   const endings::Termination how = termination_of(exit);
   endings::Finding finding = finding_of_end(said, how, exit.crash.frames, exit.crash.memo);
-  if (!secrets.empty()) finding.former_group = group_of_end(said, how, finding);
+  if (!secrets.empty()) finding.former_signature = signature_of_end(said, how, finding);
   said.message = secrets.hidden_in(said.message);
   if (said.cause) said.cause = without_secrets(*said.cause, secrets);
-  ObservedOutput::Failure failure{end, group_of_end(said, how, finding), finding};
+  finding.signature = signature_of_end(said, how, finding);
+  ObservedOutput::Failure failure{end, finding};
   if (said.is_certain || (signal == 0 && is_users_check(exit.command) && !said.quote.empty())) {
     failure.sentence = reading::shown(said.quote, kLongestCause) + " (" + end + ')';
     return failure;
   }
-  if (signal != 0) failure.sentence += endings::in_functions(finding.functions);
+  if (signal != 0) failure.sentence += endings::in_functions(finding.signature.functions);
   if (signal == SIGPIPE)
     failure.sentence +=
         ": it has written to a closed connection or pipe, and does not ignore SIGPIPE";
@@ -82,16 +84,14 @@ ObservedOutput::Failure failure_of_end(endings::LastWords said, const Exit& exit
 ObservedOutput::Failure first_with_others(std::vector<ObservedOutput::Failure> all) {
   ObservedOutput::Failure first = std::move(all.front());
   for (std::size_t nth = 1; nth < all.size(); ++nth)
-    first.also.push_back({all[nth].group, all[nth].sentence, {}, all[nth].finding});
+    first.also.push_back({all[nth].sentence, {}, all[nth].finding});
   return first;
 }
 
 void attribute_to(const std::string& program, const std::string& role,
                   ObservedOutput::Failure& failure) {
-  const std::string head = reading::shown(program, kLongestProgramName) + " (" + role + "): ";
-  failure.group.insert(0, head);
-  if (std::string& former = failure.finding.former_group; !former.empty()) former.insert(0, head);
-  failure.finding.role = role;
+  failure.finding.signature.program = reading::shown(program, kLongestProgramName);
+  failure.finding.signature.role = role;
 }
 
 }  // namespace
@@ -232,8 +232,10 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
   const endings::Output output(printed.lines);
   const endings::LastWords said = endings::last_words(output, {}, endings::Speaker::test);
   const std::string role = role_name(machine, command);
-  std::vector<Failure> all{
-      {sentence + quoted_output(said), endings::without_numbers(sentence), {.role = role}}};
+  std::vector<Failure> all{{sentence + quoted_output(said),
+                            {.signature = {.role = role,
+                                           .kind = endings::kCommandHangs,
+                                           .message = endings::without_numbers(sentence)}}}};
   for (const endings::Cause& check : said.failed_checks)
     attribute_to(printed.speaker, role,
                  all.emplace_back(failure_of_check(check, sentence, secrets_)));

@@ -19,7 +19,6 @@ class ObservedOutput {
   // A command's end as a violation: its most severe failure, with the others in `also`.
   struct Failure {
     std::string sentence;  // begins with the cause, if the program has printed one
-    std::string group;     // begins with the program and its role: "kv (db): Aborted, in merge"
     endings::Finding finding = {};
     std::vector<FurtherFailure> also = {};
     NodeSet nodes = 0;  // the nodes that have failed

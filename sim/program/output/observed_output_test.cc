@@ -50,8 +50,9 @@ TEST_CASE("endings: what a process has printed counts only if it fits its exit")
 }
 
 std::string groups_of(const ObservedOutput::Failure& failure) {
-  std::string groups = failure.group;
-  for (const FurtherFailure& further : failure.also) groups += " | " + further.anomaly;
+  std::string groups = place_text(failure.finding.signature);
+  for (const FurtherFailure& further : failure.also)
+    groups += " | " + place_text(further.finding.signature);
   return groups;
 }
 
@@ -59,7 +60,7 @@ TEST_CASE("groups: each names its program and its role") {
   const Role roles[] = {{.name = "db", .nodes = 0b01}, {.name = "api", .nodes = 0b10}};
   const ObservedOutput output(roles);
   const auto group = [&](Party machine, CommandId command) {
-    return output.failure_of(machine, {command, SIGABRT, "kv", {}}).group;
+    return groups_of(output.failure_of(machine, {command, SIGABRT, "kv", {}}));
   };
   CHECK(group(1, {}) == "kv (db): Aborted");
   CHECK(group(2, {}) == "kv (api): Aborted");
@@ -76,7 +77,8 @@ TEST_CASE("groups: a check has one for each of its failures, and a signal or a h
   CHECK(groups_of(output.failure_of(1, {kFinally, 1 << 8, "kv", {}})) == both);
   CHECK(groups_of(output.failure_of(1, {kFinally, SIGSEGV, "kv", {}})) ==
         "kv (finally): Segmentation fault | " + both);
-  CHECK(groups_of(output.hang_of(1, kFinally, "no end in 5 ms")) == "no end in * ms | " + both);
+  CHECK(groups_of(output.hang_of(1, kFinally, "no end in 5 ms")) ==
+        "finally: a hang: no end in * ms | " + both);
 }
 
 TEST_CASE("groups: an error after a framework's report is a further failure of its script") {
@@ -124,7 +126,7 @@ TEST_CASE("groups: no failure of a script hides behind another") {
 
 TEST_CASE("groups: a server's exit is named by its cause, and not by what follows that") {
   const auto group = [](const std::string& text) {
-    return after(text).failure_of(1, with_code(1)).group.substr(sizeof "kv (node):");
+    return groups_of(after(text).failure_of(1, with_code(1))).substr(sizeof "kv (node):");
   };
   CHECK(group("Error: no log\nUsage:\n -a\n -b\n -c\n -d\n --error-log") == "Error: no log");
   CHECK(group("[ERROR] no page\n[Note] a\n[ERROR] Aborting") == "[ERROR] no page");

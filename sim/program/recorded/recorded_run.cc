@@ -1,8 +1,8 @@
 #include "sim/program/recorded/recorded_run.h"
 
-#include "sim/harness/run/broken_checks.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/support/endings/log_lines.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {

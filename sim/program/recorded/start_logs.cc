@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "sim/harness/run/broken_checks.h"
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
 

@@ -3,12 +3,11 @@
 #include "core/base/add_once.h"
 #include "sim/harness/check/overtime.h"
 #include "sim/harness/run/trace.h"
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/reproduce/real_means.h"
 #include "sim/program/reproduce/real_run.h"
 #include "sim/program/reproduce/real_steps.h"
-#include "sim/support/endings/groups.h"
 
 namespace quorate::sim::program {
 
@@ -29,38 +28,41 @@ std::multiset<std::string> edges_of(const reports::Cycle& cycle) {
   return edges;
 }
 
-// "exited with code 3" or "by signal 11", if the sentence has it.
-std::string way_of_ending(const std::string& sentence) {
-  for (const std::string words : {"by signal ", "exited with code "})
-    if (const std::size_t at = sentence.find(words); at != sentence.npos)
-      return sentence.substr(at, sentence.find_first_not_of("0123456789", at + words.size()) - at);
-  return {};
+// Returns the likeness of the two failures in what a real run can show. Nothing unwinds its stacks.
+Likeness real_likeness(const Violated& seen, const Violated& wanted, const Scenario& scenario) {
+  Signature real = signature_of(seen, scenario), simulated = signature_of(wanted, scenario);
+  simulated.waiting.clear();
+  simulated.waits_for_lock = false;
+  if (real.functions.empty()) simulated.functions.clear();
+  // Only its last words tell such a crash from another, since they name its group without a stack.
+  const auto last_words = [](const Signature& whole) {
+    return Signature{.role = whole.role, .wording = whole.wording};
+  };
+  if (wanted.finding.is_native_crash &&
+      compare(last_words(real), last_words(simulated)) <= Likeness::same)
+    return Likeness::same;
+  return compare(real, simulated);
 }
 
-// All outages have one place, so only the logs can tell them apart. The place of a real crash lacks
-// the functions, as nothing unwinds its stack, and its last words may have a warning less.
-bool has_same_damage(const RealRun& real, const PlainRun& simulated) {
+// Only the logs can tell two outages apart. The last words of a real crash may have a warning less.
+bool confirms_failure(const RealRun& real, const PlainRun& simulated) {
   const Violated* const seen = real.result.violated();
   const Violated* const wanted = simulated.result.violated();
   if (!seen || !wanted || seen->check != wanted->check) return false;
   // A real run ends at the limit, so it can't tell whether the nodes would agree later.
-  if (wanted->anomaly.ends_with(Overtime::kLateAgreement))
-    return seen->finding.role == wanted->finding.role;
+  if (const Signature late = signature_of(*wanted, simulated.scenario);
+      late.kind == Overtime::kLateAgreement)
+    return seen->finding.signature.role == late.role;
   const LogLines alarms = alarms_of(simulated);
   const bool has_same_alarm = std::ranges::any_of(
       real.logs, [&alarms](const auto& one) { return has_alarm(one.second, alarms); });
   if (is_outage(*wanted)) return alarms.empty() || has_same_alarm;
   if (const RecordedRun::End* const end = fatal_end_of(simulated)) {
-    if (way_of_ending(seen->sentence) != way_of_ending(wanted->sentence)) return false;
+    if (seen->finding.termination != wanted->finding.termination) return false;
     if (has_same_alarm || (end->has_hidden_words && alarms.empty())) return true;
   }
-  if (wanted->finding.is_native_crash && seen->finding.role == wanted->finding.role &&
-      endings::without_numbers(seen->finding.message) ==
-          endings::without_numbers(wanted->finding.message))
-    return true;
   return edges_of(seen->cycle) == edges_of(wanted->cycle) &&
-         (failure_place(*wanted, simulated.scenario) + ',')
-             .starts_with(failure_place(*seen, simulated.scenario) + ',');
+         real_likeness(*seen, *wanted, simulated.scenario) <= Likeness::moved;
 }
 
 // The plans of the tries, one after the other.
@@ -130,7 +132,7 @@ void try_without_faults(const ProgramKind& kind, const PlainRun& simulated, cons
     options.doing("try " + std::to_string(nth) + " without the faults");
     const RealRun run = make_real_run(kind, calm, limit, options.interrupted);
     to.tries_without_faults += run.result.is_given_up() ? 0 : 1;
-    to.confirmed_without_faults += has_same_damage(run, simulated) ? 1 : 0;
+    to.confirmed_without_faults += confirms_failure(run, simulated) ? 1 : 0;
   }
   if (to.tries_without_faults > 0) to.fails_without_faults = to.confirmed_without_faults > 0;
 }
@@ -173,7 +175,7 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
     has_started = has_started || run.has_started;
     if (!has_started && (all.tries > 0 || options.tries == 1))
       throw CannotRun(run.result.cannot_run());
-    const bool confirms = has_same_damage(run, simulated);
+    const bool confirms = confirms_failure(run, simulated);
     const std::optional<real::Miss>& miss = run.course.miss;
     const bool tells_more =
         run.result.violated() || (plans.has_fallen_back() && !miss && !run.result.is_given_up());

@@ -65,6 +65,7 @@ std::vector<AlikeWaits> group_alike(std::vector<SeenWait> seen) {
 // Keeps only the user's frames, if there are any, since a short report has room for few.
 ThreadWait shown_wait(const AlikeWaits& group, Roles roles) {
   ThreadWait wait = group.first.wait;
+  wait.kind = group.first.kind;
   if (has_frame_of(wait.stack, Origin::user))
     std::erase_if(wait.stack, [](const CodeAddress& code) {
       return endings::origin_of_frame(code) != Origin::user;

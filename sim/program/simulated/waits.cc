@@ -298,7 +298,7 @@ void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to) {
     const SeenWait first = seen.front();
     const std::size_t count = std::erase_if(
         seen, [&](const SeenWait& one) { return one.pid == first.pid && are_alike(one, first); });
-    to.waits.push_back(first.wait);
+    to.waits.emplace_back(first.wait).kind = first.kind;
     if (count > 1)
       to.waits.back().words += " (and " + reports::counted(count - 1, "thread") + " like it)";
   }

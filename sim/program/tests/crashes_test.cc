@@ -101,16 +101,17 @@ void check_reports_of_known(FiveBugs& programs) {
 
 TEST_CASE("crashes: five bugs make five groups, and only one that is not known fails the sweep") {
   FiveBugs programs;
-  const std::set<std::string> five{"node (node): Aborted, in merge, called by misbehave",
-                                   "node (node): Segmentation fault, in trim, called by misbehave",
-                                   "node (node): node.c:43: Assertion `way == * failed.",
-                                   "a stale read", "a value that nobody wrote"};
+  const std::set<std::string> five{
+      "node (node): node.c: Aborted, in merge, called by misbehave",
+      "node (node): node.c: Segmentation fault, in trim, called by misbehave",
+      "node (node): node.c:43: Assertion `way == * failed.", "a stale read",
+      "a value that nobody wrote"};
   CHECK(Json(places_of(programs.sweep(1), false)) == Json(five));
   const std::string mark = R"(sed -i 's/"known": false/"known": true/' )";
   REQUIRE(programs.run(mark + "$(grep -L 'in merge' kept/*)") == 0);
   const Json second = programs.sweep(1);
   CHECK(places_of(second, false) ==
-        std::set<std::string>{"node (node): Aborted, in merge, called by misbehave"});
+        std::set<std::string>{"node (node): node.c: Aborted, in merge, called by misbehave"});
   CHECK(places_of(second, true).size() == 4);
   check_reports_of_known(programs);
 
@@ -149,8 +150,8 @@ TEST_CASE("crashes: exits without a message are told apart by their functions, n
                                "writes": 30, "think_us": 2000}})");
   CHECK(programs.run("$Q sweep s.json --system system.json --seeds 20 --keep-going --json") == 1);
   CHECK(Json(places_of(Json::parse(programs.out), false)) ==
-        Json{"node (node): exit code 1, in elect, called by give_up",
-             "node (node): exit code 1, in load, called by give_up"});
+        Json{"node (node): node.c: exit code 1, in elect, called by give_up",
+             "node (node): node.c: exit code 1, in load, called by give_up"});
 }
 
 TEST_CASE("crashes: C, by the first fault, also behind a handler or a shell" *

@@ -1,7 +1,7 @@
 // Scenarios whose delays exceed the store's timeouts.
 #include <doctest/doctest.h>
 
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 #include "sim/store/tests/store_fixture.h"
 #include "sim/support/text/strings.h"
 
@@ -14,7 +14,10 @@ using namespace quorate::sim;
 // Returns the sentence and the advice of the violation, or else the remarks.
 std::string report_on(const Scenario& scenario) {
   const reports::ReplayResult run = replay(StoreKind(), scenario, 1, {});
-  if (!run.violations.empty()) return run.violations[0].sentence + "; " + run.violations[0].advice;
+  if (!run.violations.empty()) {
+    const reports::Violation& first = run.violations.front();
+    return first.sentence + (first.advice.empty() ? "" : "; " + first.advice);
+  }
   return join(texts_of(run.observations, Observation::Kind::remark), "");
 }
 
@@ -64,7 +67,8 @@ TEST_CASE("short timeouts: an outage is in the same group with and without a fau
   const auto group_with = [](const std::string& faults) {
     const Scenario scenario =
         read_scenario_text(R"({"network": {"delay_ms": 60}, "faults": [)" + faults + "]}", "x");
-    return failure_place(Runner(StoreKind()).run(scenario, 1).violated().value(), scenario);
+    return place_text(
+        signature_of(Runner(StoreKind()).run(scenario, 1).violated().value(), scenario));
   };
   CHECK(group_with("") == group_with(R"({"fault": "cut", "node": "leader"})"));
 }

@@ -130,6 +130,9 @@ TEST_CASE_FIXTURE(ForeignText, "foreign text: a known failure stays known with a
 
   const std::string test = " $Q test --seeds 1 --jobs 1 --json --failures tests -- sh fail.sh";
   REQUIRE(run("PW=first-password" + test) == 1);
+  const json id = only_failure().at("id");
+  REQUIRE(run("rm tests/*; PW=second-password" + test) == 1);
+  CHECK(only_failure().at("id") == id);
   run(R"(sed -i 's/"known": false/"known": true/' tests/*; PW=other-password)" + test);
   CHECK(only_failure().at("known") == true);
 }

@@ -1,6 +1,7 @@
 // Each kind of subject with each command and each format of report.
 #include <nlohmann/json.hpp>
 
+#include "core/base/instrumented.h"
 #include "sim/program/tests/programs_fixture.h"
 
 namespace subjects_test {
@@ -15,13 +16,16 @@ struct Row {
   std::string file;       // where SARIF locates the failure
   int line;
   bool has_pack, has_explore;
+  std::string program = "quorate";
 };
 
 const Row kRows[] = {
     {"the store", "sweep five.json", " --mistake ok_before_quorum", "five.json", 1, false, true},
     {"a system file", "sweep s.json", " system.json", "src/node.c", 4, true, true},
     {"a test command", "test", " -- ./unit 'two words'", "src/unit.c", 4, true, false},
+    {"a hang", "sweep s.json", " hang.json", "src/hang.c", 7, true, true},
 };
+const Row kReplica{"a replica", "sweep small", "", "src/replica.cc", 4, false, true, "./replica"};
 
 class Subjects : public Programs {
  public:
@@ -44,8 +48,41 @@ class Subjects : public Programs {
         int main(int argc, char** argv) {
           assert(argc != 2);
         })");
-    REQUIRE_MESSAGE(
-        run("cc -w -g -I. -pthread -o node src/node.c && cc -g -o unit src/unit.c") == 0, err);
+    write("src/hang.c", R"(#include <store.h>
+        pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+        void* idle(void* nothing) { return nothing; }
+        int main(void) {
+          pthread_create(&(pthread_t){0}, 0, idle, 0);
+          if (access("/data/lock", F_OK) == 0) pthread_mutex_lock(&lock);
+          pthread_mutex_lock(&lock);
+          creat("/data/lock", 0600), sync();
+          serve();
+        })");
+    write("hang.json", R"({"nodes": 1, "run": "./hang", "client": "resp://{address}:6379",
+                           "recover_within_ms": 1000})");
+    REQUIRE_MESSAGE(run("for name in node hang unit; do "
+                        "cc -w -g -I. -pthread -o $name src/$name.c || exit; done") == 0,
+                    err);
+  }
+
+  bool can_link_replica() {
+    if (quorate::kInstrumented || run("pkg-config libdeflate") != 0) {
+      MESSAGE("skipped: the library has sanitizers, or libdeflate-dev is not installed");
+      return false;
+    }
+    write("src/replica.cc", R"(#include <quorate/test.h>
+        struct Shop : quorate::Replica {
+          void on_request(quorate::Host&, const quorate::RequestId&, Text) override {
+            *static_cast<volatile int*>(nullptr) = 1;
+          }
+          void start(quorate::Host&, std::span<const Text>) override {}
+          void on_message(quorate::Host&, Node, Text) override {}
+        };
+        int main(int argc, char** argv) { return quorate::test_main<Shop>(argc, argv); })");
+    expect(0, "c++ -std=c++20 -g -o replica src/replica.cc -I'" QUORATE_SOURCE_ROOT
+              "/core/include' '" QUORATE_BUILD_ROOT
+              "/sim/guest/libquorate.a' $(pkg-config --libs libdeflate) -pthread -ldl");
+    return true;
   }
 
   // The shell finds `quorate` by its name, as the commands in JSON need it.
@@ -76,21 +113,23 @@ class Subjects : public Programs {
   }
 
   // `arguments` name the subject of the failure in `file`.
-  void check_commands_on_one_run(const std::string& file, const std::string& arguments,
-                                 const std::string& check) {
-    expect(1, "rm -f *.html; quorate replay " + file + " --trace --page run.html" + arguments);
+  void check_commands_on_one_run(const std::string& program, const std::string& file,
+                                 const std::string& arguments, const std::string& check) {
+    expect(1,
+           "rm -f *.html; " + program + " replay " + file + " --trace --page run.html" + arguments);
     CHECK((says("VIOLATED") && has("run.html", check)));
-    expect(0, "quorate why " + file + " --runs 8 --jobs 1 --json --page why.html" + arguments);
+    expect(0, program + " why " + file + " --runs 8 --jobs 1 --json --page why.html" + arguments);
     CHECK(
         (violated_check() == check && json::parse(out).contains("why") && has("why.html", check)));
-    expect(0, "quorate shrink " + file + " --jobs 1" + arguments + " >small.json");
-    expect(1, "quorate replay small.json --json" + arguments);
+    expect(0, program + " shrink " + file + " --jobs 1" + arguments + " >small.json");
+    expect(1, program + " replay small.json --json" + arguments);
     CHECK(violated_check() == check);
     expect(1, json::parse(out).at("repro"));
   }
 
   void check_each_command(const Row& row) {
-    const std::string sweep = "quorate " + row.sweep + " --seeds 1 --jobs 1";
+    const std::string& program = row.program;
+    const std::string sweep = program + ' ' + row.sweep + " --seeds 1 --jobs 1";
     const std::string reports = " --junit out.xml --sarif out.sarif";
     expect(1, sweep + reports + " --json --results results --failures kept --pages pages" +
                   row.arguments);
@@ -101,19 +140,19 @@ class Subjects : public Programs {
     expect(1, first.at("repro"));
     expect(0, first.at("shrink"));
 
-    expect(1, "rm out.*; quorate merge results" + reports);
+    expect(1, "rm out.*; " + program + " merge results" + reports);
     check_reports(row, check);
-    check_commands_on_one_run("kept/*.json", row.arguments, check);
-    expect(row.has_explore ? 1 : 2, "quorate explore small.json --jobs 1" + row.arguments);
+    check_commands_on_one_run(program, "kept/*.json", row.arguments, check);
+    expect(row.has_explore ? 1 : 2, program + " explore small.json --jobs 1" + row.arguments);
 
     expect(1, sweep + row.arguments + " >report");
-    expect(1, "eval \"$(grep -Eo -m1 'quorate (replay|run) .*' report)\"");
+    expect(1, "eval \"$(grep -Eo -m1 '(quorate|./replica) (replay|run) .*' report)\"");
 
     if (!can_pack()) return;
     expect(row.has_pack ? 1 : 2, sweep + " --pack pack" + row.arguments);
     if (!row.has_pack) return;
-    expect(1, "rm node unit; quorate replay pack");
-    check_commands_on_one_run("pack", " --system pack", check);
+    expect(1, "rm node hang unit; quorate replay pack");
+    check_commands_on_one_run(program, "pack", " --system pack", check);
     for (const std::string command : {"sweep", "explore", "merge", "bench"}) {
       expect(2, "quorate " + command + " pack");
       CHECK(says("only replay, why and shrink"));
@@ -124,6 +163,9 @@ class Subjects : public Programs {
 TEST_CASE_FIXTURE(Subjects, "subjects: each works with each command and each format of report") {
   for (const Row& row : kRows) {
     SUBCASE(row.name) { check_each_command(row); }
+  }
+  SUBCASE(kReplica.name) {
+    if (can_link_replica()) check_each_command(kReplica);
   }
 }
 

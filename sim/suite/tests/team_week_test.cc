@@ -1,5 +1,6 @@
 // A team marks a bug as known. Its sweeps stay green through new seeds, edits, other flags, another
 // folder and other variables, and turn red with a second bug.
+#include "core/base/config/config.h"
 #include "sim/suite/tests/suites_fixture.h"
 
 namespace team_week_test {
@@ -87,6 +88,74 @@ TEST_CASE_FIXTURE(Team, "team: a week in C++") {
   week("src/shop.cc", 5, "c++ -g -o shop src/shop.cc", "c++ -g -O2 -o shop src/shop.cc");
 }
 
+TEST_CASE_FIXTURE(Team, "team: a week with optimised lambdas") {
+  if (!QUORATE_HAS_LIBDW) {
+    MESSAGE("skipped: quorate was built without libdw");
+    return;
+  }
+  write("src/shop.cc", R"(#include <sys/random.h>
+    #include <functional>
+    int* volatile missing; std::function<void(unsigned)> handlers[2]; unsigned loaded;
+    void orders() { handlers[0] = [](unsigned way) { if (way % 3 == 0) ++*missing; }; }
+    void refunds() { handlers[1] = [](unsigned way) {
+      // FRIDAY if (way % 3 == 1) --*missing;
+    }; }
+    [[gnu::noinline]] void load(unsigned way) { for (auto& one : handlers) one(way), ++loaded; }
+    int main() { unsigned way; getrandom(&way, sizeof way, 0), orders(), refunds(), load(way); })");
+  command = "./shop";
+  week("src/shop.cc", 4, "c++ -g -O2 -o shop src/shop.cc", "c++ -g -o shop src/shop.cc");
+}
+
+TEST_CASE_FIXTURE(Team, "team: a week with deadlocks in Go") {
+  if (!has("go")) return;
+  write("src/go.mod", "module example.org/acme/queue\ngo 1.18\n");
+  write("src/shop.go", R"(package main
+    import ("crypto/rand"; "sync")
+    func orders(done *sync.WaitGroup) { <-make(chan int); done.Done() }
+    func refunds(done *sync.WaitGroup) { <-make(chan int); done.Done() }
+    func main() {
+      way, done := []byte{0}, sync.WaitGroup{}
+      rand.Read(way)
+      if way[0]%3 == 0 { done.Add(1); go orders(&done) }
+      // FRIDAY if way[0]%3 == 1 { done.Add(1); go refunds(&done) }
+      done.Wait()
+    })");
+  command = "./shop";
+  const std::string build = "(cd src && GOCACHE=$PWD/../cache go build -o ../shop)";
+  const auto deadlock_of = [](const std::string& function) {
+    return "shop: fatal error: all goroutines are asleep - deadlock!, waiting in main.main and " +
+           function + '\n';
+  };
+  must(build);
+  CHECK(sweep_day() == deadlock_of("main.orders"));
+  mark_known();
+  must("sed -i '1s/^/\\n/' src/shop.go && " + build);
+  CHECK(sweep_day() == "");
+  must("sed -i 's,// FRIDAY ,,' src/shop.go && " + build);
+  CHECK(sweep_day() == deadlock_of("main.refunds"));
+}
+
+TEST_CASE_FIXTURE(Team, "team: a crash stays known in a renamed file, but not in a second one") {
+  const std::string load = "static void load(void) { *(volatile int*)0 = 1; }\n";
+  write("src/orders.c", load + "void (*orders)(void) = load;");
+  write("src/refunds.c", load + "void (*refunds)(void) = load;");
+  write("src/main.c", R"(#include <time.h>
+    extern void (*orders)(void), (*refunds)(void);
+    int main(void) {
+      if (time(0) % 3 == 0) orders();
+      // FRIDAY if (time(0) % 3 == 1) refunds();
+    })");
+  command = "./a";
+  const std::string build = "cc -g -o a src/*.c";
+  must(build);
+  CHECK(sweep_day() == "a: src/orders.c: Segmentation fault, in load, called by main\n");
+  mark_known();
+  must("mv src/orders.c src/baskets.c && " + build);
+  CHECK(sweep_day() == "");
+  must("sed -i 's,// FRIDAY ,,' src/main.c && " + build);
+  CHECK(sweep_day() == "a: src/refunds.c: Segmentation fault, in load, called by main\n");
+}
+
 TEST_CASE_FIXTURE(Team, "team: a week in Go") {
   if (!has("go")) return;
   write("src/go.mod", "module example.org/acme/queue\ngo 1.18\n");
@@ -144,7 +213,7 @@ TEST_CASE_FIXTURE(Team, "team: another assert() on the line of a known one is ne
   CHECK(sweep_day() == "a: a.c:3: Assertion `time(0) % 2' failed.\n");
   mark_known();
   // Up to grouping 3 the place had only the line.
-  must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 4/"grouping": 3/' kept/*)");
+  must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 5/"grouping": 3/' kept/*)");
   must("sed -i '1s/^/\\n/' a.c");
   compile("a", "a.c");
   CHECK(sweep_day() == "");
@@ -153,18 +222,18 @@ TEST_CASE_FIXTURE(Team, "team: another assert() on the line of a known one is ne
   CHECK(sweep_day() == "a: a.c:4: Assertion `time(0) % 2 != 0' failed.\n");
 }
 
-TEST_CASE_FIXTURE(Team, "team: a value is hidden in a message, and the failure keeps its id") {
+TEST_CASE_FIXTURE(Team, "team: a value is hidden in a message, and the failure stays known") {
   compile_main(R"(if (time(0) % 2) return puts("postgres has closed the connection"), 1;)");
   command = "./node";
   sweep_day("PGUSER=postgres");
-  const Json id = failures.at(0).at("id");
   CHECK_FALSE(mentions("postgres"));
   CHECK(run("grep -r postgres kept o.sarif") == 1);
   mark_known();
   CHECK(sweep_day("PGUSER=") == "");
+  CHECK(sweep_day("PGUSER=postgres") == "");
+  CHECK(run("grep -r postgres kept") == 1);
   must("rm -r kept");
   sweep_day("PGUSER=");
-  CHECK(failures.at(0).at("id") == id);
   must(R"(sed -i 's/"known": false/"known": true, "match": "postgres has"/' kept/*)");
   CHECK(sweep_day("PGUSER=postgres") == "");
 }

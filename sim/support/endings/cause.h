@@ -35,6 +35,7 @@ struct Cause {
   std::string type = {};
   std::vector<CodeAddress> frames = {};  // the printed stack, innermost frame first
   std::string origin = {};  // the type of the chain's first exception, if it is a different one
+  bool is_hang = false;     // the runtime has ended a deadlock, or a test that takes too long
 
   // These four are set for failed checks and assertions.
   std::string source = {};   // "src/log.cc:12"; a failed check's headline begins with it

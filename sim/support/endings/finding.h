@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/support/endings/signature.h"
 #include "sim/support/endings/source_line.h"
 
 namespace quorate::sim::endings {
@@ -24,24 +25,27 @@ struct Frame {
   std::optional<reports::SourceLine> source = {};
   Origin origin = Origin::user;
   bool is_inlined = false;
-  std::string label = {};  // its line in a printed stack: "Log::at(unsigned long) at log.cc:12"
+  std::string label = {};     // its line in a printed stack: "Log::at(unsigned long) at log.cc:12"
+  std::string unscoped = {};  // `function` as addr2line names it, if that lacks its owner
 };
 
 using Frames = std::vector<Frame>;  // the innermost first
 
 // A field that does not apply is empty, as all are for a wrong answer.
 struct Finding {
-  std::string role = {};     // "db", "finally" or "ready on db"; under `quorate test`, the test
+  // The parts of the failure's signature that the program's output or end shows.
+  Signature signature = {};
   std::string message = {};  // the cause, without node and time
   std::optional<reports::SourceLine> source = {};
   Frames frames = {};
-  std::vector<std::string> functions = {};  // own_functions() of the frames, if they name its group
-  bool is_native_crash = false;             // the frames are those at a signal, and not printed
+  std::string termination = {};  // "Aborted" or "exit code 3", if a process has ended
+  bool is_native_crash = false;  // the frames are those at a signal, and not printed
 
   // No report may show these three, since they may have secrets. Only kept files are compared with
-  // them. Each may be empty if it equals the text that reports show.
+  // them. Each may be empty if it equals what reports show.
   std::string secret_message = {};  // the message before values were hidden in it
-  std::string former_group = {};    // the failure's group and sentence as release 0.6.0 kept them
+  // The signature, apart from its program and role, and the sentence as release 0.6.0 saw them.
+  std::optional<Signature> former_signature = {};
   std::string former_sentence = {};
 };
 

@@ -47,20 +47,33 @@ std::string without_absolute_folder(std::string word) {
   return word;
 }
 
-std::string group_of(const Cause& cause, const Finding& finding) {
-  const std::string origin = cause.origin.empty() ? "" : "; from " + cause.origin;
-  if (!finding.functions.empty())
-    return without_numbers(cause.type) + in_functions(finding.functions) + origin;
+// Returns the signature that the frames give a crash. It has no functions if they tell nothing.
+Signature signature_of_crash(std::string kind, const Frames& frames) {
+  Signature signature = signature_of_stack(std::move(kind), frames);
+  if (!std::ranges::all_of(signature.functions, is_top_level)) return signature;
+  return {.kind = signature.kind};
+}
+
+Signature signature_of_cause(const Cause& cause, const Frames& frames) {
+  Signature signature = signature_of_crash(without_numbers(cause.type), frames);
+  signature.origin = cause.origin;
+  if (!cause.type.empty() && !signature.functions.empty()) return signature;
   // The source alone may be that of a wrapper, which all assertions share.
-  if (!cause.source.empty()) return cause.place() + ": " + without_numbers(cause.message);
-  const std::string source = source_in(cause.headline), text = without_numbers(cause.headline);
-  if (!source.empty()) return without_folder(source) + ": " + text;
-  const Frames own = own_frames(finding.frames);
-  if (own.empty()) return text + origin;
+  const std::string text = without_numbers(cause.source.empty() ? cause.headline : cause.message);
+  signature = signature_of_line(cause.source.empty() ? source_in(cause.headline) : cause.source);
+  signature.message = text;
+  if (!signature.file.empty()) return signature;
+  signature.origin = cause.origin;
+  const Frames own = own_frames(frames);
+  if (own.empty()) return signature;
   // An `assert` of Python or Java without words has only its line to tell it from the next one.
-  const bool is_bare = text.ends_with("AssertionError") || text.ends_with("AssertionError: *");
-  return (is_bare ? place_of(own.front()) + ": " : "") + text +
-         in_functions({own.front().function}) + origin;
+  if (text.ends_with("AssertionError") || text.ends_with("AssertionError: *")) {
+    const Signature line = signature_of_line(place_of(own.front()));
+    signature.file = line.file;
+    signature.line = line.line;
+  }
+  signature.functions = {own.front().function};
+  return signature;
 }
 
 std::string way_of(Termination end) {
@@ -111,7 +124,8 @@ Finding finding_of_end(const LastWords& words, Termination end,
                        const std::vector<CodeAddress>& stack, FileMemo memo) {
   const Cause* const cause =
       words.is_certain || (words.shares_group && !words.message.empty()) ? &*words.cause : nullptr;
-  Finding finding{.message = words.is_certain ? words.quote : way_of(end)};
+  Finding finding{.message = words.is_certain ? words.quote : way_of(end),
+                  .termination = way_of(end)};
   if (!words.is_certain && !words.quote.empty() && !is_wild(end.signal))
     finding.message += ": " + words.quote;
 
@@ -124,8 +138,6 @@ Finding finding_of_end(const LastWords& words, Termination end,
     finding.frames = symbolize(stack, memo);
     std::erase_if(finding.frames, std::not_fn(has_name));  // an address changes with each build
   }
-  if (cause == nullptr || !cause->type.empty()) finding.functions = own_functions(finding.frames);
-  if (std::ranges::all_of(finding.functions, is_top_level)) finding.functions.clear();
 
   if (cause != nullptr) finding.source = reports::source_at(cause->source);
   if (!finding.source) finding.source = innermost_source(finding.frames);
@@ -134,12 +146,29 @@ Finding finding_of_end(const LastWords& words, Termination end,
   return finding;
 }
 
-std::string group_of_end(const LastWords& words, Termination end, const Finding& finding) {
-  if (words.is_certain) return group_of(*words.cause, finding);
+Signature signature_of_end(const LastWords& words, Termination end, const Finding& finding) {
+  if (words.is_certain) return signature_of_cause(*words.cause, finding.frames);
+  const bool follows_cause = words.shares_group && !words.message.empty();
   if (end.signal != 0 || words.message.empty())
-    return way_of(end) + in_functions(finding.functions);
-  return way_of(end) + ": " + without_numbers(words.message) +
-         (words.shares_group ? "; after " + group_of(*words.cause, finding) : "");
+    return signature_of_crash(
+        way_of(end), follows_cause && words.cause->type.empty() ? Frames() : finding.frames);
+  if (!follows_cause) return {.kind = way_of(end), .message = without_numbers(words.message)};
+  Signature signature = signature_of_cause(*words.cause, finding.frames);
+  signature.ending = way_of(end) + ": " + without_numbers(words.message);
+  return signature;
+}
+
+Signature signature_of_stack(std::string kind, const Frames& frames) {
+  const Frames own = own_frames(frames);
+  return {.kind = std::move(kind),
+          .file = !own.empty() && own.front().source ? own.front().source->file : "",
+          .functions = own_functions(frames)};
+}
+
+Signature signature_of_line(const std::string& place) {
+  const std::optional<reports::SourceLine> source = reports::source_at(place);
+  if (!source) return {.file = without_folder(place)};
+  return {.file = without_folder(source->file), .line = source->line};
 }
 
 }  // namespace quorate::sim::endings

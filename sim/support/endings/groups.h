@@ -1,4 +1,4 @@
-// The names of groups of failures: what is the same in all failures of one bug.
+// Turns what a program has printed, and how it has ended, into the fields of a failure.
 #pragma once
 
 #include <string>
@@ -21,15 +21,22 @@ std::vector<std::string> own_functions(const Frames& frames);
 // failures share.
 std::string in_functions(const std::vector<std::string>& functions);
 
-// Returns the fields of a failed check.
+// Returns the fields of a failed check, except its signature.
 Finding finding_of(const Cause& check);
 
-// Returns the fields of the end of a process. `stack` is where it has ended.
+// Returns the fields of the end of a process, except its signature. `stack` is where it has ended.
 Finding finding_of_end(const LastWords& words, Termination end,
                        const std::vector<CodeAddress>& stack, FileMemo memo = nullptr);
 
-// Returns the group of that end. A crash is named by its kind and its functions; an assertion, a
-// plain exit and a crash without such functions are named by their message.
-std::string group_of_end(const LastWords& words, Termination end, const Finding& finding);
+// Returns the signature of that end, without its check, program and role. A crash is named by its
+// kind and its functions; an assertion, a plain exit and a crash without such functions are named
+// by their message.
+Signature signature_of_end(const LastWords& words, Termination end, const Finding& finding);
+
+// Returns a signature that has only this kind, and the innermost of the user's functions.
+Signature signature_of_stack(std::string kind, const Frames& frames);
+
+// Returns a signature that has only the line of `place`, and the name of its file.
+Signature signature_of_line(const std::string& place);
 
 }  // namespace quorate::sim::endings

@@ -18,7 +18,9 @@ LastWords said(const std::string& text, Termination end, Speaker speaker = Speak
 
 std::string group(const std::string& text, Termination end, Speaker speaker = Speaker::server) {
   const LastWords words = said(text, end, speaker);
-  return group_of_end(words, end, finding_of_end(words, end, {}));
+  Signature signature = signature_of_end(words, end, finding_of_end(words, end, {}));
+  if (signature.line == 0) signature.file.clear();  // it only goes with the functions
+  return place_text(signature);
 }
 
 const std::string kPanic = "panic: no log\n\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:4 +0x1\n";

@@ -150,6 +150,8 @@ void read_go_panics(const Output& output, Causes& found) {
         .certainty = Certainty::possible,
         .headline = std::string(trimmed(line)),
         .type = line.starts_with("panic: ") && !is_fault ? "panic" : between(line, "", " ["),
+        .is_hang = starts_with_any(
+            line, {"fatal error: all goroutines are asleep", "panic: test timed out after "}),
         .exit_code = 2,
         .line = at,
         .end = at + 1};

@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "sim/support/text/strings.h"
+
 namespace quorate::reports {
 
 std::optional<SourceLine> source_line_in(std::string_view text) {
@@ -18,6 +20,10 @@ std::optional<SourceLine> source_line_in(std::string_view text) {
       if (file.ends_with(ending)) return SourceLine{std::string(file), line};
   }
   return {};
+}
+
+std::string line_text(const SourceLine& source) {
+  return sim::without_folder(source.file) + ':' + std::to_string(source.line);
 }
 
 std::optional<SourceLine> source_at(const std::string& place) {

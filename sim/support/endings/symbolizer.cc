@@ -6,9 +6,11 @@
 #include <cstdlib>
 #include <map>
 #include <memory>
+#include <utility>
 
 #include "sim/support/endings/origins.h"
 #include "sim/support/endings/rust_names.h"
+#include "sim/support/endings/scopes.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
@@ -60,6 +62,27 @@ std::string memo_of_process(const std::string& file, const std::string& key,
   return entry->second;
 }
 
+// `scopes` are the lines of scopes_at() for the address of these calls.
+void add_owners(Frames& calls, const std::deque<std::string>& scopes) {
+  auto scope = scopes.begin();
+  for (Frame& call : calls) {
+    const auto own = std::find_if(scope, scopes.end(), [&call](const std::string& line) {
+      return bare_function(between(line, "", "\t")) == call.function;
+    });
+    if (own == scopes.end()) continue;
+    scope = own + 1;
+    const std::string name = bare_function(between(*own, "\t"));
+    if (!call.is_inlined || name.empty() || name == call.function) continue;
+    call.unscoped = std::exchange(call.function, name);
+    call.label = frame_label(name, place_of(call));
+  }
+}
+
+bool may_lack_owner(const Frame& call) {
+  return call.is_inlined && call.origin == Origin::user && call.source &&
+         !call.source->file.ends_with(".c") && !contains_any(call.function, {"::"});
+}
+
 // Returns the calls at those addresses of the stack that are in the file.
 std::map<std::uint64_t, Frames> look_up(const std::string& file, std::span<const CodeAddress> stack,
                                         FileMemo memo) {
@@ -85,6 +108,12 @@ std::map<std::uint64_t, Frames> look_up(const std::string& file, std::span<const
     if (!calls.empty() && !calls.front().source &&
         !contains_any(memo(file, "sections", sections), {"SYMTAB"}))
       calls.clear();
+  }
+  for (auto& entry : found) {
+    const std::uint64_t address = entry.first;
+    if (std::ranges::none_of(entry.second, may_lack_owner)) continue;
+    add_owners(entry.second, split_lines(memo(file, "scopes " + reports::hex_offset(address),
+                                              [&] { return scopes_at(file, address); })));
   }
   return found;
 }
@@ -147,10 +176,7 @@ Frames users_frames(Frames frames) {
 
 bool has_name(const Frame& frame) { return !contains_any(frame.function, {"+0x"}); }
 
-std::string place_of(const Frame& frame) {
-  if (!frame.source) return {};
-  return without_folder(frame.source->file) + ':' + std::to_string(frame.source->line);
-}
+std::string place_of(const Frame& frame) { return frame.source ? line_text(*frame.source) : ""; }
 
 // addr2line would spell Rust's names differently in each of its versions.
 std::string demangled(const std::string& symbol) {

@@ -35,16 +35,6 @@ WaitKind kind_in_java(const std::string& state, const std::vector<CodeAddress>& 
   return calls_any(frames, {"Queue.put"}) ? WaitKind::handover : WaitKind::other;
 }
 
-WaitKind kind_in_go(const std::string& state, const std::vector<CodeAddress>& frames) {
-  if (starts_with_any(state, {"select", "sleep", "idle"}) ||
-      calls_any(frames, {"poll.(*FD).Accept", "poll.(*FD).ReadFrom", "poll.(*FD).ReadMsg"}))
-    return WaitKind::idle;
-  if (calls_any(frames, {"sync.(*Mutex).Lock", "sync.(*RWMutex)."})) return WaitKind::lock;
-  return state.starts_with("chan send") || calls_any(frames, {"poll.(*FD).Write"})
-             ? WaitKind::handover
-             : WaitKind::other;
-}
-
 // Before Go 1.20, every wait in the package sync has the state "semacquire".
 std::string words_in_go(const std::string& state, WaitKind kind) {
   if (kind == WaitKind::lock) return "waits for a lock";
@@ -79,11 +69,23 @@ ThreadDump thread_dump_in(const Output& output) {
   return {threads, cycle.has_value(), !threads.empty() && !may_go_on};
 }
 
+WaitKind wait_kind_of(const Cause& goroutine) {
+  const std::string& state = goroutine.headline;
+  const std::vector<CodeAddress>& frames = goroutine.frames;
+  if (starts_with_any(state, {"select", "sleep", "idle"}) ||
+      calls_any(frames, {"poll.(*FD).Accept", "poll.(*FD).ReadFrom", "poll.(*FD).ReadMsg"}))
+    return WaitKind::idle;
+  if (calls_any(frames, {"sync.(*Mutex).Lock", "sync.(*RWMutex)."})) return WaitKind::lock;
+  return state.starts_with("chan send") || calls_any(frames, {"poll.(*FD).Write"})
+             ? WaitKind::handover
+             : WaitKind::other;
+}
+
 std::vector<DumpedThread> go_threads_in(const Output& output) {
   std::vector<DumpedThread> threads;
   for (Cause& goroutine : goroutines_in(output)) {
     const std::string state = between(goroutine.headline, "", ",");  // without its minutes
-    const WaitKind kind = kind_in_go(state, goroutine.frames);
+    const WaitKind kind = wait_kind_of(goroutine);
     std::erase_if(goroutine.frames, [](const CodeAddress& code) {
       return is_in_runtime(code) || code.function.starts_with("created by ");
     });

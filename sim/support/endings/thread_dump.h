@@ -5,20 +5,12 @@
 #include <string>
 #include <vector>
 
+#include "sim/support/endings/cause.h"
 #include "sim/support/endings/code_address.h"
 #include "sim/support/endings/output.h"
+#include "sim/support/endings/wait_kind.h"
 
 namespace quorate::sim::endings {
-
-// What a thread waits for. The earlier kinds say more about a hang.
-enum class WaitKind : std::uint8_t {
-  lock,
-  hopeless,  // it waits on a dead connection, is stopped, or has died
-  handover,  // nobody takes what it sends
-  other,     // a condition, a channel or a peer; or it is running
-  remark,    // not a thread, but a fact about its node
-  idle,      // it accepts, polls, selects or sleeps, as in a healthy server
-};
 
 struct DumpedThread {
   std::string words = {};
@@ -37,6 +29,9 @@ struct ThreadDump {
 
 // Reads what a JVM prints when it gets SIGQUIT.
 ThreadDump thread_dump_in(const Output& output);
+
+// Returns what one of goroutines_in() waits for.
+WaitKind wait_kind_of(const Cause& goroutine);
 
 // Returns the goroutines, without the frames of the runtime. Their words are like "waits in chan
 // send".

@@ -40,6 +40,11 @@ std::string without_folder(std::string_view path) {
   return std::string(path.substr(path.rfind('/') + 1));
 }
 
+std::string without_digits(std::string text) {
+  std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
+  return text;
+}
+
 std::deque<std::string> split_lines(std::string_view text) {
   std::deque<std::string> lines;
   while (!text.empty()) {

@@ -32,6 +32,8 @@ std::string between(std::string_view text, std::string_view open, std::string_vi
 // Returns the part after the last slash, or all of a path that has none.
 std::string without_folder(std::string_view path);
 
+std::string without_digits(std::string text);
+
 // Returns the lines without their line feeds. The last line need not end with one.
 std::deque<std::string> split_lines(std::string_view text);
 

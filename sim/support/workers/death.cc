@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cstring>
 
+#include "sim/support/endings/groups.h"
 #include "sim/support/endings/last_words.h"
 #include "sim/support/text/strings.h"
+#include "sim/support/workers/own_stack.h"
 
 namespace quorate::sim {
 
@@ -33,6 +35,18 @@ std::string why(const Death& death) {
   return death.place.refused;
 }
 
+// No exit code of a worker in the middle of a run means success.
+endings::Termination termination_of(const Death& death) {
+  return death.cause == Death::Cause::exit
+             ? endings::Termination{.exit_code = std::max(death.code, 1)}
+             : endings::Termination{.signal = death.code};
+}
+
+endings::LastWords last_words_in(std::string_view output, const Death& death) {
+  const endings::Lines lines = split_lines(output);
+  return endings::last_words(endings::Output(lines), termination_of(death), endings::Speaker::test);
+}
+
 }  // namespace
 
 std::string words(const Death& death) {
@@ -41,14 +55,16 @@ std::string words(const Death& death) {
 }
 
 std::string last_words(const Death& death, std::string_view output) {
-  const endings::Lines lines = split_lines(output);
-  // No exit code of a worker in the middle of a run means success.
-  const endings::Termination end = death.cause == Death::Cause::exit
-                                       ? endings::Termination{.exit_code = std::max(death.code, 1)}
-                                       : endings::Termination{.signal = death.code};
-  const endings::LastWords said =
-      endings::last_words(endings::Output(lines), end, endings::Speaker::test);
+  const endings::LastWords said = last_words_in(output, death);
   return said.is_certain ? said.quote : said.message;
+}
+
+endings::Finding finding_of(const Death& death, std::string_view output) {
+  const endings::LastWords said = last_words_in(output, death);
+  endings::Finding finding = finding_of_end(said, termination_of(death), death.stack);
+  finding.frames = without_simulator(finding.frames);
+  finding.signature = signature_of_end(said, termination_of(death), finding);
+  return finding;
 }
 
 endings::Causes complaints(std::string_view output) {

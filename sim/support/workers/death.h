@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/support/endings/cause.h"
+#include "sim/support/endings/finding.h"
 #include "sim/support/workers/call_site.h"
 
 namespace quorate::sim {
@@ -24,7 +26,8 @@ struct Death {
   int code = 0;               // the signal or the exit code
   std::int64_t after_ms = 0;  // for endless, slow and asleep: the limit that was exceeded
   CallSite place;
-  std::string last_words;  // see last_words()
+  std::string last_words;          // see last_words()
+  std::vector<CodeAddress> stack;  // at a fatal signal; needs WorkerSettings::records_stacks
 
   bool is_timeout() const {
     return cause == Cause::endless || cause == Cause::slow || cause == Cause::asleep;
@@ -37,6 +40,10 @@ std::string words(const Death& death);
 // What the worker's output says about that death: an assertion, a sanitizer's summary, or the
 // message with which it has given up. Sweeps group by it, so it is empty rather than a guess.
 std::string last_words(const Death& death, std::string_view output);
+
+// Returns the fields of a death by a signal or an exit. Its frames are the user's: from a stack in
+// the worker's `output`, such as a sanitizer's, or else from Death::stack.
+endings::Finding finding_of(const Death& death, std::string_view output);
 
 // What a worker has reported and may have survived: undefined behaviour, or a failed EXPECT or
 // CHECK of a test framework. Each has its source.

@@ -135,6 +135,7 @@ void Worker::start(const std::function<void(Worker&)>& body) {
   slot_->begun = 0;
   slot_->is_running = false;
   slot_->place = {};
+  slot_->stack.count = 0;
   looked_at_ = 0;
   ended_for_.reset();
   arrived_.clear();
@@ -158,6 +159,7 @@ void Worker::live(const std::function<void(Worker&)>& body, pid_t parent) noexce
   ::signal(SIGABRT, SIG_DFL);
   if (__sanitizer_set_death_callback == nullptr)
     for (const int signal : {SIGBUS, SIGFPE, SIGILL, SIGSEGV}) ::signal(signal, SIG_DFL);
+  if (settings_.records_stacks) record_stack_of_crash(slot_->stack);
   // The parent's handlers would leave it running, or make its end look like a call of exit().
   for (const int signal : {SIGTERM, SIGHUP})
     if (::signal(signal, SIG_DFL) == SIG_IGN) ::signal(signal, SIG_IGN);
@@ -213,6 +215,9 @@ std::string Worker::output(std::size_t from) const {
   const ssize_t count =
       ::pread(output_.get(), text.data(), text.size(), static_cast<off_t>(size - text.size()));
   text.resize(count < 0 ? 0 : static_cast<std::size_t>(count));
+  // The rest of a line might read as another failure, such as one in "est.cc:12".
+  const std::size_t first_end = text.find('\n');
+  if (size - from > kMostOutput && first_end + 1 < text.size()) text.erase(0, first_end + 1);
   return text;
 }
 
@@ -268,6 +273,7 @@ void Worker::bury(std::vector<JobResult>& outcomes) {
   death.place = slot_->place;
   death.cause = WIFSIGNALED(status) ? Death::Cause::signal : Death::Cause::exit;
   death.code = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status);
+  death.stack = slot_->stack.in_files();
   death.last_words = last_words(death, outcome.output);
   if (death.place.refused != nullptr) death.cause = Death::Cause::refused;
   if (ended_for_) death.cause = *ended_for_;

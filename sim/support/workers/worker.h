@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "core/base/fd.h"
+#include "sim/support/workers/own_stack.h"
 #include "sim/support/workers/shared_memory.h"
 #include "sim/support/workers/workers.h"
 
@@ -58,6 +59,7 @@ class Worker {
     std::atomic<bool> is_running = false;
     std::size_t output_taken = 0;  // bytes
     CallSite place;
+    OwnStack stack;  // of a fatal signal
   };
 
   [[noreturn]] void live(const std::function<void(Worker&)>& body, pid_t parent) noexcept;

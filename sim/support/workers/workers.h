@@ -53,6 +53,7 @@ struct WorkerSettings {
   bool is_trusted = false;
   // Each job finds the memory of its process as the parent has left it (process_image.h).
   bool restores_image = false;
+  bool records_stacks = false;                     // a fatal signal sets Death::stack
   const std::atomic<bool>* interrupted = nullptr;  // once true, the remaining jobs are abandoned
   // Called in the parent, without delay, with each part that a worker passes to send_part(). Only
   // for a single job. If the job is repeated, the parts that were already delivered are skipped.

@@ -1,16 +1,16 @@
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 
 #include <doctest/doctest.h>
 
 #include <filesystem>
 
-namespace quorate::sim::failure_place_test {
+namespace quorate::sim::failure_signature_test {
 
 std::string place(const std::string& sentence, const char* check = "always_a") {
   Scenario scenario;
   scenario.file = "scenarios/planets.json";
   scenario.cluster.names = {"Jupiter"};
-  return failure_place({check, "", sentence, Time()}, scenario);
+  return place_text(signature_of({check, "", sentence, Time()}, scenario));
 }
 
 TEST_CASE("a place has no nodes, numbers, commands or quoted text") {
@@ -45,4 +45,4 @@ TEST_CASE("the place of an expectation is its scenario") {
   CHECK(place("5 were OK, not 6", "expect_ok") == "planets");
 }
 
-}  // namespace quorate::sim::failure_place_test
+}  // namespace quorate::sim::failure_signature_test

@@ -1,4 +1,4 @@
-#include "sim/harness/search/failure_place.h"
+#include "sim/harness/search/failure_signature.h"
 
 #include <algorithm>
 #include <cctype>
@@ -6,8 +6,11 @@
 #include <sstream>
 #include <vector>
 
+#include "reports/model/sweep_result.h"
 #include "sim/harness/check/deadline_words.h"
+#include "sim/harness/search/repository_path.h"
 #include "sim/support/endings/source_line.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::sim {
@@ -44,11 +47,54 @@ bool varies(const std::string& word, const Scenario& scenario) {
          std::find(names.begin(), names.end(), word) != names.end();
 }
 
-std::string pattern_of(const std::string& sentence, const Scenario& scenario) {
+// Returns the same path in every checkout, and from every folder of one.
+std::string portable_path(const std::string& file) {
+  if (std::optional<std::string> path = repository_path(file)) return std::move(*path);
+  std::string path = project_path(file);
+  while (path.starts_with("../")) path.erase(0, 3);  // a compiler names it from the build folder
+  return path.starts_with('/') ? without_folder(path) : path;
+}
+
+void name_by_sentence(const std::string& sentence, const Scenario& scenario, Signature& signature) {
+  if (const std::optional<reports::SourceLine> source = reports::source_line_in(sentence)) {
+    signature.file = portable_path(source->file);
+    signature.line = source->line;
+  } else {
+    signature.message = sentence_pattern(sentence, scenario);
+  }
+}
+
+}  // namespace
+
+Signature signature_of(const Violated& violated, const Scenario& scenario) {
+  const endings::Finding& finding = violated.finding;
+  Signature signature = finding.signature;
+  signature.check = violated.check;
+  signature.cause_of_loss = violated.cause_of_loss;
+  signature.wording = finding.message.empty() ? violated.sentence : finding.message;
+  if (reports::is_expectation(violated.check))
+    signature.kind = std::filesystem::path(scenario.file).stem().string();
+  else if (!violated.anomaly.empty())
+    signature.kind = violated.anomaly;
+  else if (!signature.is_named())
+    name_by_sentence(violated.sentence, scenario, signature);
+  else if (signature.line == 0 && !signature.file.empty())
+    signature.file = portable_path(signature.file);
+  for (std::string* const text : {&signature.program, &signature.role, &signature.subtest,
+                                  &signature.kind, &signature.message, &signature.origin,
+                                  &signature.ending, &signature.file, &signature.wording})
+    *text = reports::printable(*text);
+  for (std::vector<std::string>* const functions : {&signature.functions, &signature.waiting})
+    for (std::string& function : *functions) function = reports::printable(function);
+  signature.wording = endings::wording_of(signature.wording);
+  return signature;
+}
+
+std::string sentence_pattern(const std::string& sentence, const Scenario& scenario) {
   // After this many words, a colon begins the details; before, it only ends "node-1 in on_timer:".
   constexpr int kClauseWords = 6;
   constexpr int kMostWords = 24;
-  std::istringstream words(without_data(reports::printable(sentence)));
+  std::istringstream words(without_data(reports::printable(as_with_faults(sentence))));
   std::string pattern;
   int fixed_words = 0;
   bool is_after_count = false;
@@ -75,30 +121,11 @@ std::string pattern_of(const std::string& sentence, const Scenario& scenario) {
   return pattern.empty() ? "*" : pattern.substr(1);
 }
 
-std::string place_without_cause(const Violated& violated, const Scenario& scenario) {
-  if (is_expectation(violated.check))
-    return reports::printable(std::filesystem::path(scenario.file).stem().string());
-  if (!violated.anomaly.empty()) return reports::printable(violated.anomaly);
-  const std::optional<reports::SourceLine> source = violated.source();
-  if (!source) return pattern_of(as_with_faults(violated.sentence), scenario);
-  std::string file = project_path(source->file);
-  while (file.starts_with("../")) file.erase(0, 3);  // a compiler names it from the build folder
-  return reports::printable(file) + ':' + std::to_string(source->line);
-}
-
-}  // namespace
-
-std::string failure_place(const Violated& violated, const Scenario& scenario) {
-  return place_without_cause(violated, scenario) +
-         (violated.cause_of_loss.empty() ? "" : " (" + violated.cause_of_loss + ')');
-}
-
 std::vector<Violated> failures_in(const Violated& violated) {
   Violated one = violated;
   one.also.clear();
   std::vector<Violated> all{one};
   for (const FurtherFailure& further : violated.also) {
-    one.anomaly = further.anomaly;
     one.sentence = further.sentence;
     one.test = further.test;
     one.finding = further.finding;
@@ -106,29 +133,6 @@ std::vector<Violated> failures_in(const Violated& violated) {
     all.push_back(one);
   }
   return all;
-}
-
-std::optional<Violated> as_formerly_kept(const Violated& failure) {
-  const endings::Finding& finding = failure.finding;
-  if (finding.former_group.empty() && finding.former_sentence.empty()) return {};
-  Violated former = failure;
-  if (!finding.former_group.empty()) former.anomaly = finding.former_group;
-  if (!finding.former_sentence.empty()) former.sentence = finding.former_sentence;
-  if (!finding.secret_message.empty()) former.finding.message = finding.secret_message;
-  return former;
-}
-
-std::string project_path(const std::string& path) {
-  const std::string normal = std::filesystem::path(path).lexically_normal().string();
-  std::error_code error;
-  const std::string folder = (std::filesystem::current_path(error) / "").string();
-  return !error && normal.starts_with(folder) ? normal.substr(folder.size()) : normal;
-}
-
-std::string plain_path(const std::string& path) {
-  std::error_code error;
-  const std::string inner = project_path(std::filesystem::absolute(path, error).string());
-  return error || inner.starts_with('/') ? project_path(path) : inner;
 }
 
 }  // namespace quorate::sim

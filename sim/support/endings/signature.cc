@@ -1,0 +1,170 @@
+#include "sim/support/endings/signature.h"
+
+#include <algorithm>
+#include <cctype>
+#include <span>
+#include <sstream>
+
+#include "sim/support/endings/groups.h"
+#include "sim/support/text/strings.h"
+
+namespace quorate::sim::endings {
+
+namespace {
+
+using Names = std::vector<std::string>;
+
+// What a lambda is called if the debug information does not name its owner.
+constexpr std::string_view kLambda = "operator()";
+
+Names words_of_pattern(const std::string& pattern) {
+  std::istringstream text(pattern);
+  Names words;
+  for (std::string word; text >> word;) words.push_back(word);
+  return words;
+}
+
+// Returns whether `word` may be `hidden` with a value in place of its $NAME.
+bool may_reveal(const std::string& hidden, const std::string& word) {
+  const std::size_t first = hidden.find('$');
+  if (first == hidden.npos || contains_any(word, {"$"})) return false;
+  const auto is_in_name = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+  const std::string before = hidden.substr(0, first);
+  const std::string after(
+      std::find_if_not(hidden.begin() + static_cast<std::ptrdiff_t>(hidden.rfind('$')) + 1,
+                       hidden.end(), is_in_name),
+      hidden.end());
+  return word == "*" || (word.starts_with(before) && word.ends_with(after) &&
+                         word.size() > before.size() + after.size());
+}
+
+// A value is hidden only where its variable is set.
+Likeness compare_patterns(const std::string& one, const std::string& other) {
+  if (one == other) return Likeness::identical;
+  const auto may_be_equal = [](const std::string& word, const std::string& other_word) {
+    return word == other_word || may_reveal(word, other_word) || may_reveal(other_word, word);
+  };
+  return std::ranges::equal(words_of_pattern(one), words_of_pattern(other), may_be_equal)
+             ? Likeness::moved
+             : Likeness::related;
+}
+
+// Returns whether one of the names is the other with further parts in front.
+bool extends_other(const std::string& one, const std::string& other, const std::string& separator) {
+  return one.ends_with(separator + other) || other.ends_with(separator + one);
+}
+
+// A file has no name without debug information, and no folder where the source is not at hand.
+Likeness compare_files(const std::string& one, const std::string& other) {
+  if (one == other) return Likeness::identical;
+  return one.empty() || other.empty() || extends_other(one, other, "/") ? Likeness::moved
+                                                                        : Likeness::related;
+}
+
+Likeness compare_lines(const Signature& one, const Signature& other) {
+  if (one.line == other.line) return Likeness::identical;
+  return !one.wording.empty() && one.wording == other.wording ? Likeness::moved : Likeness::related;
+}
+
+// Without libdw, an inlined function may lack its owner.
+bool may_be_same_function(const std::string& one, const std::string& other) {
+  return one == other || extends_other(one, other, "::") || one == kLambda || other == kLambda;
+}
+
+// With other flags, a compiler leaves out callers that end with their call, or brings them back.
+Likeness compare_functions(const Names& one, const Names& other) {
+  const auto naming = [](const Names& all) {
+    return std::span(all).first(std::min<std::size_t>(all.size(), 2));
+  };
+  if (std::ranges::equal(naming(one), naming(other))) return Likeness::identical;
+  if (one.empty() || other.empty() || !may_be_same_function(one.front(), other.front()))
+    return Likeness::related;
+  const auto has_caller_of = [](const Names& all, const Names& others) {
+    return others.size() < 2 || std::ranges::any_of(all, [&](const std::string& function) {
+             return may_be_same_function(function, others[1]);
+           });
+  };
+  return has_caller_of(one, other) || has_caller_of(other, one) ? Likeness::moved
+                                                                : Likeness::related;
+}
+
+// The seed decides which further threads get stuck. Any thread may queue at a lock that is never
+// released, so there one common function is enough.
+Likeness compare_waits(const Signature& one, const Signature& other) {
+  const Names &left = one.waiting, &right = other.waiting;
+  if (one.waits_for_lock != other.waits_for_lock || left.empty() != right.empty())
+    return Likeness::related;
+  const bool is_one_hang =
+      one.waits_for_lock ? std::ranges::find_first_of(left, right) != left.end()
+                         : std::ranges::includes(left, right) || std::ranges::includes(right, left);
+  return is_one_hang ? Likeness::identical : Likeness::related;
+}
+
+Likeness compare_wordings(const std::string& one, const std::string& other) {
+  if (one == other) return Likeness::identical;
+  return without_numbers(one) == without_numbers(other) ? Likeness::same : Likeness::reworded;
+}
+
+std::string waits_text(const Signature& signature) {
+  if (signature.waiting.empty()) return {};
+  return signature.waits_for_lock ? ", waiting for a lock in " + signature.waiting.front()
+                                  : ", waiting in " + join(signature.waiting, " and ");
+}
+
+// Returns whether the word is like "src/log.cc:17:" or "(log.rs:17:5)".
+bool is_place_in_source(const std::string& word) {
+  const std::optional<reports::SourceLine> source = reports::source_at(word);
+  const std::size_t dot = source ? source->file.rfind('.') : std::string::npos;
+  return dot != std::string::npos && ascii_lower(source->file[dot + 1]) >= 'a';
+}
+
+}  // namespace
+
+Likeness compare(const Signature& one, const Signature& other) {
+  if (one.check != other.check || one.cause_of_loss != other.cause_of_loss)
+    return Likeness::different;
+  if (one.program != other.program || one.role != other.role || one.kind != other.kind ||
+      one.origin != other.origin)
+    return Likeness::related;
+  return std::max({compare_patterns(one.subtest, other.subtest),
+                   compare_patterns(one.message, other.message),
+                   compare_patterns(one.ending, other.ending), compare_files(one.file, other.file),
+                   compare_lines(one, other), compare_functions(one.functions, other.functions),
+                   compare_waits(one, other), compare_wordings(one.wording, other.wording)});
+}
+
+std::string place_text(const Signature& signature) {
+  const auto joined = [](Names parts) {
+    std::erase(parts, "");
+    return join(parts, ": ");
+  };
+  const auto around = [](const char* before, const std::string& text, const char* after = "") {
+    return text.empty() ? text : before + text + after;
+  };
+  const std::string who =
+      signature.program.empty() ? signature.role : signature.program + " (" + signature.role + ')';
+  const std::string where =
+      signature.file + (signature.line == 0 ? "" : ':' + std::to_string(signature.line));
+  const std::string what =
+      around("", signature.ending, "; after ") + joined({where, signature.kind, signature.message});
+  return joined({who, signature.subtest, what}) + in_functions(signature.functions) +
+         waits_text(signature) + around("; from ", signature.origin) +
+         around(" (", signature.cause_of_loss, ")");
+}
+
+std::string wording_of(std::string_view message) {
+  constexpr std::size_t kEnough = 200;  // reports cut a message later, at a byte that may shift
+  std::string wording;
+  for (std::string& word : words_of_pattern(std::string(message))) {
+    if (is_place_in_source(word)) continue;
+    for (std::size_t at = 0; (at = word.find("0x", at)) != word.npos;) {
+      at += 2;
+      word.erase(at, word.find_first_not_of("0123456789abcdefABCDEF", at) - at);
+    }
+    if (!wording.empty() && wording.size() + word.size() > kEnough) break;
+    wording += (wording.empty() ? "" : " ") + word;
+  }
+  return wording;
+}
+
+}  // namespace quorate::sim::endings

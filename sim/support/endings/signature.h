@@ -1,0 +1,73 @@
+// The identity of a failure: the fields that all runs of one bug have in common, whatever their
+// seeds, and whichever checkout has built the code.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace quorate::sim::endings {
+
+// A field is empty if it does not apply, or if it varies between the runs of one bug.
+struct Signature {
+  std::string check = {};
+
+  // Who has failed.
+  std::string program = {};
+  std::string role = {};     // "db", "finally" or "ready on db"; under `quorate test`, the test
+  std::string subtest = {};  // as the output names it
+
+  // How. In a pattern, a * replaces each word that varies, and $NAME a variable's value.
+  std::string kind = {};           // "a lost write", "Segmentation fault", "KeyError", "deadlock"
+  std::string message = {};        // a pattern
+  std::string origin = {};         // the type of the first exception of a chain
+  std::string ending = {};         // a pattern: how the process ended after the reported failure
+  std::string cause_of_loss = {};  // "not synced"
+
+  // Where.
+  std::string file = {};                    // of `line`, or else of the first of `functions`
+  std::uint32_t line = 0;                   // only if the line names the failure, as of a check
+  std::vector<std::string> functions = {};  // the user's, innermost first; two of them count
+  std::vector<std::string> waiting = {};    // the user's functions in which a hang waits, sorted
+  bool waits_for_lock = false;
+
+  // The whole message of one run, as wording_of() returns it. It does not split groups, but it
+  // identifies a failure whose line has shifted.
+  std::string wording = {};
+
+  // Returns whether the fields say how the run has failed.
+  bool is_named() const { return !kind.empty() || !message.empty() || line != 0; }
+  friend bool operator==(const Signature&, const Signature&) = default;
+};
+
+// The Signature::kind of a user's check that has not ended in time.
+inline constexpr const char* kCommandHangs = "a hang";
+
+// From the closest to the most distant.
+enum class Likeness : std::uint8_t {
+  identical,  // the same group, and the same wording
+  same,       // the same group, and a wording that differs only in its numbers
+  reworded,   // the same group, but another wording
+  // Within one build these are two groups. But an edit, other flags, another checkout or other
+  // variables can turn one into the other.
+  moved,
+  related,  // only the check and the cause of a loss are equal
+  different,
+};
+
+// The only comparison of two failures. It is symmetric.
+Likeness compare(const Signature& one, const Signature& other);
+
+inline bool is_same_group(Likeness likeness) { return likeness <= Likeness::reworded; }
+
+// Returns the name of the signature's group, without its check:
+// "kv (db): src/log.c: Segmentation fault, in trim, called by compact". Equal names mean the same
+// group.
+std::string place_text(const Signature& signature);
+
+// Returns the start of `message`, without what any edit or checkout changes: places in the source,
+// and addresses. Other numbers stay, since only they tell assert(step == 1) from assert(step == 2).
+std::string wording_of(std::string_view message);
+
+}  // namespace quorate::sim::endings
