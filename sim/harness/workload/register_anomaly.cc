@@ -9,26 +9,34 @@ namespace {
 using linear::OpId;
 using AnomalyKind = RegisterAnomaly::Kind;
 
-// Of a read that has missed the value of `anomaly.newer`.
-AnomalyKind kind_of_miss(const linear::History& history, std::span<const OperationSpan> spans,
-                         const RegisterAnomaly& anomaly) {
+// Names a read that has missed the value of `anomaly.newer`.
+void name_miss(const linear::History& history, std::span<const OperationSpan> spans,
+               RegisterAnomaly& anomaly) {
   const linear::Operation& newer = history.operations[anomaly.newer];
   const OperationSpan& read = spans[anomaly.read];
-  bool is_forgotten = read.is_final, has_gone_back = false;
+  const std::optional<linear::Value> older = history.operations[anomaly.read].seen();
+  bool is_forgotten = read.is_final, has_gone_back = false, is_gone = false;
   for (OpId id = 0; id < spans.size(); ++id) {
     const linear::Operation& op = history.operations[id];
     if (op.key != newer.key) continue;
     const bool has_seen_it = op.seen() == newer.value;
-    if (has_seen_it && spans[id].ended_at > read.began_at) return AnomalyKind::stale_read;
+    if (has_seen_it && spans[id].ended_at > read.began_at) return;
+    is_gone = is_gone || (spans[id].is_final && spans[id].began_at >= read.began_at &&
+                          op.kind == OperationKind::get && op.seen() == older);
     if (spans[id].node != read.node || (!has_seen_it && op.held() != newer.value)) continue;
     const bool is_of_earlier_life =
         spans[id].life < read.life || (has_seen_it && spans[id].spans_crash);
     // A node that has only passed a write on to the leader need not have it yet.
     is_forgotten = is_forgotten || is_of_earlier_life;
     has_gone_back = has_gone_back || (has_seen_it && !is_of_earlier_life);
+    is_gone = is_gone || spans[id].spans_crash;  // its confirmation was still on the way
   }
-  if (has_gone_back && anomaly.found != linear::kNone) return AnomalyKind::came_back;
-  return is_forgotten || has_gone_back ? AnomalyKind::lost_write : AnomalyKind::stale_read;
+  if (has_gone_back && anomaly.found != linear::kNone) {
+    anomaly.kind = AnomalyKind::came_back;
+  } else if (is_forgotten || has_gone_back || is_gone) {
+    anomaly.kind = AnomalyKind::lost_write;
+    anomaly.was_stale_read = !is_forgotten && !has_gone_back;
+  }
 }
 
 }  // namespace
@@ -63,7 +71,7 @@ std::optional<RegisterAnomaly> anomaly_in(const linear::History& history,
       anomaly.newer = id;
   }
   if (anomaly.newer == linear::kNone) return {};
-  anomaly.kind = kind_of_miss(history, spans, anomaly);
+  name_miss(history, spans, anomaly);
   return anomaly;
 }
 

@@ -40,6 +40,7 @@ struct RegisterAnomaly {
   linear::OpId found = linear::kNone;  // the write whose value `read` has found
   // A write or read with another value, which had ended before `read` began.
   linear::OpId newer = linear::kNone;
+  bool was_stale_read = false;  // released files call this lost write a stale read
 };
 
 // Classifies a `contradiction` that linear::Judge has found. Returns nothing if no kind fits, the

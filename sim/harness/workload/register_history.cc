@@ -126,6 +126,7 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
   const linear::Operation& read = history_.operations[anomaly.read];
   const OperationSpan& span = spans_[anomaly.read];
   finding.name = kNames[static_cast<std::size_t>(anomaly.kind)];
+  if (anomaly.was_stale_read) finding.former_name = kNames.front();
   std::string& text = finding.sentence = finding.name + ": at " + when(span.ended_at) + ' ' +
                                          client(anomaly.read) + " found " + shown(*read.seen()) +
                                          " in " + excerpt(keys_.text(read.key));

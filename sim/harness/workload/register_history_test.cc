@@ -135,6 +135,9 @@ TEST_CASE("register_history: a missed write is called lost only on evidence") {
   Told late = written();  // an answer is still on its way when its node goes down
   late.ask(2, OperationKind::get).down(1).end(2, Outcome::ok, value_reply("b"));
   CHECK(late.get(2, "a").name() == "a lost write");
+  Told confirmed_late = std::move(Told().at(1).set(1, "a"));
+  confirmed_late.ask(1, OperationKind::set, "b").down(1).end(1, Outcome::ok);
+  CHECK(confirmed_late.get(2, "a").name() == "a lost write");
 }
 
 TEST_CASE("register_history: a write that comes back, was refused, or was never made") {

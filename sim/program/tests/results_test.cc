@@ -85,7 +85,7 @@ TEST_CASE_FIXTURE(Slots, "results: a lost write that commit e54e667 has kept sta
                              doctest::test_suite("smoke")) {
   build();
   CHECK(run("$Q replay failures/*.json --system system.json") == 1);
-  const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 2";
+  const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";
   CHECK(run(sweep + " --failures known") == 0);
   CHECK(says("still failing"));
   build("-DSYNCS");
@@ -104,6 +104,24 @@ TEST_CASE_FIXTURE(Slots, "results: a failed test that commit e54e667 has kept st
   CHECK(run("PATH=/usr/bin $Q test --seeds 6 --jobs 1 --failures known_test -- "
             "python3 -m unittest test_totals") == 0);
   CHECK(says("test_first_of_a_set"));
+}
+
+TEST_CASE_FIXTURE(Slots, "results: the files of commit 0f543a6 keep their verdicts") {
+  REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT
+              "/sim/cli/released/0.6.0/.' .") == 0);
+  CHECK((run("$Q merge results") == 1 && says("14 of 20 runs")));
+  build();
+  const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";
+  for (int sweeps = 0; sweeps < 2; ++sweeps) CHECK(run(sweep + " --failures known") == 0);
+  CHECK(out.find("such runs fail") == out.npos);
+  // That release called the lost write of one seed a stale read.
+  CHECK(run("rm known/* && cp '" QUORATE_SOURCE_ROOT
+            "/sim/cli/released/0.6.0/known/stale_read.json' "
+            "known && $Q sweep crashes --system system.json --seeds 4..4 --failures known") == 4);
+  CHECK(says("known failures have ended all runs"));
+  build("-DSYNCS");
+  CHECK(run("$Q sweep crashes partitions --system crashes.json --seeds 10 "
+            "--failures known_match") == 0);
 }
 
 TEST_CASE_FIXTURE(Programs, "results: a sweep that can't start leaves no earlier pass behind") {
