@@ -99,12 +99,12 @@ std::string xml_of(const TestCase& test, const std::string& program, JunitDialec
 }
 
 // Many reporters show one <failure> of a case only, so that one has all of them.
-std::string failures_in(const SweepResult& sweep, std::size_t scenario,
+std::string failures_in(const Summary& summary, std::size_t scenario,
                         const std::optional<ReplayResult>& told) {
   std::string text;
-  for (const Failure& failure : sweep.failures) {
+  for (const Failure& failure : new_failures_of(summary)) {
     for (const BrokenSeeds& broken : failure.broken) {
-      if (broken.scenario != scenario || is_known(failure, sweep)) continue;
+      if (broken.scenario != scenario) continue;
       text += '\n' + failure.check + ", " + counted(broken.runs, "run") + ": " + failure.place +
               '\n' + wrapped("seeds " + seeds_text(broken), 2, kTextColumns);
       const bool has_story = failure.first && &broken == &failure.broken.front();
@@ -116,23 +116,24 @@ std::string failures_in(const SweepResult& sweep, std::size_t scenario,
 }
 
 // For a test that has failed only together with the others.
-void add_failures_among_others(const SweepResult& sweep, TestCase& test) {
-  for (const Failure& failure : sweep.failures) {
-    if (failure.test != test.name || is_known(failure, sweep)) continue;
+void add_failures_among_others(const SweepResult& sweep, const Summary& summary, TestCase& test) {
+  for (const Failure& failure : new_failures_of(summary)) {
+    if (failure.test != test.name) continue;
+    test.details += failed_test_text(failure, sweep);
+    if (test.outcome == "failure") continue;  // the first has given the case its message
     test.outcome = "failure";
     test.type = failure.check;
     test.message = failure.message.empty() ? failure.place : failure.message;
-    test.details += failed_test_text(failure, sweep);
   }
 }
 
-TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
+TestCase scenario_case(const SweepResult& sweep, const Summary& summary, std::size_t index) {
   const SweptScenario& scenario = sweep.scenarios[index];
   TestCase test{.name = scenario.file, .file = scenario.path, .seconds = scenario.seconds};
   if (scenario.runs == 0) {
     test.outcome = "skipped";
     test.message = sweep.interrupted ? "not run: the sweep was interrupted" : "not run";
-    add_failures_among_others(sweep, test);
+    add_failures_among_others(sweep, summary, test);
     return test;
   }
   test.output = scenario.about + (scenario.about.empty() ? "" : "\n") +
@@ -148,11 +149,11 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
   }
   const std::uint64_t known = known_runs(sweep, index);
   if (known > 0) test.output += "\nknown failures in " + counted(known, "run");
-  for (const Failure& failure : sweep.failures)
-    if (is_tolerated(failure) && failure.broken.front().scenario == index)
-      test.output += '\n' + failed_test_text(failure, sweep);
+  for (const FailureSummary& one : summary.failures)
+    if (one.is_tolerated && one.failure->broken.front().scenario == index)
+      test.output += '\n' + failed_test_text(*one.failure, sweep);
   if (scenario.violations == known) {
-    add_failures_among_others(sweep, test);
+    add_failures_among_others(sweep, summary, test);
     return test;
   }
   test.outcome = "failure";
@@ -166,7 +167,7 @@ TestCase scenario_case(const SweepResult& sweep, std::size_t index) {
         "Seed " + std::to_string(lowest->seed) + ", the lowest of them: " + test.details + '\n';
     test.fail_with(*lowest);
   }
-  test.details += failures_in(sweep, index, lowest);
+  test.details += failures_in(summary, index, lowest);
   return test;
 }
 
@@ -226,11 +227,12 @@ TestCase warning_case(const Warning& warning, int nth) {
 }
 
 std::vector<TestCase> cases_of(const SweepResult& sweep) {
+  const Summary summary = summarize(sweep);
   std::vector<TestCase> tests;
-  for (std::size_t i = 0; i < sweep.scenarios.size(); ++i) tests.push_back(scenario_case(sweep, i));
+  for (std::size_t i = 0; i < sweep.scenarios.size(); ++i)
+    tests.push_back(scenario_case(sweep, summary, i));
   for (const KeptFailure& kept : sweep.kept) tests.push_back(kept_case(sweep, kept));
   for (const Drill& drill : sweep.drills) tests.push_back(drill_case(sweep, drill));
-  const Summary summary = summarize(sweep);
   for (const Objection& one : summary.objections)
     if (!one.is_itemized) tests.push_back(objection_case(sweep, one));
   std::map<WarningName, int> counts;

@@ -54,22 +54,21 @@ Json sarif_location(const SourceLine& source) {
 class SarifRun {
  public:
   SarifRun(const SweepResult& sweep, const FindInRepository& find) : sweep_(sweep), find_(find) {
-    for (const Failure& failure : sweep.failures) {
-      const BrokenSeeds& first = failure.broken.front();
+    for (const FailureSummary& one : summary_.failures) {
+      const KeptFailure* const kept = one.kept;
+      if (one.failure == nullptr) {
+        add(one, kept->place, kept->file, "Kept in " + kept->file);
+        continue;
+      }
+      const BrokenSeeds& first = one.failure->broken.front();
       const SweptScenario& scenario = sweep.scenarios[first.scenario];
-      const KeptFailure* const kept = kept_of(failure, sweep);
       const std::string known =
           kept != nullptr && kept->is_known ? ". It is " + known_text(*kept, sweep) : "";
-      add(failure.check, failure.place, failure.first,
+      add(one, one.failure->place,
           scenario.path.empty() && kept != nullptr ? kept->file : scenario.path,
-          counted(runs_of(failure), "run") + " failed this way. Seeds of " + scenario.file + ": " +
-              seeds_text(first, 10) + known,
-          is_known(failure, sweep));
+          counted(runs_of(*one.failure), "run") + " failed this way. Seeds of " + scenario.file +
+              ": " + seeds_text(first, 10) + known);
     }
-    for (const KeptFailure& kept : sweep.kept)
-      if (adds_failure(kept, sweep))
-        add(kept.check, kept.place, kept.story, kept.file, "Kept in " + kept.file,
-            !kept.fails_sweep());
   }
 
   Json json() const {
@@ -114,10 +113,13 @@ class SarifRun {
     return candidates.front();
   }
 
-  void add(const std::string& check, const std::string& place,
-           const std::optional<ReplayResult>& story, const std::string& file,
-           const std::string& runs, bool is_known) {
-    const Violation* violation = first_violation(story);
+  void add(const FailureSummary& failure, const std::string& place, const std::string& file,
+           const std::string& runs) {
+    const std::string& check = failure.check;
+    const bool is_known = failure.is_known;
+    const ReplayResult* const story = failure.run;
+    const Violation* const violation =
+        story == nullptr || story->violations.empty() ? nullptr : &story->violations.front();
     const bool has_clause = violation != nullptr && !violation->clause_says.empty();
     rules_.emplace(check, has_clause ? violation->clause + ": " + violation->clause_says : check);
     std::string text = printable(violation != nullptr ? violation->sentence : place);
@@ -126,8 +128,9 @@ class SarifRun {
       text += "\nCheck: " + printable(check_text(*violation));
     if (violation != nullptr && !violation->cycle.empty())
       text += "\nThe cycle:\n" + cycle_text(violation->cycle);
-    if (story && story->real) text += '\n' + headline_of(*story->real);
-    if (story && !story->repro.empty()) text += "\nTo see it again: " + printable(story->repro);
+    if (story != nullptr && story->real) text += '\n' + headline_of(*story->real);
+    if (story != nullptr && !story->repro.empty())
+      text += "\nTo see it again: " + printable(story->repro);
 
     JsonList locations;
     if (const std::optional<SourceLine> source = locate(check, violation, file))
@@ -151,24 +154,24 @@ class SarifRun {
 
   Json invocation() const {
     JsonList notes;
-    const Summary summary = summarize(sweep_);
     const auto note = [](const char* level, const std::string& text) {
       return Json{{"level", level}, {"message", sarif_message(text)}};
     };
-    for (const Objection& objection : summary.objections)
+    for (const Objection& objection : summary_.objections)
       notes.emplace_back(note("error", printable(objection.text)));
     for (const std::string& run : given_up_runs(sweep_)) notes.emplace_back(note("note", run));
-    for (const Warning& warning : summary.warnings) {
+    for (const Warning& warning : summary_.warnings) {
       Json named = note(warning.is_denied ? "error" : "warning", printable(warning.text));
       named.push_back({"descriptor", Json{{"id", to_text(warning.name)}}});
       notes.emplace_back(std::move(named));
     }
-    return {{"executionSuccessful", summary.objections.empty()},
+    return {{"executionSuccessful", summary_.objections.empty()},
             {"toolExecutionNotifications", notes}};
   }
 
   const SweepResult& sweep_;
   const FindInRepository& find_;
+  const Summary summary_ = summarize(sweep_);
   std::map<std::string, std::string> rules_;
   JsonList results_;
 };

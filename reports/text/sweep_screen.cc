@@ -90,17 +90,20 @@ class SweepScreen {
     Table table({Align::right, Align::left, Align::left}, false);
     for (const FailureSummary& one : failures_) {
       if (one.failure == nullptr) {
-        table.row({one.rate, sim::without_folder(one.kept->file), one.cause});
+        table.row({one.rate, sim::without_folder(one.kept->file), {"|"}});
         continue;
       }
       const BrokenSeeds& first = one.failure->broken.front();
       table.row({counted(runs_of(*one.failure), "run"),
                  sim::without_folder(sweep_.scenarios[first.scenario].file) + ", seed " +
                      std::to_string(first.told_seed()),
-                 one.cause});
+                 {"|"}});
     }
+    // The causes take the place of the last column, so that a long one wraps within it.
     Screen lines(options_.screen_columns);
-    for (const std::string& line : sim::split_lines(table.text(0))) lines.wrap("", line);
+    auto failure = failures_.begin();
+    for (const std::string& line : sim::split_lines(table.text(0)))
+      lines.wrap(line.substr(0, line.size() - 1), failure++->cause);
     return lines.text();
   }
 

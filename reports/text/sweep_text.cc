@@ -30,14 +30,12 @@ std::string reached_of(std::size_t all, std::size_t missed) {
 
 // If the tests have a single failure, adds its cause to the conclusion.
 Summary with_only_cause(Summary summary) {
-  constexpr std::size_t kLongestCause = 60;
   if (summary.verdict != SweepVerdict::violated ||
       std::ranges::count(summary.failures, false, &FailureSummary::is_known) != 1)
     return summary;
   const FailureSummary& only = summary.failures.front();
   const bool has_run = only.run != nullptr && !only.run->violations.empty();
-  summary.conclusion +=
-      ": " + fitted(has_run ? only.run->violations.front().sentence : only.cause, kLongestCause);
+  summary.conclusion += ": " + (has_run ? only.run->violations.front().sentence : only.cause);
   return summary;
 }
 
@@ -60,7 +58,7 @@ class SweepText {
 
   // What failed comes first, and the simulator's own figures only on request.
   std::string of_tests() const {
-    std::string text = failed_tests_text(sweep_, options_.details) + kept_stories() +
+    std::string text = failed_tests_text(sweep_, summary_, options_.details) + kept_stories() +
                        named("Runs without a verdict", given_up_runs(sweep_)) +
                        skipped_tests_text(sweep_, options_.details) +
                        listed("Worth knowing", observed(Kind::remark)) + kept();
@@ -248,8 +246,7 @@ class SweepText {
     std::string list, stories;
     std::set<std::pair<std::string, std::uint64_t>> told;  // a story names all failures of its run
     std::uint64_t runs = 0;                                // once for each of their failures
-    for (const Failure& failure : sweep_.failures) {
-      if (is_known(failure, sweep_)) continue;
+    for (const Failure& failure : new_failures_of(summary_)) {
       runs += runs_of(failure);
       if (failure.first && told.emplace(failure.first->scenario, failure.first->seed).second)
         stories += story(*failure.first);
@@ -268,8 +265,8 @@ class SweepText {
   // Of those that no seed of this sweep has shown.
   std::string kept_stories() const {
     std::string text;
-    for (const KeptFailure& one : sweep_.kept)
-      if (one.fails_sweep() && adds_failure(one, sweep_)) text += story(*one.story);
+    for (const FailureSummary& one : summary_.failures)
+      if (one.failure == nullptr && !one.is_known) text += story(*one.run);
     return text;
   }
 

@@ -162,14 +162,15 @@ std::string shared_message(const Failure& failure) {
          '\n' + sim::endings::without_numbers(finding.message);
 }
 
-std::vector<SameFailures> entries_of_tests(const SweepResult& sweep, bool names_all) {
+std::vector<SameFailures> entries_of_tests(const Summary& summary, bool names_all) {
   const auto margin_of = [](const Failure* one) {
     return one->first->violations.front().margin_us;
   };
   std::vector<SameFailures> entries;
   std::map<std::string, std::size_t> by_message;
-  for (const Failure& failure : sweep.failures) {
-    if (!is_tolerated(failure) && is_known(failure, sweep)) continue;
+  for (const FailureSummary& one : summary.failures) {
+    if (one.failure == nullptr || (one.is_known && !one.is_tolerated)) continue;
+    const Failure& failure = *one.failure;
     const std::string message = names_all ? "" : shared_message(failure);
     const auto [found, is_new] = by_message.try_emplace(message, entries.size());
     if (is_new || message.empty() ||
@@ -200,7 +201,7 @@ bool have_same_story(const Failure& one, const Failure& other) {
          one.first->repro == other.first->repro && is_tolerated(one) == is_tolerated(other);
 }
 
-// For a failure with the same story as the previous one. Its rate is given only if that differs.
+// For a failure with the same story as an earlier one. Its rate is given only if that differs.
 std::string further_failure_line(const Failure& failure, const Failure& previous,
                                  const SweepResult& sweep) {
   const std::string rate = rate_in(failure.broken.front(), sweep);
@@ -238,19 +239,20 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
   return text;
 }
 
-std::string failed_tests_text(const SweepResult& sweep, bool names_all) {
-  std::string failed, tolerated;
-  const Failure* last = nullptr;
-  for (const SameFailures& same : entries_of_tests(sweep, names_all)) {
+std::string failed_tests_text(const SweepResult& sweep, const Summary& summary, bool names_all) {
+  std::vector<std::pair<const Failure*, std::string>> stories;  // each with its first failure
+  for (const SameFailures& same : entries_of_tests(summary, names_all)) {
     const Failure& failure = *same.front();
-    std::string& text = is_tolerated(failure) ? tolerated : failed;
-    if (last != nullptr && have_same_story(*last, failure))
-      text += further_failure_line(failure, *last, sweep);
+    auto story = std::ranges::find_if(
+        stories, [&](const auto& told) { return have_same_story(*told.first, failure); });
+    if (story != stories.end())
+      story->second += further_failure_line(failure, *story->first, sweep);
     else
-      text += '\n' + failed_test_text(failure, sweep);
-    text += other_tests_line(same, sweep);
-    last = &failure;
+      story = stories.emplace(story, &failure, '\n' + failed_test_text(failure, sweep));
+    story->second += other_tests_line(same, sweep);
   }
+  std::string failed, tolerated;
+  for (const auto& [first, text] : stories) (is_tolerated(*first) ? tolerated : failed) += text;
   return (failed.empty() ? "" : "\nFailed tests:\n" + failed) +
          (tolerated.empty() ? ""
                             : "\nTests that depend on speed, which does not fail the sweep (see "

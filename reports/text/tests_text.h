@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "reports/model/summary.h"
 #include "reports/model/sweep_result.h"
 
 namespace quorate::reports {
@@ -15,7 +16,7 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep);
 
 // The failures that fail the sweep, and then those that depend on speed. Tests with the same
 // message share an entry, unless `names_all`. Empty without any.
-std::string failed_tests_text(const SweepResult& sweep, bool names_all);
+std::string failed_tests_text(const SweepResult& sweep, const Summary& summary, bool names_all);
 
 // Tests with the same reason share a line, unless `names_all`. Empty without any.
 std::string skipped_tests_text(const SweepResult& sweep, bool names_all);
