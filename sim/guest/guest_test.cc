@@ -3,6 +3,8 @@
 #include <quorate/registers.h>
 #include <quorate/test.h>
 #include <unistd.h>
+#include <filesystem>
+#include <fstream>
 
 #include <chrono>
 #include <cstdio>
@@ -24,6 +26,8 @@
 #include "sim/harness/search/shrink.h"
 #include "sim/harness/search/sweep.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/system/temp_folder.h"
+#include "sim/support/text/strings.h"
 
 using namespace quorate;
 
@@ -326,9 +330,36 @@ TEST_CASE("guests: within a test a sweep is a text, empty when all is well") {
   const std::string broken =
       sweep<Primary<Mistake::reads_memory>>({.seeds = 30, .scenario = "small"});
   CHECK(has(broken, "small, seed "));
-  CHECK(has(broken, "QUORATE_REPLAY=small:"));
+  CHECK(has(broken, "QUORATE_REPLAY=small"));
   CHECK(has(sweep<Primary<Mistake::none>>({.scenario = "smal"}), "did you mean \"small\"?"));
   CHECK(has(sweep<Primary<Mistake::none>>({.seeds = 0}), "tests nothing"));
+}
+
+TEST_CASE("guests: within a test a sweep has the verdict and the shrunk story of the command") {
+  const auto with = [](const char* name, const std::string& value, const Sweep& options) {
+    ::setenv(name, value.c_str(), 1);
+    std::string text = sweep<Primary<Mistake::reads_memory>>(options);
+    ::unsetenv(name);
+    return text;
+  };
+  const std::string broken = with("QUORATE_SEEDS", "30", {.seeds = 0, .scenario = "small"});
+  CHECK(has(broken, "(shrunk to "));
+  CHECK_FALSE(has(broken, "PROGRAM"));
+  std::string run = sim::between(broken, "QUORATE_REPLAY=");
+  std::erase(run, '\'');
+  const std::string replayed = with("QUORATE_REPLAY", run, {});
+  CHECK((has(run, "small@") && has(replayed, "VIOLATED") && replayed.size() < 4000));
+  CHECK(with("QUORATE_SEEDS", "many", {}).starts_with("QUORATE_SEEDS: "));
+
+  const sim::TempFolder folder("quorate_guest");
+  const std::string only_writes = std::filesystem::path(folder.path()) / "only_writes.json";
+  std::ofstream(only_writes) << R"({"about": "No read.", "workload": {"reads_percent": 0}})";
+  Testing promising = testing<Mistake::none>();
+  promising.promises = {"linearizable"};
+  Testing slow = testing<Mistake::reads_memory>();
+  slow.election_timeout = std::chrono::milliseconds(300);
+  CHECK(has(sweep(slow, {.seeds = 200, .scenario = "union_swarm"}), "3 times as fast"));
+  CHECK(has(sweep(promising, {.seeds = 5, .scenario = only_writes}), "UNDECIDED"));
 }
 
 TEST_CASE("guest: QUORATE_REPLAY never makes a test pass") {
@@ -461,6 +492,6 @@ TEST_CASE("guests: the story ends with the violation, not with the rest of its t
     void on_request(Host&, const RequestId&, Text) override {}
   };
   const std::string story = sweep<Talker>({.seeds = 1});
-  CHECK(has(story, "node-1: the cause"));
+  CHECK(has(story, "the cause"));
   CHECK_FALSE(has(story, "what follows"));
 }

@@ -6,7 +6,8 @@
 // partitions, and shows, replays and shrinks the failures (--help). In a test of GoogleTest, Catch2
 // or doctest:
 //
-//   EXPECT_EQ(quorate::sweep<MyReplica>({.seeds = 1000}), "");
+//   const std::string report = quorate::sweep<MyReplica>({.seeds = 1000});
+//   EXPECT_TRUE(report.empty()) << report;
 #pragma once
 
 #include <cstdint>
@@ -90,9 +91,12 @@ struct Sweep {
   std::uint64_t seeds = 1000;  // the number of seeds for each scenario
   std::string scenario = {};   // a file, or the name of a built-in one; empty: the default ones
   unsigned jobs = 0;           // processes; 0: one per core
+  std::string failures = {};   // a folder that keeps failures, as with --failures; empty: none
 };
 
-// Runs a sweep. Returns a report of what failed and how to replay it, or "" if nothing failed.
+// Runs the command `sweep`. Returns its report if it would not exit with 0. Otherwise prints its
+// warnings, and returns "". The variable QUORATE_SEEDS overrides the seeds, as in 500..799, and
+// QUORATE_REPLAY=SCENARIO:SEED prints the trace of that one run in place of the sweep.
 std::string sweep(const Testing& testing, const Sweep& options = {});
 template <class MyNode>
 std::string sweep(const Sweep& options = {}) {

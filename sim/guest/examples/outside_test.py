@@ -142,7 +142,7 @@ class Pages(Outside):
               EXPECT_EQ(sweep<Picky>({.seeds = 1, .scenario = "small"}), "");
             }""")
         self.shell("g++ mine.cc $(pkg-config --cflags --libs quorate gtest_main)")
-        self.assertIn("QUORATE_REPLAY=small:", self.shell("./a.out --gtest_filter='Primary*'", 1))
+        self.assertIn("QUORATE_REPLAY=small", self.shell("./a.out --gtest_filter='Primary*'", 1))
         self.assertIn("host.self()", self.shell("./a.out --gtest_filter='Picky*'", 1))
 
     def test_a_meson_project_finds_the_planted_bug(self):
@@ -155,6 +155,95 @@ class Pages(Outside):
         (self.folder / "CMakeLists.txt").write_text(block_with("find_package", "linking.md"))
         self.shell("cmake -G Ninja -B build && ninja -C build")
         self.assertIn("always_linearizable", self.shell("build/first", 1))
+
+
+SHOP = """
+    #include <quorate/registers.h>
+    #include <quorate/test.h>
+    #include <cassert>
+    #include <stdexcept>
+    namespace {
+    struct Orders { void load(bool is_bad) { if (is_bad) FIRST; } };
+    struct Refunds { void load(bool is_bad) { if (is_bad) SECOND; } };
+    }
+    struct Shop : quorate::Replica {
+      quorate::Registers registers;
+      std::size_t applied = 0, recovered = 0, reads = 0;
+      void start(quorate::Host&, std::span<const Text> records) override {
+        recovered = records.size();
+      }
+      void on_request(quorate::Host& host, const quorate::RequestId& id, Text text) override {
+        if (host.self() != 1) return host.answer_elsewhere(id, 1);
+        Orders().load(recovered > 0);
+        // FRIDAY Refunds().load(text.starts_with("GET") && ++reads == 3 && applied == 0);
+        if (text.starts_with("GET")) return registers.read(host, text, id);
+        host.append(text);
+        registers.apply(host, ++applied, text, id);
+      }
+      void on_message(quorate::Host&, Node, Text) override {}
+    };
+    int main(int argc, char** argv) {
+      if (argc > 1) return quorate::test_main<Shop>(argc, argv);
+      const std::string report =
+          quorate::sweep<Shop>({.seeds = 100, .scenario = "small", .failures = "../kept"});
+      return std::fputs(report.c_str(), stdout), report.empty() ? 0 : 1;
+    }"""
+
+
+class Team(Outside):
+    """A team marks a replica's bug as known. It builds as CMake does, and runs in `build`."""
+
+    def build(self, checkout, source, flags):
+        root = self.folder / checkout
+        self.shell(f"mkdir -p {root}/src {root}/build && git init -q {root}")
+        (root / "src/shop.cc").write_text(source)
+        self.shell(f"cd {root}/build && g++ -g {flags} {root}/src/shop.cc -o shop "
+                   "$(pkg-config --cflags --libs quorate)")
+
+    def new_places(self, checkout, code):
+        command = "./shop sweep small --seeds 100 --failures ../kept --json"
+        result = json.loads(self.shell(f"cd {checkout}/build && {command}", code))
+        self.assertEqual(result["warnings"], [])
+        return "\n".join(one["place"] for one in result["failures"] if not one.get("known"))
+
+    def week(self, first, second):
+        """Each bug is its code, and a pattern for its place."""
+        source = SHOP.replace("FIRST", first[0]).replace("SECOND", second[0])
+        self.build("laptop", source, "")
+        self.assertRegex(self.new_places("laptop", 1), f"^{first[1]}$")
+        self.shell("""sed -i 's/"known": false/"known": true/' laptop/kept/*""")
+
+        self.build("ci", "\n\n" + source, "-O2")
+        self.shell("cp -r laptop/kept ci")
+        self.assertEqual(self.shell("cd ci/build && QUORATE_SEEDS=100..199 ./shop"), "")
+        self.assertEqual(self.new_places("ci", 0), "")
+
+        self.build("ci", source.replace("// FRIDAY ", ""), "-O2")
+        self.assertIn("QUORATE_REPLAY=", self.shell("cd ci/build && ./shop", 1))
+        self.assertRegex(self.new_places("ci", 1), f"^{second[1]}$")
+
+    @unittest.skipIf(subprocess.call(["pkg-config", "libdw"]), "libdw is not installed")
+    def test_a_segfault(self):
+        self.week(*((f"*static_cast<volatile int*>(nullptr) = {len(owner)}",
+                     f"src/shop.cc: Segmentation fault, in {owner}::load, called by Shop::.*")
+                    for owner in ("Orders", "Refunds")))
+
+    def test_an_exception(self):
+        self.week(('throw std::runtime_error("torn")',
+                   "src/shop.cc: std::runtime_error: torn.*, in Orders::load, called by .*"),
+                  ('throw std::logic_error("torn")', "src/shop.cc: std::logic_error: torn.*"))
+
+    def test_an_assertion(self):
+        self.week(("assert(!is_bad)", "shop.cc:7: Assertion `!is_bad' failed."),
+                  ("assert(!is_bad)", "shop.cc:8: Assertion `!is_bad' failed."))
+
+    def test_a_known_crash_of_release_0_6_stays_known_and_hides_no_other(self):
+        released = SOURCE / "sim/cli/released/0.6.0"
+        self.shell(f"cp -r {released}/known_replica . && cp {released}/replica.txt replica.cc && "
+                   "g++ -g replica.cc -o replica $(pkg-config --cflags --libs quorate)")
+        sweep = "./replica sweep small --seeds 100 --failures known_replica"
+        self.assertRegex(self.shell(sweep), "(?m)^not tested")
+        self.assertIn("Single::report", self.shell("SECOND_BUG=1 " + sweep, 1))
 
 
 CHANCY = """

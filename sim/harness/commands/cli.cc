@@ -73,7 +73,7 @@ std::uint64_t parse_seed(const std::string& option, const std::string& text) {
   return seed;
 }
 
-SeedRange parse_seeds(const std::string& text) {
+SeedRange parse_seeds(const std::string& text, const std::string& option) {
   SeedRange range;
   const std::size_t dots = text.find("..");
   const bool is_range = dots != std::string::npos;
@@ -82,16 +82,16 @@ SeedRange parse_seeds(const std::string& text) {
                                parse_number(std::string_view(text).substr(dots + 2), range.last)
                          : parse_number(text, range.last);
   if (!sound)
-    throw BadInput("--seeds: \"" + text +
+    throw BadInput(option + ": \"" + text +
                    "\" is neither a number of seeds like 1000 nor a range like 0..999");
   if (is_range) {
     if (range.first > range.last)
-      throw BadInput("--seeds: the range " + text + " ends before its first seed");
+      throw BadInput(option + ": the range " + text + " ends before its first seed");
     if (range.last == UINT64_MAX)
-      throw BadInput("--seeds: " + text + ": the last seed may be 18446744073709551614");
+      throw BadInput(option + ": " + text + ": the last seed may be 18446744073709551614");
     return range;
   }
-  if (range.last == 0) throw BadInput("--seeds: must be at least 1");
+  if (range.last == 0) throw BadInput(option + ": must be at least 1");
   return {0, range.last - 1};
 }
 

@@ -41,7 +41,7 @@ struct SeedRange {
 // parse_seed() reads "42", the value of `option`. parse_seeds() reads a range such as "0..99", or a
 // number of seeds from 0. Both throw BadInput.
 std::uint64_t parse_seed(const std::string& option, const std::string& text);
-SeedRange parse_seeds(const std::string& text);
+SeedRange parse_seeds(const std::string& text, const std::string& option = "--seeds");
 // Converts "30s", "500ms", "10m" or "2h" to microseconds. Throws BadInput, which names `option`.
 std::int64_t parse_duration_us(const std::string& text, const std::string& option = "--for");
 

@@ -361,8 +361,9 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
                        const Confirmer& confirmer) {
   request.scenarios = sim::with_folders_expanded(sound, request.scenarios);
   const bool has_stated_end = !request.seeds.empty() || !request.lasts.empty();
-  catch_interrupts();
-  const bool is_reticent = request.report.json && request.lasts.empty();
+  if (!request.report.is_for_caller) catch_interrupts();
+  const bool is_reticent =
+      request.report.is_for_caller || (request.report.json && request.lasts.empty());
   set_default_time(sound, request, is_reticent);
   add_known_assertions(sound, request.report.failures);
   if (!request.history.empty()) check_history_option(sound);

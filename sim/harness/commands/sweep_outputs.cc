@@ -107,7 +107,8 @@ int SweepOutputs::write(reports::SweepResult& result, const std::string& result_
   // Files come first: a stream may block for ever.
   bool is_written = write_files(result, result_file);
   is_written = write_reports(result, /*to_streams=*/false) && is_written;
-  is_written = print_result(result, report_, arguments_.details) && is_written;
+  if (!arguments_.is_for_caller)
+    is_written = print_result(result, report_, arguments_.details) && is_written;
   is_written = write_reports(result, /*to_streams=*/true) && is_written;
   return exit_code(exit_code_of(reports::verdict_of(result)), is_written);
 }

@@ -26,6 +26,8 @@ struct ReportArguments {
   std::string junit;
   std::string sarif;
   std::string pages;  // a folder
+  // Another program has called the sweep, and shows its result. It keeps its streams and signals.
+  bool is_for_caller = false;
 };
 
 // Call it before anything can fail, so that no earlier sweep's report is mistaken for this one's.

@@ -1,7 +1,7 @@
 // No combination of keys, checks, known failures and shards lets a gross bug pass plainly, and none
 // makes a sound system fail.
 //
-// QUORATE_SEEDS chooses the systems, in the notation of --seeds: 100..199, or 60..60 for one.
+// QUORATE_SYSTEMS chooses the systems, in the notation of --seeds: 100..199, or 60..60 for one.
 #include <iostream>
 
 #include "sim/harness/commands/cli.h"
@@ -29,7 +29,7 @@ class Sweeps : public Programs {
 
   void try_out(std::uint64_t seed) {
     const GeneratedSystem system(seed);
-    INFO("to try this system alone: QUORATE_SEEDS=", seed, "..", seed);
+    INFO("to try this system alone: QUORATE_SYSTEMS=", seed, "..", seed);
     CAPTURE(system.buggy.dump());
     CAPTURE(system.scenario.dump());
     write("s.json", system.scenario.dump());
@@ -98,7 +98,7 @@ TEST_CASE("generated systems: those of a night have every key of a system file" 
 }
 
 TEST_CASE_FIXTURE(Sweeps, "generated systems: a sound one passes, and a gross bug is exposed") {
-  const char* const chosen = std::getenv("QUORATE_SEEDS");
+  const char* const chosen = std::getenv("QUORATE_SYSTEMS");
   const cli::SeedRange seeds =
       chosen != nullptr
           ? cli::parse_seeds(chosen)
