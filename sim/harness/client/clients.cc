@@ -143,6 +143,8 @@ void Clients::woken(Client& client) {
 
 void Clients::fill_pipeline(Client& client) {
   const std::size_t before = client.line.size();
+  // Behind a carrier the leader is only the last node known to lead, which may have been deposed.
+  if (settings_.carrier != nullptr && is_cooperative()) client.follows_leader = false;
   if (client.follows_leader && before == 0) move_to(client, world_->who_leads(asked_));
   while (client.line.size() + client.resting < client.places.size() && has_next(client))
     open(client);
@@ -419,8 +421,9 @@ void Clients::end(Client& client, Place& request, const Answer& answer) {
   if (settings_.manners.awaits_start && client.failures > 0 && !has_written_ &&
       request.is_write() && world_->now() < Time() + longest_try_ + longest_try_)
     client.script.add_write();
+  // The read would take each next write to a node that serves reads, and never to the others.
   if (settings_.manners.reads_after_loss && answer.outcome == Outcome::lost && request.is_write() &&
-      draw_reads())
+      draw_reads() && !is_cooperative())
     client.script.add_read();
   if (settings_.overdue_writes > 0 && answer.outcome == Outcome::ok && request.is_write())
     limit_overdue_writes();

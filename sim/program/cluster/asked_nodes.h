@@ -1,4 +1,4 @@
-// The nodes to which clients that choose for themselves have sent their requests in one run.
+// The nodes at which the clients have tried their requests in one run.
 #pragma once
 
 #include <map>

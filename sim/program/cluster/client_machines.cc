@@ -104,6 +104,7 @@ void ClientMachines::send(const Request& request) {
   client.last_exit.clear();
   client.is_answered = false;
   asked_.count_try();
+  if (system().aims_clients()) asked_.add(request.node, request.is_write(), client.tried_at);
   run_.journal.note_try(machine, request);
   client.transport->ask(request);
   run_.machines.arm();

@@ -52,8 +52,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
                           checker(), *machines_,    machines_->facts(), machines_->journal(),
                           *status_,  output_,       observations_,      has_overtime};
   clients_.emplace(shared);
-  if (!system.aims_clients())
-    checker().await_each_node(std::bind_front(&ClientMachines::have_skipped_node, &*clients_));
+  checker().await_each_node(std::bind_front(&ClientMachines::have_skipped_node, &*clients_));
   lives_.emplace(shared);
   operator_.emplace(shared, *lives_);
   drill_.emplace(shared, *lives_);

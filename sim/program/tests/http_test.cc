@@ -44,6 +44,35 @@ TEST_CASE("http: a sweep follows redirects to the leader, and finds a follower t
   CHECK(programs.says("always_linearizable"));
 }
 
+TEST_CASE("http: a write is tried at each node before an outage is reported") {
+  Programs programs;
+  // Node 1 leads for three writes, and node 2 from the fourth second on. Only node 1 serves reads.
+  const std::string nodes = R"(
+      static int writes;
+      struct timespec now;
+      clock_gettime(CLOCK_MONOTONIC, &now);
+      static long start;
+      if (!start) start = now.tv_sec;
+      if (is_put ? id == 1 ? ++writes > 3 : id != SUCCESSOR || now.tv_sec < start + 3 : id != 1) {
+        REFUSE;
+        continue;
+      })";
+  programs.write("s.json", R"({"recover_within_ms": 10000, "workload": {"clients": 1,
+      "writes": 200, "reads_percent": 10, "asks_leader_percent": 100}})");
+  // The nodes share no data, so other checks fail too.
+  const auto has_outage = [&](const std::string& refusal, const std::string& successor) {
+    make_nodes(programs,
+               "\n#define SUCCESSOR " + successor + "\n#define REFUSE " + refusal + nodes);
+    CHECK(programs.run("$Q sweep s.json system.json --seeds 6 --keep-going --no-shrink --json") <=
+          1);
+    return programs.out.find("no write succeeds") != std::string::npos;
+  };
+  for (const std::string refusal : {R"(reply("409 Conflict"))", "dup(client)"}) {
+    CHECK_FALSE(has_outage(refusal, "2"));
+    CHECK(has_outage(refusal, "0"));
+  }
+}
+
 TEST_CASE("http: if all writes get a status that confirms nothing, the first line has the remedy") {
   Programs programs;
   for (const std::string status : {"202", "302"}) {
