@@ -182,17 +182,34 @@ Socket* Network::bound_to(Party machine, bool is_stream, const Endpoint& endpoin
   return found;
 }
 
-bool Network::is_taken(const Endpoint& place, const Socket& socket) const {
-  return std::ranges::any_of(sockets_, [&](const auto& entry) {
+const Socket* Network::occupant_of(const Endpoint& place, const Socket& socket) const {
+  const bool is_exclusive = exclusive_ports.contains(place.port);
+  for (const auto& entry : sockets_) {
     const Socket& other = entry.second;
-    if (&other == &socket || other.machine != socket.machine || other.is_closed ||
+    const bool is_on_same_host =
+        other.machine == socket.machine || (is_exclusive && !other.remote.is_set());
+    if (&other == &socket || !is_on_same_host || other.is_closed ||
         other.is_stream != socket.is_stream || !overlap(place, other.local))
-      return false;
+      continue;
     const auto both = [&](int name) {
       return socket.option(SOL_SOCKET, name) != 0 && other.option(SOL_SOCKET, name) != 0;
     };
-    return !both(SO_REUSEPORT) && !(both(SO_REUSEADDR) && other.state != State::listening);
-  });
+    if (!both(SO_REUSEPORT) && !(both(SO_REUSEADDR) && other.state != State::listening))
+      return &other;
+  }
+  return nullptr;
+}
+
+void Network::require_vacant(const Endpoint& place, const Socket& socket) const {
+  const Socket* const occupant = occupant_of(place, socket);
+  if (occupant == nullptr) return;
+  if (hooks_.trace->is_traced && occupant->machine != socket.machine)
+    hooks_.trace->note(socket.machine,
+                       "can't bind to port " + std::to_string(place.port) + ": " +
+                           host_name_of(occupant->machine, roles) +
+                           " has it, and all machines share 127.0.0.1",
+                       Topic::trouble);
+  fail(EADDRINUSE);
 }
 
 // Both the old socket and the new one must have had the option.
@@ -241,7 +258,7 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
   const Party owner = machine_at(to.ip, nodes);
   require(to.ip == Ip::any || (is_loopback(to.ip) && (owner == 0 || owner == socket.machine)),
           EADDRNOTAVAIL);
-  if (to.is_set()) require(!is_taken(to, socket), EADDRINUSE);
+  if (to.is_set()) require_vacant(to, socket);
   if (to.port != 0 && is_kept(to, socket)) {
     refused_ports.emplace(socket.machine, to.port);
     if (hooks_.trace->is_traced)
@@ -254,7 +271,7 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
   }
   if (!to.is_set() && !socket.is_unix) {
     to.port = first_port_to_try(socket, destination);
-    for (int tries = 1; is_taken(to, socket); ++tries, ++ports_given_) {
+    for (int tries = 1; occupant_of(to, socket) != nullptr; ++tries, ++ports_given_) {
       // Linux uses one port for connections to different destinations.
       if (tries == kPorts && socket.is_stream && destination != nullptr)
         hooks_.observer->exceeds("more than " + reports::grouped(kPorts) + " connections at once");
@@ -263,7 +280,9 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
     }
   }
   if (socket.is_stream) refused_ports.erase({socket.machine, to.port});
-  if (shares_localhost) owners_[{socket.is_stream, to.port, to.ip}] = socket.machine;
+  // Nobody dials the port of an outgoing connection, so it must not displace a server's.
+  if (shares_localhost && !(socket.is_stream && destination != nullptr))
+    owners_[{socket.is_stream, to.port, to.ip}] = socket.machine;
   socket.local = std::move(to);
 }
 
@@ -302,8 +321,7 @@ void Network::listen(Socket& socket, int backlog) {
   require(!socket.is_unix || socket.local.is_set(), EINVAL);
   if (!socket.local.is_set()) bind(socket, socket.local);
   // SO_REUSEADDR lets two sockets bind to one port, but only one of them may listen.
-  require(socket.is_unix || socket.state == State::listening || !is_taken(socket.local, socket),
-          EADDRINUSE);
+  if (!socket.is_unix && socket.state != State::listening) require_vacant(socket.local, socket);
   socket.state = State::listening;
   socket.most_backlog = std::min(static_cast<unsigned>(backlog), 4096U) + 1;
   if (hooks_.trace->is_traced)

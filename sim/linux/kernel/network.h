@@ -131,6 +131,9 @@ class Network {
   void attach(Agenda& agenda, const KernelHooks& hooks, const Choice& choice);
   // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
   bool shares_localhost = false;
+  // The ports of that 127.0.0.1 on which only one machine at a time may listen, as on a real host.
+  // Any other port may be bound on several machines, and belongs to the last of them.
+  std::set<std::uint16_t> exclusive_ports;
   // The ports that a machine could not bind because of a closed connection, and has not bound
   // since.
   std::set<std::pair<Party, std::uint16_t>> refused_ports;
@@ -213,8 +216,10 @@ class Network {
   // address `from` selects one.
   Socket* bound_to(Party machine, bool is_stream, const Endpoint& endpoint,
                    const Endpoint& from = {});
-  bool is_taken(const Endpoint& place, const Socket& socket) const;  // by another socket
-  bool is_kept(const Endpoint& place, const Socket& socket) const;   // by a closed connection
+  // Returns the socket that keeps `socket` from using `place`, or null.
+  const Socket* occupant_of(const Endpoint& place, const Socket& socket) const;
+  void require_vacant(const Endpoint& place, const Socket& socket) const;
+  bool is_kept(const Endpoint& place, const Socket& socket) const;  // by a closed connection
   void keep_port(const Socket& socket);
   // `destination`: that of the connect() which needs the port; null for any other call.
   void bind(Socket& socket, Endpoint to, const Endpoint* destination);

@@ -130,6 +130,16 @@ void empty_memory(Kernel& kernel, Machine& machine, const Container& container) 
     if (mount.kind == Mount::Kind::memory) empty_tmpfs(kernel, machine, path);
 }
 
+// Returns the ports of a shared 127.0.0.1 by which clients tell one node from the others.
+std::set<std::uint16_t> distinguishing_ports(const System& system) {
+  std::set<std::uint16_t> ports;
+  for (const System::Node& node : system.nodes)
+    if (system.shares_localhost && node.server.ip == Ip::localhost &&
+        std::ranges::count(system.nodes, node.server, &System::Node::server) == 1)
+      ports.insert(node.server.port);
+  return ports;
+}
+
 }  // namespace
 
 std::uint64_t work_in(const Kernel& kernel) {
@@ -190,6 +200,7 @@ void Testbed::set_up(Kernel& kernel) {
   kernel.network.nodes = count;
   kernel.network.roles = system.roles;
   kernel.network.shares_localhost = system.shares_localhost;
+  kernel.network.exclusive_ports = distinguishing_ports(system);
   for (Party node = 1; node <= count; ++node) {
     Machine& machine = kernel.add_machine(node, disk_of(system, node));
     machine.host_name = system.own_name_of(node);

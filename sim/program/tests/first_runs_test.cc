@@ -74,6 +74,15 @@ TEST_CASE_FIXTURE(OneHost, "first runs: {server} aims a client at each port of 1
   }
 }
 
+TEST_CASE_FIXTURE(OneHost, "first runs: a node can't take the port at which another is asked") {
+  Json keys = kAimed;
+  keys["node-2"] = {{"run", "sh -c 'sleep 0.3; {here}/primary 1 7001; sleep 999'"}};
+  sweep("", keys);
+  write("s.json", R"({"workload": {"clients": 1, "writes": 9, "think_us": 100000}})");
+  CHECK(run("$Q replay s.json system.json --trace") == 0);
+  CHECK(says("node-2: can't bind to port 7001: node-1 has it"));
+}
+
 TEST_CASE_FIXTURE(OneHost, "first runs: a deadlock shows its line, and blames no client") {
   CHECK(sweep("greets") == 2);
   CHECK((says("call_peer at primary.c:") && lacks("flush")));

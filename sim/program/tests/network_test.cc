@@ -192,6 +192,32 @@ TEST_CASE_FIXTURE(TwoMachines, "network: a server that closes first keeps its po
   CHECK_NOTHROW(listen());
 }
 
+TEST_CASE_FIXTURE(TwoMachines, "network: an exclusive port of 127.0.0.1 has one listener") {
+  network.shares_localhost = true;
+  Socket& rival = network.open(1, false, true);
+  set(rival, SOL_SOCKET, SO_REUSEADDR, 1);
+  SUBCASE("until that is closed") {
+    network.exclusive_ports = {place.port};
+    CHECK_THROWS_AS(network.bind(rival, {Ip::localhost, place.port}), CallFails);
+    network.close(*listener);
+  }
+  SUBCASE("but any other port may have several") {}
+  CHECK_NOTHROW(network.bind(rival, {Ip::localhost, place.port}));
+  CHECK_NOTHROW(network.listen(rival, 1));
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: an outgoing connection does not take a server's port") {
+  network.shares_localhost = true;
+  const Endpoint high{Ip::localhost, static_cast<std::uint16_t>(dial().local.port + 1)};
+  Socket& server = network.open(2, false, true);
+  network.bind(server, {Ip::any, high.port});
+  network.listen(server, 1);
+  REQUIRE(dial().local.port == high.port);
+  Socket& client = network.open(1, false, true);
+  network.connect(client, high);
+  CHECK(client.remote_machine == 2);
+}
+
 TEST_CASE_FIXTURE(TwoMachines, "network: a reader makes room, and that is news for the writer") {
   const auto [near, far] = connection();
   network.send(near, std::string(network.room(near), 'x'));
