@@ -71,6 +71,8 @@ class HttpTransport final : public ClientTransport {
  public:
   HttpTransport(Machines& machines, Party client)
       : system_(machines.system()),
+        journal_(machines.journal()),
+        client_(client),
         confirmed_body_(system_.http_client().statuses.confirmed_body),
         connection_(machines, client) {}
 
@@ -79,6 +81,7 @@ class HttpTransport final : public ClientTransport {
     request_ = &request;
     http_ = request.is_write() ? node.http_write : node.http_read;
     redirects_ = 0;
+    location_.clear();
     send();
   }
 
@@ -100,6 +103,9 @@ class HttpTransport final : public ClientTransport {
     if (!next) return with_literal(system_.has_jobs() ? as_list_of_jobs(meaning()) : meaning());
     if (++redirects_ > kMostRedirects) return Reply{Reply::Kind::unknown, "too many redirects"};
     http_ = *next;
+    location_ = response_.header("location");
+    journal_.note(client_,
+                  "follows a redirect (" + std::to_string(response_.status) + ") to " + location_);
     send();
     return {};
   }
@@ -119,6 +125,7 @@ class HttpTransport final : public ClientTransport {
     const std::string& body = response_.body;
     reply.literal =
         std::to_string(response_.status) + ' ' + body.substr(0, body.find_last_not_of('\n') + 1);
+    reply.redirected_to = location_;
     return reply;
   }
 
@@ -153,12 +160,15 @@ class HttpTransport final : public ClientTransport {
   }
 
   const System& system_;
+  Journal& journal_;
+  const Party client_;
   const LinePattern confirmed_body_;
   Connection connection_;
   const Request* request_ = nullptr;
   HttpRequest http_;
   HttpResponse response_;
   int redirects_ = 0;
+  std::string location_;  // of the last redirect of this request
 };
 
 }  // namespace

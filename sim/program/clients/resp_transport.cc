@@ -41,6 +41,11 @@ std::string misfit_words(const RespReply& reply, const Request& request) {
                                         : "a bulk string or nil");
 }
 
+// Some servers send short values as simple strings. "+OK" may be the answer to another request.
+bool may_be_value(const RespReply& reply, const Request& request) {
+  return request.op == OperationKind::get && reply.kind == RespKind::simple && reply.text != "OK";
+}
+
 // Where the error "MOVED SLOT HOST:PORT", or ASK, points. Without a host it is that of `asked`.
 std::optional<Endpoint> redirect_of(const RespReply& reply, const Endpoint& asked, Roles roles) {
   if (reply.kind != RespKind::error ||
@@ -53,7 +58,10 @@ std::optional<Endpoint> redirect_of(const RespReply& reply, const Endpoint& aske
 class RespTransport final : public ClientTransport {
  public:
   RespTransport(Machines& machines, Party client)
-      : system_(machines.system()), connection_(machines, client) {}
+      : system_(machines.system()),
+        journal_(machines.journal()),
+        client_(client),
+        connection_(machines, client) {}
 
   void ask(const Request& request) override {
     request_ = &request;
@@ -79,12 +87,18 @@ class RespTransport final : public ClientTransport {
       return reply();
     }
     if (!connection_.has_sent()) return connection_.give_up("the answer comes before the request");
-    if (!fits(parsed, *request_)) {
+    const bool is_misfit = !fits(parsed, *request_);
+    if (is_misfit && !may_be_value(parsed, *request_)) {
       Reply misfit = connection_.give_up(misfit_words(parsed, *request_));
       misfit.is_misfit = true;
       return misfit;
     }
-    Reply result = meaning_of(parsed, *request_);
+    Reply result = is_misfit ? Reply{.kind = Reply::Kind::unknown,
+                                     .text = misfit_words(parsed, *request_),
+                                     .is_misfit = true,
+                                     .possible_value = std::string(parsed.text)}
+                             : meaning_of(parsed, *request_);
+    if (redirects_ > 0) result.redirected_to = to_text(connection_.server());
     result.literal = parsed.kind == RespKind::bulk ? parsed.text : in.substr(0, in.find('\r'));
     const std::optional<Endpoint> next = redirect_of(parsed, connection_.server(), system_.roles);
     const bool needs_asking = parsed.text.starts_with("ASK ");
@@ -93,6 +107,7 @@ class RespTransport final : public ClientTransport {
     else
       connection_.close();
     if (!next || ++redirects_ > kMostRedirects) return result;
+    journal_.note(client_, "follows a redirect to " + to_text(*next));
     send(*next, needs_asking);
     return {};
   }
@@ -110,6 +125,8 @@ class RespTransport final : public ClientTransport {
   }
 
   const System& system_;
+  Journal& journal_;
+  const Party client_;
   Connection connection_;
   const Request* request_ = nullptr;
   int redirects_ = 0;

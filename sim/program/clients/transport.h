@@ -30,6 +30,9 @@ struct Reply {
   // For people: the client's line; RESP's line, or its bulk string; HTTP's status and body.
   std::string literal = {};
   bool has_error_in_body = false;  // a write that only its HTTP status has confirmed
+  std::string redirected_to = {};  // the last redirect that was followed, as the node has named it
+  // A misfit's simple string in answer to a read. It is the value if a client has written it.
+  std::string possible_value = {};
 };
 
 // One request at a time. Functions throw CannotRun.

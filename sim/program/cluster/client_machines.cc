@@ -7,6 +7,7 @@
 #include "sim/harness/workload/registers.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/cluster/operator.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -103,6 +104,8 @@ void ClientMachines::send(const Request& request) {
   client.tried_at = run_.world.now();
   client.last_exit.clear();
   client.is_answered = false;
+  client.first_asked = NodeId();
+  if (system().speaks_resp() && request.has_value()) resp_values_.insert(request.value);
   asked_.count_try();
   if (system().aims_clients()) asked_.add(request.node, request.is_write(), client.tried_at);
   run_.journal.note_try(machine, request);
@@ -144,6 +147,7 @@ void ClientMachines::sent_to(Party machine, NodeId node) {
   const std::size_t number = machine - kFirstClient;
   if (number >= clients_.size() || clients_[number].request == nullptr) return;
   clients_[number].is_answered = false;
+  if (clients_[number].first_asked.is_none()) clients_[number].first_asked = node;
   asked_.add(node, clients_[number].request->is_write(), run_.world.now());
 }
 
@@ -160,7 +164,9 @@ void ClientMachines::look(Party machine) {
   client.pieces = 0;
   has_replied_ = has_replied_ || !reply->literal.empty();
   const Request& request = *client.request;
+  accept_written_value(*reply);
   check_value_path(request, *reply);
+  client.words_on_answer = words_on(client, *reply);
   Answer answer = answer_of(request, *reply);
   answer.by = answerers_[machine];
   if (answer.outcome == Outcome::ok)
@@ -271,6 +277,34 @@ void ClientMachines::check_answer_time(const Client& client, bool has_succeeded)
                                       " within " + std::to_string(limit_ms) + " ms",
                                   run_.world.now(),
                                   {client.request->number}});
+}
+
+std::string ClientMachines::words_on(const Client& client, const Reply& reply) const {
+  constexpr std::size_t kLongestPart = 50;  // so that both parts fit into a row of the story
+  const auto shown = [this](const std::string& text) {
+    return reading::shown(system().all_secrets.values.hidden_in(text), kLongestPart);
+  };
+  if (reply.kind > Reply::Kind::no) return {};
+  std::string words;
+  if (!reply.redirected_to.empty())
+    words = "; redirected" +
+            (client.first_asked.is_none() ? ""
+                                          : " by " + system().name_of(client.first_asked.value())) +
+            " to " + shown(reply.redirected_to);
+  if (system().speaks_http() && (!words.empty() || (!client.request->is_write() && !reply.text))) {
+    const std::size_t gap = reply.literal.find(' ');
+    const std::string body(trimmed(std::string_view(reply.literal).substr(gap + 1)));
+    words += "; status " + reply.literal.substr(0, gap) + (body.empty() ? "" : ": " + shown(body));
+  }
+  return words;
+}
+
+// Any other simple string may be a refusal, such as "+NOT LEADER", and must not count as a value.
+void ClientMachines::accept_written_value(Reply& reply) const {
+  if (reply.possible_value.empty() || !resp_values_.contains(reply.possible_value)) return;
+  reply.kind = Reply::Kind::ok;
+  reply.text = reply.possible_value;
+  reply.is_misfit = false;
 }
 
 // Until the path `value` has found something, it may be misspelt, and its finding nothing must not

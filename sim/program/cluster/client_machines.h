@@ -57,6 +57,11 @@ class ClientMachines final : public Carrier {
   void kill(Party machine);
   // See MachineEvents::is_timed().
   bool is_timed() const;
+  // Returns how the client's last successful request was answered, if its result does not show
+  // that: a redirect, or the HTTP answer that was taken to mean "no value". Otherwise it is empty.
+  const std::string& words_on_answer(std::uint32_t client) const {
+    return clients_[client].words_on_answer;
+  }
   void add_coverage(Coverage& to) const;
   // Returns the values of the confirmed writes to registers, the oldest first.
   const std::vector<std::string>& confirmed_values() const { return confirmed_values_; }
@@ -75,12 +80,16 @@ class ClientMachines final : public Carrier {
     // The pieces that nodes have sent since its last reply, over all tries.
     std::uint64_t pieces = 0;
     std::string last_exit;  // in words, if its program has ended during this try
+    NodeId first_asked;     // the first node that this try has reached
+    std::string words_on_answer;
   };
 
   const System& system() const { return run_.system; }
   void note_reply(const Client& client, const Reply& reply);
   bool must_be_answered_in_time(const Client& client);
   void check_answer_time(const Client& client, bool has_succeeded);
+  std::string words_on(const Client& client, const Reply& reply) const;
+  void accept_written_value(Reply& reply) const;
   void check_value_path(const Request& request, Reply& reply);
   void check_for_client_bug(const Client& client, const Reply& reply);
 
@@ -91,6 +100,7 @@ class ClientMachines final : public Carrier {
   bool has_withheld_answer_ = false;  // a client has stayed silent after a node's answer
   bool has_replied_ = false;          // some client has replied to some request
   std::vector<std::string> confirmed_values_;
+  std::set<std::string> resp_values_;  // the values that RESP clients have tried to write
   // A request was abandoned since the last confirmed write, so a node may still be busy with it.
   bool has_abandoned_ = false;
   Time failing_since_ = Time::never();

@@ -431,4 +431,10 @@ std::string ProgramCluster::asked_words(const Request& request, bool is_try) con
   return (whom.empty() ? "asks" : "asks " + whom) + ": " + shown(text_of(request));
 }
 
+std::string ProgramCluster::ended_words(const Request& request, const Answer& answer,
+                                        Duration took) const {
+  return BlackBoxCluster::ended_words(request, answer, took) +
+         (answer.outcome == Outcome::ok ? clients_->words_on_answer(request.client) : "");
+}
+
 }  // namespace quorate::sim::program

@@ -32,6 +32,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   NodeSet never_removed() const override { return status_->never_removed(); }
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
+  std::string ended_words(const Request& request, const Answer& answer,
+                          Duration took) const override;
   bool aims_clients() const override { return machines_->system().aims_clients(); }
   bool names_leader(NodeId node) const override { return status_->announces_lead(node); }
   std::string lead_words(NodeId node, Generation term) const override;

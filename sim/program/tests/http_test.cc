@@ -73,6 +73,22 @@ TEST_CASE("http: a write is tried at each node before an outage is reported") {
   }
 }
 
+TEST_CASE("http: the story shows a redirect, and the answer that was taken for no value") {
+  Programs programs;
+  make_nodes(programs, R"(
+      const char* const kept = is_put ? path : "";
+      if (id > 1) { reply("307 Go\r\nlocation: http://node-1:8080%s", kept); continue; }
+      if (!path[1]) { reply("404 Not Found"), dprintf(client, "no such page\n"); continue; })",
+             R"(, "nodes": 2)");
+  programs.write("s.json", R"({"workload": {"clients": 4, "keys": 1, "writes": 20,
+      "reads_percent": 50}})");
+  CHECK(programs.run_filtered("$Q sweep s.json system.json --seeds 9 --no-shrink",
+                              "tr -s ' \\n' ' '") == 1);
+  CHECK(programs.says("; redirected by node-2 to http://node-1:8080; status 404: no such page"));
+  programs.run("for seed in 1 2 3; do $Q replay s.json system.json --trace --seed $seed; done");
+  CHECK(programs.says("follows a redirect (307) to http://node-1:8080\n"));
+}
+
 TEST_CASE("http: if all writes get a status that confirms nothing, the first line has the remedy") {
   Programs programs;
   for (const std::string status : {"202", "302"}) {

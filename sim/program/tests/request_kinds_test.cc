@@ -83,4 +83,20 @@ TEST_CASE_FIXTURE(Programs, "kinds of request: the summary names an answer of th
   CHECK(says("GET is answered with a simple string, but the client needs a bulk string or nil"));
 }
 
+TEST_CASE_FIXTURE(Programs,
+                  "kinds of request: a simple string is a value only if one was written") {
+  write("s.json", R"({"network": {"split_percent": 0}, "workload": {"clients": 1, "keys": 1,
+      "writes": 9, "reads_percent": 50}})");
+  const auto trace = [this](const std::string& value) {
+    make_server(R"(char kept[99] = "", reply[199];)",
+                R"(if (sscanf(in, "*3 $3 SET $2 k0 $%*d %s", kept) != 1)
+      sprintf(answer = reply, *kept ? "+%s\r\n" : "$-1\r\n", )" +
+                    value + ')');
+    return run("$Q replay s.json system.json --trace");
+  };
+  CHECK((trace("kept") == 0 && says("GET k0: gets c1.")));
+  CHECK((trace(R"("NOT LEADER")") == 1 && says("no read succeeds")));
+  CHECK(says("GET is answered with a simple string"));
+}
+
 }  // namespace request_kinds_test
