@@ -103,6 +103,13 @@ ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const 
   return {{}, held, *offset, inode.data.size(), disk.path_of(id)};
 }
 
+ValueTrail::File ValueTrail::state_at(const FileSystem& disk, const std::string& path) const {
+  for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
+    if (disk.at(id).is_stored() && disk.at(id).links > 0 && disk.path_of(id) == path)
+      return state_of(disk, id);
+  return {};
+}
+
 std::string ValueTrail::change_of(const File& before, const File& after, const std::string& action,
                                   bool is_power_loss) {
   const std::string where = action.find(after.path) == std::string::npos ? " in " + after.path : "";
@@ -167,12 +174,15 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor 
       words += ", and is synced at " + reports::virtual_time(event.at_us.value_or(0));
       continue;
     }
+    // A program may save its whole state in a new file, and rename that over the old one.
+    const File after = file.held == Held::no ? state_at(machine.disk, before.path) : file;
+    if (file.held == Held::no && after.held == Held::synced) continue;
     if (!is_power_loss)  // the step tells of its failed sync
       std::erase_if(node.losses,
                     [&](const auto& loss) { return loss.second.event == event.event; });
     file.step = node.steps.size();
     node.steps.emplace_back(of_node(machine.name, event)).words +=
-        ": " + change_of(before, file, event.words, is_power_loss);
+        ": " + change_of(before, after, event.words, is_power_loss);
   }
 }
 

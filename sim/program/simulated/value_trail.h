@@ -89,6 +89,7 @@ class ValueTrail {
                                bool is_power_loss);
   static LossCause cause_of(const File& before, const FileSystem& disk, InodeId id, Actor actor);
   File state_of(const FileSystem& disk, InodeId id) const;
+  File state_at(const FileSystem& disk, const std::string& path) const;
 
   Roles roles_;
   std::string value_;

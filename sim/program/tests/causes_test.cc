@@ -93,6 +93,20 @@ TEST_CASE("causes: a lost write is followed to what took it, and is grouped by t
   }
 }
 
+TEST_CASE("causes: a value is not gone if the file that replaces its own has it, too") {
+  Programs programs;
+  programs.has_details = true;
+  make_store(programs, R"(char old[99] = "";
+      const int copy = open("new", O_RDWR | O_CREAT, 0644);
+      write(copy, old, read(file, old, 98)), fsync(copy), rename("new", "log");
+      file = open("log", O_WRONLY))",
+             "fsync(file), sync()", kPromise);
+  lose_write(programs);
+  replay(programs);
+  CHECK(programs.says("in the end node-1 has it in /data/log"));
+  CHECK(programs.out.find("is gone") == std::string::npos);
+}
+
 TEST_CASE("causes: a lost value that only a read has shown was never confirmed") {
   Programs programs;
   // In its first life it answers only one write.
