@@ -3,4 +3,4 @@ output_sources = files(
   'assertion_line.cc', 'assertions.cc', 'ending.cc', 'log_reader.cc', 'observed_output.cc',
   'output_tail.cc')
 
-program_tests += {'sim/program/output': ['observed_output']}
+program_tests += {'sim/program/output': ['observed_output', 'output_tail']}
