@@ -43,7 +43,7 @@ std::string CalmCluster::ask(const Endpoint& server, const std::string& request,
   if (socket.state == Socket::State::open) network.send(socket, request);
   wait(timeout, [&] { return socket.is_read_shut || is_whole(as_text(socket.in.bytes())); });
   std::string answer(as_text(socket.in.bytes()));
-  network.consume(socket, answer.size());
+  if (!answer.empty()) network.consume(socket, answer.size());  // else it may have no peer
   network.close(socket);
   return answer;
 }
