@@ -14,6 +14,7 @@
 #include "sim/cli/commands.h"
 #include "sim/cli/test_runs.h"
 #include "sim/harness/commands/cli.h"
+#include "sim/linux/interface/system_command.h"
 #include "sim/suite/lone_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
@@ -63,6 +64,9 @@ int run_lone(const RunRequest& given) {
     complain("the command has asked for what the simulator lacks: " +
              reports::printable(sim::reading::joined(
                  sim::reading::Words(result.missing.begin(), result.missing.end()))));
+  if (result.status != 0)
+    for (const std::string& hint : sim::program::hints_on_program(given.subject.words))
+      complain(reports::printable(hint));
   if (WIFEXITED(result.status)) return WEXITSTATUS(result.status);
   const int signal = WTERMSIG(result.status);
   if (signal != SIGPIPE)

@@ -37,16 +37,21 @@ bool is_assignment(const std::string& word) {
   return end > 0 && end != word.npos && word[end] == '=';
 }
 
+struct ProgramOnPath {
+  std::string path;               // empty: there is no such program
+  std::string skipped_shim = {};  // what a shell would have run instead
+};
+
 // The shims of version managers such as pyenv are shell scripts, which are slow to start here.
-std::string find_on(const std::string& path, const std::string& name) {
+ProgramOnPath find_on(const std::string& path, const std::string& name) {
   std::istringstream folders(path);
   std::string shim;
   for (std::string folder; std::getline(folders, folder, ':');) {
     if (!folder.starts_with('/') || !host::is_executable(fs::path(folder) / name)) continue;
-    if (!folder.ends_with("/shims")) return fs::path(folder) / name;
+    if (!folder.ends_with("/shims")) return {fs::path(folder) / name, shim};
     if (shim.empty()) shim = fs::path(folder) / name;
   }
-  return shim;
+  return {shim};
 }
 
 // With the folders of servers, which are seldom on it. Of Debian's PostgreSQL the newest comes
@@ -64,7 +69,7 @@ std::string users_path() {
 // Programs such as Python look for their first word on the PATH, and load the libraries that lie
 // beside what they find. The folder counts, as a venv's program is a link to the system's.
 bool finds_itself(const fs::path& program, const std::string& path) {
-  const fs::path found = find_on(path, program.filename());
+  const fs::path found = find_on(path, program.filename()).path;
   return !found.empty() &&
          host::resolved(found.parent_path()) == host::resolved(program.parent_path());
 }
@@ -130,7 +135,7 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
   const std::string name = words.front();
   const bool is_own = files.contains((fs::path("/data") / name).lexically_normal());
   const bool is_bare = name.find('/') == name.npos;
-  SystemCommand command{is_bare ? find_on(users_path(), name) : "", std::move(words)};
+  SystemCommand command{is_bare ? find_on(users_path(), name).path : "", std::move(words)};
   if (command.path.empty() && is_own) {
     command.path = name;
   } else {
@@ -146,9 +151,28 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
 }
 
 fs::path program_called(const std::string& name, const Place& at) {
-  const std::string found = find_on(users_path(), name);
+  const std::string found = find_on(users_path(), name).path;
   if (found.empty()) at.complain("there is no executable file " + in_quotes(name) + " on the PATH");
   return host::resolved(found);
+}
+
+std::vector<std::string> hints_on_program(std::vector<std::string> words) {
+  TextsByName variables;
+  words = without_assignments(std::move(words), variables);
+  const std::string& name = words.front();
+  std::vector<std::string> hints;
+  const ProgramOnPath found = find_on(name.find('/') == name.npos ? users_path() : "", name);
+  if (!found.skipped_shim.empty())
+    hints.push_back(shown(name, 200) + " is " + found.path + " here, since " + found.skipped_shim +
+                    " is only a version manager's script. For the version and the packages that "
+                    "your shell uses, give that program's whole path.");
+  const std::string tool = fs::path(name).filename();
+  if (words.size() > 1 && words[1] == "run" &&
+      std::ranges::count(Words{"go", "cargo", "dotnet", "gradle", "gradlew"}, tool) > 0)
+    hints.push_back('`' + tool +
+                    " run` would build the program inside the simulator. Build it first, and give "
+                    "the command that starts the result.");
+  return hints;
 }
 
 std::vector<std::string> without_assignments(std::vector<std::string> words,

@@ -37,6 +37,10 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
 // Returns the path of the program `name` on the user's PATH, without links. Throws ScenarioError.
 std::filesystem::path program_called(const std::string& name, const reading::Place& at);
 
+// Returns sentences on why the program that `words` start may fail here, though it works in a
+// shell.
+std::vector<std::string> hints_on_program(std::vector<std::string> words);
+
 // ---- the parts of find_command()
 
 // Moves the leading NAME=VALUE to `variables`.

@@ -8,9 +8,31 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+std::string with_hints(std::string problem, const System& system) {
+  for (const std::string& hint : system.hints)
+    problem += (problem.ends_with('\n') ? "\n" : "\n\n") + hint;
+  return problem;
+}
+
+// Runs the system's set-up and its first start.
+void prepare_with_hints(Testbed& bed) {
+  try {
+    bed.prepare();
+  } catch (const FaultySystem& why) {
+    throw FaultySystem(with_hints(why.what(), bed.system));
+  } catch (const CannotRun& why) {
+    throw CannotRun(with_hints(why.what(), bed.system));
+  }
+}
+
+}  // namespace
+
 void CalmCluster::with(const System& system, const std::function<void(CalmCluster&)>& use) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   Testbed bed(system, {});
+  prepare_with_hints(bed);
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
       CalmCluster cluster(bed);
@@ -97,9 +119,7 @@ bool CalmCluster::revive() {
 
 std::string CalmCluster::explained(Party node, const std::string& problem) {
   const std::string output = output_[node].text();
-  std::string text = problem + gaps().caveat() + (output.empty() ? "" : "\n") + output;
-  for (const std::string& hint : bed_.system.hints) text += "\n\n" + hint;
-  return text;
+  return with_hints(problem + gaps().caveat() + (output.empty() ? "" : "\n") + output, bed_.system);
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {

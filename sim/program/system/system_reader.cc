@@ -239,8 +239,9 @@ class SystemReader {
     if (placeholders_.container != nullptr)
       return find_command(*placeholders_.container, words_of(line, id, at, false), variables, files,
                           at);
-    SystemCommand command =
-        find_command(words_of(line, id, at, false), variables, files, folder_, at);
+    const std::vector<std::string> words = words_of(line, id, at, false);
+    SystemCommand command = find_command(words, variables, files, folder_, at);
+    for (const std::string& hint : hints_on_program(words)) system_.hints.insert(hint);
     if (command.path.starts_with('/')) add_folders_of(command.path, system_.folders);
     for (std::string& word : std::span(command.words).subspan(1)) {
       if (files.contains((fs::path("/data") / word).lexically_normal())) continue;
