@@ -3,6 +3,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <optional>
+#include <span>
 
 #include "reports/text/screen.h"
 #include "sim/cli/client_skeleton.h"
@@ -35,6 +37,18 @@ std::string words_of(const Survey::Port& port) {
   if (!port.protocol.empty()) return text + ", and speaks " + port.protocol + " there.";
   if (port.is_for_peers) return text + ", for the other nodes.";
   return text + (port.answer.empty() ? "." : ", and says " + sim::reading::in_quotes(port.answer));
+}
+
+std::string words_on_unclear_status(const Survey& found) {
+  const std::string status = std::to_string(found.unclear_status);
+  const std::string text = "A read of a key without a value gets the status " + status;
+  if (found.node_with_unclear_status.empty())
+    return text + R"(. If that never stands for another error, give the client "missing": [)" +
+           status + "].";
+  return text + ", but so does a read of a written key at " + found.node_with_unclear_status +
+         R"(. With that status in "missing", such errors would be reported as stale reads. )"
+         "Before a sweep, let the server answer 404 for a key without a value, or write a client "
+         "that tells the two apart.";
 }
 
 // What the user should check in the file.
@@ -79,8 +93,13 @@ class SystemDraft {
     if (!found.client.is_null()) {
       keys_.push_back({"client", found.client});
       say("A write was confirmed, and read back.");
+      if (found.unclear_status != 0) say(words_on_unclear_status(found));
     } else if (port.protocol == "HTTP") {
       add_blank_requests(port);
+      for (const Survey::Port& other : std::span(found.ports).subspan(1))
+        if (other.protocol == "HTTP")
+          say("The requests go to " + port.place + "; change that if " + other.place +
+              " is the port for clients.");
     } else {
       add_skeleton(port);
     }
@@ -180,28 +199,37 @@ class SystemDraft {
   std::string to_do_;     // what the user must fill in; empty: nothing
 };
 
+// Returns whether the nodes speak a built-in protocol, but no write was read back.
+bool has_failed_to_write(const Survey& found) {
+  return found.client.is_null() &&
+         std::ranges::any_of(found.ports, [](const auto& port) { return !port.protocol.empty(); });
+}
+
 // Nodes with commands of the same form start together if they can, since faults can then meet
-// their first start. Others start in order if they can, and `keys` then says so.
+// their first start. Others start in order if they can, and `keys` then says so. The second way is
+// also taken if a write works only with it.
 Survey survey_nodes(JsonObject& keys, const std::string& folder, bool are_alike) {
-  const auto survey = [&](bool is_in_order) {
-    JsonObject tried = keys;
-    if (is_in_order)
-      tried.push_back({"start_apart_ms", sim::program::find_start_apart_ms(keys, folder)});
-    Survey found = sim::program::survey(tried, folder, /*is_for_one_host=*/true);
-    keys = std::move(tried);
-    return found;
-  };
+  const JsonObject given = keys;
+  std::optional<Survey> best;
   std::exception_ptr problem;
   for (const bool is_in_order : {!are_alike, are_alike}) {
     try {
-      return survey(is_in_order);
+      JsonObject tried = given;
+      if (is_in_order)
+        tried.push_back({"start_apart_ms", sim::program::find_start_apart_ms(given, folder)});
+      Survey found = sim::program::survey(tried, folder, /*is_for_one_host=*/true);
+      if (best && found.client.is_null()) break;
+      keys = std::move(tried);
+      best = std::move(found);
+      if (!has_failed_to_write(*best)) break;
     } catch (const BadInput&) {
       if (!problem) problem = std::current_exception();
     } catch (const sim::CannotRun&) {
       if (!problem) problem = std::current_exception();
     }
   }
-  std::rethrow_exception(problem);
+  if (!best) std::rethrow_exception(problem);
+  return *best;
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "core/base/bad_input.h"
 #include "core/wire/resp.h"
@@ -11,6 +12,7 @@
 #include "sim/program/preflight/calm_cluster.h"
 #include "sim/program/preflight/node_keys.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -22,7 +24,9 @@ using namespace reading;
 constexpr Duration kLongestStart = milliseconds(60'000);
 constexpr Duration kSettling = milliseconds(5000);        // for further ports, and for an election
 constexpr Duration kTimeToReplicate = milliseconds(200);  // between a write and its read
-constexpr int kClientRounds = 3;  // of trying all clients, as a server may listen before it serves
+// A server may listen long before it serves. So all clients are tried at least this often, and
+// until kLongestStart has passed.
+constexpr int kClientRounds = 3;
 
 // The usual shapes of a key-value API, as values of the key `client`.
 JsonList http_clients(const std::string& authority) {
@@ -104,6 +108,7 @@ class Surveyor {
     CalmCluster::with(bare_, [this](CalmCluster& cluster) {
       cluster_ = &cluster;
       found_ = {};
+      started_at_ = cluster.now();
       find_ports();
       for (Survey::Port& port : found_.ports)
         if (port.is_tcp && !port.authority.empty() && found_.client.is_null()) try_clients(port);
@@ -135,7 +140,8 @@ class Surveyor {
                 (last_answer_.empty()
                      ? "there is no answer"
                      : "the last answer is: " +
-                           shown(bare_.all_secrets.values.hidden_in(last_answer_), 200))));
+                           shown(bare_.all_secrets.values.hidden_in(last_answer_), 200)) +
+                hint_on_ports()));
       found_.ready_ms += ms;
       watch_writes(bare_);
     });
@@ -200,27 +206,48 @@ class Surveyor {
 
   void refuse_exits() const {
     for (const auto& [node, words] : cluster_->exits)
-      throw BadInput(cluster_->explained(node, "a server must keep running, but " + words) +
-                     "\n\nIt starts in an empty folder, /data. For yours write {here}.");
+      throw BadInput(
+          cluster_->explained(node, "a server must keep running, but " + words) +
+          "\n\nIf it lacks a file of yours: it starts in /data, and your folder is {here}.");
+  }
+
+  // Looks at each node's counterpart of the port, too, since nobody may have dialed the leader.
+  bool is_for_peers(const Socket& port) const {
+    std::set<std::uint16_t> numbers{port.local.port};
+    for (Party node = 1; node <= bare_.nodes.size(); ++node)
+      if (const Socket* const other = counterpart_of(port, node, *cluster_))
+        numbers.insert(other->local.port);
+    return std::ranges::any_of(sockets(), [&](const Socket* one) {
+      return one->remote.port != 0 && one->remote_machine != one->machine &&
+             (numbers.contains(one->remote.port) || numbers.contains(one->local.port));
+    });
+  }
+
+  // Names the ports of the first asked node, if it has others than the one that the client asks.
+  std::string hint_on_ports() const {
+    const Party node = first_of(bare_.asked_role().founders).value();
+    const Endpoint& asked = bare_.nodes[node - 1].server;
+    std::vector<std::string> others;
+    for (const Socket* one : bound_sockets(*cluster_, node))
+      if (is_tcp_port(one) && one->local.port != asked.port &&
+          one->local.versions != IpVersions::six)
+        others.push_back(to_text(one->local));
+    if (!asked.is_set() || others.empty()) return {};
+    return "\nThe client asks " + to_text(asked) + ", but " + bare_.name_of(node) + " listens on " +
+           join(others, " and ") + ", which may be meant for clients.";
   }
 
   void find_ports() {
     await_port();
     cluster_->wait(kSettling, [this] { return !cluster_->exits.empty(); });
     refuse_exits();
-    const std::vector<const Socket*> all = sockets();
     std::vector<const Socket*> bound;
     for (Party node = 1; node <= bare_.nodes.size() && bound.empty(); ++node)
       bound = bound_sockets(*cluster_, node);
     std::string places;
     for (const Socket* one : bound) {
       if (one->local.versions == IpVersions::six && !places.empty()) continue;  // mostly a twin
-      const auto is_from_peer = [&](const Socket* other) {
-        return other->remote.port != 0 && other->remote_machine != other->machine &&
-               (other->remote.port == one->local.port || other->local.port == one->local.port);
-      };
-      found_.ports.push_back(
-          {to_text(one->local), "", is_tcp_port(one), std::ranges::any_of(all, is_from_peer)});
+      found_.ports.push_back({to_text(one->local), "", is_tcp_port(one), is_for_peers(*one)});
       locate(*one, found_.ports.back());
       places += (places.empty() ? "" : ", ") + shown(to_text(one->local), 100);
     }
@@ -307,14 +334,23 @@ class Surveyor {
     return false;
   }
 
-  // Adds the keys `confirmed` and `missing` to a client whose write was read back, if it needs
-  // them.
-  void add_statuses(const System::Node& node, JsonObject& client) {
+  // Adds the keys `confirmed` and `missing` to a client whose write `reader` has read back, if it
+  // needs them. A wrong `missing` would turn each error into a stale read, so only the user may
+  // declare a server error, or a status that a written key gets as well.
+  void add_statuses(const System& system, const System::Node& reader, JsonObject& client) {
     if (last_write_.is_ambiguous())
       client.push_back({"confirmed", std::vector{last_write_.status}});
-    if (const int status = ask_http(node.http_read, false, "k2").status;
-        status >= 400 && status != 404)
+    const int status = ask_http(reader.http_read, false, "k2").status;
+    if (status < 400 || status == 404) return;
+    cluster_->wait(kSettling);  // until the write has reached each replica
+    std::string& doubter = found_.node_with_unclear_status;
+    for (Party node = 1; node <= system.nodes.size() && doubter.empty(); ++node)
+      if (ask_http(system.nodes[node - 1].http_read).status == status)
+        doubter = system.name_of(node);
+    if (status < 500 && doubter.empty())
       client.push_back({"missing", std::vector{status}});
+    else
+      found_.unclear_status = status;
   }
 
   void try_clients(Survey::Port& port) {
@@ -329,18 +365,36 @@ class Surveyor {
     port.answer = answer.empty() || is_http ? response.status_line
                                             : answer.substr(0, answer.find_first_of("\r\n"));
     if (is_http) clients = http_clients(port.authority);
-    for (int round = 0; round < kClientRounds && !port.protocol.empty();
-         ++round, cluster_->wait(kSettling))
-      for (JsonValue& client : clients) {
-        const System system = system_with(client);
-        if (!confirms_write(system)) continue;
-        for (const System::Node& node : system.nodes)
-          if (reads_back(node, client)) {
-            if (is_http) add_statuses(node, std::get<JsonObject>(client.held));
-            found_.client = client;
-            return;
-          }
+    if (port.protocol.empty()) return;
+    Duration pause = kSettling;
+    for (int round = 1; !finds_client(clients, is_http, pause); ++round, pause = pause + pause) {
+      const Duration left = started_at_ + kLongestStart - cluster_->now();
+      if (round >= kClientRounds && left <= Duration()) return;
+      cluster_->wait(std::clamp(left, kSettling, pause));
+    }
+  }
+
+  // Tries each client once, and keeps the first whose write is read back. A server may confirm a
+  // write long before it applies it, so the first confirmed one is read again after `long_wait`.
+  bool finds_client(JsonList& clients, bool is_http, Duration long_wait) {
+    for (JsonValue& client : clients) {
+      const System system = system_with(client);
+      if (!confirms_write(system)) continue;
+      if (keeps_if_read_back(system, client, is_http)) return true;
+      if (long_wait == Duration()) continue;
+      cluster_->wait(std::exchange(long_wait, {}));
+      if (keeps_if_read_back(system, client, is_http)) return true;
+    }
+    return false;
+  }
+  bool keeps_if_read_back(const System& system, JsonValue& client, bool is_http) {
+    for (const System::Node& node : system.nodes)
+      if (reads_back(node, client)) {
+        if (is_http) add_statuses(system, node, std::get<JsonObject>(client.held));
+        found_.client = client;
+        return true;
       }
+    return false;
   }
 
   // Negative if no write is confirmed. The timeout grows with the time that has passed, so the
@@ -393,6 +447,7 @@ class Surveyor {
   Survey::Port port_;        // the port at which clients are tried
   std::string last_answer_;  // to a write
   CalmCluster* cluster_ = nullptr;
+  Time started_at_;  // of the cluster at which clients are tried
   Survey found_;
   std::string value_;  // of the last write
   HttpResponse last_write_;

@@ -27,6 +27,9 @@ struct Survey {
 
   std::vector<Port> ports;    // the first is reachable by clients, and most likely meant for them
   reading::JsonValue client;  // a built-in client whose write was read back; null: none fits
+  // The status of a read of a key without a value, unless the client understands it; otherwise 0.
+  int unclear_status = 0;
+  std::string node_with_unclear_status;  // one that gives that status for a written key, too
   // The time until a write was confirmed; without a client, until a node listened.
   std::int64_t ready_ms = 0;
   // The longest time without a write after one node was killed. Negative if writes stop for as long

@@ -89,6 +89,22 @@ TEST_CASE("http: the story shows a redirect, and the answer that was taken for n
   CHECK(programs.says("follows a redirect (307) to http://node-1:8080\n"));
 }
 
+TEST_CASE("http: init takes no status for `missing` that may stand for an error") {
+  Programs programs;
+  const auto init = [&](const std::string& status, bool do_followers_fail) {
+    make_nodes(programs, "if (id > 1 ? " + std::to_string(static_cast<int>(do_followers_fail)) +
+                             " : !is_put && !*value) { reply(\"" + status + "\"); continue; }");
+    REQUIRE(programs.run_filtered("rm system.json; $Q init -- ./node {id} {address}",
+                                  "tr -s ' \\n' ' '") == 0);
+    return programs.text_of("system.json").find("missing") != std::string::npos;
+  };
+  CHECK(init("400", false));
+  CHECK_FALSE(init("400", true));
+  CHECK(programs.says("so does a read of a written key at node-2"));
+  CHECK_FALSE(init("500", false));
+  CHECK(programs.says(R"(give the client "missing": [500])"));
+}
+
 TEST_CASE("http: if all writes get a status that confirms nothing, the first line has the remedy") {
   Programs programs;
   for (const std::string status : {"202", "302"}) {

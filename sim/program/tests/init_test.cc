@@ -119,15 +119,26 @@ TEST_CASE("init: follows redirects, notes unusual statuses, and crashes a server
     recv(client, stpcpy(all, in), 800, MSG_DONTWAIT), sscanf(all, "%*s %s", path);
     if (!strstr(all, "HTTP/")) break;
     if (strrchr(path, '/')[1]) dprintf(client, "HTTP/1.0 308\nLocation: %s/\n\n", path);
-    else if (strcmp(path, "/k1/")) dprintf(client, "HTTP/1.0 500\n\n");
+    else if (strcmp(path, "/k1/")) dprintf(client, "HTTP/1.0 410\n\n");
     else if (*all == 'G') dprintf(client, "HTTP/1.0 200\n\n%s", value);
     else fputs(strcpy(value, strrchr(all, '\n') + 1), log), dprintf(client, "HTTP/1.0 303\n\n");
     break)");
   REQUIRE(programs.run("$Q init --out s.json -- ./node") == 0);
   CHECK(programs.says("It holds /data/log open"));
   programs.run("tr -d ' \n' <s.json");
-  CHECK(programs.says(R"("confirmed":[303],"missing":[500])"));
+  CHECK(programs.says(R"("confirmed":[303],"missing":[410])"));
   CHECK_FALSE(has(programs.out, "without"));
+}
+
+TEST_CASE("init: waits for a server that serves late, and applies each write late") {
+  Programs programs;
+  programs.make_server("time_t start = time(0), written = 0;", R"(static char got[99] = "+";
+    if (time(0) < start + 40) answer = "-LOADING\r\n";
+    else if (sscanf(in, "*3 $3 SET $2 k1 $%*d %s", got + 1) == 1)
+      strcat(got, "\r\n"), written = time(0);
+    else answer = time(0) < written + 3 ? "$-1\r\n" : got)");
+  REQUIRE(programs.run("$Q init --out s.json -- ./node") == 0);
+  CHECK(programs.says("A write was confirmed, and read back."));
 }
 
 TEST_CASE("init: a server that ends, or that no client can reach, gets its last lines") {
@@ -144,6 +155,51 @@ TEST_CASE("init: a server that ends, or that no client can reach, gets its last 
   }
   CHECK(programs.run("$Q init") == 2);
   CHECK(programs.run("test -e system.json") == 1);
+}
+
+TEST_CASE("init: a skipped shim and a tool that builds first are named when the command fails") {
+  Programs programs;
+  REQUIRE(programs.run("mkdir shims tools && cp /bin/false tools/go && cp /bin/true shims/go") ==
+          0);
+  for (const std::string command :
+       {"init -- go run .", "init --node 'go run . a' --node 'go run . b c'", "run -- go run ."}) {
+    CHECK(programs.run("PATH=$PWD/shims:$PWD/tools:$PATH $Q " + command) != 0);
+    CHECK(programs.says("shims/go is only a version manager's script"));
+    CHECK(programs.says("Build it first"));
+  }
+}
+
+// Two nodes with HTTP on the ports 700N and 800N. Node 1 dials node 2's first port, and stays.
+// Only the second port stores a value, and only if node 2 was up within a second of node 1.
+constexpr const char* kTwoPorts = R"(
+  const int id = atoi(argv[1]), peer = socket(AF_INET, SOCK_STREAM, 0);
+  const int port = (fork() ? 8000 : 7000) + id, listener = socket(AF_INET, SOCK_STREAM, 0);
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+  bind(listener, &(struct sockaddr_in){AF_INET, htons(port), {htonl(0x7f000001)}}, 16);
+  listen(listener, 9), sleep(1);
+  const int leads = port == 8001 &&
+      !connect(peer, &(struct sockaddr_in){AF_INET, htons(7002), {htonl(0x7f000001)}}, 16);
+  for (char value[99] = "";;) {
+    const int client = accept(listener, 0, 0);
+    char in[999] = "";
+    read(client, in, 998);
+    const int fits = leads && strstr(in, argv[2]);
+    if (fits && *in == 'P') strcpy(value, strstr(in, "\r\n\r\n") + 4);
+    dprintf(client, "HTTP/1.0 %d\r\n\r\n%s", fits ? 200 : 404, value), close(client);
+  })";
+
+TEST_CASE("init: tries the other way to start if no write works, and tells two HTTP ports apart") {
+  Programs programs;
+  programs.compile_main(kTwoPorts);
+  REQUIRE(programs.run("$Q init --node './node 1 /k1 a' --node './node 2 /k1'") == 0);
+  CHECK(programs.says("A write was confirmed"));
+  CHECK_FALSE(has(programs.text_of("system.json"), "start_apart_ms"));
+  REQUIRE(programs.run("$Q init --out s.json --node './node 1 /own' --node './node 2 /own'") == 0);
+  CHECK(programs.says(R"("server": "127.0.0.1:800{id}")"));
+  CHECK(programs.says("change that if 127.0.0.1:7001"));
+  CHECK(programs.run("sed -i 's/FILL_IN/own/; s/:800/:700/' s.json && $Q init --measure s.json") ==
+        2);
+  CHECK(programs.says("node-1 listens on 127.0.0.1:8001"));
 }
 
 TEST_CASE("init: another protocol gets a client's skeleton, which runs") {
