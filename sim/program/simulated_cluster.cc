@@ -113,10 +113,11 @@ Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
 // ---- reports
 
 void SimulatedCluster::add_unused_parts_of_disks(std::vector<std::string>& to) const {
+  // Snapshots may have been taken nevertheless: etcd writes each straight into a new file.
   if (!simulated_->observer().has_shortened_file())
     to.emplace_back(
-        "snapshots and compaction: no file was renamed, removed or shortened while its node "
-        "served; lower their thresholds, or raise max_writes");
+        "the removal of old logs and snapshots: no file was renamed, removed or shortened while "
+        "its node served; lower the thresholds of snapshots and compaction, or raise max_writes");
   const auto has_mapped_data = [](const auto& entry) {
     return entry.second.starts > 1 && entry.second.disk.has_mirrors();
   };

@@ -151,6 +151,13 @@ TEST_CASE_FIXTURE(Printers, "log lines: a file that a start or a stop removes is
   CHECK(!is_untested("snapshots"));
 }
 
+TEST_CASE_FIXTURE(Printers, "log lines: a snapshot in a new file leaves only removal untested") {
+  system.erase("log_lines");
+  sweep("sleep 0.5; echo state >snapshot-1; sync");
+  CHECK(is_untested("the removal of old logs and snapshots: "));
+  CHECK(!is_untested("snapshots and compaction: "));
+}
+
 TEST_CASE_FIXTURE(Printers, "log lines: they do not hide that the user's checks miss a drill") {
   system["nodes"] = 1;
   system["log_lines"].erase("leads");
