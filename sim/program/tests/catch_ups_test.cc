@@ -1,5 +1,7 @@
 // Mistakes of a follower that later writes hide, or that show only after a restart or a long
 // outage. mirror.c describes each.
+#include <nlohmann/json.hpp>
+
 #include "sim/program/tests/programs_fixture.h"
 
 namespace quorate::sim::program::catch_ups_test {
@@ -15,9 +17,11 @@ struct Mirrors : Programs {
     write("system.json", R"({"run": "./mirror {id} {address:1} )" + variant + R"(",
         "client": "resp://{address}:6379", "failover_ms": 400, "warm_up_ms": 300, "deletes": true,
         "max_value_bytes": 16, "without": ["disk_full", "fail_sync"], "promises": )" +
-                             promises + '}');
+                             promises + further_keys + '}');
     return run("$Q sweep --system system.json --jobs 1 --no-shrink " + arguments);
   }
+
+  std::string further_keys;  // of the system file, each after a comma
 };
 
 TEST_CASE_FIXTURE(Mirrors, "catch-ups: a sound cluster passes") {
@@ -42,6 +46,19 @@ TEST_CASE_FIXTURE(Mirrors, "catch-ups: a missed delete shows although reads may 
 TEST_CASE_FIXTURE(Mirrors, "catch-ups: an outage outlasts a follower's retries") {
   CHECK(sweep("gives_up", kAgreement, "idle_clusters --seeds 30") == 1);
   CHECK(says("eventually_every_node_serves"));
+}
+
+TEST_CASE_FIXTURE(Mirrors, "catch-ups: upkeep meets one, and a restart often shows its damage") {
+  further_keys = R"(, "actions": {"tidy": {"request": "TIDY all"}})";
+  const auto failed_runs = [this](const std::string& variant) {
+    const int code = sweep(variant, kAgreement, "troubled_actions --seeds 100 --keep-going --json");
+    REQUIRE_MESSAGE(code <= 1, out, err);
+    return nlohmann::json::parse(out).at("violations").get<int>();
+  };
+  const int reached = failed_runs("tidy_aborts");
+  CHECK(reached >= 5);
+  // Two of three such procedures restart the node. The final faults alone do so in one of eight.
+  CHECK(3 * failed_runs("tidy_spoils") >= reached);
 }
 
 TEST_CASE_FIXTURE(Programs, "catch-ups: a spoiled file shows although no crash is drawn") {

@@ -9,6 +9,8 @@
 //   skips_deletes   a catch-up applies no delete
 //   jumps_ahead     a catch-up that is interrupted counts as complete
 //   gives_up        a follower fetches nothing any more after 40 failures in a row
+//   tidy_aborts     the request TIDY aborts a follower, if it comes just after a catch-up
+//   tidy_spoils     such a request only leaves a file, which aborts the follower's next start
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -17,9 +19,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
-enum { kPort = 6379, kMostRecords = 10000, kWordSize = 32, kMostFailures = 40 };
+enum { kPort = 6379, kMostRecords = 10000, kWordSize = 32, kMostFailures = 40, kJustAfterMs = 200 };
 
 typedef struct {
   char key[kWordSize], value[kWordSize];  // a delete has no value
@@ -34,8 +37,15 @@ static const char* leader;  // null on the leader itself
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static Record records[kMostRecords];
 static int count, log_fd, leader_fd = -1, failures;
+static long unsettled_until_ms;  // just after the last catch-up
 
 static int is(const char* one, const char* other) { return strcmp(one, other) == 0; }
+
+static long now_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
 
 static void append(Record applied, Record stored) {
   if (pwrite(log_fd, &stored, sizeof stored, count * sizeof stored) < 0 || fsync(log_fd) != 0)
@@ -69,6 +79,7 @@ static int fetch_all(void) {
   int target = count;
   for (Fetched next; fetch_next(&next); target = next.count) {
     if (count >= next.count) {
+      if (failures > 0) unsettled_until_ms = now_ms() + kJustAfterMs;
       failures = 0;
       return 1;
     }
@@ -90,9 +101,20 @@ static void* follow(void* unused) {
   }
 }
 
+static void tidy(void) {
+  if (now_ms() >= unsettled_until_ms) return;
+  if (is(variant, "tidy_aborts")) abort();
+  if (is(variant, "tidy_spoils")) close(creat("spoiled", 0644));
+}
+
 static void answer(int fd, const char* verb, Record asked) {
   if (is(verb, "FETCH")) {
     write(fd, &(Fetched){count, records[atoi(asked.key)]}, sizeof(Fetched));
+    return;
+  }
+  if (is(verb, "TIDY")) {
+    tidy();
+    dprintf(fd, "+OK\r\n");
     return;
   }
   if (leader && !(is(verb, "GET") && failures == 0 && fetch_all())) {
@@ -135,6 +157,7 @@ int main(int argc, char** argv) {
   leader = atoi(argv[1]) == 1 ? NULL : argv[2];
   variant = argv[3];
   signal(SIGPIPE, SIG_IGN);
+  if (access("spoiled", F_OK) == 0) abort();
   log_fd = open("log", O_RDWR | O_CREAT, 0644);
   if (read(log_fd, records, sizeof records) < 0 || fsync(log_fd) != 0) return 1;
   while (*records[count].key) ++count;
