@@ -53,6 +53,12 @@ void map_frame(const JsonMapping& json, sim::endings::Frame& frame) {
   map_source_line(json, frame.source);
 }
 
+void map_line_set(const JsonMapping& json, std::set<std::string>& lines) {
+  std::vector<std::string> list(lines.begin(), lines.end());
+  json.texts(list);
+  if (json.reads()) lines = {list.begin(), list.end()};
+}
+
 void map_finding(const JsonMapping& json, sim::endings::Finding& finding) {
   sim::endings::Signature& signature = finding.signature;
   if (json.has("role", !signature.role.empty())) json["role"].text(signature.role);
@@ -61,6 +67,8 @@ void map_finding(const JsonMapping& json, sim::endings::Finding& finding) {
   if (json.has("frames", !finding.frames.empty())) json["frames"].list(finding.frames, map_frame);
   if (json.has("functions", !signature.functions.empty()))
     json["functions"].texts(signature.functions);
+  if (json.has("waiting_lines", !finding.waiting_lines.empty()))
+    map_line_set(json["waiting_lines"], finding.waiting_lines);
 }
 
 void add_proposal(const JsonMapping& json, const std::optional<ProposedMatch>& proposal) {
@@ -411,8 +419,8 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   if (json.has("symptoms", !failure.messages.empty()))
     json["symptoms"].list(failure.messages, map_message, sweep);
   if (json.has("sources", !failure.sources.empty())) {
-    std::vector<std::string> sources(failure.sources.begin(), failure.sources.end());
-    json["sources"].texts(sources);
+    std::vector<std::set<std::string>> sources(failure.sources.begin(), failure.sources.end());
+    json["sources"].list(sources, map_line_set);
     if (json.reads()) failure.sources = {sources.begin(), sources.end()};
   }
   if (!json.reads()) add_proposal(json, proposed_match(failure, sweep));

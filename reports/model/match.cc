@@ -6,6 +6,7 @@
 #include <span>
 #include <sstream>
 
+#include "sim/support/endings/groups.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
@@ -125,8 +126,15 @@ std::vector<std::string> other_sources(const KeptFailure& kept, const SweepResul
   const Failure* const failure = failure_of(kept, sweep);
   const Violation* const own = own_violation(kept, sweep);
   if (!kept.is_known || failure == nullptr || own == nullptr) return {};
-  std::vector<std::string> others(failure->sources.begin(), failure->sources.end());
-  if (own->finding.source) std::erase(others, line_text(*own->finding.source));
+  const std::set<std::string> expected = lines_of(own->finding);
+  std::vector<std::string> others;
+  for (const std::set<std::string>& lines : failure->sources) {
+    // In a hang, further threads may get stuck behind the same ones.
+    if (!expected.empty() && std::ranges::includes(lines, expected)) continue;
+    std::vector<std::string> further;
+    std::ranges::set_difference(lines, expected, std::back_inserter(further));
+    if (!further.empty()) others.push_back(sim::join(further, " and "));
+  }
   return others;
 }
 

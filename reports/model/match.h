@@ -12,7 +12,8 @@ namespace quorate::reports {
 // Returns the messages of the runs that a known file has covered, except the message that it has
 // recorded and those that it lists.
 std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResult& sweep);
-// Returns the lines of source at which those runs have failed, except the line of its own run.
+// Returns the lines of source at which those runs have failed, where they are not those of the
+// file's own run.
 std::vector<std::string> other_sources(const KeptFailure& kept, const SweepResult& sweep);
 
 struct ProposedMatch {

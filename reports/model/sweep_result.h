@@ -128,7 +128,7 @@ struct Failure {
   std::string test = {};  // of `quorate test`, which may have run among others; none up to 0.4.0
   std::vector<SeenMessage> messages = {};                 // sorted; they differ in more than digits
   std::optional<sim::endings::Signature> signature = {};  // of the quickest run; none up to 0.6.0
-  std::set<std::string> sources = {};  // the line_text() of each line at which a run has failed
+  std::set<std::set<std::string>> sources = {};  // the endings::lines_of() its runs; the first 50
 };
 
 // The runs of one scenario that had just these failures, two or more.

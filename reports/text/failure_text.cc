@@ -63,7 +63,9 @@ std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (const std::optional<Jump> jump = jump_of(kept, sweep))
     return known + ", but its rate has jumped from " + grouped(jump->before.failed) + " of " +
            counted(jump->before.runs, "run") + " to " + grouped(jump->now.failed) + " of " +
-           grouped(jump->now.runs) + (jump->scenario.empty() ? "" : " in ") +
+           grouped(jump->now.runs) +
+           (jump->scenario.empty() ? ", at least twice what its scenarios' rates predict"
+                                   : " in ") +
            printable(jump->scenario) +
            ", so a new bug may fail in the same way. "
            R"(To accept that, remove "rates" from its file)";
@@ -78,6 +80,8 @@ std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
                             : ", " + grouped(uncompared) + " in scenarios without an earlier rate");
   }
   const KeptState state = state_of(kept, sweep);
+  if (state == KeptState::changed)
+    return known + "; no seed of this sweep showed it; " + nearby_text(kept, sweep);
   if (state != KeptState::mended && state != KeptState::still_mended)
     return known + "; no seed of this sweep showed it";
   return known + ", but it no longer occurs";

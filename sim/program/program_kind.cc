@@ -277,6 +277,7 @@ std::string ProgramKind::advice_on(const Scenario& scenario, std::uint64_t /*see
   // Beside a lost write, the limit would look like its cause.
   const bool is_overdue = violated.waited > Duration() && !violated.is_loss;
   if (!is_overdue && !reports::is_liveness_check(violated.check)) return violated.remedy;
+  if (violated.finding.signature.waits_for_lock) return violated.remedy;  // no limit would do
   return "the limit is " + in_ms_or_s(scenario.recover_within_ms) +
          "; a slower system needs a higher `recover_within_ms` in its file" +
          (violated.remedy.empty() ? "" : "; " + violated.remedy);

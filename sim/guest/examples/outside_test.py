@@ -237,6 +237,13 @@ class Team(Outside):
         self.week(("assert(!is_bad)", "shop.cc:7: Assertion `!is_bad' failed."),
                   ("assert(!is_bad)", "shop.cc:8: Assertion `!is_bad' failed."))
 
+    def test_a_wait_in_the_real_world_has_its_stack(self):
+        wait = "{ static std::mutex once; once.lock(), once.lock(); }"
+        self.build("laptop", "#include <mutex>" + SHOP.replace("FIRST", wait).replace("SECOND", ""),
+                   "")
+        self.assertIn("Orders::load at shop.cc:7",
+                      self.shell("laptop/build/shop replay small --seed 5", 1))
+
     def test_a_known_crash_of_release_0_6_stays_known_and_hides_no_other(self):
         released = SOURCE / "sim/cli/released/0.6.0"
         self.shell(f"cp -r {released}/known_replica . && cp {released}/replica.txt replica.cc && "

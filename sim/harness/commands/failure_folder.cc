@@ -71,7 +71,10 @@ template <class Named>
 void set_identity(FailureFile& file, const Named& of, const reports::SweepResult& result) {
   file.signature = of.signature;
   file.place = of.signature ? place_text(*of.signature) : of.place;
-  file.message = (of.signature ? of.signature->line != 0 : names_line(of.place)) ? of.message : "";
+  if (of.signature)  // the whole message may have a path of this checkout
+    file.message = of.signature->line != 0 ? of.signature->wording : "";
+  else
+    file.message = names_line(of.place) ? of.message : "";
   file.grouping = of.signature ? FailureFile::kPresentGrouping
                                : std::min(grouping_of(result), FailureFile::kGroupingByFunctions);
 }

@@ -43,7 +43,7 @@ void members(Packing& each, Signature& of) {
               of.waits_for_lock, of.wording);
 }
 void members(Packing& each, Finding& of) {
-  each.all_of(of, of.signature, of.message, of.source, of.frames, of.termination,
+  each.all_of(of, of.signature, of.message, of.source, of.frames, of.waiting_lines, of.termination,
               of.is_native_crash, of.secret_message, of.former_signature, of.former_sentence);
 }
 
@@ -149,10 +149,8 @@ RunResult result_of(const JobResult& job) {
     finding.signature = endings::signature_of_line(check.source);
     return finding;
   };
-  if (!job.death)
-    violated.finding = finding_of_check(checks.front());
-  else if (signal != 0 || job.death->cause == Death::Cause::exit)
-    violated.finding = finding_of(*job.death, job.output);
+  violated.finding =
+      job.death ? finding_of(*job.death, job.output) : finding_of_check(checks.front());
   for (const endings::Cause& check : checks)
     if (check.source != endings::source_in(sentence))
       violated.also.push_back({check.headline, {}, finding_of_check(check)});

@@ -15,8 +15,10 @@ namespace {
 void add_waiting_functions(const std::vector<CodeStack>& stacks, endings::Finding& finding) {
   std::map<std::string, std::optional<reports::SourceLine>> source_by_function;
   for (const CodeStack& stack : stacks)
-    if (const endings::Frames own = users_frames(endings::symbolize(stack)); !own.empty())
+    if (const endings::Frames own = users_frames(endings::symbolize(stack)); !own.empty()) {
       source_by_function.emplace(own.front().function, own.front().source);
+      finding.waiting_lines.merge(endings::lines_of(own));
+    }
   for (const auto& [function, source] : source_by_function) {
     finding.signature.waiting.push_back(function);
     if (!finding.source) finding.source = source;

@@ -7,6 +7,7 @@
 #include "reports/model/sweep_result.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/search/failure_signature.h"
+#include "sim/support/endings/groups.h"
 
 namespace quorate::sim {
 
@@ -19,13 +20,17 @@ inline Likeness usual_likeness(const NodeKind& kind, const Violated& failure) {
 }
 
 // Returns whether the first failures of both runs have that likeness or a closer one, and their
-// further failures are in the same groups.
+// further failures are in the same groups. Two bugs may share a group, so unless any related
+// failure will do, `one` must also lie within the lines of `other`.
 inline bool is_same_failure(const Violated& one, const Violated& other, const Scenario& scenario,
                             Likeness likeness) {
   const auto compared = [&scenario](const Violated& left, const Violated& right) {
     return compare(signature_of(left, scenario), signature_of(right, scenario));
   };
   if (compared(one, other) > likeness) return false;
+  if (likeness != Likeness::related &&
+      !std::ranges::includes(lines_of(other.finding), lines_of(one.finding)))
+    return false;
   const std::vector<Violated> all = failures_in(one), others = failures_in(other);
   return std::is_permutation(all.begin() + 1, all.end(), others.begin() + 1, others.end(),
                              [&](const Violated& left, const Violated& right) {

@@ -372,7 +372,7 @@ class Shrinker {
     Likeness likeness = usual_likeness(kind_, best_.violated);
     if (options_.keeps_group) likeness = std::min(likeness, Likeness::reworded);
     // Two bugs may crash in the same function, such as one that checks every error.
-    if (is_brief_ && !best_.violated.finding.message.empty()) likeness = Likeness::same;
+    if (options_.keeps_group && !best_.violated.finding.message.empty()) likeness = Likeness::same;
     return result.violated() &&
            is_same_failure(*result.violated(), best_.violated, best_.scenario, likeness);
   }

@@ -2,6 +2,7 @@
 #include "sim/support/text/strings.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -52,6 +53,8 @@ void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   sum.extreme_runs += part.extreme_runs;
   add_messages(sum.messages, part.messages);
   sum.sources.insert(part.sources.begin(), part.sources.end());
+  while (sum.sources.size() > reports::SeenMessage::kMostKept)
+    sum.sources.erase(std::prev(sum.sources.end()));
   if (part.quickest < sum.quickest) {
     sum.quickest = part.quickest;
     sum.shrunk = part.shrunk;

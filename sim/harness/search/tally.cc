@@ -18,6 +18,7 @@
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/sums.h"
 #include "sim/harness/world/digest.h"
+#include "sim/support/endings/groups.h"
 
 namespace quorate::sim {
 
@@ -132,8 +133,8 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
     if (const std::string place = place_text(signature);
         place != part.place && (part.messages.empty() || !signature.waiting.empty()))
       part.messages.push_back({run.scenario, run.seed, place});
-    if (const std::optional<reports::SourceLine> source = one.source())
-      part.sources = {reports::line_text(*source)};
+    if (std::set<std::string> lines = lines_of(one.finding); !lines.empty())
+      part.sources.insert(std::move(lines));
     const reports::Failure& failure = add_failure(result_, part);
     for (const reports::BrokenSeeds& broken : failure.broken)
       if (broken.scenario == run.scenario &&

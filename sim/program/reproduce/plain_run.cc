@@ -96,7 +96,7 @@ Scenario with_faults_in_time(const ProgramKind& kind, const Scenario& scenario) 
       longer.workload.writes.min = longer.workload.writes.max += more;
       const RunResult run = run_plainly(kind, longer);
       if (run.violated() && !has_late_fault(longer, run) &&
-          is_same_failure(kind, scenario, *original.violated(), *run.violated()))
+          is_same_failure(kind, scenario, *run.violated(), *original.violated()))
         return longer;
     }
   return scenario;
@@ -108,7 +108,7 @@ Scenario with_plainest_faults(const ProgramKind& kind, Scenario scenario) {
     const std::optional<Scenario> plainer = with_plainer_fault(scenario, nth);
     const std::optional<Violated> failure =
         plainer ? run_plainly(kind, *plainer).violated() : std::nullopt;
-    if (failure && is_same_failure(kind, scenario, *original, *failure)) scenario = *plainer;
+    if (failure && is_same_failure(kind, scenario, *failure, *original)) scenario = *plainer;
   }
   return scenario;
 }

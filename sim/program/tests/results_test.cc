@@ -109,7 +109,7 @@ TEST_CASE_FIXTURE(Slots, "results: a failed test that commit e54e667 has kept st
 TEST_CASE_FIXTURE(Slots, "results: the files of commit 0f543a6 keep their verdicts") {
   REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT
               "/sim/cli/released/0.6.0/.' .") == 0);
-  CHECK((run("$Q merge results") == 1 && says("14 of 20 runs")));
+  CHECK((run("$Q merge results/*") == 1 && says("14 of 20 runs")));
   build();
   const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";
   for (int sweeps = 0; sweeps < 2; ++sweeps) CHECK(run(sweep + " --failures known") == 0);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,8 +39,9 @@ struct Finding {
   std::string message = {};  // the cause, without node and time
   std::optional<reports::SourceLine> source = {};
   Frames frames = {};
-  std::string termination = {};  // "Aborted" or "exit code 3", if a process has ended
-  bool is_native_crash = false;  // the frames are those at a signal, and not printed
+  std::set<std::string> waiting_lines = {};  // the lines_of() the stuck threads of a hang
+  std::string termination = {};              // "Aborted" or "exit code 3", if a process has ended
+  bool is_native_crash = false;              // the frames are those at a signal, and not printed
 
   // No report may show these three, since they may have secrets. Only kept files are compared with
   // them. Each may be empty if it equals what reports show.

@@ -114,6 +114,21 @@ std::string in_functions(const std::vector<std::string>& functions) {
   return ", in " + functions[0] + (functions.size() > 1 ? ", called by " + functions[1] : "");
 }
 
+std::set<std::string> lines_of(const Frames& frames) {
+  const Frames users = users_frames(frames);
+  std::set<std::string> lines;
+  for (std::size_t nth = 0; nth < std::min<std::size_t>(users.size(), 2); ++nth)
+    if (users[nth].source) lines.insert(place_of(users[nth]));
+  return lines;
+}
+
+std::set<std::string> lines_of(const Finding& finding) {
+  if (!finding.waiting_lines.empty()) return finding.waiting_lines;
+  std::set<std::string> lines = lines_of(finding.frames);
+  if (finding.source) lines.insert(line_text(*finding.source));
+  return lines;
+}
+
 Finding finding_of(const Cause& check) {
   return {.message = check.place() + check.headline.substr(check.source.size()),
           .source = reports::source_at(check.source),

@@ -1,6 +1,7 @@
 // Turns what a program has printed, and how it has ended, into the fields of a failure.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,13 @@ std::vector<std::string> own_functions(const Frames& frames);
 // Returns ", in trim, called by main" for the first two. The first alone may be a helper that many
 // failures share.
 std::string in_functions(const std::vector<std::string>& functions);
+
+// Returns the lines of the user's two innermost frames, such as "log.cc:12". The first alone may be
+// that of a helper.
+std::set<std::string> lines_of(const Frames& frames);
+// Returns all lines that locate a failure. They tell apart more bugs than a signature does, but any
+// edit shifts them, so they count only within one build.
+std::set<std::string> lines_of(const Finding& finding);
 
 // Returns the fields of a failed check, except its signature.
 Finding finding_of(const Cause& check);

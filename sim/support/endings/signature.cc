@@ -155,7 +155,11 @@ std::string place_text(const Signature& signature) {
 std::string wording_of(std::string_view message) {
   constexpr std::size_t kEnough = 200;  // reports cut a message later, at a byte that may shift
   std::string wording;
-  for (std::string& word : words_of_pattern(std::string(message))) {
+  Names words = words_of_pattern(std::string(message));
+  // assert() begins with the name of the program, and a team may link its code into several.
+  if (words.size() > 1 && words[0].ends_with(':') && is_place_in_source(words[1]))
+    words.erase(words.begin());
+  for (std::string& word : words) {
     if (is_place_in_source(word)) continue;
     for (std::size_t at = 0; (at = word.find("0x", at)) != word.npos;) {
       at += 2;

@@ -60,6 +60,8 @@ TEST_CASE("signature: a line moves only with its message") {
   CHECK(both_ways(seventh, failed_check(9, "/a/sum.cc:9: step == 2 fails for 0x7fa")) == related);
   CHECK(both_ways(seventh, failed_check(7, "/a/sum.cc:7: step == 2 fails for 0x7fa")) == same);
   CHECK(both_ways(seventh, failed_check(7, "/a/sum.cc:7: the sum is empty")) == reworded);
+  CHECK(both_ways(failed_check(7, "sim: sum.cc:7: void add(): Assertion `n' failed."),
+                  failed_check(9, "unit: sum.cc:9: void add(): Assertion `n' failed.")) == moved);
 }
 
 TEST_CASE("signature: a hidden value stands for one word") {

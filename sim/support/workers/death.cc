@@ -47,6 +47,15 @@ endings::LastWords last_words_in(std::string_view output, const Death& death) {
   return endings::last_words(endings::Output(lines), termination_of(death), endings::Speaker::test);
 }
 
+endings::Finding finding_of_wait(const Death& death) {
+  endings::Finding finding{.frames = without_simulator(endings::symbolize(death.stack))};
+  const endings::Frames users = users_frames(finding.frames);
+  if (users.empty()) return {};
+  finding.source = users.front().source;
+  finding.signature = signature_of_stack("a wait in the real world", finding.frames);
+  return finding;
+}
+
 }  // namespace
 
 std::string words(const Death& death) {
@@ -60,6 +69,8 @@ std::string last_words(const Death& death, std::string_view output) {
 }
 
 endings::Finding finding_of(const Death& death, std::string_view output) {
+  if (death.cause == Death::Cause::asleep) return finding_of_wait(death);
+  if (death.cause != Death::Cause::signal && death.cause != Death::Cause::exit) return {};
   const endings::LastWords said = last_words_in(output, death);
   endings::Finding finding = finding_of_end(said, termination_of(death), death.stack);
   finding.frames = without_simulator(finding.frames);

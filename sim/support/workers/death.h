@@ -41,8 +41,8 @@ std::string words(const Death& death);
 // message with which it has given up. Sweeps group by it, so it is empty rather than a guess.
 std::string last_words(const Death& death, std::string_view output);
 
-// Returns the fields of a death by a signal or an exit. Its frames are the user's: from a stack in
-// the worker's `output`, such as a sanitizer's, or else from Death::stack.
+// Returns the fields of a death by a signal, an exit or a wait. Its frames are the user's: from a
+// stack in the worker's `output`, such as a sanitizer's, or else from Death::stack.
 endings::Finding finding_of(const Death& death, std::string_view output);
 
 // What a worker has reported and may have survived: undefined behaviour, or a failed EXPECT or

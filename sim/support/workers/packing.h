@@ -9,6 +9,7 @@
 #include <cstring>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -94,6 +95,12 @@ class Packing {
     std::size_t nth = 0;
     if (unpacks_) ((nth++ == index ? void(value = Alternatives()) : void()), ...);
     std::visit([this](auto& alternative) { this->one(alternative); }, value);
+  }
+  template <class Item>
+  void one(std::set<Item>& items) {
+    std::vector<Item> list(items.begin(), items.end());
+    one(list);
+    items = {list.begin(), list.end()};
   }
   template <class Key, class Value>
   void one(std::map<Key, Value>& map) {

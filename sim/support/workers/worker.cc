@@ -285,7 +285,12 @@ void Worker::bury(std::vector<JobResult>& outcomes) {
 }
 
 void Worker::look(std::int64_t since_ms) {
-  if (process_ <= 0 || !slot_->is_running || ended_for_) return;
+  if (process_ <= 0 || !slot_->is_running) return;
+  if (ended_for_) {
+    constexpr std::int64_t kTimeToAbortMs = 5'000;  // the code may have blocked that signal
+    if ((asleep_ms_ += since_ms) > settings_.asleep_ms + kTimeToAbortMs) ::kill(process_, SIGKILL);
+    return;
+  }
   // Without /proc there is only the time on the wall.
   const Usage usage = usage_of(process_).value_or(Usage{cpu_before_ms_, true});
   const std::uint64_t begun = slot_->begun;
@@ -308,7 +313,8 @@ void Worker::look(std::int64_t since_ms) {
 
 void Worker::end(Death::Cause cause) {
   ended_for_ = cause;
-  ::kill(process_, SIGKILL);
+  // The stack of a loop would depend on the moment, but that of a wait does not.
+  ::kill(process_, cause == Death::Cause::asleep && settings_.records_stacks ? SIGABRT : SIGKILL);
 }
 
 }  // namespace quorate::sim
