@@ -26,7 +26,8 @@ struct Confirmation {
   std::vector<std::string> steps = {};
   // How the faults were injected, as clauses that follow "the kernel" and "quorate".
   std::vector<std::string> by_kernel = {}, injected = {};
-  // For each fault that has missed its anchor: that anchor, and the nearby call that was used.
+  // One clause for each fault that was injected at a different system call than planned. It names
+  // the actual call and the planned one.
   std::vector<std::string> fallbacks = {};
   // The last three fields are not written to JSON.
   std::string cycle = {};               // as cycle_text() draws it

@@ -11,7 +11,7 @@ namespace quorate::cli {
 struct PackSubject {
   std::unique_ptr<sim::NodeKind> kind;
   sim::reading::JsonValue facts;  // what a replay of the pack needs to load the kind again
-  std::string variables;          // a sentence on the values of variables that the pack has
+  std::string variables;          // tells the user which environment values the pack contains
   bool is_test = false;
 };
 

@@ -59,7 +59,7 @@ class SiteFaults {
   const Scenario& scenario_;
   Plan& plan_;
   const Tour* tour_ = nullptr;  // a plan follows at most one
-  Time until_;                  // when the tour had reached all the drawn sites
+  Time until_;                  // the run repeats `tour_` up to this time, to reach all drawn sites
 };
 
 }  // namespace quorate::sim

@@ -43,7 +43,7 @@ struct Aftermath {
 struct ExtraLoad {
   enum class Next : std::uint8_t { none, wait, write, read };
 
-  Next next = Next::none;                       // with `wait` the cluster has set an alarm
+  Next next = Next::none;                       // `wait`: no request yet; a timer is set
   NodeId node = {};                             // the node to ask; none: any
   workload::Wish wish = workload::Wish::write;  // the kind of write
 };

@@ -39,7 +39,7 @@ class Tally {
   const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
 
   // Returns the result of the runs so far. To get their stories, replays the first failing run of
-  // each scenario and one run of each failure, unless an earlier call has done so.
+  // each scenario and one run of each failure that gets_story() selects. The stories are cached.
   reports::SweepResult sum();
 
  private:

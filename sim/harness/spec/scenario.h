@@ -1,12 +1,12 @@
-// A scenario as plain data: the cluster, the world around it, what its clients do, what goes wrong,
-// and what must come out.
+// A scenario as plain data: the cluster, its environment, the workload, the faults and the expected
+// results.
 //
-// Filled in by scenario_json (the only reader of JSON) or in code; read by sim/harness/search,
-// which draws one plan a seed from it. Units stand in the names: _us microseconds, _ms
-// milliseconds, _percent of one hundred. A Range is inclusive, and each seed draws from it; min ==
-// max pins it. The members' names are the keys of the JSON, and the enumerators its words. A
-// member's initial value is its key's default; its meaning and limits are in its row
-// (sim/harness/scenario/scenario_keys.h), and from there in sim/docs/keys.md.
+// A scenario is parsed by scenario_json or built in code. draw_plan() (sim/harness/fault/plan.h)
+// derives one plan per seed from it. Suffixes give the units: _us, _ms and _percent. A Range is
+// inclusive, and each seed draws a value from it; equal bounds fix the value. Member names match
+// the JSON keys, enumerators match the JSON strings, and initializers are the defaults. Each key's
+// meaning and limits are defined in scenario_keys.cc or fault_keys.cc (sim/harness/scenario), and
+// listed in sim/docs/keys.md.
 #pragma once
 
 #include <algorithm>

@@ -25,7 +25,8 @@ struct LongHoldAim {
     Time last;
   };
 
-  // The hold is made once met[kind] > weight. By default that is never.
+  // A thread is held at the first point of this `kind` at which the running total, met[kind],
+  // exceeds `weight`. With the default weight, no thread is held.
   Kind kind = kAnywhere;
   std::int64_t weight = INT64_MAX;
   Duration length;

@@ -164,7 +164,7 @@ struct Process {
   Stack crash, crash_of_child;
   std::string own_words;                            // as in Exit
   Exit::Hidden hidden;                              // in a main process: becomes Exit::hidden
-  std::vector<std::pair<int, Time>> ended_threads;  // only in a run that is traced
+  std::vector<std::pair<int, Time>> ended_threads;  // thread id and exit time; traced runs only
   int exit_signal = 0;
   int parent_death_signal = 0;
   bool is_subreaper = false;  // it adopts the orphans among its descendants

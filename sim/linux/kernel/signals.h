@@ -44,8 +44,8 @@ struct Interrupted {
 };
 std::optional<Interrupted> interrupted_by(const Space& space, const Thread& thread,
                                           Address stack_pointer);
-// Returns the first crash whose handler is still running. Use it when the stack can't be unwound
-// beyond `stack_pointer`.
+// Returns the context of the thread's outermost crash whose signal handler is still running. Use it
+// when the stack can't be unwound beyond `stack_pointer`.
 std::optional<Interrupted> crash_above(const Process& process, const Thread& thread,
                                        Address stack_pointer);
 // Marks the handlers that the thread has left without returning, as by longjmp(). Call it at a

@@ -25,8 +25,8 @@ struct SeenWait {
 
 bool are_alike(const SeenWait& one, const SeenWait& other);
 
-// Gives the threads of the dumped process their stacks in the program's language, or adds its
-// goroutines.
+// Merges a runtime's thread dump into `to`. For Java and Python, attaches each stack to the
+// matching thread. For Go, adds entries for the goroutines.
 void add_dump(const RuntimeDump& dump, std::vector<SeenWait>& to);
 
 // Sets FailureDetails::waits and ::all_stacks. Waits for locks come first, then those of the

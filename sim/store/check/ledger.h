@@ -78,8 +78,8 @@ class Ledger {
     return up_to <= log.base() || log.has(up_to, chain(up_to));
   }
 
-  // Returns the state at `lsn`, by applying the committed records and then those of `log` with the
-  // sound rules. Valid until the next call; quick if the LSNs of successive calls ascend.
+  // Returns the state at `lsn`, by applying the committed records and then those of `log`, with no
+  // planted bug. Valid until the next call; quick if the LSNs of successive calls ascend.
   const StateMachine& state_at(Lsn lsn, const DiskLog& log) const;
   // The committed writes of sessions that have taken effect, in their order.
   std::vector<Once> effective_writes() const;

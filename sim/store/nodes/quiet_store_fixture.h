@@ -11,7 +11,8 @@
 
 namespace quorate::sim {
 
-// Also notes frames: "said 3 2>1, corrupted 0 2>1".
+// A WorldWitness that also records sent and corrupted frames, as "said KIND NODE>PEER" and
+// "corrupted LSN NODE>PEER".
 class Witness : public WorldWitness, public StoreObserver {
  public:
   void said(NodeId node, NodeId peer, const TappedFrame& frame) override {

@@ -27,7 +27,7 @@ struct Frame {
   Origin origin = Origin::user;
   bool is_inlined = false;
   std::string label = {};     // its line in a printed stack: "Log::at(unsigned long) at log.cc:12"
-  std::string unscoped = {};  // `function` as addr2line names it, if that lacks its owner
+  std::string unscoped = {};  // addr2line's unqualified name, if we have qualified `function`
 };
 
 using Frames = std::vector<Frame>;  // the innermost first
