@@ -1,4 +1,4 @@
-// Short lists without repetitions, in the order in which their items first came.
+// Appends an item to a short list, unless the list already contains it.
 #pragma once
 
 #include <algorithm>

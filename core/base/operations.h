@@ -1,4 +1,4 @@
-// The operations that a client can ask for, with their words and properties, in one table.
+// The operations that a client can ask for, with their names and properties, in one table.
 //
 // Scenarios, clients, histories and the store all use this enumeration. Its numbers are never
 // stored or sent; the store's byte for each operation is in core/log/record_format.h.
@@ -53,7 +53,7 @@ constexpr const OperationRow& row_of(OperationKind kind) {
   return kOperations[static_cast<std::size_t>(kind)];
 }
 
-// Returns the operation's word, or "?" if `kind` is out of range.
+// Returns the operation's name, or "?" if `kind` is out of range.
 constexpr std::string_view to_text(OperationKind kind) {
   return static_cast<std::size_t>(kind) < kOperations.size() ? row_of(kind).word : "?";
 }
