@@ -31,8 +31,9 @@ struct Action {
 class TestHooks {
  public:
   // Reports that the state machine has applied `command` at `index` (1, 2, ...). No two nodes may
-  // apply different commands at one index. Do call it: few checks find more bugs. The report counts
-  // once everything that the node has appended by the end of this turn is durable.
+  // apply different commands at one index. Do call it: few checks find more bugs. The report is
+  // checked only once everything that the node has appended by the end of this turn (the current
+  // call into the node) is durable.
   virtual void applied(std::uint64_t /*index*/, std::string_view /*command*/) {}
   // Reports that an assertion of your own has failed. The run ends with the message `why`.
   virtual void broken(std::string_view /*why*/) {}
@@ -42,7 +43,8 @@ class TestHooks {
   virtual void reached(std::string_view /*situation*/) {}
   // Makes a rare path common: `if (log.size() > 10000 || host.sometimes("early snapshot"))`. Each
   // seed draws which names are on, and for each how often the result is true: from one call in 2 to
-  // one in 64. The result is always false once the cluster has to show that it recovers.
+  // one in 64. The result is always false in the last phase of a run, which checks that the cluster
+  // recovers.
   virtual bool sometimes(std::string_view /*name*/) { return false; }
 
   virtual ~TestHooks() = default;
@@ -51,8 +53,8 @@ class TestHooks {
 // Functions by which a test inspects a node. Overriding them is optional.
 class Inspectable {
  public:
-  // The term in which this node leads, or 0. Some faults look for the leader, and two nodes that
-  // lead in one term are a violation.
+  // Returns the term in which this node is the leader, or 0. Some faults use it to target the
+  // leader. Two leaders in one term are a violation.
   virtual std::uint64_t leads() const { return 0; }
   // Returns the node's role and progress in one line. The trace shows the line when it changes.
   virtual std::string describe() const { return {}; }
@@ -62,8 +64,8 @@ class Inspectable {
   // bytes that it has written to one socket in one turn.
   virtual std::string explain(std::string_view message) const { return std::string(message); }
   // The voters of the newest configuration that this node knows; during a joint consensus, only the
-  // nodes that are in both sets. Empty: it knows none, or all nodes vote. Faults leave a majority
-  // of the voters alive, and only voters must come to the same state().
+  // nodes that are in both sets. Empty if the node knows no configuration, or if all nodes vote.
+  // Faults leave a majority of the voters alive, and only voters must converge to the same state().
   virtual std::vector<std::uint32_t> reported_voters() const { return {}; }
 
   virtual ~Inspectable() = default;

@@ -22,7 +22,7 @@ class Registers {
     std::optional<std::string> value = {};
     std::int64_t count = 0;
     void send(Host& host, const RequestId& to) const;
-    std::string bytes() const;  // for a Server to write to its client
+    std::string bytes() const;  // the RESP encoding, for a Server to write to its client
   };
 
   // Applies one command and returns its result.

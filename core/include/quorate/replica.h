@@ -1,16 +1,17 @@
 // The interface for replication code that works with messages and log records, and has no sockets,
 // files or clock of its own.
 //
-// You derive from Replica. It gets each event by a call, and answers by calling its Host. The
-// same object runs in the simulator (quorate/test.h) and on real sockets (quorate/serve.h).
+// You derive from Replica. Your class gets each event as a method call, and responds by calling its
+// Host. The same object runs in the simulator (quorate/test.h) and on real sockets
+// (quorate/serve.h).
 //
 // Durability: the messages and answers of a call are delayed until everything that was appended by
 // the end of that call is durable. So a replica may append its vote and send it in either order,
 // and need not wait for the disk. Use send_now() for a message that may leave earlier.
 //
-// Each call is one turn. A replica must use no other clock, file, socket, thread or source of
-// randomness, so that a run repeats exactly. When a process ends, its memory is lost: a new object
-// is constructed, and its start() gets the records that were on the disk.
+// One call into the replica is a *turn*. A replica must use no other clock, file, socket, thread or
+// source of randomness, so that a run repeats exactly. When a process ends, its memory is lost: a
+// new object is constructed, and its start() gets the records that were on the disk.
 #pragma once
 
 #include <quorate/hooks.h>
@@ -49,7 +50,7 @@ class Host : public TestHooks {
   virtual Node self() const = 0;
   virtual Node members() const = 0;
   // Nodes 1 to founders() form the first configuration. The others begin empty, and wait for the
-  // action "add". It is members() unless Testing::actions has "add".
+  // action "add". Equals members() unless Testing::actions contains "add".
   virtual Node founders() const { return members(); }
   // Returns the node's monotonic time, whose origin is arbitrary. It is constant during one call.
   virtual Duration now() const = 0;
@@ -96,12 +97,13 @@ class Host : public TestHooks {
   virtual void answer_ok(const RequestId&) = 0;  // SET
   // GET; nullopt: no such key.
   virtual void answer_value(const RequestId&, std::optional<Text>) = 0;
-  virtual void answer_count(const RequestId&, std::int64_t) = 0;  // DEL, CAS: 1 if it was done
+  virtual void answer_count(const RequestId&, std::int64_t) = 0;  // DEL, CAS: 1 if it took effect
   virtual void answer_elsewhere(const RequestId&,
                                 Node leader = 0) = 0;  // the request had no effect
   // The request may have taken effect, or may yet.
   virtual void answer_unknown(const RequestId&) = 0;
-  // Rejects a request that the replica does not support. A test ends the run and names the request.
+  // Rejects a request that the replica does not support. In a test, this ends the run with a
+  // message that names the request.
   virtual void answer_not_understood(const RequestId&, Text why) = 0;
 };
 
@@ -121,7 +123,7 @@ class Replica : public Inspectable {
   virtual void on_timer(Host&) {}
   // Called when the first `appends` appends of this process have become durable.
   virtual void on_durable(Host&, std::uint64_t /*appends*/) {}
-  // An operator asks for one of Testing::actions.
+  // Called when an operator asks for one of Testing::actions.
   virtual void on_action(Host&, const Action&) {}
 
   // Called when the disk has refused an append or failed a sync. The log is as it was after the

@@ -14,7 +14,7 @@ enum class Scan { whole, incomplete, malformed };
 // `request` as one line: `SET k0 v1`. Changes nothing unless the result is Scan::whole.
 Scan take_request(std::string& received, std::string& request);
 
-// The bytes of an answer. They mean the same as Host's answer_ok(), answer_value() and so on.
+// These return an encoded answer. They correspond to Host's answer_ok(), answer_value() and so on.
 std::string ok();
 std::string value(std::optional<std::string_view> found);
 std::string count(std::int64_t number);

@@ -28,7 +28,7 @@ struct ServeSettings {
     std::string clients;  // the address for clients
   };
   Host::Node self = 1;
-  std::string folder;       // for the log, and for this process alone; must exist
+  std::string folder;       // holds the log; must exist, and must not be shared
   std::vector<Node> nodes;  // node 1, node 2, ...
   Host::Node founders = 0;  // see Host::founders(); 0: all nodes
 };
@@ -37,7 +37,8 @@ struct ServeSettings {
 // failed, and `interrupted` after SIGTERM or SIGINT. After `stopped`, start the node again after a
 // pause, as the simulator does. Throws std::runtime_error if an address or the folder can't be
 // used, or the log is damaged.
-// The first start writes the file `member` into the folder, which other nodes then refuse.
+// The first start records the node's id in the file `member`, so that other nodes refuse to use the
+// folder.
 enum class Served { stopped, interrupted };
 Served serve(const std::function<std::unique_ptr<Replica>()>& make, const ServeSettings& settings);
 // Runs a Server in the same way, until Server::halted() is true.

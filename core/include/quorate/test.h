@@ -1,4 +1,4 @@
-// Your replicas in the simulator.
+// Runs your replicas in the simulator.
 //
 //   int main(int argc, char** argv) { return quorate::test_main<MyReplica>(argc, argv); }
 //
@@ -32,9 +32,10 @@ struct Testing {
   // Called with all replicas after each turn of a node. Returns a description of the violation, or
   // "". A node that is down is null. During the call, each Host::now() returns its own node's time.
   std::function<std::string(std::span<const Replica* const>)> invariant = {};
-  // The clients' requests. Null selects registers.
+  // The clients' requests. If null, `workload_name` selects a built-in workload.
   std::shared_ptr<const Workload> workload = {};
-  // With registers, clients send SET and GET. Clear these if your replicas lack DEL or CAS.
+  // In the workload "registers", clients always send SET and GET. Set these to false if your
+  // replicas do not support DEL or CAS.
   bool has_del = true;
   bool has_cas = true;
   // Your nodes' clocks run this many times as fast as the simulation's, in every scenario.
@@ -42,7 +43,7 @@ struct Testing {
   // For a Server, instead of `make` and `invariant`.
   std::function<std::unique_ptr<Server>(const ServerSettings&)> make_server = {};
   std::function<std::string(std::span<const Server* const>)> server_invariant = {};
-  // The situations that your nodes report by reached(). A sweep names those that no run met.
+  // The situations that your nodes report by reached(). A sweep names those that no run reached.
   std::vector<std::string> probes = {};
   // Set it to false if a majority of all nodes may not be enough, as when only some of them vote.
   // No fault then leaves a node down permanently, as with `restart_all_after_ms` in a scenario.
@@ -57,7 +58,7 @@ struct Testing {
   // If true, a Replica's durable records may be damaged, on one node of a run: see start_damaged().
   bool survives_damage = false;
   // How long your nodes wait, at least, before they replace a silent leader. Scenarios with a
-  // `time_scale_ms` are stretched to it. Zero: it is measured.
+  // `time_scale_ms` are scaled to this timeout. If it is zero, quorate measures it.
   std::chrono::milliseconds election_timeout = {};
 
   // A bug that your code has only when it is switched on. If `mistakes` is not empty, the test
@@ -71,12 +72,14 @@ struct Testing {
   };
   std::vector<Mistake> mistakes = {};
 
-  // One of quorate's workloads, in place of `workload`: "registers", "transactions" or "log". The
-  // promises are that workload's, such as "snapshot_isolation". See sim/docs/workloads.md.
+  // One of quorate's workloads, in place of `workload`: "registers", "transactions" or "log".
+  // `promises` selects which of that workload's guarantees are checked, such as
+  // "snapshot_isolation". See sim/docs/workloads.md.
   std::string workload_name = "registers";
   std::vector<std::string> promises = {};
 
-  // For a Replica with a default constructor, or a Server that takes its ServerSettings.
+  // Returns the Testing for a Replica with a default constructor, or a Server that takes its
+  // ServerSettings.
   template <class MyNode>
   static Testing of() {
     if constexpr (std::is_base_of_v<Replica, MyNode>)

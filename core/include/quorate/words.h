@@ -23,8 +23,8 @@ std::string request_of(std::initializer_list<std::string_view> words);
 void append_word(std::string& request, std::string_view word);
 
 // `ONCE 7 3 SET k v` is write 3 of client 7, and each retry of it has the same numbers. A client
-// has one write open at a time, and its serials grow: a request with an older serial is a duplicate
-// that nobody waits for.
+// has one write outstanding at a time, and its serials increase: a request with an older serial is
+// a duplicate that nobody waits for.
 struct OnceRequest {
   std::uint64_t client = 0;  // 0: the request has no such prefix
   std::uint64_t serial = 0;

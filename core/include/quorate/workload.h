@@ -1,7 +1,7 @@
 // A workload with operations of your own: the clients' requests, and the answers that a correct
 // cluster may give.
 //
-// Without a workload clients ask for registers: SET, GET, DEL and CAS.
+// By default, clients send register operations: SET, GET, DEL and CAS.
 #pragma once
 
 #include <cstdint>
