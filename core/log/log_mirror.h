@@ -1,8 +1,8 @@
 // The bytes of a log file, addressed by their offsets in the file.
 //
-// New bytes go to the tail. Its owner seals the tail when it has grown long, and a sealed segment
-// is never moved or copied: neither growing nor dropping the head takes longer as the log grows.
-// A view lies within one segment, so seal between records only.
+// New bytes go to the tail. The caller seals the tail when it has grown long, and a sealed segment
+// is never moved or copied: neither growing nor dropping the head takes longer as the log grows. A
+// view lies within one segment, so seal between records only.
 //
 // With a StoredLog, memory holds only the tail and the last sealed segment. All older bytes are one
 // segment that is read from the file. Such a mirror must not be copied.
@@ -47,7 +47,8 @@ class LogMirror {
   void truncate(ByteCount to);
   // Frees the bytes before `offset`, except those in a sealed segment that reaches beyond it.
   void release(ByteCount offset);
-  // Returns a mirror with all bytes from `offset` on in one segment. The file must have them.
+  // Returns a mirror with all bytes from `offset` on in one segment. The file must contain these
+  // bytes.
   LogMirror join(ByteCount offset) &&;
 
  private:

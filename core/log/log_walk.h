@@ -1,4 +1,5 @@
-// Finds the records in the bytes of a log file, also after damage. What they mean is up to wal.h.
+// Finds the records in the bytes of a log file, including those that follow damaged bytes. wal.h
+// interprets the records.
 //
 // Both functions require a mirror of one segment, and keep only a little of a StoredLog in memory.
 #pragma once
@@ -11,11 +12,11 @@
 
 namespace quorate {
 
-// Returns where the first sound record after the damaged one at `at` begins, or else the end of the
-// file. Both positions count from file.begin().
+// Returns where the first intact record after the damaged one at `at` begins, or else the end of
+// the file. Both positions count from file.begin().
 //
 // `is_begin` says that a record began at `at`. Damaged records are then skipped whole as long as
-// their size is known, because a client's value may contain records that are not the log's. Once a
+// their size is known, because a client's value may contain bytes that look like a record. Once a
 // size is unknown, `is_begin` is cleared, and any byte may be the first of a record.
 std::size_t next_sound(const LogMirror& file, std::size_t at, bool& is_begin);
 
@@ -23,7 +24,7 @@ struct LogPiece {
   enum class Kind {
     record,
     zeros,   // Never written, dropped for a snapshot, or lost.
-    broken,  // Any other bytes that are not a record of this release.
+    broken,  // Any other bytes that this release can't parse as a record.
   };
   Kind kind = Kind::record;
   ByteCount offset;

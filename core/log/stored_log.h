@@ -1,7 +1,7 @@
 // A read-only view of a log file, so that a LogMirror need not keep its older bytes in memory.
 //
 // Written bytes never change, so no decision depends on whether they come from here or from memory.
-// If the disk breaks that promise, an exception ends the node. A view serves one mirror.
+// If the disk breaks that promise, an exception ends the node. Only one LogMirror may use a view.
 #pragma once
 
 #include "core/base/bytes.h"

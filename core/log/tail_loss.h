@@ -1,7 +1,8 @@
 // What a starting node can tell, from its own files, about records lost at the end of its log.
 //
 // Damage in the middle of a log is followed by intact records, which tell how far the log reached.
-// Damage at its end leaves no such witness, so a mark is kept outside the log.
+// Damage at its end leaves no such evidence, so the synced offset (the *mark*, see SyncMark) is
+// stored outside the log.
 #pragma once
 
 #include <algorithm>
@@ -11,10 +12,11 @@
 
 namespace quorate {
 
-// Whether the log has lost a tail that was synced. In ascending order; the numbers are stored.
+// Whether the log has lost a tail that was synced. Ordered by severity. The numbers are stored on
+// disk.
 enum class TailLoss : std::uint8_t {
   none = 0,      // The log ends exactly at its mark.
-  possible = 1,  // The mark is old, as after any crash, and says nothing about the rest.
+  possible = 1,  // The log may have been synced beyond its mark, as after any crash.
   unknown = 2,   // The mark is gone: it is damaged or missing, or the folder is empty.
   certain = 3,   // The log breaks before its mark, or the operator has replaced the disk.
 };
