@@ -3,13 +3,15 @@
 //   durable := mark:8 crc32:4        (little-endian; the top two bits of `mark` are the TailLoss,
 //                                     the others the offset)
 //
-// Recovery needs the offset to tell bytes that a power cut has kept from the disk from synced ones
-// that the disk has lost. It is written after each sync of the log and is not synced with it:
-// every earlier value is a true lower bound, too. After a kill it lags by one sync at most, and
-// after a power cut it is as old as the kernel's last writeback. A change of the loss is synced.
+// Recovery uses the offset to distinguish bytes that never reached the disk before a power cut from
+// synced bytes that the disk has lost. The mark is written after each sync of the log, but is not
+// itself synced then, since an earlier value is still a valid lower bound. After a kill it lags by
+// one sync at most, and after a power cut it is as old as the kernel's last writeback. A change of
+// the TailLoss is synced at once.
 //
-// A mark that is old or missing only puts the tail in doubt. So no error is reported here: one that
-// can't be updated stays as it is, and one that can't be created is removed.
+// An old or missing mark only makes the node unsure whether it has lost the end of its log. So this
+// class reports no errors: a mark that can't be updated stays as it is, and one that can't be
+// created is removed.
 #pragma once
 
 #include <optional>
@@ -27,12 +29,12 @@ class DurableMark {
   // Returns nothing if the file is missing or damaged.
   std::optional<SyncMark> read() const;
   bool exists() const;
-  // Begins to keep the mark, and syncs it. The caller syncs the folder.
+  // Opens or creates the file, then writes and syncs the mark. The caller syncs the folder.
   void open(ByteCount offset);
   void set(ByteCount offset);
   // Stores the loss. Before open(), only remembers it for open() to store.
   void set_loss(TailLoss loss);
-  // Syncs the mark, unless the disk has one beyond `offset` already.
+  // Syncs the mark, unless the last synced mark is already beyond `offset`.
   void sync_beyond(ByteCount offset);
   // Syncs the mark if it has changed.
   void flush();

@@ -26,10 +26,11 @@ class LogReader {
   ByteCount size() const { return size_; }
   // Makes later reads see what the disk has, rather than the kernel's copy.
   void drop_cached_pages() const;
-  // `mark` is that of the file `durable`, if it is intact. Invalidates earlier mirrors.
+  // `mark` is the content of the file `durable`, or nullopt if that file is missing or damaged.
+  // Invalidates earlier mirrors.
   RecoveryBounds bounds(const std::optional<SyncMark>& mark);
-  // Returns that part of the file, up to size(), and invalidates earlier mirrors. The bytes are
-  // loaded only if the file system can't map them.
+  // Returns the range [begin, end) of the file, clamped to size(), and invalidates earlier mirrors.
+  // The bytes are loaded only if the file system can't map them.
   LogMirror mirror(ByteCount begin, ByteCount end = Wal::kAll);
 
  private:

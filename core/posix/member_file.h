@@ -1,10 +1,9 @@
-// The file `member` of a data folder, which says whose log lies beside it:
+// The file `member` of a data folder, which says which node the folder's log belongs to:
 //
 //   node 2 cluster 12884901889 crc 1098795880
 //
-// These are the node's place among the members, and its cluster number (cluster_number.h). Every
-// release ends the line with the CRC-32 of the text before " crc", except that the folder formats 1
-// and 2 had no CRC yet.
+// These are the node's id and its cluster number (cluster_number.h). Every release ends the line
+// with the CRC-32 of the text before " crc", except that the folder formats 1 and 2 had no CRC yet.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +13,8 @@
 
 namespace quorate {
 
-// The cluster number in a folder of serve(). No cluster of the store has it: it means no members.
+// The cluster number that serve() writes. It encodes a member count of 0, so no cluster of the
+// store can have it.
 inline constexpr std::uint64_t kServedCluster = 0;
 
 struct Claim {

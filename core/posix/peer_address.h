@@ -1,4 +1,4 @@
-// A peer's address as the cluster file has it, and what that currently resolves to.
+// A peer's address as written in the cluster file, and what that currently resolves to.
 //
 // A host name can resolve to several addresses, and these can change, since a member may restart on
 // another machine. So the name is looked up again whenever a connection to the peer fails or ends.
