@@ -1,12 +1,13 @@
-// A node's doubt about the end of its own log, from its start until its peers have resolved it.
+// Tracks a starting node's *doubt*: it may have lost the end of its log (tail_loss.h), and needs
+// its peers to find out.
 //
 // A lost tail may have held records that the node acknowledged, votes, and generations. So while
 // the doubt lasts:
-// - a fixed leader takes no generation before it has asked its followers (restore.h);
+// - a fixed leader enters no new generation before it has asked its followers (restore.h);
 // - with elections, a node acknowledges nothing before it has each peer's hello, which tells it
 //   every generation that it may have forgotten, and its vote counts only if no member is missing
 //   from the election (Ballot, in wire/message.h);
-// - a node whose loss is certain neither votes nor is a witness for a fixed leader.
+// - a node whose loss is certain neither votes nor helps a fixed leader to restore its log.
 // The doubt ends when the node has caught up with a leader. sim/docs/store/recovery.md has the
 // argument, and explains why a loss that is merely possible also ends with a timeout.
 #pragma once
@@ -36,7 +37,7 @@ class Doubt {
   }
   // With elections: whether the node is in doubt, and lacks the hello of some peer.
   bool awaits_hellos() const { return unheard_ != 0 && elects_; }
-  // Whether `doubt_timeout` has passed since the node had heard from a quorum.
+  // Whether `doubt_timeout` has passed since the node heard from a quorum.
   bool has_timed_out() const { return has_timed_out_; }
 
   // The next two require lasts(). Call time_out() when DeadlineName::doubt is due.
@@ -52,7 +53,7 @@ class Doubt {
   bool has_seen_generation_ = false;
   bool has_timed_out_ = false;
   std::uint32_t unheard_ = 0;  // A bit for each peer, as in Links.
-  int short_of_quorum_ = 0;    // The number of hellos until the timeout begins.
+  int short_of_quorum_ = 0;    // The hellos still needed before the timeout starts.
   Duration timeout_;
 };
 

@@ -18,11 +18,12 @@ namespace quorate {
 
 inline constexpr std::string_view kIdentityKey = "__quorate_cluster__";
 
-// Set in the identity of a cluster that was founded on an empty log. All others have data from a
-// release without identities.
+// Set in the identity of a cluster that was founded on an empty log. Any other cluster started with
+// data from a release without identities.
 inline constexpr std::uint64_t kFoundedEmpty = std::uint64_t{1} << 63;
 
-// Returns an identity whose top bits, the origin of cluster_number.h, are not all zero.
+// Returns an identity whose top 12 bits are not all zero. They become the field `origin` of the
+// cluster number (cluster_number.h).
 ClusterIdentity draw_identity(std::uint64_t seed, bool is_log_empty);
 
 // The value of kIdentityKey is 16 hexadecimal digits. Any other value is parsed as none.
@@ -37,7 +38,7 @@ inline bool is_first_entry(const RecordView& record) {
   return record.op == Op::noop || is_founding(record);
 }
 
-// What one log shows of its cluster's founding.
+// The state of the founding record in one log.
 struct Founding {
   ClusterIdentity identity;  // None if the log has no founding record.
   // True if the record is applied, or followed by a client's write: a leader accepts writes only
@@ -48,7 +49,7 @@ struct Founding {
   bool has_client_data = false;
 };
 
-// Reads one record for each generation that is not applied yet.
+// Looks in the applied state first, and then reads the first unapplied record of each generation.
 Founding find_founding(const ReplicatedLog& log);
 
 // Appends a leader's first entry, and returns its LSN. That is a noop if the log has a founding

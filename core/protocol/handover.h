@@ -1,8 +1,9 @@
 // Decides when an elected leader whose disk is full steps down.
 //
-// Votes and a leader's first entry need room, too, and disks with the same log tend to fill up
-// together. A leader that just stepped down could leave a cluster that elects nobody and serves no
-// reads. So it asks first, and steps down only if followers with room are a majority without it.
+// Votes and a leader's first entry need disk space, too, and disks with the same log tend to fill
+// up together. Stepping down unconditionally could leave a cluster that elects nobody and serves no
+// reads. So the leader asks first, and steps down only if the followers that have space form a
+// majority of all nodes.
 #pragma once
 
 #include <bit>

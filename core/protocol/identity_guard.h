@@ -1,4 +1,4 @@
-// Keeps an elected node apart from the members of other clusters.
+// In a cluster with elections, keeps a node from talking to the members of other clusters.
 //
 // A node's identity is *settled* once the node knows that its founding record (founding.h) is
 // committed. From then on:
@@ -45,7 +45,7 @@ class IdentityGuard {
 
   bool is_open_ = false;
   ClusterIdentity settled_;
-  std::array<ClusterIdentity, kMaxMembers> announced_{};  // On each peer's latest connection.
+  std::array<ClusterIdentity, kMaxMembers> announced_{};  // By peer, from its latest connection.
 };
 
 }  // namespace quorate

@@ -1,11 +1,13 @@
 // Writes the snapshot of a large state to the log in bounded steps, while writes go on.
 //
-// The bytes are those of encode_state() at the moment it began. They are sorted by key, and every
-// chunk names the size and CRC of the whole, so it is a merge sort with three passes:
+// The bytes are those of encode_state() at the moment the writer was created. They are sorted by
+// key, and every chunk names the size and CRC of the whole snapshot, so the writer does a merge
+// sort with three passes:
 //   1. copy the entries (Kv::walk) into sorted runs, one run per step;
 //   2. merge the runs to learn size and CRC;
 //   3. merge them again, into chunks.
-// Merging twice costs less memory than keeping the result: one encoded copy of the state.
+// Merging twice costs less memory than keeping the result: the writer holds only one encoded copy
+// of the state.
 #pragma once
 
 #include <cstddef>
@@ -26,15 +28,16 @@ class SnapshotWriter {
   SnapshotWriter(StateMachine& machine, Lsn lsn, Generation generation);
 
   // Processes about `step_bytes` of the state. Returns true once all chunks are in the log, so that
-  // only the snapshot's note is missing. If the disk refused chunks of the previous step, they are
-  // appended again. No other code may append chunks between steps.
+  // only the snapshot's closing record (its Note, see snapshot_format.h) is missing. If the disk
+  // refused chunks of the previous step, they are appended again. No other code may append chunks
+  // between steps.
   bool step(Kv& kv, Wal& wal, ByteCount step_bytes, ByteCount chunk_bytes);
 
   // Size and CRC are final once chunks are written.
   const SnapshotId& id() const { return id_; }
   // Returns the file offset after the last chunk; none before the first chunk and after refused().
   ByteCount written_to() const { return written_to_; }
-  // The disk has refused the chunks of the last step.
+  // Call it when the disk refused the chunks of the last step.
   void refused() { written_to_ = ByteCount(); }
   // Frees up to `count` runs of a writer that is no longer used. Returns whether any are left.
   bool discard(std::size_t count);

@@ -14,14 +14,15 @@ namespace quorate {
 
 class StallWatch {
  public:
-  // Called when the leader asks for room, because its disk has refused a write.
+  // Called when the leader asks whether we have disk space, because its own disk has refused a
+  // write.
   void asked_for_room(const NodeState& node) { asked_at_ = node.log.last(); }
   // Called if this node's disk has room for that write. This is known only when the turn ends,
   // which may be many messages after asked_for_room().
   void leader_is_full() { full_at_ = asked_at_; }
 
   // Called for each pre-vote. Returns whether the leader has shipped nothing since its disk was
-  // full, or has committed nothing of what we have acknowledged for an election timeout.
+  // full, or has for an election timeout committed none of the records that we acknowledged.
   bool is_stalled(const NodeState& node, Time now, Lsn acked) {
     if (full_at_ == node.log.last()) return true;
     if (acked <= node.high_water_mark) return false;
