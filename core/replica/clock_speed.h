@@ -12,7 +12,8 @@ struct ClockSpeed {
   std::int64_t parts = kSame;  // the speed is parts / kSame; at least 1
 
   std::int64_t for_node(std::int64_t us) const { return us * parts / kSame; }
-  // The least time of the simulation in which `us` > 0 pass for the node.
+  // Returns the shortest simulated time in which the node's clock advances by `us`, which must be
+  // positive.
   std::int64_t for_simulation(std::int64_t us) const {
     if (parts == kSame) return us;
     if (us / parts >= INT64_MAX / kSame) return INT64_MAX;

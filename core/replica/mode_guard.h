@@ -1,4 +1,4 @@
-// Keeps the requests of a connection from taking effect in a mode that its replica has refused.
+// Rejects the requests that follow a MULTI or SELECT that the replica has refused.
 //
 // A Redis client may send MULTI or SELECT, and further requests without waiting for the answer. If
 // the answer is an error, the client reports those requests as failed, so they must have no effect.

@@ -12,7 +12,7 @@
 
 namespace quorate {
 
-// A queue. All texts share one buffer, so an entry costs no allocation.
+// A queue. The payloads of all entries share one buffer, so an entry costs no allocation.
 class Outbox {
  public:
   struct Entry {
@@ -21,7 +21,7 @@ class Outbox {
     std::uint64_t number = 0;  // a message's recipient, or an applied command's index
     RequestId asked = {};
     std::uint64_t after = 0;  // the entry may leave once the log is durable up to this offset
-    bool is_lost = false;     // the entry has waited for appends that failed
+    bool is_lost = false;     // the entry was waiting for appends that failed
     std::size_t size = 0;     // the length of the entry's text
   };
 
@@ -34,7 +34,8 @@ class Outbox {
   std::span<Entry> entries() { return std::span(entries_).subspan(first_); }
   std::span<const Entry> entries() const { return std::span(entries_).subspan(first_); }
 
-  // Takes out the entries that may leave, and calls leave(entry, text), which must not push.
+  // Removes the leading entries with `after` <= `durable`. For each, calls leave(entry, text),
+  // which must not call push().
   void release(std::uint64_t durable, const auto& leave) {
     while (first_ < entries_.size() && entries_[first_].after <= durable) {
       const Entry& entry = entries_[first_++];

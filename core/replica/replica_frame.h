@@ -31,7 +31,7 @@ struct ReplicaFrame {
 void append_replica_frame(Bytes& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body);
 void append_replica_frame(Buffer& to, ReplicaFrameKind kind, std::uint64_t place, ByteSpan body);
 
-// The place that a frame claims to have. Requires a whole head.
+// Returns the field `place` of `frame`, without verifying it. Requires a complete head.
 inline std::uint64_t place_of_replica_frame(ByteSpan frame) {
   return load_le<std::uint64_t>(frame.data() + 8);
 }

@@ -24,10 +24,10 @@ class ReplicaLog {
   // Reads the file into `records`. Returns false if the disk fails. Damage in the durable part
   // becomes a gap (nullopt) and stays in the file, since truncating would take back votes and acks.
   bool open(Disk& disk, Records& records);
-  // Where the first gap of open() begins.
+  // Returns the file offset of the first gap that open() found.
   std::optional<std::uint64_t> damaged_at() const { return damaged_at_; }
 
-  // These two return false when the disk has refused. Nothing of the log is changed then.
+  // These two return false if the disk refuses the write, and then leave the log unchanged.
   bool append(Disk& disk, std::string_view record);
   bool replace(Disk& disk, std::span<const std::string_view> records);
 

@@ -1,9 +1,10 @@
 // Adapts a Replica to the Server interface. It manages connections and frames, and delays messages
 // until the log is durable.
 //
-// Each node dials all others, and sends by the connections that it has dialed. Clients speak RESP2,
-// so redis-cli works. When the disk refuses an append or fails a sync, nothing that waited for it
-// leaves, and the process ends unless the replica chooses to continue (Replica::on_disk_error).
+// Each node dials all others, and sends on the connections that it has dialed. Clients speak RESP2,
+// so redis-cli works. When the disk refuses an append or fails a sync, the messages that waited for
+// it are dropped, the answers that waited become answer_unknown(), and the process ends unless the
+// replica chooses to continue (Replica::on_disk_error).
 #pragma once
 
 #include <cstdint>
@@ -151,7 +152,7 @@ class ReplicaServer final : public Server, private Host {
   Env* env_ = nullptr;  // dangles between turns
   Time now_;            // the time of the last call
   ReplicaLog log_;
-  std::vector<Line> lines_;              // by slot
+  std::vector<Line> lines_;              // indexed by the socket's slot
   std::vector<std::uint32_t> to_peers_;  // by node: slot + 1 of the connection that was dialed
   std::vector<Time> dial_at_;            // by node
   Time next_dial_;                       // the earliest `dial_at_` of the unconnected peers
@@ -164,7 +165,7 @@ class ReplicaServer final : public Server, private Host {
   std::uint64_t leads_ = 0;  // Replica::leads() after the last call
   bool is_in_call_ = false;
   bool is_ending_ = false;
-  std::uint64_t refused_appends_ = 0;  // in the current call
+  std::uint64_t refused_appends_ = 0;  // the appends that the disk refused in the current call
   int failures_in_call_ = 0;           // the depth of nested calls of on_disk_error()
   bool stops_ = false;
   bool halted_ = false;

@@ -93,8 +93,8 @@ class WatchedServer final : public Server,
   Env* env_ = nullptr;  // null between turns
   Env checked_{*this, *this, *this};
   Time now_;  // the time of the last turn
-  // The server's answers at the end of its last turn. They are cached, because the system's clock
-  // shows this node's time only during a turn.
+  // The results of next_deadline(), leads() and halted() after the server's last turn. They are
+  // cached, because the system's clock shows this node's time only during a turn.
   Time deadline_ = Time::never();
   std::uint64_t leads_ = 0;
   bool halted_ = false;

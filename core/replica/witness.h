@@ -30,11 +30,11 @@ class Witness {
                            std::string_view text) = 0;
   virtual void call_ends(NodeId node) = 0;
 
-  // A replica has sent a message, or appended a record, of that size in the call under way.
+  // Called when the replica sends a message, or appends a record, of size `bytes`.
   virtual void sends(std::size_t /*bytes*/) {}
   virtual void appends(std::size_t /*bytes*/) {}
   virtual void replaced_log() {}
-  // The index-th command was carried out, and all that was appended before is durable.
+  // Called when `node` has applied `command` at `index`, and its earlier appends are durable.
   virtual void applied(NodeId node, std::uint64_t index, std::string_view command) = 0;
   // Returns whether the lines passed to noted() are used. If not, callers need not format them.
   virtual bool is_recorded() const { return true; }

@@ -1,4 +1,4 @@
-// A witness for tests: it keeps what was applied and what went wrong, a line each.
+// A witness for tests: it records one line for each applied command and each failure.
 #pragma once
 
 #include <string>
