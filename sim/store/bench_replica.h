@@ -1,7 +1,8 @@
-// A Replica with the store's task, for the bench: node 1 confirms a write that a majority holds.
+// A minimal Replica for benchmarks: node 1 confirms a write once a majority holds it.
 //
-// It does as little as it can, so what is measured is the harness. That is the harness of users'
-// replicas without the stand-ins for the C library, which `quorate` itself must not link.
+// It does as little as it can, so the benchmark measures the harness. This is the harness that runs
+// users' replicas, but without the replacements for C library functions, which `quorate` itself
+// must not link.
 #pragma once
 
 #include <memory>

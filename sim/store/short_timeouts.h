@@ -10,15 +10,16 @@
 namespace quorate::sim {
 
 enum class Delays : std::uint8_t {
-  permanent,    // those of `network` and `disk`
-  with_faults,  // also those of the listed faults, which explain no failure after their end
+  permanent,    // the delays of the keys `network` and `disk`
+  with_faults,  // plus the delays of listed faults; these can't explain a failure after they end
 };
 
 // Returns whether a request may have failed for lack of time.
 bool has_overdue_request(const Scenario& scenario, const AnswerCounts& answers);
 
-// Returns a clause that names each key to raise, with a value that is enough. Returns an empty
-// string if the timeouts allow for the delays. Requires that the variations have been applied.
+// Returns a phrase that names each key to raise, with a value that is enough. Returns an empty
+// string if the timeouts allow for the delays. Requires that the scenario's variations have been
+// applied.
 std::string advice_on_timeouts(const Scenario& scenario, Delays counted);
 
 }  // namespace quorate::sim

@@ -1,4 +1,5 @@
-// The store's nodes during a run: their drivers, checker, faults, stranger and words.
+// The store's nodes during a run: their drivers, checker, faults and Stranger, and the descriptions
+// of their messages for traces.
 #pragma once
 
 #include "sim/harness/run/cluster.h"
@@ -13,7 +14,7 @@ class StoreKind;
 
 class StoreCluster final : public Cluster {
  public:
-  // Each run has the rules that the kind has when it begins.
+  // Each run uses the value of `kind.rules()` at the start of that run.
   explicit StoreCluster(const StoreKind& kind) : kind_(kind) {}
 
   const StoreSettings& settings() const { return settings_; }
@@ -32,8 +33,8 @@ class StoreCluster final : public Cluster {
   std::string asked_words(const Request& request, bool is_try) const override;
   std::string ended_words(const Request& request, const Answer& answer,
                           Duration took) const override;
-  // The functions that the driver calls are inlined into these. A turn that gathers requests
-  // ends in a step of its own, which calls only end_turn().
+  // The functions that the driver calls are inlined into the ones named here. A turn that batches
+  // requests ends in a step of its own, which calls only end_turn().
   std::string breakpoints(NodeId /*node*/) const override {
     return "break quorate::Driver::start\nbreak quorate::Driver::readable\n"
            "break quorate::Driver::synced\nbreak quorate::Driver::time_passed\n"

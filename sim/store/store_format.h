@@ -25,7 +25,8 @@ inline std::string write_scenario(const Scenario& scenario) {
 }
 
 // Returns the key of a timeout that does not exceed `heartbeat_ms`, or an empty string. With such a
-// timeout, a sound cluster breaks its own connections or holds one election after the other.
+// timeout, even a fault-free cluster breaks its own connections or holds one election after the
+// other.
 std::string_view shorter_than_a_heartbeat(const Scenario& scenario);
 
 }  // namespace quorate::sim

@@ -1,4 +1,4 @@
-// The built-in store as a kind of node, sound or with one of its rules wrong.
+// The built-in store as a kind of node, either correct or with one planted bug (a Mistake).
 #pragma once
 
 #include <string>
@@ -20,7 +20,7 @@ class StoreKind final : public NodeKind {
   const Rules& rules() const { return *rules_; }
 
   std::unique_ptr<Cluster> make_cluster() const override;
-  // "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks"
+  // For example: "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks".
   std::string describe(const Scenario& scenario, std::uint32_t nodes) const override;
 
   const ScenarioFormat& format() const override;

@@ -9,7 +9,7 @@
 
 namespace quorate::sim {
 
-// A base class, so that it is made before the Runner that refers to it.
+// A base class, so that `kind` is constructed before the Runner that refers to it.
 struct HeldStoreKind {
   StoreKind kind;
 };

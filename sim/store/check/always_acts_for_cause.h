@@ -22,7 +22,7 @@ class AlwaysActsForCause : public Diagnostic {
     const Life& life = lives_[down.node];
     const SimDisk& disk = world().disk(down.node);
     if (!world().is_halted(down.node) || disk.failed_at >= life.began_at) return;
-    if (evidence().servers->is_foreign(down.node)) return;  // The fault has ended.
+    if (evidence().servers->is_foreign(down.node)) return;  // It halts when foreign_folder ends.
     const bool needs_generation = evidence().is(kFixedLeader)
                                       ? down.node == kLeader
                                       : contains(evidence().bit_flipped, down.node);

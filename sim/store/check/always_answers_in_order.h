@@ -36,7 +36,8 @@ class AlwaysAnswersInOrder : public Guarantee {
       judge_by_log(answered);
   }
 
-  // Only a single try is sure to be on one connection, and to be the one that took effect.
+  // Tracks only writes that were sent once: a retry may use another connection, and any of the
+  // attempts may have taken effect.
   void on(const event::ExchangeEnded& ended) {
     const Request& request = ended.request;
     if (!evidence().is(kElectedLeader) || ended.answer.outcome != Outcome::ok) return;

@@ -1,6 +1,6 @@
-// Limits the round trips and syncs that a try may take once it is the oldest on its connection.
-// This finds nodes that are busy without making progress, which L4 misses since they are never at
-// rest.
+// Limits the round trips and syncs that a request may take once it is the oldest on its connection.
+// This finds nodes that are busy without making progress, which always_work_is_under_way misses
+// since they are never idle.
 //
 // L5: A healthy leader that is in touch with a quorum of healthy, up-to-date followers answers
 // within a few round trips and syncs, unless one of these nodes is taking a snapshot.
@@ -74,7 +74,7 @@ class AlwaysAnswersPromptly : public Diagnostic {
         health().leading_since(leader) > tried.began_at ||
         answered.line.blocked_until >= tried.began_at || tried.committed < log(leader).base())
       return false;
-    // What a fault has held up or damaged takes another round.
+    // After a fault, allow one Health::round() for the messages that it delayed or damaged.
     const auto was_before = [&](Time since) { return since + health().round() < tried.began_at; };
     const auto is_steady = [&](NodeId node) {
       return was_before(health().healthy_since(node)) && upset_until_[node] < tried.began_at &&
@@ -88,8 +88,8 @@ class AlwaysAnswersPromptly : public Diagnostic {
            1 + std::ranges::count_if(evidence().nodes, helps) >= evidence().quorum;
   }
 
-  // Returns the time allowed: one round, one more for each window of records, a hop for an earlier
-  // ack in flight, and two hops if the request is forwarded to the leader.
+  // Returns the time allowed: one Health::round(), one more for each window of records, a hop for
+  // an earlier ack in flight, and two hops if the request is forwarded to the leader.
   Duration allowance(NodeId asked, const Try& tried) const {
     const DiskLog& own = log(tried.leader);
     const ByteCount from =

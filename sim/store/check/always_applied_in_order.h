@@ -29,7 +29,8 @@ class AlwaysAppliedInOrder : public Diagnostic {
     applied_[fact.node] = std::min(applied_[fact.node], fact.lsn);
   }
 
-  // Facts are reported after their turn, in which the node may have cut records that it applied.
+  // A node reports its decisions at the end of a turn. By then it may have truncated records that
+  // it applied in that turn.
   void on(const event::LogShrank& shrank) { shrank_at_[shrank.node] = now(); }
 
   void on(const event::Decided<FactKind::applied>& fact) {
@@ -43,7 +44,8 @@ class AlwaysAppliedInOrder : public Diagnostic {
       violate("{} applied {} before it was durable", fact.node, fact.lsn);
   }
 
-  // The ledger replays with the core's own sessions, so comparing states would not show this.
+  // Looks for writes that took effect twice or out of order. Comparing states would miss them,
+  // because the Ledger replays the log with the core's own session code.
   void on(const event::RunEnded& /*end*/) const {
     if (!evidence().is(kElectedLeader) || !evidence().registers.history.has_updates()) return;
     std::map<ClientId, std::uint64_t> last;

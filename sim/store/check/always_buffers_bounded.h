@@ -39,7 +39,8 @@ class AlwaysBuffersBounded : public Diagnostic {
     const auto [acked, flows] = streams_[fact.node][fact.peer];
     const DiskLog& own = log(fact.node);
     if (!flows || fact.lsn.prev() <= acked || acked <= own.base() || fact.lsn > own.last()) return;
-    // Without the first record: chunks before it may have been dropped since.
+    // The first record is not counted, because snapshot chunks before it may have been dropped
+    // since.
     const ByteCount in_flight = own.record(fact.lsn.prev()).end - own.record(acked.next()).end;
     if (in_flight > cluster_config().window_bytes)
       near_miss("{} shipped {} to {}, although {} bytes, more than its window, are unacknowledged",
@@ -56,7 +57,7 @@ class AlwaysBuffersBounded : public Diagnostic {
  private:
   struct Stream {
     Lsn acked;
-    bool flows = false;  // false: the leader probes, with one frame from anywhere in its log
+    bool flows = false;  // false: the leader is probing, and may ship one frame from any LSN
   };
   void probes(NodeId leader, NodeId follower) { streams_[leader][follower].flows = false; }
 

@@ -1,4 +1,5 @@
-// Looks at what a cut or an installed snapshot takes out of a log, and at each new commit.
+// Checks the records that a truncation (a cut) or an installed snapshot removes from a log, and
+// checks each new commit against the earlier ones.
 #pragma once
 
 #include <utility>
@@ -36,8 +37,8 @@ class AlwaysCommittedStays : public Guarantee {
   void on(const event::Started& started) { snapshot_[started.node] = Lsn(); }
 
  private:
-  // A snapshot must not replace a log that already has its last record: the node can't know whether
-  // the records that it gives up are committed.
+  // A snapshot must not replace a log that already contains the snapshot's last record: the node
+  // can't know whether the records that it gives up are committed.
   [[gnu::noinline]] void must_advance(NodeId node, const DiskLog::Added& note) {
     const Lsn before = std::exchange(snapshot_[node], note.snapshot.lsn);
     if (note.snapshot.lsn <= before || note.first_taken != 0)

@@ -1,5 +1,5 @@
-// Looks for the message behind each ack and vote that a node counts, and behind each answer that it
-// sends to a forwarded request.
+// Checks that each ack and vote that a node counts was really sent, and so was each forwarded
+// request that it answers.
 //
 // S27: A node counts only acks and votes that its peers have sent in its current generation, and
 // counts each once.
@@ -60,9 +60,9 @@ class AlwaysCountsWhatWasSent : public Diagnostic {
  private:
   using Ack = std::pair<Generation, Lsn>;
   struct Sent {
-    Ack ack;                   // the greatest
+    Ack ack;                   // the highest ack sent
     Lsn held;                  // the end of the sender's log, according to its last hello
-    std::uint64_t ticket = 0;  // the greatest since the receiver's last hello
+    std::uint64_t ticket = 0;  // the highest forwarded request id since the receiver's last hello
   };
   struct Campaign {
     bool is_pre = true;

@@ -1,5 +1,5 @@
-// Waits for the ship that must follow a reported CRC failure, while that connection is open. A
-// follower whose disk is full need not get one until the leader tries again.
+// Waits for the retransmission that must follow a reported CRC failure, while that connection is
+// open. A follower whose disk is full need not get one until the leader tries again.
 //
 // S8: If a follower reports a CRC failure, the leader ships that record again at once, as long as
 // the connection is up and the leader runs.
@@ -25,11 +25,12 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
         std::none_of(shipped_.begin(), shipped_.end(), has_it))
       owed_.push_back(damaged);
   }
-  // A ship is withheld if the leader's disk refuses one of its records. L4 bounds that wait.
+  // The leader withholds a frame if its disk refuses one of the frame's records.
+  // always_work_is_under_way bounds that wait.
   void on(const event::Decided<FactKind::disk_refused>& fact) {
     if (fact.node == kLeader) owed_.clear();
   }
-  // The leader first has to find where their logs agree.
+  // The leader first has to find where its log and the follower's agree.
   void on(const event::Decided<FactKind::mismatch_heard>& fact) {
     std::erase_if(owed_,
                   [&](const Records& owed) { return owed.to == fact.peer && owed.at == now(); });
@@ -69,8 +70,8 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
   }
 
  private:
-  static constexpr Duration kAtOnce = milliseconds(10);  // a short write may hold the ship back
-  // The connection of a follower that went down may be over although the leader doesn't know.
+  static constexpr Duration kAtOnce = milliseconds(10);  // a short write may delay the frame
+  // The connection of a follower that went down may stay half-open at the leader for this long.
   static constexpr Duration kHalfOpen = milliseconds(1000);
 
   struct Records {
@@ -82,7 +83,7 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
     }
   };
 
-  // A record may be longer than what the socket takes.
+  // Returns whether the socket to `follower` is full, which a single long record can cause.
   [[gnu::noinline]] bool is_backed_up(NodeId follower) const {
     return std::ranges::any_of(world().pipes(), [follower](const Pipe& pipe) {
       return pipe.in_use && pipe.ends[0] == follower.value() && pipe.open[1] &&
@@ -96,9 +97,9 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
   }
 
   std::vector<Records> owed_;
-  std::vector<Records> shipped_;  // in this turn
+  std::vector<Records> shipped_;  // the records shipped in this turn
   PerPeer<Time> half_open_until_{};
-  NodeSet full_ = 0;  // the followers that reported a full disk, and got no ship since
+  NodeSet full_ = 0;  // the followers that reported a full disk, and were sent no records since
 };
 
 }  // namespace quorate::sim

@@ -65,8 +65,8 @@ class AlwaysDoubtsLostTail : public Diagnostic {
     if (vote.proposed < election.generation) return;
     if (vote.proposed > election.generation) election = {vote.proposed};
     election.answers |= bit(voter);
-    // Checks see a turn's frames before its facts. So a voter that has recovered its log in this
-    // turn (doubt_ended) may still be marked as having lost its tail.
+    // Checks see a turn's frames before its Decided events. So a voter that has recovered its log
+    // in this turn (doubt_ended) may still be marked as having lost its tail.
     if (!log(voter).has_lost_tail() || has_decided(voter, FactKind::doubt_ended))
       election.intact |= bit(voter);
   }

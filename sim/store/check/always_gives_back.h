@@ -41,7 +41,7 @@ class AlwaysGivesBack : public Diagnostic {
   static constexpr Duration kPauseAfterFullDisk = milliseconds(1000);
   static constexpr std::uint64_t kGrowthDuringTransfer = 4;
   static constexpr std::int64_t kWaitsInARow = 5;
-  static constexpr int kMostAttempts = 8;  // several offers may be on their way
+  static constexpr int kMostAttempts = 8;  // several snapshot offers may be in flight
 
   struct Seen {
     Time next_look;
@@ -89,7 +89,7 @@ class AlwaysGivesBack : public Diagnostic {
                            node, std::clamp(health().running_since(node), in.heard_at, now()),
                            limit + kInterval);
       };
-      // A connection that the node has accepted is timed only from the hellos on.
+      // On an accepted connection, the silence timeout starts only with the exchange of hellos.
       if (!is_client(pipe.ends[0]) && (end == 0 || out.written > 0) &&
           is_silent_for(cluster_config().peer_silence))
         near_miss("{} keeps its connection to {}, which has been silent for {} ms", node,

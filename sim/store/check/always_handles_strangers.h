@@ -1,4 +1,5 @@
-// Checks each visit of the Stranger (nodes/stranger.h) to a node that ran throughout the visit.
+// Checks how a node responds to unusual input from the Stranger (nodes/stranger.h). A connection is
+// checked only if the node ran the whole time that the connection was open.
 //
 // S21: A node answers `PING`, `INFO` and unknown commands at once and in order. It closes a
 // connection after a malformed request, and that of a peer that is no member.

@@ -33,7 +33,7 @@ class AlwaysHasMajority : public Diagnostic {
   }
 
  private:
-  // Answers may be held on their way, and the leader's clock may be slow.
+  // Answers may be delayed in transit, and the leader's clock may be slow.
   static constexpr Duration kAnswersTravel = milliseconds(400);
 
   [[gnu::noinline]] void count_answers(NodeId node) {

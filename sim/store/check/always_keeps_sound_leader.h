@@ -64,7 +64,7 @@ class AlwaysKeepsSoundLeader : public Diagnostic {
   }
 
  private:
-  static constexpr std::uint64_t kAsksFirst = 1;  // the fact is about a pre-vote
+  static constexpr std::uint64_t kAsksFirst = 1;  // the value of Fact::b for a pre-vote
 
   [[gnu::noinline]] void turns_away(NodeId node, const char* deed) const {
     const NodeId leader = world().who_leads();
@@ -77,7 +77,7 @@ class AlwaysKeepsSoundLeader : public Diagnostic {
       near_miss("{} {}, although {} led and was in touch with it", node, deed, leader);
   }
 
-  // Finding where two logs agree may take a round for each election that there was.
+  // Finding where two logs agree may take one round trip per past election.
   [[gnu::noinline]] void gives_up_adoption(NodeId leader, Generation generation) const {
     const NodeId source = source_[leader];
     const Duration timeout = health().on_clock(leader, config_of(leader).election_timeout);

@@ -1,5 +1,5 @@
-// The common check of histories. With a fixed leader the log gives the order, and
-// always_reads_committed compares with that.
+// The harness's linearizability check, for elected leaders only. With a fixed leader the log
+// defines the order, and always_reads_committed compares the answers with the log.
 #pragma once
 
 #include "sim/harness/check/always_linearizable.h"

@@ -1,10 +1,10 @@
-// Compares a node's log in memory with the evidence, after each turn that did more than append
+// Compares a node's log in memory with its log file, after each turn that did more than append
 // records. After a cut, damage or an installed snapshot, which complicate recovery, it also
-// rehearses a power cut (rehearsal.h).
+// simulates a power cut on a copy of the file (rehearsal.h).
 //
-// S25: Its log in memory ends at the same record as its file, and is in the file's generation. It
-// never treats a record as durable or committed before it is. It remembers its last vote and which
-// committed records it has lost, also after a restart.
+// S25: A node's log in memory ends at the same record as its file, and is in the file's generation.
+// The node never treats a record as durable or committed before it is. It remembers its last vote
+// and which committed records it has lost, also after a restart.
 #pragma once
 
 #include <utility>
@@ -57,14 +57,14 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
   }
 
  private:
-  // A rehearsal reads the whole file.
+  // Limits the cost of rehearsals, each of which reads the whole file.
   static constexpr std::uint64_t kRehearsedBytesPerRun = 32 << 10;
 
   struct Known {
     Generation voted_in;  // the generation of the newest vote that the node has sent
     NodeId voted_for;
     Lsn held;              // the last committed LSN that was durable on the node before a restart
-    bool has_cut = false;  // since its last snapshot
+    bool has_cut = false;  // the node has truncated its log since its last snapshot
     bool is_rehearsal_due = false;
   };
 

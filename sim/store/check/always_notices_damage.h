@@ -1,6 +1,6 @@
-// Rehearses (rehearsal.h) damage to one of the last records of a file, soon after the node has
-// written a record other than data. The real fault (F12) needs a restart and a repair, so a run has
-// only one or two.
+// Damages one of the last records in a copy of a node's file, and checks the recovery of that copy
+// (rehearsal.h). This happens soon after the node writes a non-data record. The real fault,
+// damage_disk, needs a restart and a repair, so a run has only one or two.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +27,7 @@ class AlwaysNoticesDamage : public Diagnostic {
 
  private:
   static constexpr std::uint64_t kBytesPerRun = 8 << 10;  // a rehearsal reads the whole file
-  static constexpr std::uint64_t kTurnsLater = 4;         // on average
+  static constexpr std::uint64_t kTurnsLater = 4;         // the mean wait for a rehearsal
   static constexpr std::uint64_t kAmongLast = 6;
 
   std::uint64_t draw() { return world().choice().draw(Purpose::rehearsal, 1, draws_++); }
@@ -62,8 +62,8 @@ class AlwaysNoticesDamage : public Diagnostic {
     if (!wal.is_damaged() && (wal.last_lsn() != own.last() ||
                               wal.last_generation() != own.record(own.last()).generation))
       would("take another log for its own");
-    // Before a chunk or beside other damage, recovery has to guess how many records are lost. And a
-    // dropped head may end inside a value.
+    // If the damage precedes a snapshot chunk, or is not the only damage, recovery has to guess how
+    // many records are lost. Also, a compacted file may begin in the middle of a value.
     if (reached > ledger().highest() &&
         !contains(evidence().has_chunks | evidence().bit_flipped, node))
       would(format("believe that its log reached to {}, which no node has written", reached));

@@ -1,5 +1,5 @@
-// Counts the disks that hold an OK'd write. A follower that was damaged at rest counts until it has
-// its log back: no protocol can keep a byte from rotting.
+// Counts the disks that hold an OK'd write. A follower whose stored log was damaged still counts
+// while it recovers, since no protocol can prevent bit rot.
 #pragma once
 
 #include "sim/store/check/store_check.h"

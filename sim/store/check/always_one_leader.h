@@ -1,4 +1,4 @@
-// Counts the votes on the disks when a node first acts as a leader, whatever it has counted itself.
+// Counts the votes on the disks when a node first acts as a leader, ignoring the node's own count.
 #pragma once
 
 #include <map>

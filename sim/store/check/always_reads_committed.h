@@ -1,4 +1,4 @@
-// Compares what reads, dels and updates answer with the leader's log.
+// Compares the answers to GET, DEL, INCRBY and APPEND with the leader's log.
 #pragma once
 
 #include "sim/store/check/store_check.h"

@@ -1,5 +1,5 @@
-// Looks for the messages without which no node can know that a read is current. A stale read needs
-// a second leader and a write at just the right moment; an unconfirmed one needs neither.
+// Checks that a majority confirmed the leader for each read. A missing confirmation is easier to
+// catch than a stale read, which needs a second leader and a write at just the right moment.
 //
 // S28: Between the arrival of a read and its answer, a majority confirms the elected leader. A
 // leader serves only after an entry of its own generation is committed.

@@ -29,13 +29,14 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
   void on(const event::Decided<FactKind::damage_found>& fact) const {
     if (damages_[fact.node] == 0)
       violate("{} reports a damaged log, but its disk has lost nothing that was synced", fact.node);
-    // Before a chunk, recovery has to assume as many records as fit into the damage; elsewhere, one
-    // for each further damaged record.
+    // If damage precedes a snapshot chunk, recovery must assume that it hides as many records as
+    // fit into it. Elsewhere, recovery assumes one more LSN for each additional damaged record.
     const std::uint64_t assumed = contains(evidence().has_chunks, fact.node)
                                       ? fact.a / record_format::kFixed
                                       : damages_[fact.node] - 1;
     const Lsn most(ledger().highest().value() + assumed);
-    // A dropped head may end inside a value, whose bytes may look just like a record of the log.
+    // A compacted file may begin inside a value, whose bytes may look just like a record of the
+    // log.
     if (Lsn(fact.b) > most && !contains(has_dropped_, fact.node) &&
         !log(fact.node).has_lost_framing())
       violate("{} believes that its damaged log reached to {}, which no node has written",
@@ -62,7 +63,8 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
   void on(const event::WentDown& down) { has_unsynced_cut_ &= ~bit(down.node); }
   void on(const event::Truncates& cut) {
     has_unsynced_cut_ |= bit(cut.node);
-    // Beyond an old mark, a sector that has turned to zeros looks as if it was never written.
+    // Beyond an outdated SyncMark, a sector that has turned to zeros looks as if it was never
+    // written.
     const bool may_be_torn =
         evidence().servers->hides_damage() && log(cut.node).is_damaged_at(cut.size);
     if (cut.size < log(cut.node).intact_end() && !may_be_torn)

@@ -1,4 +1,5 @@
-// Judges each refused try. A client that retries elsewhere would hide a node that refuses all.
+// Checks each refused attempt of a request. Otherwise a client that retries elsewhere would hide a
+// node that refuses everything.
 //
 // S19: A node gives one of its errors only if the cause exists: `DISKFULL`, for example, only if a
 // disk was full since the request arrived. This applies to each attempt, whatever the result of a
@@ -36,7 +37,8 @@ class AlwaysRefusalHasCause : public Diagnostic {
   void on(const event::Decided<FactKind::serving>& fact) { changed_at_[fact.node] = now(); }
   void on(const event::Decided<FactKind::leader_found>& fact) { changed_at_[fact.node] = now(); }
 
-  // All that the node has learnt in the turn of its answer is known only at the end of that turn.
+  // A refusal for lack of a leader is checked at the end of its turn, since only then does the node
+  // report what it learned in that turn.
   void on(const event::TurnOver& turn) {
     if (const Time since = leaderless_since_[turn.node]; since != Time())
       look_for_leader(turn.node, since);
@@ -70,7 +72,7 @@ class AlwaysRefusalHasCause : public Diagnostic {
       violate("{} answered TRYAGAIN, but none of its messages was damaged", answered.node);
   }
 
-  // A follower may pass on a timeout by its leader's clock.
+  // A follower may relay a timeout that was measured on its leader's clock.
   void timed_out(NodeId node, Time since) const {
     for (const NodeId any : evidence().nodes)
       if (evidence().after(any, since, cluster_config().write_timeout) <= now()) return;

@@ -1,4 +1,4 @@
-// Watches the wires of a node that runs on another cluster's folder (the fault foreign_folder).
+// Watches the messages of a node that runs on another cluster's folder (the fault foreign_folder).
 //
 // S31: A node whose log is from another cluster exchanges nothing but hellos with the members.
 #pragma once

@@ -1,5 +1,5 @@
-// Counts the requests that wait at a node. Too many cost memory, and too few a round trip for each
-// write of a pipeline; no answer would show either.
+// Counts the requests that wait at a node. Admitting too many wastes memory, and admitting too few
+// costs a round trip for each pipelined write. Neither shows in the answers.
 //
 // S23: At most `max_waits` requests wait at a fixed leader, or at a follower that has forwarded
 // them. Well below that, a fixed leader does not hold up a write.
@@ -61,7 +61,7 @@ class AlwaysTakesItsShare : public Diagnostic {
   }
 
   PerPeer<std::uint64_t> forwards_{};
-  Lsn settled_;                       // every write after it still waits
+  Lsn settled_;                       // every write after this LSN is still waiting
   std::uint64_t may_be_held_up_ = 0;  // a bit per client
 };
 

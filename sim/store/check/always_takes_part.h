@@ -82,7 +82,7 @@ class AlwaysTakesPart : public Diagnostic {
                 std::pair(own.record(own.last()).generation, own.last()))
           return nullptr;
         return "its own log were newer";
-      case VoteRefusal::leader_lives: break;  // if it insists, no leader is elected (L3)
+      case VoteRefusal::leader_lives: break;  // left to eventually_majority_commits
     }
     return nullptr;
   }

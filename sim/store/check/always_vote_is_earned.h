@@ -1,5 +1,6 @@
 // Compares each vote, and each pre-vote, with the request for it and with the voter's disk. Few
-// elections fall within a repair, so the node is put through a MockElection at each stage of one.
+// elections happen while a node repairs its damaged log, so the node is put through a MockElection
+// at each stage of the repair.
 //
 // S26: A node that has lost records neither votes nor becomes a candidate, not even in a pre-vote.
 // A vote reports all records that the voter has acknowledged. Under `most_up_to_date`, a node never

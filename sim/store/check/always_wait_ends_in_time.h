@@ -1,5 +1,6 @@
-// Times each try from its arrival, by the node's clock. A paused node must answer when it resumes,
-// and a node with a full socket when there is room. A node that goes down need not answer.
+// Times each attempt of a request from its arrival, by the node's clock. A paused node must answer
+// when it resumes, and a node with a full socket when there is room. A node that goes down need not
+// answer.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +21,8 @@ class AlwaysWaitEndsInTime : public Guarantee {
       latest = std::max(latest, answered.line.blocked_until);
     if (at > latest && is_timed(answered.exchange))
       violate("a request was answered {} us after its deadline", (at - answered.deadline).us());
-    // An elected node may be deposed earlier, or pass on a timeout by the leader's clock.
+    // With elections a timeout may come early: the leader may be deposed, or a follower may relay a
+    // timeout that was measured on the leader's clock.
     if (answered.outcome == Outcome::timeout && at < answered.deadline &&
         evidence().is(kFixedLeader))
       violate("a request was answered with a timeout {} us before its deadline",

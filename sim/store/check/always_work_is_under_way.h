@@ -52,8 +52,8 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
   }
   void on(const event::Decided<FactKind::disk_refused>& fact) {
     for (NodeSet& refusers : refused_by_) refusers |= bit(fact.node);
-    strayed_ |= bit(fact.node);  // unless its leader hears of it
-    // Ships that were withheld with the refused records leave with a leader's next turn.
+    strayed_ |= bit(fact.node);  // cleared when its leader learns of the full disk
+    // A leader withholds the frames that carry refused records, and ships again in its next turn.
     withheld_until_[fact.node] = evidence().after(fact.node, now(), cluster_config().heartbeat);
   }
   void on(const event::Decided<FactKind::no_space_heard>& fact) {
@@ -116,7 +116,8 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
     const NodeSet resting = at_rest_with(leader);
     const NodeId source = source_[leader];
     if (((source.is_none() ? fetched_from_ : bit(source)) & ~resting) != 0) return;
-    // A fetch goes unseen while it waits for room in the socket, and if its peer loses power then.
+    // The checker does not see a fetch request that waits for room in the socket, and never will if
+    // the peer loses power meanwhile.
     for (const NodeId peer : evidence().nodes)
       if (world().link(leader.value(), peer.value()).shortened_until >= now() ||
           (!contains(resting, peer) &&
@@ -167,7 +168,7 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
                 node.high_water_mark() < last ? "has not committed it" : "does not serve");
   }
 
-  // All is committed, so only a read that is not confirmed yet may wait.
+  // Called when the whole log is committed, so only a read that is not confirmed yet may wait.
   [[gnu::noinline]] void look_at_requests(NodeId leader) {
     may_have_requests_ = false;
     for (const ClientLine& line : evidence().lines) {
@@ -191,12 +192,12 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
   }
 
   NodeSet active_ = 0;  // the nodes that may be leaders or candidates
-  // The nodes that have lost an election, or had no room for a newer generation. They find their
-  // leader again by its heartbeats.
+  // The nodes that have lost an election, or had no disk space to record a newer generation. They
+  // find their leader again by its heartbeats.
   NodeSet strayed_ = 0;
   // The peers that a fixed leader has asked for records; its fetches may leave in any order.
   NodeSet fetched_from_ = 0;
-  bool has_news_ = false;  // some node has had a turn since the last lull
+  bool has_news_ = false;  // some node has had a turn since the last event::Lull
   bool may_have_requests_ = false;
   PerPeer<NodeSet> refused_by_{};  // by candidate, in its current campaign
   PerPeer<NodeId> source_{};       // by leader: the node whose log it adopts

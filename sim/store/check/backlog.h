@@ -1,8 +1,9 @@
 // An upper bound on the requests that wait in the cluster, from what clients sent and were told.
 //
-// A try counts from when it is sent until its final answer. One that its client has abandoned, or
-// that a follower has given up on, is a stray: it may still reach the leader and wait there. Strays
-// count until all connections have been empty and every wait since then has timed out.
+// A *try*, one attempt of a request, counts from when it is sent until its final answer. One that
+// its client has abandoned, or that a follower has given up on, is a stray: it may still reach the
+// leader and wait there. Strays count until all connections have been empty and every wait since
+// then has timed out.
 #pragma once
 
 #include <algorithm>
@@ -39,7 +40,7 @@ class Backlog {
     look_at_ = world.now() + longest_wait_;
   }
 
-  // The tries that are certainly over by now.
+  // Returns the number of tries that have certainly ended.
   std::uint64_t settled() const { return settled_; }
   // Returns how many tries may have been waiting since settled() returned `settled_then`.
   std::uint64_t since(std::uint64_t settled_then) const { return sent_ - settled_then; }

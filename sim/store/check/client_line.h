@@ -1,4 +1,4 @@
-// A client's present connection as the wire shows it: which requests were sent, which have reached
+// A client's current connection, as seen on the wire: which requests were sent, which have reached
 // the node, and which are answered. Answers come in the order of the requests.
 #pragma once
 
@@ -13,14 +13,14 @@
 
 namespace quorate::sim {
 
-// One try of a request.
+// One attempt of a request.
 struct Exchange {
   const Request* request = nullptr;  // null once it is answered or given up
   Lsn ok_before = {};                // the greatest LSN that was OK'd when it was sent
   bool has_reached = false;          // its last byte is at the node's machine ...
   Time reached_at = {};              // ... since this time, or since the node could read it
   bool was_behind = false;           // it arrived while earlier requests were unanswered
-  bool may_be_unread = false;        // the node need not have read it then (S6)
+  bool may_be_unread = false;        // backpressure may have kept the node from reading it (S6)
   Time answered_at = Time::never();  // when the first byte of the answer left
   Lsn lsn = {};                      // where a fixed leader has appended it; none: not yet
   std::uint64_t chain = 0;
@@ -38,8 +38,9 @@ struct LineState {
   std::uint64_t answered = 0;
   std::uint64_t answered_bytes = 0;  // the total size of the answered requests
   Lsn ok_lsn = {};                   // the greatest LSN that was OK'd on this connection
-  bool timed_out_last = false;       // the last answer was a timeout, of a try with `was_behind`
-  // While the node's socket takes less than it is given, an answer that is ready can't leave.
+  // The last answer was a timeout, for an Exchange with `was_behind`.
+  bool timed_out_last = false;
+  // True while the node's socket is full, so that an answer that is ready can't be sent.
   bool is_blocked = false;
   Time blocked_since = Time::never();
   Time blocked_until = {};

@@ -1,5 +1,6 @@
 // Keeps a run going until the cluster has recovered, and then compares the nodes' states with a
-// replay of the log. This is guaranteed only within the fault budget (B1 to B3).
+// replay of the log. This is guaranteed only within the fault budget (B1 to B3 in
+// sim/docs/store/guarantees.md).
 #pragma once
 
 #include "reports/text/abbreviation.h"
@@ -70,7 +71,8 @@ class EventuallyConverges : public Diagnostic {
       }
   }
 
-  // A sentence and its parts, which are put together only for a verdict.
+  // What the cluster is waiting for, as a format string and its arguments. They are formatted only
+  // to report a violation.
   struct Lag {
     const char* what = nullptr;
     NodeId node = {};

@@ -1,7 +1,7 @@
 // Times each stall: no node serves, or the leader has a write that it can't commit or store.
 //
 // Elections are random and logs can be of any length, so a whole recovery has no time bound. But
-// each of its steps has one: the clock restarts with a vote, a change of leader, or a node that
+// each of its steps has one: the timer restarts with a vote, a change of leader, or a node that
 // catches up.
 #pragma once
 
@@ -24,7 +24,7 @@ class EventuallyMajorityCommits : public Diagnostic {
   }
 
   void on(const event::Decided<FactKind::stood>& fact) { stood_at_[fact.node] = now(); }
-  // A candidate has won its pre-vote, or has been overtaken in it.
+  // A candidate has won its pre-vote, or has learned of a newer generation during it.
   void on(const event::Decided<FactKind::generation_entered>& fact) {
     if (now() <= stood_at_[fact.node] + health().round()) step_by(fact.node);
   }
@@ -47,7 +47,7 @@ class EventuallyMajorityCommits : public Diagnostic {
     if (fact.node != seen_.leader || now() == put_off_at_) return;
     look();
     if (seen_.leader != fact.node) return;
-    // A leader asks its followers for room once per election timeout.
+    // Once per election timeout, a leader asks its followers whether they have disk space.
     const Duration asks_every = health().on_clock(fact.node, config_of(fact.node).election_timeout);
     if (refused_at_ == Time::never() || !has_majority_since(refused_at_ + -1 * asks_every))
       refused_at_ = now();
@@ -110,10 +110,10 @@ class EventuallyMajorityCommits : public Diagnostic {
         stands_after = std::max(stands_after, config_of(node).stands_after);
       }
       timers = timers + timeout + 2 * std::max(2 * timeout, stands_after);
-      // A leader that is heard but hears nothing has to hang up first.
+      // A leader that can send but not receive keeps its followers until it closes the connections.
       if (!seen_.leader.is_none()) timers = timers + config.peer_silence;
     }
-    // Finding where two logs agree may take a round for each election that there was.
+    // Finding where two logs agree may take one round trip per past election.
     return health().on_any_clock(timers) + (4 + elections_) * health().round();
   }
 
@@ -122,7 +122,8 @@ class EventuallyMajorityCommits : public Diagnostic {
            std::min(health().in_touch_since(a, b), health().connects_by(a, b)) <= since;
   }
 
-  // A leader whose messages are late, damaged or only now and then get through keeps its followers.
+  // Returns whether the leader's messages were late, damaged or intermittent after `since`. Such a
+  // leader may keep its followers without making progress.
   bool has_flickered_since(NodeId leader, Time since) const {
     const auto has_ended = [&](Time end) { return since < end && end <= now(); };
     return has_ended(health().running_since(leader)) ||

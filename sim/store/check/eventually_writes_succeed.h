@@ -1,5 +1,5 @@
 // Checks the requests that are sent after the cluster must have recovered. Their success is
-// guaranteed only within the fault budget (B1 to B3).
+// guaranteed only within the fault budget (B1 to B3 in sim/docs/store/guarantees.md).
 #pragma once
 
 #include "sim/store/check/store_check.h"

@@ -1,8 +1,8 @@
-// Since when each node and each link has been free of faults, and how long things take without
-// them: the premises of the clauses L3 to L7.
+// Tracks how long each node and each link has been free of faults, and how long messages and syncs
+// take without faults. The liveness checks (clauses L3 to L7) depend on both.
 //
-// A time "since" lies in the future while a fault lasts, and is Time::never() if its end is not
-// known. All times are the world's.
+// The result of a ..._since() function lies in the future while a fault lasts, and is Time::never()
+// if its end is not known. All times are simulation time, not that of a node's clock.
 #pragma once
 
 #include <algorithm>
@@ -21,10 +21,11 @@ class Health {
 
   // ---- the longest durations without a fault
   Duration hop() const { return longest_hop(world().settings().network.delay); }
-  // A ship and its ack, with a sync that has to wait for the one before it.
+  // The time to ship records and get the ack, including a sync that has to wait for the one before
+  // it.
   Duration round() const { return 2 * (hop() + microseconds(world().settings().disk.sync.us.max)); }
-  // These return how much of the world's time `timer` takes on the node's clock, and on the
-  // slowest.
+  // These return the simulation time in which the node's clock, or the slowest clock of any node,
+  // advances by `timer`.
   Duration on_clock(NodeId node, Duration timer) const;
   Duration on_any_clock(Duration timer) const;
   // Whether heartbeats come often enough to keep an idle connection open.
@@ -32,15 +33,15 @@ class Health {
 
   // ---- nodes
   Time running_since(NodeId node) const;  // up, done reading its log, and not paused
-  Time healthy_since(NodeId node) const;  // also: its log is whole, its disk neither slow nor full
-  Time leading_since(NodeId node) const;  // if it leads, or has just stepped down
+  Time healthy_since(NodeId node) const;  // running, is_whole(), and disk neither slow nor full
+  Time leading_since(NodeId node) const;  // valid if the node leads or has just stepped down
   // Whether the node has lost no records, and has found no damage that could hide some.
   bool is_whole(NodeId node) const {
     return !evidence_->logs[node].is_broken() && !nodes_[node].doubts && !doubts_tail(node);
   }
   bool doubts_tail(NodeId node) const { return trusts_tail_since(node) == Time::never(); }
   Time trusts_tail_since(NodeId node) const { return nodes_[node].trusts_tail_since; }
-  // Whether the node is running, and has no sync or long work under way.
+  // Whether the node is running, and is not syncing, applying a backlog or writing a snapshot.
   bool is_idle(NodeId node) const;
 
   // Returns when `node` received the hello of `peer`, or Time::never() if it has no connection.
@@ -48,21 +49,22 @@ class Health {
 
   // ---- links, both ways
   Time on_time_since(NodeId a, NodeId b) const;    // nothing late, lost or damaged
-  Time clear_since(NodeId a, NodeId b) const;      // also: no partition
+  Time clear_since(NodeId a, NodeId b) const;      // on time, and not partitioned
   Time connected_since(NodeId a, NodeId b) const;  // each has the other's hello
   Time in_touch_since(NodeId a, NodeId b) const;   // clear, connected, and both are running
-  // When a socket between them was last full.
+  // Returns when a socket between `a` and `b` was last full.
   Time backed_up_at(NodeId a, NodeId b) const {
     return std::max(world().link(a.value(), b.value()).full_at,
                     world().link(b.value(), a.value()).full_at);
   }
-  // When two healthy nodes have had the time to give up a connection or a dial, and to dial again.
+  // Returns the time by which two healthy nodes must be connected. It allows for giving up a dead
+  // connection or a dial, and dialing again.
   Time connects_by(NodeId a, NodeId b) const;
-  // Whether they are connected, and each has read all that the other has sent.
+  // Whether `a` and `b` are connected, and each has read all that the other has sent.
   bool is_drained(NodeId a, NodeId b) const;
 
   // Whether the follower's last ack to that leader, on their present connection, was a success, and
-  // some ack of this generation covers `lsn`. A leader does not ask twice for that.
+  // some ack of this generation covers `lsn`. A leader does not ask for such an ack again.
   bool has_vouched(NodeId follower, NodeId leader, Lsn lsn) const {
     const OfNode& of = nodes_[follower];
     return of.acked_to == leader && of.most_acked >= lsn &&
@@ -81,7 +83,7 @@ class Health {
       peers_[said.peer][said.node].has_bad_head = false;
     }
     if (!said.is(TappedKind::ack)) return;
-    // A short write may delay an ack to the last leader until after one to its successor.
+    // A short write may delay an ack to the previous leader until after one to its successor.
     if (said.frame.generation < of.acked_in && !of.acked_to.is_none()) return;
     of.acked_to = NodeId();
     if (said.frame.status != 0) return;

@@ -4,7 +4,7 @@
 // A record is committed when a majority has it durably, with all records before it, and each copy
 // became durable while its node was in the record's own generation. Then every later leader has it
 // (Raft 5.4). A copy that came under a later leader doesn't count (figure 8). Records are
-// identified by their chains (disk_log.h).
+// identified by their *chain*, a hash of the record and all records before it (disk_log.h).
 #pragma once
 
 #include <cstdint>
@@ -42,7 +42,7 @@ class Ledger {
   }
   Lsn base() const { return base_; }
 
-  // Requires a sound data record.
+  // Registers a record that a node wrote. Requires a data record with a valid CRC.
   Writing written(const DiskLog::Added& added) {
     const std::uint32_t known =
         find(added.record->lsn, &Entry::generation, added.record->generation);
@@ -57,7 +57,7 @@ class Ledger {
   // The results of these functions are valid until the next record is written.
   const Entry& entry(std::uint32_t index) const { return entries_[index]; }
   RecordView content(const Entry& of) const { return read_record(ByteSpan(bytes_).subspan(of.at)); }
-  // The entries for that key in the order of writing, which within one log is that of their LSNs.
+  // Returns the indexes of the entries for `key`, oldest first. Within one log, that is LSN order.
   std::span<const std::uint32_t> writes_to(std::string_view key) const;
   // The newest committed record of that write; null: there is none.
   const Entry* committed_write(ClientId session, std::uint64_t sequence) const;
@@ -71,9 +71,9 @@ class Ledger {
   bool is_committed(Lsn lsn, std::uint64_t its_chain) const {
     return lsn <= committed() && !lsn.is_none() && chain(lsn) == its_chain;
   }
-  // The last LSN that was committed in an earlier generation.
+  // The last LSN that was committed in a generation before `generation`.
   Lsn committed_before(Generation generation) const;
-  // Whether the log holds all committed records up to there.
+  // Whether the log holds all committed records through `up_to`.
   bool all_in(const DiskLog& log, Lsn up_to) const {
     return up_to <= log.base() || log.has(up_to, chain(up_to));
   }
@@ -90,15 +90,16 @@ class Ledger {
   struct Commit {
     std::uint64_t chain = 0;
     Generation generation;
-    Generation committed_in;  // its own, or that of the later record with which it was committed
+    Generation committed_in;  // `generation`, or that of the later record that committed this one
   };
 
-  // Returns 0 for all LSNs up to base(), where only a node with a mistake writes.
+  // Returns `lsn` - base(), or 0 for all LSNs up to base(). Only a node with a planted bug writes
+  // those.
   std::size_t place_of(Lsn lsn) const { return lsn > base_ ? lsn.value() - base_.value() : 0; }
   const Commit& commit_at(Lsn lsn) const {
     return lsn > base_ ? commits_[place_of(lsn) - 1] : base_commit_;
   }
-  // The newest entry at that LSN whose member has that value; 0: none.
+  // Returns the index of the newest entry at `lsn` whose `member` equals `value`, or 0.
   template <class T>
   std::uint32_t find(Lsn lsn, T Entry::*member, T value) const {
     std::uint32_t index = place_of(lsn) < newest_.size() ? newest_[place_of(lsn)] : 0;

@@ -48,7 +48,7 @@ class MockElection {
 
   Node copy_;
   const DiskLog& log_;
-  Time now_;  // by its own clock
+  Time now_;  // on the copied node's clock
   Effects out_;
 };
 

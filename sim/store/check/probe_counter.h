@@ -1,4 +1,5 @@
-// Counts the probes that take more than one fact to see. It hears the events as a check does.
+// Counts the probes (probes.h) that can't be recognized from a single Fact. It receives the same
+// events as a check.
 #pragma once
 
 #include <utility>

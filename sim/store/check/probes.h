@@ -1,6 +1,6 @@
 // The store's probes, sometimes_...: situations that a sweep should reach.
 //
-// A sweep that finds no violation has said little if it never saw a record re-shipped. Each probe
+// A sweep that finds no violation proves little if it never saw a record re-shipped. Each probe
 // counts, over all runs, how often its situation came up; a sweep prints those that never did.
 #pragma once
 
@@ -30,7 +30,7 @@ struct Entry {
   std::string_view about;
 };
 
-// The schema of scenarios lists them, with these sentences.
+// The JSON schema of scenarios lists the probes with these descriptions.
 // clang-format off
 inline constexpr Entry kTable[] = {
     {"sometimes_write_ok", kBoth,
@@ -159,7 +159,7 @@ inline constexpr Entry kTable[] = {
 
 inline constexpr std::size_t kProbes = std::size(probe_table::kTable);
 
-// The number of a row.
+// An index into probe_table::kTable.
 enum class ProbeId : std::uint8_t {};
 
 // Returns the probe named "sometimes_" + `what`. An unknown name does not compile.
@@ -174,7 +174,7 @@ consteval ProbeId sometimes(std::string_view what) {
 bool is_of(ProbeId probe, Profile profile);
 
 std::string_view probe_name(ProbeId probe);       // sometimes_...
-std::string_view probe_about(ProbeId probe);      // what has come up, in a sentence
+std::string_view probe_about(ProbeId probe);      // the probe's situation, in a sentence
 std::span<const std::string_view> probe_names();  // in the order of the table
 
 // Returns whether every write causes a fact of this kind. No probe counts these.
@@ -203,7 +203,7 @@ class Probes {
   std::uint64_t count(ProbeId probe) const { return counts_[static_cast<std::size_t>(probe)]; }
   std::span<const std::uint64_t> counts() const { return counts_; }
 
-  // Counts the probes that this one fact shows.
+  // Counts the probes that can be recognized from `fact` alone.
   void decided(NodeId node, const Fact& fact);
 
  private:

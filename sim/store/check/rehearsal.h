@@ -18,7 +18,8 @@ class Rehearsal final : private StoredLog {
   Rehearsal(const Rehearsal&) = delete;
   Rehearsal& operator=(const Rehearsal&) = delete;
 
-  // Appends a part of the record that would follow in that log.
+  // Simulates a torn write: appends a prefix of a record that would come next in `log`. The random
+  // number `drawn` determines its length.
   void tear(const Wal& log, std::uint64_t drawn);
   // Flips one bit of the record in [begin, end); half of the time in one of its length fields.
   void damage(ByteCount begin, ByteCount end, std::uint64_t drawn);

@@ -1,8 +1,9 @@
 // The two tiers of the store's checks.
 //
 // A Guarantee is judged from disks, wires and clients, so it would hold for any implementation of
-// the protocol. A Diagnostic also looks into the node: at its memory and the facts that it reports.
-// It finds a bug earlier and names it better, but trusts the node's own account.
+// the protocol. A Diagnostic also looks into the node: at its memory and the decisions that it
+// reports (core/protocol/facts.h). It finds a bug earlier and names it better, but trusts the
+// node's own account.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// The checker of the store: it reads the nodes' disks and wires into the evidence, and tells each
-// event to the checks that apply (store_checks.h).
+// The checker of the store: it records the nodes' disk writes and messages in a StoreEvidence, and
+// passes each event to the checks that apply (store_checks.h).
 #pragma once
 
 #include <memory>
@@ -18,7 +18,7 @@ std::span<const Clause> store_clauses();
 
 class StoreChecker final : public Checker, public StoreObserver {
  public:
-  // A node reads this many bytes of requests that wait for their turn (S6).
+  // A node reads ahead at least this many bytes of a connection's unanswered requests (S6).
   static constexpr std::uint64_t kReadAhead = std::uint64_t{1} << 20;
   // A node stops reading from a connection that has this many unanswered requests.
   static constexpr std::uint64_t kMostOpen = 128;
@@ -93,7 +93,7 @@ class StoreChecker final : public Checker, public StoreObserver {
   StoreEvidence evidence_;
   Health health_{evidence_};
   ProbeCounter probes_;
-  std::unique_ptr<List> list_;  // so that only one file compiles the checks
+  std::unique_ptr<List> list_;  // the checks; opaque, so that only one file compiles them
 };
 
 }  // namespace quorate::sim

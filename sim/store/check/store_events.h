@@ -1,6 +1,6 @@
 // The events that only the store's checks can look at, beside those of sim/harness/check/events.h.
-// Unless said otherwise, the evidence already includes the event. References are good during the
-// call.
+// Unless noted otherwise, StoreEvidence already reflects the event. References are valid only
+// during the call.
 #pragma once
 
 #include <algorithm>
@@ -13,10 +13,10 @@ namespace quorate::sim::event {
 
 // ---- disks and processes
 
-struct Appended {  // any record
+struct Appended {  // the node has appended a record of any kind
   NodeId node;
   const DiskLog::Added& added;
-  Ledger::Writing writing;  // meaningful only for a sound data record
+  Ledger::Writing writing;  // meaningful only for a data record with a valid CRC
 };
 struct Malformed {  // the node has appended bytes that do not continue its log
   NodeId node;
@@ -76,14 +76,15 @@ struct Corrupted {  // a frame from `node` to `peer` was damaged in transit
   NodeId node;
   NodeId peer;
 };
-struct Forged {  // a frame with another sender's name, on connections from that node
+struct Forged {  // a frame with a false sender id is injected on connections from `node`
   NodeId node;
 };
 struct HungUp {  // the node has closed a working connection
   NodeId node;
   NodeId peer;
 };
-// Reported at the end of the turn, and so after the turn's writes and frames.
+// A decision of a node (core/protocol/facts.h). It is reported at the end of the turn, and so after
+// the turn's writes and frames.
 template <FactKind>
 struct Decided : Fact {
   NodeId node;
@@ -116,7 +117,7 @@ struct ClosedByNode {  // the client learns that the node has closed the connect
   const ClientLine& line;
 };
 struct ExchangeEnded : RequestEnded {
-  const Exchange* unanswered;   // its last try, if that is still open
+  const Exchange* unanswered;   // the request's last attempt if it is unanswered, or null
   const Ledger::Entry* record;  // the committed record of an OK'd write with a session, or null
 };
 struct Visited {

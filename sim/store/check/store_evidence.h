@@ -29,13 +29,13 @@ struct RunTotals {
   Lsn ok_lsn;  // the greatest LSN that a fixed leader has OK'd
   std::uint64_t ok_chain = 0;
   PerPeer<Lsn> ever_durable{};
-  NodeSet starting = 0;          // down, or still reading their logs
-  NodeSet restarted = 0;         // have been down since they last entered a generation
-  NodeSet has_chunks = 0;        // have written a chunk of a snapshot
-  NodeSet bit_flipped = 0;       // were damaged at rest, whether or not a record was lost
-  NodeSet damaged = 0;           // have lost records to damage at rest
-  NodeSet uncounted = 0;         // have records that the ledger counts only with their next ack
-  bool damages_overlap = false;  // a node was damaged before another had its log back
+  NodeSet starting = 0;          // nodes that are down, or still reading their logs
+  NodeSet restarted = 0;         // nodes that were down since they last entered a generation
+  NodeSet has_chunks = 0;        // nodes that wrote a chunk of a snapshot
+  NodeSet bit_flipped = 0;       // nodes damaged at rest, whether or not they lost a record
+  NodeSet damaged = 0;           // nodes that lost records to damage at rest
+  NodeSet uncounted = 0;         // nodes whose durable records the ledger counts at their next ack
+  bool damages_overlap = false;  // a node was damaged before another had recovered its log
 };
 
 struct StoreEvidence : Evidence, RunTotals {
@@ -52,7 +52,7 @@ struct StoreEvidence : Evidence, RunTotals {
 
   const NodeConfig& config() const { return servers->config(); }
   NodeId leader() const { return is(kFixedLeader) ? kLeader : world->who_leads(); }
-  // Returns the world's time at which the node's clock has advanced by `duration` from `since`.
+  // Returns the simulation time at which the node's clock has advanced by `duration` from `since`.
   Time after(NodeId node, Time since, Duration duration) const {
     return world->clock(node).when(world->clock(node).shows(since) + duration);
   }
@@ -60,9 +60,10 @@ struct StoreEvidence : Evidence, RunTotals {
     return after(node, exchange.reached_at, config().write_timeout);
   }
   Lsn committed() const;
-  Lsn last_lsn() const;  // the leader's
+  Lsn last_lsn() const;  // the end of the leader's log, or committed() if there is no leader
 
-  // Returns whether more is damaged than B3 allows, given that the nodes of `gone` never come back.
+  // Returns whether the damage exceeds the fault budget (B3 in sim/docs/store/guarantees.md), given
+  // that the nodes of `gone` never come back.
   bool may_refuse_for_ever(NodeSet gone) const;
   NodeSet still_damaged() const;
 

@@ -1,7 +1,7 @@
-// For tests of the checks: a world in which nothing happens but what the test tells.
+// For tests of the checks: a world in which the test scripts every event.
 //
-// No node runs unless the test starts it. It says what reached the disks, what was said, decided,
-// asked and answered, and the checker hears it as it would from the world:
+// No node runs unless the test starts it. The test supplies disk writes, messages, decisions,
+// requests and answers, and the checker receives them as in a simulated run:
 //   Trial().ask(1).all_hold(1).tell("+OK").verdict() == ""
 //   Trial(elected(3)).hold(1, "a@1").hold(2, "a@1").cut_log(2, 0).verdict() != ""
 #pragma once
@@ -34,7 +34,7 @@ struct What {
   std::string value = "";  // "": v and the LSN
   std::uint64_t generation = 1;
   Op op = Op::set;
-  std::uint64_t sequence = 0;  // of the client's request; 0: the LSN
+  std::uint64_t sequence = 0;  // the request's sequence number; 0: use the LSN
 };
 
 // The reply to a get ("": there is no such key), and to a del or cas.
@@ -154,7 +154,7 @@ class Trial : public StoreWorld {
   }
   std::size_t file_size(Who node) const { return files_[node].size(); }
 
-  // ---- what is said and decided
+  // ---- the nodes' messages and decisions
 
   Trial& say(Who from, Who to, std::uint64_t generation, const MessageBody& body,
              const Bytes& records = {}) {

@@ -1,5 +1,5 @@
-// What the tables of mistakes share: the wrong rules that occur in several of them, and the one
-// instance of each wrong rule.
+// Helpers for the tables of mistakes (planted bugs). A mistake is a subclass of Rules that
+// overrides a decision. This file defines the subclasses that several tables share.
 #pragma once
 
 #include <algorithm>
@@ -34,7 +34,7 @@ Answer answer_of(Answer (Rules::*rule)(Parameters...) const);
   }()
 // NOLINTEND(bugprone-macro-parentheses)
 
-// Decides on a vote as the sound rules do, but ignores the reason `kForgotten`.
+// Decides on a vote as the correct Rules do, but ignores the reason `kForgotten`.
 template <VoteRefusal kForgotten>
 struct RefusesNotFor final : Rules {
   std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const override {
@@ -47,7 +47,7 @@ struct RefusesNotFor final : Rules {
   }
 };
 
-// ---- the same decision, made wrong in either profile
+// ---- wrong rules that are used in both profiles
 
 struct CountsShippedAsHeld final : Rules {
   Lsn counted(const Progress& progress) const override {

@@ -1,8 +1,8 @@
 // The fault foreign_folder: a node of the store that runs on the data folder of another cluster.
 //
 // The real driver runs on the node's sockets and clock, but on a disk of its own, so the node's own
-// log stays as it is. Clients get no answer. When its time is over the process halts, and the next
-// one has the right folder again.
+// log stays as it is. Clients get no answer. After ForeignFolder::lasts, the process halts, and the
+// next one has the right folder again.
 #pragma once
 
 #include <algorithm>
@@ -18,18 +18,19 @@ struct ForeignFolder {
   Duration lasts;
 };
 
-// Returns the identity on which a node would settle after a power loss, or none.
+// Returns the cluster identity that a node would know to be committed after a power loss, or none.
 ClusterIdentity durable_identity(const SimDisk& disk, const NodeConfig& config);
 
-// Returns the log of a cluster whose origin differs from that of `ours`. `noise` decides its
-// length, its generations, and whether a snapshot has replaced its founding record.
+// Returns the log of a cluster whose origin (cluster_number.h) differs from that of `ours`. The
+// random number `noise` determines the log's length, its generations, and whether a snapshot has
+// replaced its founding record.
 Bytes foreign_log(ClusterIdentity ours, std::uint64_t noise);
 
 class ForeignMember final : public Server {
  public:
   ForeignMember(const NodeConfig& config, const Rules& rules, ForeignFolder folder);
 
-  // The decisions of its last turn.
+  // The driver's decisions in its last turn.
   const Facts& facts() const { return driver_.facts(); }
 
   void start(Env& env) override;

@@ -1,5 +1,5 @@
-// What a student should learn from each step of the store's protocol. The page shows it beside the
-// step.
+// What a student should learn from each step of the store's protocol. The HTML report shows it
+// beside the step.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,8 @@
 
 namespace quorate::sim {
 
-// Returns an empty string if the fact is not part of the lesson or of the book chapter.
+// Returns an empty string if the fact is not part of the lesson or of the book chapter (see
+// sim/docs/store/lesson.md).
 std::string_view lesson_of(FactKind kind);
 
 }  // namespace quorate::sim

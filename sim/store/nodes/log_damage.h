@@ -13,16 +13,16 @@ Wal recover_durable(const SimDisk& disk, WalRecovery& found);
 
 class LogDamage {
  public:
-  // `servers` must outlive it.
+  // `servers` must outlive this object.
   explicit LogDamage(StoreServers& servers) : servers_(servers) {}
   // Begins a run.
   void reset() { changes_.clear(); }
 
-  // Returns whether the log has changed. `index` is the fault's place in the plan.
+  // Returns whether the log has changed. `index` is the fault's position in the plan.
   bool inject(World& world, const PlannedFault& fault, std::uint32_t index, Observer& observer);
 
  private:
-  struct Place {  // A record in its file.
+  struct Place {  // A record's byte range in its file.
     std::size_t begin = 0;
     std::size_t size = 0;
   };

@@ -1,5 +1,5 @@
-// A QuietWorld of the store's nodes, whose frames are read. Each driver waits for a first sync that
-// takes for ever, so it accepts connections and does nothing with them.
+// A QuietWorld of the store's nodes, whose frames are decoded. Each driver waits for a first sync
+// that never completes, so it accepts connections and does nothing with them.
 #pragma once
 
 #include <string>
@@ -41,7 +41,7 @@ struct WaitingDrivers {
 
 using QuietStore = QuietWorldOf<WaitingDrivers>;
 
-// The frame of an ack of node 2, and of a ship of node 1 with records after `prev`.
+// These return an encoded ack from node 2, and a Ship from node 1 with the records after `prev`.
 inline Bytes ack_frame(std::uint64_t lsn, AckStatus status = AckStatus::success) {
   Bytes frame;
   encode_frame({NodeId(2), Generation(1), Ack{Lsn(lsn), status}}, {}, frame);

@@ -11,7 +11,7 @@ namespace quorate::sim {
 
 class StoreFaults final : public FormatFaults {
  public:
-  // `servers` must outlive it.
+  // `servers` must outlive this object.
   explicit StoreFaults(StoreServers& servers) : servers_(servers) {}
   // A run begins.
   void reset() { damage_.reset(); }

@@ -1,7 +1,7 @@
-// The store's drivers as the servers of a world.
+// Runs the store in a simulated World, with one Driver as the Server of each node.
 //
-// StoreServers decodes their frames (wire_tap.h), records and facts, reports these to a
-// StoreObserver, and triggers the faults that wait for them.
+// StoreServers decodes the nodes' frames (wire_tap.h), records and decisions (Facts), reports these
+// to a StoreObserver, and triggers the faults that wait for them.
 #pragma once
 
 #include <array>
@@ -23,13 +23,14 @@ namespace quorate::sim {
 class StoreObserver {
  public:
   virtual ~StoreObserver() = default;
-  // A frame has left the node for that peer, before anything happens to it on its way.
+  // Called when `node` sends a frame to `peer`, before any fault affects the frame.
   virtual void said(NodeId /*node*/, NodeId /*peer*/, const TappedFrame& /*frame*/) {}
-  // A frame's bytes were changed on their way; `record` is none when its head was hit.
+  // Called when a frame is damaged in transit. `record` is the LSN of the damaged record, or none
+  // if the damage is in the frame's head.
   virtual void corrupted(NodeId /*node*/, NodeId /*peer*/, Lsn /*record*/) {}
-  // A frame with another sender's name is put on connections from that node.
+  // Called when a frame with a false sender id is injected on connections from `node`.
   virtual void forged(NodeId /*node*/) {}
-  // A turn is over.
+  // Called at the end of each turn of `node`, with the decisions that it made in that turn.
   virtual void decided(NodeId /*node*/, const Facts& /*facts*/) {}
 };
 
@@ -67,16 +68,17 @@ class StoreServers final : public Servers, public Tap {
   Lsn base() const { return base_; }
   bool hides_damage() const { return hides_damage_; }
   // Returns the sync mark that the node finds when it restarts. By default it is the oldest
-  // possible. A mark that a fault has set stays until the node has resolved its doubt.
+  // possible. A mark that a fault has set stays until the node no longer suspects that it has lost
+  // the end of its log (core/protocol/doubt.h).
   const SyncMark& mark(NodeId node) const { return nodes_[node.value() - 1].mark; }
   void set_mark(NodeId node, const SyncMark& mark);
   const Acks& acks(NodeId from, NodeId to) const {
     return nodes_[from.value() - 1].acks[to.value() - 1];
   }
-  // What a node that is up has decided in its last turn. If that turn was cut short, only what had
-  // been done by then.
+  // Returns the decisions of the last turn of `node`, which must be up. If a fault interrupted that
+  // turn, returns only those that had taken effect by then.
   const Facts& decided(const World& world, NodeId node) const;
-  // The node's next process runs on that folder.
+  // Makes the node's next process run on `folder`.
   void start_next_on(NodeId node, ForeignFolder folder) { next_folders_[node] = std::move(folder); }
   // Whether the node's present or last process is a ForeignMember. To the checks, such a node is
   // one that has not read its log yet.
@@ -98,12 +100,13 @@ class StoreServers final : public Servers, public Tap {
  private:
   struct Member {
     NodeConfig config;
-    std::size_t facts_done = 0;             // the number of facts when its turn was cut short
+    std::size_t facts_done = 0;             // the number of facts when a fault interrupted its turn
     std::array<Acks, kMaxPeers> acks = {};  // by receiver - 1
     SyncMark mark = {};
     bool has_started = false;
   };
-  // What a node has said or answered in its turn; kept only while a fault waits for a moment.
+  // A message or answer that a node sent in its current turn. These are recorded only while a fault
+  // waits to be triggered by a node's action (a Moment).
   struct Said {
     TappedKind kind = TappedKind::hello;
     NodeId to;

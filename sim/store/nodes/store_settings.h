@@ -1,4 +1,4 @@
-// The store's own keys of a scenario, and what one seed draws from them.
+// The scenario keys that only the store has, and the settings that a seed draws from them.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,8 @@
 
 namespace quorate::sim {
 
-// Members of "cluster"; sim/store/store_format.cc has their meanings and limits.
+// The keys in a scenario's "cluster" object; sim/store/store_format.cc has their meanings and
+// limits.
 struct StoreKeys {
   QuorumRule quorum = QuorumRule::followers_majority;
   std::int64_t heartbeat_ms = 50;
@@ -55,7 +56,7 @@ StoreSettings draw_store_settings(const Scenario& scenario, std::uint32_t nodes,
 // are tested too.
 Bytes first_file(Lsn base);
 
-// Writes what was drawn into the scenario, so that every seed draws the same.
+// Writes `drawn` into `scenario` as fixed values, so that every seed gets the same settings.
 void pin(const StoreSettings& drawn, Scenario& scenario);
 
 }  // namespace quorate::sim

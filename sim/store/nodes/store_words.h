@@ -1,4 +1,4 @@
-// The store's frames, requests and answers in a few words, for a trace or a picture.
+// Describes the store's frames, requests and answers in a few words, for a trace or a picture.
 #pragma once
 
 #include <string>
@@ -14,9 +14,9 @@ namespace quorate::sim {
 std::size_t frame_size(ByteSpan bytes);
 MessageWords frame_words(ByteSpan bytes);
 
-// "asks to set k0 to c1.0"
+// Returns a phrase such as "asks to set k0 to c1.0".
 std::string asks_words(const Request& request);
-// "gets OK after 0.512 ms: k0 is set"
+// Returns a phrase such as "gets OK after 0.512 ms: k0 is set".
 std::string gets_words(const Request& request, const Answer& answer, Duration took);
 
 }  // namespace quorate::sim

@@ -1,5 +1,5 @@
-// A party that is neither a member nor one of the workload's clients. Throughout the run it
-// connects to one node at a time, and sends unusual input (visits.h).
+// A simulated host that is neither a cluster member nor one of the workload's clients. Throughout
+// the run it connects to one node at a time, and sends unusual input (visits.h).
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,8 @@ struct VisitReport {
 
 class Stranger {
  public:
-  // With a pause of zero there are no visits. The world must stay until the run is over.
+  // Starts a run. If `mean_pause` is zero, the stranger never connects. `world` must outlive the
+  // run.
   void begin(World& world, const StoreServers& servers, Duration mean_pause);
   // Handles an event for which World::is_of_stranger() is true. If that ends a visit, returns its
   // report, which is valid until the next call. Otherwise returns null.

@@ -1,4 +1,4 @@
-// What a stranger sends to a node, and what it must get back (clause S21).
+// What the Stranger (stranger.h) sends to a node, and what it must get back (clause S21).
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace quorate::sim {
 
-// One connection. No visit changes a key, or waits for a quorum.
+// The script for one connection. No visit changes a key or waits for a quorum.
 struct Visit {
   const char* about = "";  // completes "a stranger that sent ..."
   Port port = Port::clients;
@@ -22,7 +22,7 @@ struct Visit {
   bool is_answered_by(std::string_view heard) const;
 };
 
-// One of the visits that make sense at that node, chosen by the random number.
+// Returns one of the visits that apply to `node`, chosen by the random number `drawn`.
 Visit visit_to(const NodeConfig& node, std::uint64_t drawn);
 
 }  // namespace quorate::sim

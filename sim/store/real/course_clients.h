@@ -1,4 +1,5 @@
-// The clients that send the requests of a course to a real cluster, and their history.
+// The clients that repeat the requests of a simulated run (its *course*, see course.h) on a real
+// cluster, and record their history.
 //
 // They behave like the simulated ones (sim/harness/client). Each has one request at a time, and
 // tries one node after the other until it is answered or times out. With a session it repeats a
@@ -27,11 +28,11 @@ struct DoneWrite {
 class CourseClients {
  public:
   struct Settings {
-    std::vector<std::string> addresses;  // of node 1, 2, ...; they need not listen yet
+    std::vector<std::string> addresses;  // by node; the nodes need not be listening yet
     Duration timeout;                    // the timeout of one request, including its retries
     const std::atomic<bool>* interrupted = nullptr;
   };
-  // Gets the outcome of each request, in the words of decided.h.
+  // Gets the outcome of each request, as a string formatted by decided.h.
   using Listener = std::function<void(const sim::CourseRequest& request, const std::string& words)>;
 
   CourseClients(Settings settings, Listener listener)

@@ -1,4 +1,4 @@
-// The exceptions of work with real processes, and the units in their messages.
+// The exceptions thrown while running a real cluster, and a helper for their messages.
 #pragma once
 
 #include <quorate/units.h>
@@ -15,7 +15,7 @@ class ClusterError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Ctrl-C: give up, clean up, and end.
+// Thrown after Ctrl-C, so that the program cleans up and exits.
 class Interrupted : public std::runtime_error {
  public:
   Interrupted() : std::runtime_error("interrupted") {}

@@ -1,9 +1,10 @@
-// The file in memory through which the members of a local cluster report facts to their parent.
+// The in-memory file through which the members of a local cluster report their decisions (Facts) to
+// the parent process.
 //
 // All members append to one file, so none ever waits for the reader. Both sides are the same
-// executable, and the bytes are those of the struct. A member writes at the end of its turn, when
-// its messages may have been answered already: the facts of one node are in order, but an effect
-// on one node can precede its cause on another (story.h sorts that out).
+// executable, so the file holds raw NodeFact structs. A member writes at the end of its turn, when
+// its messages may have been answered already: the facts of one node are in order, but an effect on
+// one node can precede its cause on another (story.h sorts that out).
 #pragma once
 
 #include <quorate/units.h>
@@ -15,7 +16,8 @@
 
 namespace quorate::cli {
 
-// SIGKILL can cut a write short at the end of a page. The size divides a page, so no fact is torn.
+// SIGKILL can cut a write short at the end of a page. The page size is a multiple of this struct's
+// size, so no fact is torn.
 struct alignas(64) NodeFact {
   NodeId node;
   Time at;  // CLOCK_MONOTONIC, which all processes share
@@ -25,7 +27,7 @@ struct alignas(64) NodeFact {
 // A member's side: gathers the facts of a turn and appends them with one write.
 class FactWriter {
  public:
-  // -1: nobody listens. The descriptor stays open.
+  // If `fd` is -1, facts are discarded. Does not take ownership of `fd`.
   explicit FactWriter(int fd) : fd_(fd) {}
 
   void add(const NodeFact& fact) {

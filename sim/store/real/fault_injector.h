@@ -55,7 +55,8 @@ class FaultInjector {
 
   LocalCluster& cluster_;
   std::vector<sim::PlannedFault> faults_;
-  // The delays and the partitions that are in force on each way, and the pauses of each node.
+  // The delays and the partitions that are in force in each direction of a link, and the pauses of
+  // each node.
   std::map<std::tuple<NodeId, NodeId, sim::FaultKind>, std::set<std::size_t>> in_force_;
   std::map<NodeId, std::set<std::size_t>> pauses_;
   std::vector<bool> has_crashed_;     // by fault: crashes that took a node down

@@ -5,7 +5,7 @@
 
 namespace quorate::cli {
 
-// "ext4"; empty: not known.
+// Returns a name such as "ext4", or an empty string if the file system is unknown.
 std::string file_system_of(const std::string& folder);
 
 }  // namespace quorate::cli

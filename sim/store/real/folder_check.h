@@ -13,7 +13,7 @@
 
 namespace quorate::cli {
 
-// In ascending order: the worst finding decides.
+// Ordered by severity. A folder gets the verdict of its worst finding.
 enum class FolderVerdict { passed, undecided, damaged };
 
 struct FolderFinding {
@@ -23,7 +23,7 @@ struct FolderFinding {
   std::optional<ByteCount> offset = {};  // in the log
 };
 
-// What a member that started on the log would have.
+// The state that a member would recover from the log.
 struct LogContents {
   Lsn base;  // The usable records are those after `base`, up to `last`.
   Lsn last;
@@ -32,7 +32,7 @@ struct LogContents {
   SnapshotId snapshot;
   Generation generation;
   NodeId voted_for;
-  Lsn restore_until;  // None, unless damage has cost records up to this LSN.
+  Lsn restore_until;  // The last LSN that was lost to damage, or none.
   // From the log's founding record, which may not be committed.
   ClusterIdentity identity = {};
 };

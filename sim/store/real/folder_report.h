@@ -11,8 +11,8 @@ namespace quorate::cli {
 
 struct FolderReportOptions {
   bool json = false;
-  bool lists_records = false;  // Reads the log once more.
-  std::size_t columns = 0;     // The width to which sentences are filled.
+  bool lists_records = false;  // Listing the records takes a second pass over the log.
+  std::size_t columns = 0;     // The width to which sentences are wrapped.
 };
 
 // Gives the report to `print` in parts of bounded size. Stops and returns false if `print` does.

@@ -1,7 +1,7 @@
-// The guarantees that are checked on a real cluster with elections, whoever has led.
+// The guarantees that are checked on a real cluster with elections, whichever nodes were leaders.
 //
-// Each function returns a sentence on the violation, without a period, or an empty string. The
-// clauses are those of sim/docs/store/guarantees.md.
+// Each function returns a sentence that describes the violation, without a period, or an empty
+// string. The clauses are those of sim/docs/store/guarantees.md.
 #pragma once
 
 #include <span>

@@ -1,4 +1,5 @@
-// `quorate demo`: the lesson on acks and quorums, played by a fixed leader and its followers.
+// `quorate demo`: the lesson on acks and quorums (sim/docs/store/lesson.md), run on a fixed leader
+// and its followers.
 //
 // The outcome of each write follows from the quorum rule and from the followers that run. Any
 // other outcome is a failure.
@@ -27,7 +28,7 @@ struct DemoPlan {
   int acks_needed() const { return quorate::acks_needed(quorum, static_cast<int>(followers)); }
 };
 
-// The scenario that shows the same in the simulator: "five_records".
+// Returns the name of the scenario that simulates `plan`, such as "five_records".
 std::string simulated_by(const DemoPlan& plan);
 
 // Returns and throws like Demo::play(), and leaves nothing behind.

@@ -1,9 +1,9 @@
 // A cluster on this machine: each member is a child process that runs `quorate node` on loopback.
 //
-// It owns a folder (cluster files, logs, the members' output) and its ports, also while a member
-// is down. The destructor kills the members and removes the folder; they also die with this
-// process, whatever ends it. All calls come from one thread, which outlives the object (child.h).
-// They throw PosixError when the machine refuses a folder, a port or a process.
+// It owns a folder (cluster files, logs, the members' output) and its ports, even while a member is
+// down. The destructor kills the members and removes the folder; they also die with this process,
+// whatever ends it. All calls come from one thread, which outlives the object (child.h). They throw
+// PosixError when the machine refuses a folder, a port or a process.
 #pragma once
 
 #include <functional>
@@ -81,7 +81,7 @@ class LocalCluster {
   void start_all();
   void start(NodeId node);
   void kill(NodeId node);   // SIGKILL
-  Ended stop(NodeId node);  // SIGTERM, also if it is paused
+  Ended stop(NodeId node);  // SIGTERM, even if the node is paused
   // Returns a sentence about a member that did not exit cleanly, or an empty string.
   std::string stop_all();
   void set_paused(NodeId node, bool paused);  // SIGSTOP, SIGCONT
@@ -102,7 +102,8 @@ class LocalCluster {
 
   // The listener gets each fact, from within poll(), a wait or start().
   void on_fact(std::function<void(const NodeFact&)> listener) { listener_ = std::move(listener); }
-  // Takes in the new facts. If there are none, sleeps for a tick, but not past `until`.
+  // Reads the members' new facts (fact_file.h). If there are none, sleeps for kTick, but not past
+  // `until`.
   void poll(Time until = Time());
   void poll_for(Duration span);
   // Polls until `done`. Throws "waited in vain, ..., until <what>" after `patience`.

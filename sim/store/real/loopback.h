@@ -13,7 +13,7 @@ namespace quorate::cli {
 // both sockets set SO_REUSEADDR. While no child listens, connections are refused at once.
 class OwnPort {
  public:
-  // On 127.0.0.1. Throws PosixError.
+  // Reserves a port on 127.0.0.1. Throws PosixError.
   OwnPort();
 
   const std::string& address() const { return address_; }  // "127.0.0.1:port"

@@ -1,7 +1,7 @@
 // One RESP2 connection to a node on this machine. All clients of a real cluster are built on it.
 //
 // Every wait ends at a given time, or with Interrupted as soon as `interrupted` is set. After a
-// ClusterError the connection can't be used any more. One thread.
+// ClusterError the connection can't be used any more. Not thread-safe.
 #pragma once
 
 #include <initializer_list>
@@ -46,7 +46,8 @@ class RespClient {
   void send(std::initializer_list<std::string_view> words, Time until);
   void send_encoded(ByteSpan request, Time until);
   RespAnswer receive(Time until);
-  // Like receive(), but a missing answer is no error. By default it does not wait.
+  // Like receive(), but returns nullopt if no answer arrives by `until`. By default it does not
+  // wait.
   std::optional<RespAnswer> try_receive(Time until = Time());
 
   int fd() const { return fd_.get(); }

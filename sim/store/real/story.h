@@ -1,17 +1,18 @@
-// Turns the facts of several processes into the lines of a demo, causes before effects.
+// Turns the decisions (Facts) that several processes report into the lines of a demo, causes before
+// effects.
 //
 // Each node's facts arrive in order, but a leader may seem to count an ack that its follower has
-// not sent yet (fact_file.h). So a fact waits until its cause has been told: a vote for the
-// request, an election for its votes, an ack for the shipment, a quorum for its acks. Nothing waits
-// for a process that has ended. Elections, the path of each write and the return of a node get
-// lines:
+// not sent yet (fact_file.h). So a fact is *told* (processed, and printed if it has a line) only
+// after its cause: a vote after the request, an election after its votes, an ack after the
+// shipment, a quorum after its acks. No fact waits for a process that has ended. Lines are printed
+// for elections, the steps of each write, and the return of a node:
 //
 //   leader: shipped record LSN=1, waiting for quorum (Q=1)
 //   follower-1: ack LSN=1 status=OK
 //   leader: quorum reached for LSN=1 (1/1 acks)
 //
-// With a fixed leader it keeps to the lesson: followers tell only their acks, and an ack that the
-// quorum did not need comes after the quorum.
+// With a fixed leader the output follows sim/docs/store/lesson.md: followers print only their acks,
+// and an ack that the quorum did not need comes after the quorum.
 #pragma once
 
 #include <deque>
@@ -46,7 +47,7 @@ class Story {
     // As a leader:
     bool serves = false;
     Lsn shipped, committed;
-    std::set<NodeId> shipped_to;  // on their present connections
+    std::set<NodeId> shipped_to;  // the peers that were sent records on their current connection
 
     // As a follower:
     NodeId follows;
@@ -64,7 +65,7 @@ class Story {
   // Call it before a request is sent to `node`, so that its forwarding is printed before the
   // leader's work.
   void asks(NodeId node) { at(node).is_asked = !at(node).serves; }
-  // From now on the appends and syncs of `node` get lines, too. NodeId() turns that off.
+  // From now on the appends and syncs of `node` are printed, too. NodeId() turns that off.
   void watch_disk(NodeId node) { watched_ = node; }
 
   // ---- what has been told so far

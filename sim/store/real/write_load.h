@@ -19,7 +19,7 @@ namespace quorate::cli {
 enum class WriteFate : std::uint8_t {
   unanswered,  // neither an answer nor an end of the connection
   ok,
-  timeout,  // fate unknown; where nodes elect, also because the leader was deposed
+  timeout,  // outcome unknown: the write timed out, or an elected leader was deposed
   refused,  // nothing was done
   lost,     // the connection ended before the answer
 };
@@ -44,11 +44,11 @@ struct WriteLoad {
   std::function<void(std::uint64_t n, const TimedWrite& write, const std::string& detail)> on_end;
   // Called for what no node may send: an unknown answer, a second one, bytes that are not RESP2.
   std::function<void(const std::string& answer)> on_odd_answer;
-  // Asked at least every 50 ms. Once it is false, only the writes in flight are waited for.
+  // Called at least every 50 ms. Once it returns false, run() only waits for the writes in flight.
   std::function<bool()> should_continue;
 };
 
-// Runs on the calling thread. Throws PosixError, and what the functions throw.
+// Runs on the calling thread. Throws PosixError, and whatever the callbacks of `load` throw.
 void run(const WriteLoad& load);
 
 }  // namespace quorate::cli

@@ -30,7 +30,7 @@ struct Kinds {
 
 inline Kinds kinds_with(std::string_view name, Features needed) {
   const Features of_store = features_of(store_format()) | kOwnKeys;
-  // ProgramFormat accepts these with a warning, since release 0.2.0 did.
+  // ProgramFormat accepts these two names with a warning, since release 0.2.0 did.
   const bool is_ignored = name == "join_percent" || name == "wake_up";
   return {has_all(of_store | kFixedLeader, needed), has_all(of_store | kElectedLeader, needed),
           has_all(kLinkedCodeFeatures | kElectedLeader, needed),
@@ -43,7 +43,7 @@ inline Kinds kinds_with(const reading::KeyShape& key) {
   return kinds_with(names_fault ? key.shape.words.front() : key.key, key.use.scope);
 }
 
-// The key's sentence, followed by the kinds of node that have it unless all do.
+// Returns the key's description, followed by the kinds of node that have it unless all do.
 inline std::string meaning_of(const reading::KeyShape& key) {
   REQUIRE_MESSAGE(!key.use.about.empty(), std::string(key.key), " needs a sentence");
   const std::string about(key.use.about);

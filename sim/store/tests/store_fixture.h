@@ -1,4 +1,4 @@
-// The harness with the store as its subject, in the few words that tests need.
+// Shorthands for tests that run the store in the harness.
 #pragma once
 
 #include <string>
