@@ -20,7 +20,7 @@ inline void put_json(std::ostream& out, const sim::reading::JsonValue& json) {
 sim::reading::JsonValue answers_json(const Answers& answers);
 sim::reading::JsonValue why_json(const Why& why);
 void map_rates(const sim::JsonMapping& parent, Rates& rates);  // under the key "rates"
-// Under the key "signature". Its `check` is a key of the parent.
+// Maps `given` under the key "signature". The signature's `check` is stored in the parent object.
 void map_signature(const sim::JsonMapping& parent, const std::string& check,
                    std::optional<sim::endings::Signature>& given);
 void map_confirmation(const sim::JsonMapping& parent, std::optional<Confirmation>& given);

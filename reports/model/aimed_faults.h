@@ -1,4 +1,5 @@
-// Counts of the random faults that wait for a site or for an event, which may never come.
+// Counts of the random faults that wait for a trigger, which may never come: a system call at a
+// particular call site, or an event.
 #pragma once
 
 #include <cstdint>

@@ -29,7 +29,7 @@ struct CheckedOperation {
 struct CheckedKey {
   std::string key;                           // as JSON text; null in a history without keys
   std::string sentence;                      // why the operations contradict each other
-  bool is_minimal = true;                    // false if the search for fewer was stopped
+  bool is_minimal = true;                    // false if the search for fewer operations was stopped
   std::vector<CheckedOperation> operations;  // in the order in which they began
   std::uint64_t others = 0;                  // operations on this key that are not shown
   std::string hint = {};                     // advice on an option that may be missing
@@ -54,9 +54,9 @@ struct CheckResult {
   std::uint64_t failed = 0;   // operations that certainly have not happened
   std::uint64_t keys = 0;
   std::vector<CheckedKey> contradictions;  // one for each key that is not linearizable
-  std::vector<std::string> undecided;      // keys for which the memory did not suffice
+  std::vector<std::string> undecided;      // keys whose search ran out of memory
   std::uint64_t memory_mib = 0;            // the limit of memory
-  std::vector<std::string> notes = {};     // remarks on what the reader has skipped
+  std::vector<std::string> notes = {};     // remarks on input that the parser skipped
   // Keys whose search was stopped because another key is not linearizable.
   std::vector<std::string> unfinished = {};
   std::optional<CheckedWorkload> workload = {};  // nothing for registers

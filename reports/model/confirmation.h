@@ -12,14 +12,16 @@ namespace quorate::reports {
 struct Confirmation {
   bool has_failure = true;  // whether the simulated run has failed
   std::uint32_t tries = 0;
-  std::uint32_t confirmed = 0;  // tries that have failed with the same damage as that run
+  std::uint32_t confirmed = 0;  // tries that failed in the same way as the simulated run
   std::uint32_t failed_otherwise = 0;
   std::uint32_t undecided = 0;
   std::string reason = {};  // why tries were undecided, or why none was made
-  std::string missed = {};  // if no try has reached its anchors: the first call that differed
-  std::optional<bool> fails_without_faults = {};  // tried only after a confirmation
+  // If no try reached the system calls at which its faults were planned: the first call that
+  // differed from the simulated run.
+  std::string missed = {};
+  std::optional<bool> fails_without_faults = {};  // tested only once a try confirms the failure
   std::uint32_t tries_without_faults = 0, confirmed_without_faults = 0;
-  std::vector<std::string> left_out = {};  // faults that have no real form
+  std::vector<std::string> left_out = {};  // faults that a real run can't inject
   // The remaining fields describe one try: one that confirms the failure, or else one that fails,
   // or else the first.
   std::string seen = {};  // the try's violation

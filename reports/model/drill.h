@@ -12,8 +12,8 @@ struct Drill {
   enum class Outcome : std::uint8_t {
     noticed,
     unnoticed,
-    no_data,   // left out, since the machines have written at most scratch files
-    not_made,  // no run of the drill has come to a verdict
+    no_data,   // skipped, since the machines wrote nothing but scratch files
+    not_made,  // no run of the drill reached a verdict
   };
 
   Kind kind = Kind::cut_off;
@@ -21,8 +21,8 @@ struct Drill {
   bool is_needed = false;  // a sweep is undecided unless this drill is noticed
   std::string promise;     // the promise whose check must notice the drill; empty: any check may
   Outcome outcome = Outcome::not_made;
-  // The check or key that has noticed the drill. If none has, a clause that says what has happened
-  // instead.
+  // The check, or the key of the system file, that noticed the drill. If none did, a clause that
+  // says what happened instead.
   std::string detail = {};
   std::uint64_t runs = 0;
   std::string repro = {};         // the command that replays the run which `detail` is about
@@ -31,7 +31,7 @@ struct Drill {
   bool is_missed() const { return outcome == Outcome::unnoticed || outcome == Outcome::not_made; }
 };
 
-// Returns the word that scenarios, system files and JSON have for the kind.
+// Returns the kind's name in scenarios, system files and JSON.
 constexpr std::string_view to_text(Drill::Kind kind) {
   return kind == Drill::Kind::cut_off ? "cut_off" : "data_loss";
 }

@@ -5,7 +5,7 @@
 
 namespace quorate::reports {
 
-// Decides by the name, because stored results and kept failures know nothing else about a check.
+// Decides by the name, because stored results and failure files record only a check's name.
 constexpr bool is_liveness_check(std::string_view name) { return name.starts_with("eventually_"); }
 
 }  // namespace quorate::reports

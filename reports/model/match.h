@@ -1,4 +1,5 @@
-// What a report says about the reach of a known file: what it has covered, and what it could.
+// Reports which failures a known file covers, and which others it could cover. A known file is a
+// saved failure that the user has marked as known; the failures that it covers do not fail a sweep.
 #pragma once
 
 #include <optional>
@@ -9,11 +10,10 @@
 
 namespace quorate::reports {
 
-// Returns the messages of the runs that a known file has covered, except the message that it has
-// recorded and those that it lists.
+// Returns the messages of the runs that the known file `kept` covers, except the file's own message
+// and those that it lists.
 std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResult& sweep);
-// Returns the lines of source at which those runs have failed, where they are not those of the
-// file's own run.
+// Returns the source lines at which the covered runs failed, except those of the file's own run.
 std::vector<std::string> other_sources(const KeptFailure& kept, const SweepResult& sweep);
 
 struct ProposedMatch {
@@ -21,14 +21,14 @@ struct ProposedMatch {
   std::string match;
 };
 
-// Returns a `match` with which a known file would also cover this new failure, if the two resemble
-// each other. Crashes do if their innermost function is the same; other failures do if their
-// messages share several words in a row.
+// Returns a pattern for the key `match`, with which a known file would also cover this new failure,
+// if the two resemble each other. Crashes do if their innermost function is the same; other
+// failures do if their messages share several words in a row.
 std::optional<ProposedMatch> proposed_match(const Failure& failure, const SweepResult& sweep);
-// The same for the failure in the run of a kept file.
+// Like the above, for the failure that the replay of `kept` has shown.
 std::optional<ProposedMatch> proposed_match(const KeptFailure& kept, const SweepResult& sweep);
 
-// Returns that proposal as two lines, which must not be wrapped. Empty without a proposal.
+// Returns proposed_match() as two lines, which must not be wrapped. Empty without a proposal.
 std::string match_advice(const Failure& failure, const SweepResult& sweep);
 std::string match_advice(const KeptFailure& kept, const SweepResult& sweep);
 

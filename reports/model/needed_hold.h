@@ -1,4 +1,4 @@
-// A hold of a thread without which a run passes, in the terms of the program's author.
+// A hold (a brief stop of one thread) that a failure needs, described for the program's author.
 #pragma once
 
 #include <cstdint>

@@ -10,15 +10,15 @@ namespace quorate::reports {
 
 struct Objection {
   SweepVerdict verdict = SweepVerdict::undecided;
-  std::string requirement;   // which the sweep has not met: "all shards finish"
+  std::string requirement;   // the requirement that is not met: "all shards finish"
   std::string text;          // "shard 3 of 16 did not finish"
   bool is_itemized = false;  // it only sums up drills or warnings, which reports also list
 };
 
-// Returns them in the order of their verdicts, so the first one decides.
+// Returns the objections in the order of SweepVerdict, so the first one decides the verdict.
 std::vector<Objection> objections_to(const SweepResult& sweep);
 
-// The requirement that a run without a verdict fails.
+// The Objection::requirement that is not met if some run has no verdict.
 inline constexpr const char* kAllRunsEnd = "all runs end";
 
 }  // namespace quorate::reports

@@ -1,4 +1,4 @@
-// Counts of things that runs have met, which are no violations but must appear in a report.
+// Counts of things that happened in runs, which are not violations but must appear in a report.
 #pragma once
 
 #include <compare>
@@ -17,14 +17,14 @@ struct Observation {
   enum class Kind : std::uint8_t {
     // A run counts each of these at most once.
     missing_call,  // text: a system call that the simulator lacks
-    known_limit,   // text: "what: how it differs", of a partial call or an absent file
+    known_limit,   // text: "what: how it differs", for a partly simulated call or a missing file
     remark,        // text: a sentence
     // These are counted each time.
-    client_failure,  // text: the last words of a client that has ended with an error
+    client_failure,  // text: the last output of a client that exited with an error
     assertion,       // text: the message of an assertion that must be met; a count of 0 declares it
     failover,        // with took_ms and stated_ms
-    excused_end,     // text: why the end of a process is no violation
-    site,            // text: the site's name; counted for each run that injects `fault` there
+    excused_end,     // text: why the exit of a process is not a violation
+    site,            // text: a call site's name; counted for each run that injects `fault` there
     // The count of this kind does not matter.
     caveat,  // a warning, as raised by warn()
     // Counted for each run in which the pattern has matched a line. A count of 0 only declares it.

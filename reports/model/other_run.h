@@ -12,7 +12,7 @@ struct OtherRun {
 
   Outcome outcome = Outcome::passes;
   std::vector<std::string> other_builds;  // the files whose build ids have changed
-  std::string other_version;       // the version that has kept the failure; empty if it is this one
+  std::string other_version;       // the version that saved the failure; empty if it is this one
   std::uint64_t similar_runs = 0;  // how many similar runs were searched for the failure
 };
 

@@ -1,4 +1,4 @@
-// How much was checked of one promise, or by one of the user's own checks.
+// The evidence for one promise or user-defined check: how often it was put to the test.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@
 
 namespace quorate::reports {
 
-// The evidence from the runs that have drawn one combination of the settings.
+// The evidence from the runs that drew one combination of the settings in the key `choose`.
 struct SettingsEvidence {
   std::uint64_t runs = 0;  // the runs that needed evidence
   std::uint64_t runs_with_any = 0;
@@ -23,7 +23,7 @@ struct PromiseEvidence {
   // If true, a sweep that has judged nothing is undecided. It is false if the run lacks the fault
   // that the promise is about.
   bool is_needed = true;
-  std::uint64_t runs = 0;         // the runs that have judged anything; the runner sets it
+  std::uint64_t runs = 0;         // the number of runs with `judged` > 0; the runner sets it
   bool faults_are_holds = false;  // the only faults that the runs can have are holds of threads
   // The key describes the settings in words. Most systems have no entry.
   std::map<std::string, SettingsEvidence> by_settings = {};

@@ -23,7 +23,7 @@ struct ShortStory {
     bool is_fault = false;
     std::uint64_t rank = 0;  // a view that lacks room drops the rows with the highest ranks
   };
-  // A node at the time of the violation. A field is empty if the run has not shown it.
+  // A node at the time of the violation. A field is empty if its value is unknown.
   struct Node {
     std::string name;
     std::string state;           // "down", "leads in term 2"

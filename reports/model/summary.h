@@ -1,4 +1,4 @@
-// What a sweep comes to: its verdict, the reasons, and its warnings. Text, JSON, JUnit, SARIF and
+// The summary of a sweep: its verdict, the reasons, and its warnings. Text, JSON, JUnit, SARIF and
 // the index page all render this, so they can't disagree.
 //
 // The strings may contain text from users' programs. Each writer escapes them.
@@ -14,7 +14,7 @@
 
 namespace quorate::reports {
 
-// A failure that this sweep has found, or a kept one that still fails. The pointers lead into the
+// A failure that this sweep found, or a saved one that still fails. The pointers point into the
 // SweepResult.
 struct FailureSummary {
   std::string check;
@@ -24,13 +24,13 @@ struct FailureSummary {
   const ReplayResult* run = nullptr;  // the run to show, with its command and page; may be null
   const Failure* failure = nullptr;   // null if only the kept file has shown it
   const KeptFailure* kept = nullptr;  // null if it has no file
-  bool is_tolerated = false;          // it is known because it needs an extreme speed
+  bool is_tolerated = false;          // it counts as known because it needs an extreme speed
 };
 
 struct Summary {
   SweepVerdict verdict = SweepVerdict::passed;
   std::vector<FailureSummary> failures;  // new ones first, and then the more frequent
-  std::vector<Objection> objections;     // the gravest first
+  std::vector<Objection> objections;     // the most severe first
   std::vector<Warning> warnings;         // without the allowed ones
   std::vector<Warning> allowed;
   std::vector<std::string> checked, tolerated, not_tested;  // a phrase for each item
@@ -47,7 +47,8 @@ struct Summary {
 Summary summarize(const SweepResult& sweep);
 // Returns only Summary::failures.
 std::vector<FailureSummary> summarize_failures(const SweepResult& sweep);
-// Returns those that a seed has shown, and that fail the sweep, in the same order.
+// Returns the failures that a seed of this sweep found and that fail the sweep, in the order of
+// `summary.failures`.
 std::vector<std::reference_wrapper<const Failure>> new_failures_of(const Summary& summary);
 
 // Returns whether the file's run shows a failure that is not reported for a seed or another file.

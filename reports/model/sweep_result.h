@@ -2,6 +2,9 @@
 //
 // Nothing that can be derived is stored, so a merged result needs no more than sums and unions to
 // equal the result of a single sweep.
+//
+// Failures are grouped by their check and their "place", which is the name of the group. A "story"
+// is the ReplayResult of a failed run. A "kept" failure is one that a sweep has saved as a file.
 #pragma once
 
 #include <cstddef>
@@ -22,29 +25,30 @@
 
 namespace quorate::reports {
 
-// The run of a scenario that had the most events; of equal ones, that with the lowest seed.
+// The run of a scenario that had the most events. Ties go to the lowest seed.
 struct LongestRun {
   std::uint64_t events = 0;
   std::uint64_t seed = 0;
 };
 
-// The runs of a scenario that could not be made to their end.
+// The runs of a scenario that could not be completed.
 struct GivenUp {
   static constexpr std::size_t kMostNamed = 10;
 
   struct Run {
     std::uint64_t seed = 0;
     std::string reason;
-    std::string repro;             // the command that makes it again
-    std::vector<Clue> waits = {};  // of its threads; only the first run has them
+    std::string repro;             // the command that replays the run
+    std::vector<Clue> waits = {};  // what its threads waited for; set only for the first run
   };
 
   std::uint64_t runs = 0;
-  std::uint64_t seed = 0;       // the lowest
-  std::vector<Run> named = {};  // ascending; the lowest kMostNamed. None in results of 0.2.0
+  std::uint64_t seed = 0;  // the lowest seed of these runs
+  // The kMostNamed runs with the lowest seeds, ascending. Empty in results of 0.2.0.
+  std::vector<Run> named = {};
 };
 
-// The run with the lowest seed among those of a scenario that have raised one warning.
+// Among a scenario's runs that raised a given warning, the one with the lowest seed.
 struct WarnedRun {
   std::uint64_t seed = 0;
   std::string repro;
@@ -54,23 +58,23 @@ struct SweptScenario {
   std::string file;  // as it was named on the command line
   std::string about;
   std::uint64_t runs = 0;
-  std::uint64_t violations = 0;       // runs with at least one
+  std::uint64_t violations = 0;       // the number of runs with a violation
   std::uint64_t digest = 0;           // over all its runs, whatever their order
   double seconds = 0;                 // processor time of its runs
-  std::optional<ReplayResult> first;  // the story of its lowest broken seed
-  // Faults of the scenario that in no run struck before the last client was done.
+  std::optional<ReplayResult> first;  // the failed run with the lowest seed
+  // The scenario's faults that no run injected before its last client had finished.
   std::vector<std::string> idle_faults = {};
-  std::string path = {};          // of its file; relative if that is below the working directory
-  std::uint64_t fingerprint = 0;  // of its contents
+  std::string path = {};          // the file's path; relative if it is below the working directory
+  std::uint64_t fingerprint = 0;  // a hash of the scenario's contents
   bool is_swarm = false;          // it draws its faults from the seed
-  std::uint64_t events = 0;       // of all its runs
+  std::uint64_t events = 0;       // the total over all its runs
   LongestRun longest = {};
-  GivenUp given_up = {};    // they have no verdict
-  GivenUp unrepeated = {};  // they have passed, but the second run of always_repeats has not ended
-  // Of the tests of `quorate test`.
-  std::uint64_t together_of = 0;  // it runs that many scenarios before it as one command
-  std::uint64_t skipped = 0;      // runs
-  std::string skip_reason = {};   // of the first of those
+  GivenUp given_up = {};    // the runs without a verdict
+  GivenUp unrepeated = {};  // runs that passed, but whose rerun for always_repeats did not end
+  // The next three are only for `quorate test`.
+  std::uint64_t together_of = 0;  // if N > 0, it runs the N preceding scenarios as one command
+  std::uint64_t skipped = 0;      // the number of skipped runs
+  std::string skip_reason = {};   // why the first of those runs was skipped
 
   std::vector<FaultNotice> notices = {};  // those that apply to all its runs
   // The events of all its runs, plus the work of their programs. It is the same on every machine.
@@ -86,7 +90,7 @@ struct BrokenSeeds {
   std::size_t scenario = 0;  // an index into SweepResult::scenarios
   std::uint64_t runs = 0;
   std::vector<std::uint64_t> seeds = {};  // ascending; the lowest kMostListed
-  // The lowest that is none of Failure::extreme_runs. Such a run is enough to fail the sweep.
+  // The lowest seed whose run is not among Failure::extreme_runs. One such run fails the sweep.
   std::optional<std::uint64_t> usual_seed = {};
 
   // The seed that reports describe in full.
@@ -121,17 +125,22 @@ struct Failure {
   std::optional<ReplayResult> first = {};  // the story of broken.front().told_seed()
   QuickestRun quickest = {};
   std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
-  bool is_rare = false;     // hardly any run near that one shows it; known once it is shrunk
-  std::uint64_t extreme_runs = 0;  // with a speed or a hold that tests need not stand
-  std::string message = {};        // its sentence in the shrunk run, or else in the quickest
+  bool is_rare = false;     // hardly any run similar to `shrunk` fails; set by shrinking
+  // The number of runs with a machine speed or a thread hold that tests need not tolerate.
+  std::uint64_t extreme_runs = 0;
+  std::string message = {};  // the violation's sentence in the shrunk run, or else the quickest
   std::uint64_t shrunk_digest = 0;
-  std::string test = {};  // of `quorate test`, which may have run among others; none up to 0.4.0
-  std::vector<SeenMessage> messages = {};                 // sorted; they differ in more than digits
-  std::optional<sim::endings::Signature> signature = {};  // of the quickest run; none up to 0.6.0
-  std::set<std::set<std::string>> sources = {};  // the endings::lines_of() its runs; the first 50
+  // For `quorate test`: the failed test, which may have run together with others. Empty in results
+  // up to 0.4.0.
+  std::string test = {};
+  std::vector<SeenMessage> messages = {};  // sorted; they differ in more than digits
+  // The signature of the quickest run. Missing in results up to 0.6.0.
+  std::optional<sim::endings::Signature> signature = {};
+  // The distinct values of endings::lines_of() in its runs; only the first 50 in sorted order.
+  std::set<std::set<std::string>> sources = {};
 };
 
-// The runs of one scenario that had just these failures, two or more.
+// The runs of one scenario that had exactly this set of two or more failures.
 struct JointFailures {
   std::size_t scenario = 0;
   std::string check;
@@ -140,54 +149,55 @@ struct JointFailures {
 };
 
 struct RunsWithFaults {
-  std::uint64_t finished = 0;          // a fault has struck, and all checks were made
-  std::uint64_t ended_by_failure = 0;  // before or after their faults
+  std::uint64_t finished = 0;          // runs that injected a fault and completed all checks
+  std::uint64_t ended_by_failure = 0;  // runs that a failure ended, before or after their faults
 };
 
-// A file of the failure folder.
+// A file in the folder of --failures, and the result of replaying it in this sweep.
 struct KeptFailure {
   std::string file;
   std::string check;
   std::string place;
-  std::string commit;  // at which it was found
+  std::string commit;  // the commit at which the failure was found
   bool is_new = false;
-  bool was_mended = false;  // before this sweep
+  bool was_mended = false;  // it was marked as fixed before this sweep
   bool is_played = false;
-  std::optional<ReplayResult> story = {};  // if it was played and failed
-  std::string version = {};                // of quorate, that wrote the file; empty: unknown
-  // The runs that were searched for it because its own pass. With a story: until one failed.
+  std::optional<ReplayResult> story = {};  // set if it was replayed and failed
+  std::string version = {};  // the version of quorate that wrote the file; empty if unknown
+  // How many similar runs were searched for the failure because the file's own runs pass. If
+  // `story` is set, the search ended at the first run that failed.
   std::uint64_t nearby_runs = 0;
-  bool is_rare = false;           // as of a Failure
-  std::string shrunk = {};        // a minimal scenario that fails, where the file had none
-  bool is_given_up = false;       // its own run has no verdict; then it is not played
-  std::string reason = {};        // for that, where it is not a limit
-  bool is_known = false;          // as its file says: the failure does not fail a sweep
-  bool shows_another = false;     // its story is of another failure, which is not known
-  std::string known_reason = {};  // the user's words
-  Rates rates = {};               // of earlier sweeps
-  bool is_cut_short = false;      // the time was up before the runs near it could show a fix
-  std::string message = {};       // of its failure, if a run has shown that at its place
-  // These have the same meaning as in the file. Only a known one has a `match`, which is then
-  // named by `place`.
+  bool is_rare = false;           // see Failure::is_rare
+  std::string shrunk = {};        // a minimal failing scenario, if the file had none
+  bool is_given_up = false;       // its own run has no verdict; `is_played` is then false
+  std::string reason = {};        // why the run has no verdict; may be empty if it reached a limit
+  bool is_known = false;          // the user has marked it as known, so it does not fail a sweep
+  bool shows_another = false;     // `story` shows a different failure, which is not a known one
+  std::string known_reason = {};  // the user's reason for marking it as known
+  Rates rates = {};               // the failure rates in earlier sweeps
+  bool is_cut_short = false;      // time ran out before enough similar runs passed to show a fix
+  std::string message = {};  // the violation's sentence, if a run has shown the file's own failure
+  // These have the same meaning as in FailureFile. Only a known failure has a `match`, and its
+  // `place` is then named after that pattern.
   std::string match = {}, role = {}, former_place = {};
   std::vector<std::string> functions = {}, listed_messages = {};
   std::string covered_by = {};  // a known file that covers the failure of this one
-  std::optional<sim::endings::Signature> signature = {};  // as in the file, or as a run now has it
-  std::string released_place = {};                        // as in the file
+  std::optional<sim::endings::Signature> signature = {};  // from the file, or updated by a replay
+  std::string released_place = {};                        // see FailureFile
   std::string other_place = {};  // with `shows_another`: the place of that other failure
 
   bool is_accepted() const { return (is_known || !covered_by.empty()) && !shows_another; }
   bool fails_sweep() const { return story && !is_accepted(); }
 };
 
-// In how many runs two kinds of fault both struck while clients were at work.
+// The number of runs in which both kinds of fault were injected while clients were active.
 struct FaultPair {
   std::string one;
   std::string other;
   std::uint64_t runs = 0;
 };
 
-// The requests to replicas under test that begin with one word.
+// Counts the requests to replicas under test whose first word is `verb`.
 struct RequestCount {
   std::string verb;
   std::uint64_t asked = 0;
@@ -199,11 +209,11 @@ struct Shards {
   static constexpr std::uint64_t kMost = 100'000;
 
   std::uint64_t count = 1;
-  std::vector<std::uint64_t> included = {1};  // their runs are in this result; ascending
+  std::vector<std::uint64_t> included = {1};  // the shards whose runs are in this result; ascending
   std::vector<std::uint64_t> missing = {};    // after a merge: absent or interrupted; ascending
 };
 
-// What tells whether an interrupted sweep can be continued: the code must still be the same.
+// Data for checking that the code is unchanged, so that an interrupted sweep can be resumed.
 struct Resume {
   struct Sample {
     std::size_t scenario = 0;
@@ -217,51 +227,52 @@ struct Resume {
 
 struct SweepResult {
   std::uint64_t first_seed = 0;
-  std::uint64_t last_seed = 0;  // the last one asked for; with --for, or interrupted, reached
+  // The last seed requested or, with --for or after an interrupt, the last seed reached.
+  std::uint64_t last_seed = 0;
   std::string mistake;
   int jobs = 1;
-  bool interrupted = false;    // or still running: the verdict so far
-  bool stopped_early = false;  // at a violation or a run given up, without --keep-going
+  bool interrupted = false;    // also set while the sweep is running; the verdict is provisional
+  bool stopped_early = false;  // at a violation or a run without a verdict; not with --keep-going
   std::uint64_t runs = 0;
   std::uint64_t violations = 0;
-  std::uint64_t not_judged = 0;  // runs given up, or of which one check could say nothing
+  std::uint64_t not_judged = 0;  // runs without a verdict, or in which a check could not decide
   std::uint64_t digest = 0;
-  double seconds = 0;  // by the wall clock; of several shards, the sum
+  double seconds = 0;  // wall-clock time, summed over the shards
   std::vector<SweptScenario> scenarios;
   std::vector<Probe> probes;               // those with count 0 were never reached
   std::vector<std::string> needed_probes;  // the sweep does not pass without them
-  std::vector<FaultPair> fault_pairs;      // all that could meet, sorted
+  std::vector<FaultPair> fault_pairs;      // all pairs that could occur in one run, sorted
   std::vector<Failure> failures;           // sorted by check and place
   std::vector<KeptFailure> kept;           // sorted by file
-  std::string program;                     // whose nodes were swept
-  SystemId system;                         // of programs
-  std::optional<SourceLine> source;        // where that program hands its nodes to quorate
-  std::string version;                     // of quorate; empty: before 0.2.0
+  std::string program;                     // the name of the program whose nodes were swept
+  SystemId system;                         // identifies the programs under test, if any
+  std::optional<SourceLine> source;        // where `program` hands its nodes to quorate
+  std::string version;                     // quorate's version; empty before 0.2.0
   std::string commit;                      // empty: unknown
   std::string plan;                        // the seeds that were asked for, in words
-  std::string strategy = "uniform";        // another one only in results of release 0.1
+  std::string strategy = "uniform";        // differs only in results of release 0.1
   std::string scenario_noun = "scenario";
   Shards shards;
   std::optional<Resume> resume;
-  UnshownMistake unshown;  // as in a replay
-  // Of replicas under test only.
-  std::vector<std::string> not_looked_at;  // by any run, a sentence each
+  UnshownMistake unshown;  // as in ReplayResult
+  // Only for replicas under test.
+  std::vector<std::string> not_looked_at;  // what no run has checked, one sentence each
   std::vector<RequestCount> requests;      // sorted
   Observations observations;
   EvidenceByPromise evidence;  // none in results of 0.3.0
   // Results of earlier releases have none of these.
   std::vector<JointFailures> joint_failures;  // sorted
   RunsWithFaults runs_with_faults;
-  std::vector<Drill> drills;  // only shard 1 makes them, and only if it has found nothing
-  bool needs_drills = false;  // the sweep does not pass unless each is noticed
+  std::vector<Drill> drills;  // only shard 1 runs drills, and only if it found no failure
+  bool needs_drills = false;  // the sweep passes only if every drill is noticed
   std::optional<std::vector<std::string>> known_files;  // sorted, without their folder
-  int grouping = 0;  // the rules that gave its failures their places
+  int grouping = 0;  // the version of the grouping rules; see FailureFile
   std::vector<std::string> allowed_warnings, denied_warnings;  // their names, or "all"
   // If the swarms have had few runs, the command that goes on with further seeds. It is not stored.
   std::string longer_sweep;
 };
 
-// The first of these that applies.
+// A sweep gets the first of these verdicts that applies.
 enum class SweepVerdict {
   violated,
   incomplete,
@@ -276,8 +287,8 @@ enum class SweepVerdict {
 SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
 
-// How a kept failure has changed since the sweep before.
-// `changed`: it passes, but it was too rare, or the time too short, for that to show a fix.
+// How a kept failure has changed since the previous sweep. `changed` means that it passes now, but
+// that this does not show a fix, because the failure was too rare or the search too short.
 enum class KeptState {
   is_new,
   still_failing,
@@ -291,7 +302,7 @@ KeptState state_of(const KeptFailure& kept, const SweepResult& sweep);
 std::string_view to_text(KeptState state);  // for JSON
 std::string_view words_for(KeptState state);
 
-// The counterpart with the same check and place, or null.
+// These two return the counterpart with the same check and place, or null.
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);
 const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
 
@@ -300,53 +311,61 @@ std::uint64_t runs_of(const Failure& failure);
 // Returns the violation that a story is about, or null.
 const Violation* first_violation(const std::optional<ReplayResult>& story);
 
-// The key of a scenario's rate, which does not depend on how its path was typed.
+// Returns the scenario's key in Rates, which does not depend on how its path was typed.
 const std::string& rate_name(const SweptScenario& scenario);
-// In each scenario that has runs, or in those that run its test. `failure` may be null.
+// Returns the failure's rate in each scenario that has runs; for a failed test, only in the
+// scenarios in which it failed. If `failure` is null, all rates are zero.
 Rates rates_of(const Failure* failure, const SweepResult& sweep);
-// Nothing for a part of a sweep.
+// Returns the jump in the failure's rate since earlier sweeps, if any. Returns nullopt unless
+// is_whole(sweep).
 std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep);
 
-// It needs nothing but an extreme speed, has shown at no other, and the sweep allows that.
+// Returns whether the failure needs an extreme speed, occurred at no other speed, and the sweep
+// allows such failures.
 bool is_tolerated(const Failure& failure);
-// It is tolerated; or its file says so, and its rate has not jumped.
+// Returns whether the failure is tolerated, or else is marked as known in its file and has had no
+// jump in its rate.
 bool is_known(const Failure& failure, const SweepResult& sweep);
-// A known assertion, which ends no run.
+// Returns whether the failure is a known assertion failure after which runs continue.
 bool is_passed_over(const Failure& failure, const SweepResult& sweep);
-// The violated runs, of all scenarios or of one, of which each failure is known.
+// Returns the number of failed runs whose failures are all known, in one scenario or in all.
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario = {});
-// The runs of a scenario that a failure has ended. Passed-over assertions do not count.
+// Returns how many runs of the scenario were ended by a failure. A failure does not count if
+// is_passed_over() is true for it.
 std::uint64_t ended_runs(const SweepResult& sweep, std::size_t scenario);
 
-// All its shards have finished.
+// Returns whether the result includes all shards, and none was interrupted or stopped early.
 bool is_whole(const SweepResult& sweep);
 
-// The check is about a scenario's `expect`.
+// Returns whether the check tests a scenario's `expect`.
 inline bool is_expectation(const std::string& check) { return check.starts_with("expect_"); }
 
 // FNV-1a: the same on every machine and in every release.
 std::uint64_t fingerprint_of(std::string_view text);
-// "always_logs_match-5f3a09c1": names a failure from one sweep to the next. Safe as a file name.
+// Returns an id such as "always_logs_match-5f3a09c1", which is stable across sweeps and safe as a
+// file name.
 std::string failure_id(const std::string& check, const std::string& place);
 
 // The needed probes that no run reached.
 std::vector<std::string> missed_probes(const SweepResult& sweep);
 
-// A sentence on a request that was often asked and never answered, which makes a clean sweep
-// worthless. Empty if there is none.
+// Returns a sentence about a kind of request that was often sent and never answered, which makes a
+// clean sweep worthless. Empty if there is none.
 std::string never_answered(const SweepResult& sweep);
 
-// A sentence on the runs that were given up, which leave a sweep undecided. Empty without any.
+// Returns a sentence about the runs without a verdict, which leave a sweep undecided. Empty if
+// there are none.
 std::string given_up_text(const SweepResult& sweep);
 
-// A sentence on the promises of which nothing was checked, or on known failures that have ended all
-// runs, all with faults or all of one test. Either leaves a sweep undecided. Empty without any, and
-// for a part of a sweep.
+// Returns a sentence if the sweep is undecided for one of two reasons: a promise has no evidence,
+// or known failures ended all runs (or all runs with faults, or all runs of one test). Returns an
+// empty string otherwise, and whenever is_whole(sweep) is false.
 std::string unjudged_text(const SweepResult& sweep);
 
-// The greatest failure rate at which this many clean runs still have a chance of 5 %. Where there
-// are swarms only their runs count. Of tests, it holds for each one that has passed. Nothing after
-// a violation, even a known one, or with a FaultNotice.
+// Returns the 95 % upper confidence bound of the failure rate, given the number of clean runs. If
+// there are swarms, only their runs count. Returns nullopt after a violation, even a known one, or
+// with a FaultNotice. For `quorate test`, the bound applies to each test that passed, and known
+// failures of other tests do not matter.
 std::optional<double> failure_rate_bound(const SweepResult& sweep);
 
 }  // namespace quorate::reports

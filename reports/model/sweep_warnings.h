@@ -1,4 +1,4 @@
-// The warnings of a sweep: those that its runs have raised, and those that only their sum shows.
+// The warnings of a sweep: those that single runs raised, and those derived from the totals.
 #pragma once
 
 #include <string>
@@ -21,7 +21,7 @@ struct Warning {
   bool is_denied = false;
 };
 
-// Returns all of them, also the allowed ones, in the order of WarningName.
+// Returns all warnings, including the allowed ones, in the order of WarningName.
 std::vector<Warning> warnings_of(const SweepResult& sweep);
 
 }  // namespace quorate::reports

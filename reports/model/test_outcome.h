@@ -1,4 +1,4 @@
-// What a sweep of `quorate test` has shown of each test.
+// The outcome of each test in a sweep of `quorate test`.
 #pragma once
 
 #include "reports/model/sweep_result.h"

@@ -12,9 +12,9 @@ namespace quorate::reports {
 struct Chance {
   std::int64_t at_us = 0;    // the instant; -1 if the runs share nothing with the failed one
   std::uint64_t failed = 0;  // how many of Why::runs fail in the same way
-  std::uint64_t event = 0;   // the most telling event of that instant, or 0
+  std::uint64_t event = 0;   // the most significant event at that instant, or 0
   std::string words = {};    // describes that event
-  // The chance is higher than at the previous rise, by more than luck would explain.
+  // The failure rate is significantly higher than at the previous rise.
   bool is_rise = false;
   bool is_sudden = false;  // most of that rise has happened at this very instant
 };
@@ -32,7 +32,7 @@ struct FaultNeed {
   std::int64_t at_us = 0;
   std::uint64_t event = 0;
   std::string words;
-  std::string kind;  // its word in a scenario; a crash is "kill" or "power_loss"
+  std::string kind;  // its name in scenarios, except that a crash is "kill" or "power_loss"
   FailureCounts failed = {};
   bool is_needed = false;
   std::size_t group = 0;  // its position in Why::groups, from 1; 0 if it is in no group

@@ -12,8 +12,8 @@
 namespace quorate::reports {
 
 // `neighbours` are the names of the files in the index's folder. A failure links to its page only
-// if that page is among them, so the folder can be moved as a whole. `system` has the options that
-// name the nodes, if the command had any.
+// if that page is among them, so the folder can be moved as a whole. `system` holds the options
+// that select the system under test, if the command had any.
 void write_index(std::ostream& out, const SweepResult& sweep, const ShellCommand& system,
                  const std::set<std::string>& neighbours);
 

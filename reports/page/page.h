@@ -26,8 +26,8 @@ struct Page {
 
   // How readily a diagram draws an event.
   enum class Weight : std::uint8_t {
-    minor,     // only if the story depends on it
-    observed,  // unless the node describes the same turn in its own words
+    minor,     // drawn only if it helps to explain the failure
+    observed,  // drawn unless the node has a note of its own with the same Event::step
     usual,
   };
   // Whether the failure needs a fault.
@@ -76,20 +76,21 @@ struct Page {
 
   std::optional<std::int64_t> violated_at_us;
   std::uint64_t focus = 0;  // the event at which the page opens, or 0
-  bool is_stall = false;    // `focus` is the last progress, and is not wrong itself
+  bool is_stall = false;    // `focus` is the last progress before a stall, not a faulty event
   std::vector<std::uint64_t> story;
   std::vector<std::string> stack;
   std::vector<Clue> holds, waits, trail;
   std::string followed;  // as in Violation
   std::optional<Why> why;
-  Cycle cycle;  // a step leads to the events whose `request` is its operation + 1
-  std::vector<std::string> standings;  // as in Violation
+  Cycle cycle;  // each step links to the events whose `request` is its `operation` + 1
+  std::vector<std::string> standings;  // the state of each node at the violation
 
   // For the diagrams.
   bool tells_story = false;  // the first diagram has only the steps that explain the failure
-  std::vector<std::uint64_t> short_story;      // the numbers of the short story's events
-  std::set<std::uint64_t> disputed;            // the requests that contradict each other
-  std::optional<std::int64_t> drawn_until_us;  // a check may find a violation long after it
+  std::vector<std::uint64_t> short_story;  // the numbers of the short story's events
+  std::set<std::uint64_t> disputed;        // the requests that contradict each other
+  // Where the diagrams end. A check may detect a violation long after it happened.
+  std::optional<std::int64_t> drawn_until_us;
   std::optional<Clue> ending;  // the violation that has ended the run, and so has no event
 
   // Returns what `why` has found about the fault with this event number.

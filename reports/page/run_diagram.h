@@ -1,7 +1,7 @@
 // The sequence diagram of a run or a history, for its page and for its picture.
 //
-// On each lane, the items are in the order in which that party saw them. Clients that take no part
-// in the drawn steps have no lane.
+// On each lane, the items are in the order in which that node or client saw them. Clients that take
+// no part in the drawn steps have no lane.
 #pragma once
 
 #include "reports/page/diagram.h"
@@ -9,8 +9,8 @@
 
 namespace quorate::reports {
 
-// Returns the story of a failure on about one screen if `page.tells_story`, and otherwise the same
-// as detailed_diagram_of().
+// Returns about one screen of steps that explain the failure if `page.tells_story`, and otherwise
+// the same as detailed_diagram_of().
 Diagram diagram_of(const Page& page);
 
 // Returns up to about ten screens of steps.

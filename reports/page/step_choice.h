@@ -10,7 +10,7 @@
 
 namespace quorate::reports {
 
-// Returns the steps that explain a failure: the needed faults, and the rows of the short story with
+// Returns the steps that explain a failure: the needed faults, and the rows of the ShortStory with
 // their messages. A short run is returned whole.
 std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps);
 

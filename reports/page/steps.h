@@ -28,12 +28,12 @@ class RunSteps {
   std::uint64_t step_of(std::uint64_t number) const { return entry(number).step; }
   // Returns the arrival or loss of a message, the reply that led to an answer, or else 0.
   std::uint64_t link_of(std::uint64_t number) const { return entry(number).link; }
-  // Returns whether the event is a step that is worth drawing even if no story asks for it.
+  // Returns whether the event is a step that is worth drawing even if it explains no failure.
   bool is_notable(std::uint64_t number) const { return entry(number).is_notable; }
 
   // Returns the step of a request's last try, or 0.
   std::uint64_t last_try_of(std::uint64_t request) const;
-  // Returns the median time for which messages are under way.
+  // Returns the median time that messages spend in flight.
   std::int64_t usual_flight_us() const;
 
  private:

@@ -22,7 +22,7 @@ struct Script {
   std::int64_t seconds = 0;  // how long the first try took
   // How long the script waits for a recovery, by default and in its tries. 0 if it waits for none.
   std::int64_t wait_s = 0, tried_wait_s = 0;
-  std::uint64_t others = 0;  // how many other scripts were tried before this one, in vain
+  std::uint64_t others = 0;  // how many other scripts were tried without success before this one
 };
 
 struct BugReport {
@@ -32,7 +32,7 @@ struct BugReport {
   std::vector<std::string> requests = {};   // the requests that contradict each other
   std::vector<std::string> removed_files = {};
   std::map<std::string, std::vector<std::string>> simulated_logs = {};  // excerpts, by machine
-  bool has_alarm = false;  // one of these logs has an error or a warning that is new
+  bool has_alarm = false;  // the logs have a line that indicates the failure; see alarms_of()
   Confirmation real = {};
   Script script = {};
   std::map<std::string, std::string> files = {};                   // by title

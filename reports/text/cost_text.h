@@ -1,7 +1,7 @@
 // The scenarios and runs of a sweep that cost far more than the others.
 //
-// A swarm is compared with the swarms, any other scenario with the other ones, and a run with the
-// runs of its scenario. What is only a small part of the sweep is not named.
+// A swarm is compared with the other swarms, a fixed scenario with the other fixed ones, and a run
+// with the runs of its scenario. Anything that is only a small part of the sweep is not reported.
 #pragma once
 
 #include <string>

@@ -13,9 +13,9 @@ namespace quorate::reports {
 // The width of the labels below a story, such as "replay".
 inline constexpr std::size_t kLabelColumns = 9;
 
-// Returns the headline, the violation, its story, a line for each node, and an empty line. The
-// story drops its last-ranked rows until all this fits `most_lines`, but always keeps a few.
-// Requires a violation.
+// Returns the headline, the violation, its story (the events that led to it), a line for each node,
+// and an empty line. The story drops its last-ranked rows until all this fits `most_lines`, but
+// always keeps a few. Requires a violation.
 std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
                            const TextOptions& options);
 

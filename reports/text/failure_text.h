@@ -12,9 +12,9 @@ namespace quorate::reports {
 // Returns at most `most` seeds and ranges, such as "3 7 10..14 and 20 more".
 std::string seeds_text(const BrokenSeeds& broken, std::size_t most = BrokenSeeds::kMostListed);
 
-// Returns what the search around a kept failure has found, such as "no longer the same run; the
-// sweep found the failure again". Without such a search the result is empty, unless the failure is
-// not known and its run now fails in another way.
+// Returns what the search among runs similar to a saved failure found, such as "no longer the same
+// run; the sweep found the failure again". Without such a search the result is empty, unless the
+// failure is not known and its run now fails in another way.
 std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep);
 
 // Returns the state of a known failure, such as "known; 12 runs failed this way", or which other

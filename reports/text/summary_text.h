@@ -12,7 +12,7 @@ namespace quorate::reports {
 // `options.details`, lines are wrapped, and only the first few warnings of each name are listed.
 std::string warnings_text(const Summary& summary, const TextOptions& options);
 
-// Returns a paragraph for each objection, except for an interrupt, which the last line states.
+// Returns a paragraph for each Objection, except for an interrupt, which the last line states.
 std::string objections_text(const Summary& summary, const TextOptions& options);
 
 std::string last_line_of(const Summary& summary, const TextOptions& options);

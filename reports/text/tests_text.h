@@ -9,16 +9,16 @@
 
 namespace quorate::reports {
 
-// At most kMostLinesOfFailure lines: the test, its rate and message, what the failure needs, and
-// the command that repeats it.
+// failed_test_text() returns at most this many lines: the test, its failure rate and message, what
+// the failure needs, and the command that repeats it.
 inline constexpr std::size_t kMostLinesOfFailure = 15;
 std::string failed_test_text(const Failure& failure, const SweepResult& sweep);
 
-// The failures that fail the sweep, and then those that depend on speed. Tests with the same
-// message share an entry, unless `names_all`. Empty without any.
+// Lists the failures that fail the sweep, and then those that depend on speed. Tests with the same
+// message share an entry, unless `names_all`. Empty if there are none.
 std::string failed_tests_text(const SweepResult& sweep, const Summary& summary, bool names_all);
 
-// Tests with the same reason share a line, unless `names_all`. Empty without any.
+// Lists the skipped tests, if any. Tests with the same reason share a line, unless `names_all`.
 std::string skipped_tests_text(const SweepResult& sweep, bool names_all);
 
 }  // namespace quorate::reports

@@ -1,5 +1,5 @@
-// Text on what passed runs have tested and what not: the evidence for each promise, faults without
-// effect, and a mistake that did not show.
+// Describes what passing runs did and did not test: the evidence for each promise, faults that had
+// no effect, and a planted bug (--mistake) that went undetected.
 #pragma once
 
 #include <string>
