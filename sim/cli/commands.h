@@ -5,7 +5,7 @@
 
 namespace quorate::cli {
 
-// The harness's commands, for any subject (subject_commands.cc).
+// The commands that work on any Subject. They are defined in subject_commands.cc.
 void add_replay(Program& program);
 void add_sweep(Program& program);
 void add_shrink(Program& program);

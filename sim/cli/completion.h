@@ -1,4 +1,4 @@
-// What a shell completes after "quorate": commands, options, the words that they take, scenarios.
+// Shell completion for quorate's commands, options, option values and scenario names.
 #pragma once
 
 #include <string>

@@ -12,7 +12,7 @@ enum class FileType : std::uint8_t {
   faulty_system,  // it has a key of system files, but none that says what to run
   pack,
   failure_of_system,
-  failure_of_test,  // kept or shrunk
+  failure_of_test,  // saved by a sweep, or written by `shrink`
   executable,
 };
 

@@ -9,9 +9,9 @@
 
 namespace quorate::cli {
 
-// Returns the real folder in which `file` is or will be.
+// Returns the real path of the folder that contains `file`, which need not exist yet.
 std::filesystem::path folder_around(const std::string& file);
-// Returns whether anything has that path, even a broken link.
+// Returns whether anything exists at `path`, even a broken link.
 bool is_taken(const std::filesystem::path& path);
 
 // Writes `file` for one command that all nodes run. If `nodes` is 0, the command's placeholders

@@ -1,4 +1,4 @@
-// The man page of quorate, made of what --help says.
+// The man page of quorate, generated from the texts of --help.
 #pragma once
 
 #include <string>

@@ -10,7 +10,7 @@ int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& req
                              const RealArguments& given);
 
 // Returns the function that repeats a failure with real processes, or an empty one without --real.
-// `kind` must outlive the function. `is_reticent` is as in SweepProgress.
+// `kind` must outlive the function. With `is_reticent`, progress is shown only on a terminal.
 Confirmer confirmer_of(const sim::program::ProgramKind& kind, const RealArguments& given,
                        bool is_reticent);
 

@@ -41,13 +41,15 @@ using Subject = std::variant<Store, SystemFile, TestCommand, Pack>;
 // These take the subject out of the command's positional arguments, if it is among them. They throw
 // BadInput, which says what is missing, or which command a file is meant for.
 
-// For a command on one run, which `file` names. Only such a command takes tests and packs.
+// For a command that works on a single run, named by `file`. Only such commands accept tests and
+// packs.
 Subject identify_subject(const SubjectOptions& options, std::string& file);
 // For a command with any number of arguments, or with none.
 Subject identify_subject(const SubjectOptions& options, std::vector<std::string>& arguments);
 Subject identify_subject(const SubjectOptions& options);
 
-// Throws BadInput if `file` belongs to another kind of subject. The message has the right command.
+// Throws BadInput if `file` belongs to another kind of subject. The message suggests the right
+// command.
 void check_is_for(const Subject& subject, const std::string& file);
 
 // Throws BadInput, ScenarioError and CannotRun.
@@ -56,7 +58,7 @@ std::unique_ptr<sim::NodeKind> load_subject(const Subject& subject);
 // For builds that can't run programs: throws a CannotRun that says so.
 [[noreturn]] int refuse_programs();
 
-// Returns the words as a command of a system file.
+// Joins `words` into a command line in the syntax of system files.
 std::string command_line_of(const std::vector<std::string>& words);
 
 }  // namespace quorate::cli

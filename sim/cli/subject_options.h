@@ -22,13 +22,13 @@ struct TestArguments {
   bool is_whole = false, any_speed = false;
   std::string time_limit, hold, date;
   std::uint64_t memory_mib = 0;  // 0 means the default
-  std::string variables;         // the fingerprint that the sweep has printed
+  std::string variables;         // the hash of the environment that the sweep printed
   std::string folder;
 
   friend bool operator==(const TestArguments&, const TestArguments&) = default;
 };
 
-// What systems and tests have in common.
+// The options that systems and tests have in common.
 struct ProgramArguments {
   std::vector<std::string> without, known_assertions;
   std::string files;  // a folder for what the programs have written
@@ -38,7 +38,7 @@ struct ProgramArguments {
   void check_files() const;
 };
 
-// All that a command line says about its subject, except in the command's own arguments.
+// The options that describe a command's subject. Its positional arguments may also name one.
 struct SubjectOptions {
   SystemArguments system;
   TestArguments test;
@@ -64,7 +64,8 @@ struct RealArguments {
 
 // Adds --system, and the options that describe a system without a file.
 void add_system_options(Command& command, SubjectOptions& to);
-// Makes room for a system file beside a fixed number of positional arguments.
+// Adds a hidden positional argument for a system file, to a command that otherwise takes a fixed
+// number of them.
 void add_system_argument(Command& command, SubjectOptions& to);
 // Adds --no-patch and --isolate.
 void add_mechanism_options(Command& command, SystemArguments& to);
@@ -74,7 +75,7 @@ void add_test_options(Command& command, TestArguments& to);
 void add_memory_option(Command& command, TestArguments& to);
 // Adds --without and --files, for a command that takes only tests.
 void add_test_program_options(Command& command, ProgramArguments& to);
-// Adds the options that give a test the same surroundings as its sweep had.
+// Adds --variables and --in, which let a replay match the environment and folder of its sweep.
 void add_surroundings_options(Command& command, TestArguments& to);
 
 // Adds --pack and its related options, and returns --pack. `which` names the failure in the help,

@@ -8,7 +8,7 @@ namespace quorate::cli {
 
 int sweep_tests(const TestCommand& subject, const SweepRequest& request, const PackArguments& pack);
 
-// Passes on all that the test prints.
+// Runs one test once, and forwards all of its output.
 int run_one_test(TestCommand subject, const RunArguments& arguments);
 
 }  // namespace quorate::cli

@@ -13,11 +13,11 @@ namespace quorate::cli {
 
 // These throw BadInput, ScenarioError and CannotRun.
 
-// `stored` names the tests that have kept failures.
+// `stored` names the tests for which earlier sweeps have saved failures.
 std::unique_ptr<sim::program::TestKind> load_tests(const TestCommand& subject,
                                                    const std::set<std::string>& stored);
 // Loads the test of a single run. Changes to the test's folder, and warns if the sweep had
-// different variables.
+// different environment variables.
 std::unique_ptr<sim::program::TestKind> load_chosen_test(const TestCommand& subject);
 std::unique_ptr<sim::program::TestKind> load_packed_test(const Pack& subject);
 
