@@ -12,10 +12,11 @@ namespace quorate::sim::program {
 struct WriteCost {
   double us = 0;
   double calls = 0;     // system calls of all programs
-  double floor_us = 0;  // as many switches into a program and back, and nothing else
+  double floor_us = 0;  // the time for `calls` bare switches into a program and back
 };
 
-// One client writes without faults. Of several rounds the fastest counts. Throws CannotRun.
+// Measures the cost per write, with one client and no faults. The fastest of several rounds counts.
+// Throws CannotRun.
 WriteCost cost_of_write(const System& system, std::int64_t writes);
 
 // Runs the default swarms in turn: in whole rounds for five processor seconds, but for at most a

@@ -22,7 +22,7 @@ struct ProgramOptions {
   bool patches_calls = true;
   bool shares_process = true;
   reports::SystemId id = {};
-  // Gets a sentence on what is doubtful in the user's files, but can't be refused.
+  // Receives a warning about anything in the user's files that is suspicious but not an error.
   std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
 
@@ -43,15 +43,16 @@ class ProgramKind final : public NodeKind {
 
   Prepared prepare(const std::vector<Scenario>& scenarios) const override;
   std::vector<std::string> learn(const Tours& tours) const override;
-  // Keeps the values of a shipped swarm, or of a copy of one, as short as the programs need them.
-  // If a long value has crashed them, `calm` gets values of that size. The system's
-  // `recover_within_ms` replaces the scenario's. One that aims at sites gets them.
+  // Adapts `scenario` to the system. Limits the values of a built-in swarm, or of a copy of one, to
+  // the size that the programs support. If a long value has crashed them, `calm` gets values of
+  // that size. The system's `recover_within_ms` replaces the scenario's. A scenario whose faults
+  // aim at call sites gets the list of sites.
   void fit(Scenario& scenario) const override;
 
   reports::ShellCommand arguments() const override { return {options_.arguments}; }
   reports::SystemId system_id() const override { return options_.id; }
   std::unique_ptr<Cluster> make_cluster() const override;
-  // One that records each traced run, for a real run to follow.
+  // Returns a cluster that records each traced run, so that real processes can repeat it.
   std::unique_ptr<Cluster> make_cluster(RunRecorder* run_recorder) const;
   bool allows_events(std::uint64_t count) const override;
   std::string advice_on(const Scenario& scenario, std::uint64_t seed,
@@ -67,7 +68,7 @@ class ProgramKind final : public NodeKind {
 
  private:
   Scenario calm() const;
-  // These two make runs, unless this command or the cache has their results.
+  // These two make trial runs, unless the result is already in memory or in the PreflightCache.
   const ValueSizes& find_value_sizes() const;
   const std::vector<Site>& find_sites() const;
   PreflightCache cache(const std::string& question) const;
@@ -87,10 +88,10 @@ class ProgramKind final : public NodeKind {
   std::vector<Swarm> scenarios_;
   std::vector<About> checks_;
   std::vector<PlannedDrill> drills_;
-  mutable std::optional<ValueSizes> value_sizes_;  // once they have been tried out
+  mutable std::optional<ValueSizes> value_sizes_;  // set by find_value_sizes()
   mutable std::optional<std::vector<Site>> sites_;
   mutable std::shared_ptr<const std::vector<Tour>> tours_;
-  // By nodes, spares, settings, and whether pids are distinct. Only in a worker.
+  // Keyed by nodes, spares, settings, and whether pids are distinct. Used only in worker processes.
   mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName, bool>,
                    std::unique_ptr<WarmUps>>
       warm_ups_;

@@ -14,9 +14,10 @@ namespace quorate::sim::program {
 
 class SimulatedCluster final : public ProgramCluster, MachineAccess {
  public:
-  using FindWarmUps = std::function<WarmUps&(const RunContext&)>;  // for its nodes and settings
+  // Returns the warm-ups for a run's nodes and settings.
+  using FindWarmUps = std::function<WarmUps&(const RunContext&)>;
 
-  // The options must outlive it, and so must `run_recorder`, which may be null.
+  // `options` and `run_recorder` must outlive this object. `run_recorder` may be null.
   SimulatedCluster(const System& system, const ProgramOptions& options, FindWarmUps warm_ups,
                    RunRecorder* run_recorder = nullptr)
       : ProgramCluster(system),
@@ -59,7 +60,7 @@ class SimulatedCluster final : public ProgramCluster, MachineAccess {
   Testbed* bed_ = nullptr;
   std::string remark_on_warm_up_;
   std::unique_ptr<SimulatedMachines> simulated_;
-  // The loops that earlier attempts at this run have met.
+  // The CountingLoops that earlier attempts at this run have thrown.
   std::map<std::uint64_t, Address> counting_loops_;
   mutable int searches_left_ = 0;  // see holds()
 };

@@ -11,13 +11,14 @@ class Connection {
 
   // Begins a request. Connects, unless there is a usable connection to `to`.
   void send(const Endpoint& to, std::string request);
-  // Sends what the connection has room for. Throws CannotRun if an answer is too long.
+  // Sends as much of the request as fits, and returns the channel. Throws CannotRun if an answer is
+  // too long.
   Channel& exchange();
   // Removes a complete answer of `count` bytes from the input.
   void consume(std::size_t count) { channel_->consume(count); }
   const Endpoint& server() const { return server_; }
-  bool has_sent() const { return has_sent_; }  // whether any part of the request has left
-  // Returns has_sent().
+  bool has_sent() const { return has_sent_; }  // whether any part of the request was sent
+  // Closes the connection, and returns has_sent().
   bool close();
   // Closes the connection when no usable answer has come, and returns the request's outcome.
   Reply give_up(const std::string& why) {
@@ -27,7 +28,7 @@ class Connection {
  private:
   Machines& machines_;
   Party client_;
-  std::unique_ptr<Channel> channel_;  // null: there is none
+  std::unique_ptr<Channel> channel_;  // null while not connected
   Endpoint server_;
   std::string unsent_;
   bool has_sent_ = false;

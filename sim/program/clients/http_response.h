@@ -7,8 +7,8 @@ namespace quorate::sim::program {
 
 class HttpResponse {
  public:
-  // `in`: all that has arrived, of which only the new part is read. `is_all`: no more will come.
-  // Returns whether the final response is complete. After a malformed size it never is.
+  // Parses the new part of `in`, which holds all bytes received so far. `is_all` means that no more
+  // will come. Returns whether the final response is complete; after a malformed size it never is.
   bool read(std::string_view in, bool is_all);
 
   // Returns the request to which this response redirects `request`. Returns nullopt if this is not
@@ -17,7 +17,7 @@ class HttpResponse {
                                          Roles roles = {}) const;
   // Returns the header's value, or an empty string. `name` must be in lower case.
   std::string header(const std::string& name) const;
-  // Returns whether the status leaves open if a write has happened.
+  // Returns whether the status leaves it unclear if a write took effect.
   bool is_ambiguous() const { return status == 202 || status == 302 || status == 303; }
 
   std::string status_line;
@@ -37,13 +37,13 @@ class HttpResponse {
     none
   };
 
-  // Each returns the next part.
+  // These two return the part of the response that comes next.
   Part read_line(const std::string& line);
   Part after_headers();
 
   Part part_ = Part::status;
   std::size_t seen_ = 0, left_ = 0;  // the input bytes read; the bytes left in the chunk or body
-  std::string line_;                 // unfinished
+  std::string line_;                 // the incomplete current line
   std::map<std::string, std::string> headers_;
 };
 

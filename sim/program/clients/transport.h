@@ -26,23 +26,27 @@ struct Reply {
   // Signs that the system file may describe an HTTP server wrongly:
   int ambiguous_status = 0;    // the status that made a write unknown, since `confirmed` lacks it
   std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
-  bool is_misfit = false;  // a RESP answer of the wrong type; `text` names it, and holds no data
-  // For people: the client's line; RESP's line, or its bulk string; HTTP's status and body.
+  bool is_misfit = false;  // a RESP answer of the wrong type; `text` describes it without its data
+  // The answer as reports show it: the client program's line, the RESP line or bulk string, or the
+  // HTTP status and body.
   std::string literal = {};
-  bool has_error_in_body = false;  // a write that only its HTTP status has confirmed
+  // The HTTP status confirms a write, but the body reports an error.
+  bool has_error_in_body = false;
   std::string redirected_to = {};  // the last redirect that was followed, as the node has named it
-  // A misfit's simple string in answer to a read. It is the value if a client has written it.
+  // With `is_misfit`: the RESP simple string that answered a read. It counts as the value read only
+  // if some client has written that string.
   std::string possible_value = {};
 };
 
-// One request at a time. Functions throw CannotRun.
+// Carries one request at a time. Its functions throw CannotRun.
 class ClientTransport {
  public:
   virtual ~ClientTransport() = default;
 
-  // Request::node counts only if System::aims_clients(). The request must stay until its reply.
+  // Sends `request`, which must stay valid until its reply. Request::node is used only if
+  // System::aims_clients().
   virtual void ask(const Request& request) = 0;
-  // Returns the reply once there is one. Call it after each turn of the client's machine.
+  // Returns the reply once there is one. Call it whenever the client's machine has run.
   virtual std::optional<Reply> reply() = 0;
   // Ends the connection or the client program. Returns whether the open request may have been sent.
   virtual bool hang_up() = 0;

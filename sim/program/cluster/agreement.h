@@ -1,7 +1,8 @@
-// The check `agree`: after the faults all working nodes of a role print the same.
+// The check `agree`: after the faults, that command prints the same on all working nodes of a role.
 //
-// The command runs in rounds, so that only outputs of the same moment are compared. If they
-// still differ at the limit, the rounds go into overtime.
+// The command runs in rounds, so that only outputs of the same moment are compared. If they still
+// differ at the time limit, the run fails, but the rounds continue for a while (see Overtime) to
+// tell late agreement from none.
 #pragma once
 
 #include <map>
@@ -25,11 +26,11 @@ class Agreement {
   void begin();
   // Call it after each step. Returns whether the check has come to a verdict.
   bool compare(bool is_overdue);
-  // Collects the output of `agree` after a turn of the machine.
+  // Collects the output of `agree`. Call it whenever the machine has run.
   void look(Party machine);
   // Handles the exit and returns true if it is an exit of `agree`. Call it after look().
   bool take(Party machine, const Exit& exit);
-  // Returns whether restarts of nodes keep ending the commands.
+  // Returns whether node restarts have cut short more than one round.
   bool needs_quiet() const { return rounds_cut_short_ > 1; }
   // Returns whether `agree` has failed the run by not ending.
   bool has_hung() const { return has_hung_; }
@@ -61,7 +62,7 @@ class Agreement {
   int rounds_cut_short_ = 0;
   std::map<Party, Statement> statements_;
   std::optional<Overtime> overtime_;
-  ObservedOutput::Failure overdue_;  // the disagreement at the limit
+  ObservedOutput::Failure overdue_;  // the disagreement at the time limit
   bool has_hung_ = false;
   reports::PromiseEvidence of_any_role_{"comparison"};
   reports::EvidenceByPromise by_role_;

@@ -16,8 +16,8 @@ class AskedNodes {
     ever_asked_ |= bit(node);
   }
 
-  // Returns whether the writes, or else the reads, since `since` have reached some of `nodes` but
-  // not all. Further tries may then find a node that serves.
+  // Returns whether the writes (or, without `of_writes`, the reads) since `since` have reached some
+  // of `nodes` but not all. Further tries may then find a node that serves.
   bool have_skipped_one_of(NodeSet nodes, bool of_writes, Time since) const {
     if (count_of(ever_asked_) == 1 && tries_ >= kTriesOfFixedClient) return false;
     NodeSet asked = 0;

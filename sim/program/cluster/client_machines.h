@@ -1,5 +1,5 @@
-// Carries the clients' requests to programs. Each client has a machine of its own, and some are on
-// one node's side of every partition.
+// Carries the clients' requests to programs. Each client has a machine of its own, and some stay on
+// the same side as a particular node in every partition.
 #pragma once
 
 #include <map>
@@ -27,7 +27,8 @@ class ClientMachines final : public Carrier {
  public:
   explicit ClientMachines(const ProgramRun& run);
 
-  // Sets the clients' Manners, and makes this object their carrier.
+  // Sets the clients' Manners, such as when they retry, and routes their requests through this
+  // object.
   void equip(ClientsSettings& clients);
 
   void send(const Request& request) override;
@@ -40,14 +41,14 @@ class ClientMachines final : public Carrier {
   void hang_up_all() {
     for (std::uint32_t client = 0; client < clients_.size(); ++client) hang_up(client);
   }
-  // Notes that the node has sent bytes to a client's machine. Throws CannotRun if an answer has no
-  // end.
+  // Notes that the node has sent bytes to a client's machine. Throws CannotRun if an answer seems
+  // endless.
   void heard_from(Party machine, NodeId node);
   // Notes that a client's machine has sent bytes to the node.
   void sent_to(Party machine, NodeId node);
   // See EventuallyServes::await_each_node().
   bool have_skipped_node(bool of_writes, Time since) const;
-  // Collects the client's reply after a turn of its machine. Throws CannotRun if the client is
+  // Collects the client's reply after its machine has run. Throws CannotRun if the client is
   // faulty.
   void look(Party machine);
   // Notes that the client's program has ended by itself. Call it before look(). Throws CannotRun if
@@ -74,12 +75,12 @@ class ClientMachines final : public Carrier {
  private:
   struct Client {
     std::unique_ptr<ClientTransport> transport;  // null until the client's first request
-    const Request* request = nullptr;            // null unless a try is open
+    const Request* request = nullptr;            // null unless a try is in progress
     Time tried_at;
-    bool is_answered = false;  // a node has sent the last bytes of this try
-    // The pieces that nodes have sent since its last reply, over all tries.
+    bool is_answered = false;  // the latest bytes of this try came from a node
+    // How often nodes have sent bytes to the client since its last reply, over all tries.
     std::uint64_t pieces = 0;
-    std::string last_exit;  // in words, if its program has ended during this try
+    std::string last_exit;  // describes the exit, if the client program ended during this try
     NodeId first_asked;     // the first node that this try has reached
     std::string words_on_answer;
   };

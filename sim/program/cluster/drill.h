@@ -1,7 +1,8 @@
 // The drill of a run, if its scenario has one: it breaks the system on purpose
 // (sim/docs/drills.md).
 //
-// A drill is not a fault of the plan, so it excuses nothing and extends no time limit.
+// A drill is not a fault of the plan, so it is no reason to tolerate an exit, and extends no
+// time limit.
 #pragma once
 
 #include "sim/program/cluster/node_lives.h"
@@ -15,8 +16,8 @@ class Drill {
 
   // Injects the drill if it is due. Call it at each World::kBackendAlarm.
   void look(bool has_node_answered);
-  // Injects the drill unless that has happened. Call it when the copies of `test` have ended,
-  // before the other checks begin.
+  // Injects the drill if it is still pending. Call it when the copies of `test` have ended, before
+  // the other checks begin.
   void inject_at_last();
   // Returns whether further copies of `test` must start, so that some run before the drill and some
   // after it.
@@ -38,7 +39,7 @@ class Drill {
   const std::optional<DrillKind> kind_;
   const Duration failover_;
   NodeSet nodes_ = 0;
-  bool is_last_ = false;  // the drill follows all requests and copies
+  bool is_last_ = false;  // the drill comes after all requests and all copies of `test`
   Time copies_work_until_;
   DrillFate fate_ = DrillFate::pending;
   Time injected_at_;

@@ -1,4 +1,5 @@
-// The one rule by which the end of any process is judged (sim/docs/verdicts.md).
+// Decides whether the end of a process is a violation (sim/docs/verdicts.md). An "excuse" is a
+// reason to tolerate the end, such as a SIGTERM that quorate has sent.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ inline constexpr About kEventuallyUp{
 struct Circumstances {
   // The node's disk is damaged, under `survives_damage`. Lasts until it gets an empty disk.
   bool is_damaged = false;
-  // The node has got SIGTERM. Lasts until its next start.
+  // The node was sent SIGTERM. Lasts until its next start.
   bool is_stopping = false;
   // The node's removal was asked for, and may have succeeded. Lasts until it is added again.
   bool may_be_removed = false;
@@ -34,7 +35,7 @@ struct Circumstances {
   bool restarts = false;
   // The node has not stayed up within `recover_within_ms` after the faults. This is not an excuse.
   bool is_overdue = false;
-  // Whether the role's `ok_exits` has this exit. Without a value, only an exit with 0 is normal.
+  // Whether the role's `ok_exits` lists this exit code. If nullopt, only an exit with 0 is normal.
   std::optional<bool> is_ok_exit = {};
   // A program was refused something that the simulator lacks. For io_uring, this lasts until the
   // system has shown that it does without; for a socket option, one millisecond.
@@ -63,7 +64,7 @@ enum class Judgement : std::uint8_t {
 // Returns whether the ending is an error. Under `restarts`, errors must stop after the faults.
 bool is_error(Ending ending, const Circumstances& now);
 
-// No other code may excuse the end of a process.
+// Classifies the end of a process. No other code may excuse one.
 Judgement judge_end(const ProcessEnd& end, const Circumstances& now);
 
 // Returns a phrase for the summary, such as "after an error of its disk", or an empty string if the

@@ -1,9 +1,9 @@
 // Measures the failovers of one role in one run, without affecting the run.
 //
 // A failover begins when the leader loses its majority while another node has one. It ends when
-// another node prints `leader`. Without that key some other node must fail a write, and then one
-// must confirm a write while the leader is still away. Clients ask only now and then, so the end is
-// taken to be halfway between that node's last failure and its success.
+// another node prints a line that matches the key `leader`. Without that key, some other node must
+// fail a write, and then one must confirm a write while the leader is still away. Clients ask only
+// now and then, so the end is taken to be halfway between that node's last failure and its success.
 #pragma once
 
 #include <map>
@@ -20,7 +20,7 @@ class FailoverClock {
 
   // Call it at each World::kBackendAlarm.
   void look();
-  // A try of a write has ended.
+  // Records the result of an attempt to write at `node`.
   void tried_write(NodeId node, Time tried_at, bool is_confirmed);
 
  private:

@@ -1,4 +1,4 @@
-// Repeats the operator's unfinished actions at the end of a run, and warns of one that still fails.
+// Repeats the Operator's unfinished actions at the end of a run, and warns of one that still fails.
 //
 // An action is given to each healthy node of its role in turn, the leader first, in several rounds.
 // This follows all other checks, since an action could repair or disturb what they look for.

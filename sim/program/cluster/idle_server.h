@@ -1,4 +1,4 @@
-// The world's server for a node whose programs run elsewhere.
+// A Server that does nothing. In the World, it stands for a node whose programs run on Machines.
 #pragma once
 
 #include <quorate/server.h>

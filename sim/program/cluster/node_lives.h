@@ -19,19 +19,20 @@ class NodeLives {
   // ---- faults and actions
 
   void apply(const effects::PowerOff& off);
-  // The node halts when its processes have ended, or are overdue.
+  // Asks the node's processes to stop. The node halts when they have exited or their time is up.
   void apply(const effects::Terminate& stop);
   // Requires that the node is up, and has several processes.
   void apply(const effects::KillProcess& loss);
   // Resets the node's disk to the files of its set-up. From then on the node runs `join`.
   void wipe(NodeId node);
-  // For a drill: starts the node again at once, with only the files of its set-up, and with no
-  // excuse.
+  // For a drill: restarts the node at once, with only the files of its set-up. Unlike wipe(), this
+  // is no reason to tolerate its later exits.
   void reset(NodeId node);
-  // Lets a spare, or a node that has left, start within that time.
+  // Allows a spare, or a node that has left the cluster, to start. It starts after at most
+  // `within`.
   void invite(NodeId node, Duration within);
-  // Suspends or resumes the restarts of periodic jobs. Each start of a node would kill all other
-  // processes on its machine.
+  // Suspends or resumes the restarts of periodic jobs. A restart would kill all other processes on
+  // its machine.
   void suspend_jobs(bool is_so) { are_jobs_suspended_ = is_so; }
   // Notes whether a try of the node's `ready` is under way. Killing all processes of the machine
   // resets this.
@@ -43,8 +44,8 @@ class NodeLives {
 
   // ---- events
 
-  // Starts or halts the nodes that are due. Call it at each World::kBackendAlarm, and after each
-  // turn of a node.
+  // Starts or halts the nodes that are due. Call it at each World::kBackendAlarm, and whenever a
+  // node has run.
   void look();
   // See MachineEvents.
   void lost_process(NodeId node, CommandId command) { all_[node].killed_command = command; }
@@ -60,7 +61,7 @@ class NodeLives {
   // Returns whether the node has failed, and has not yet stayed up under the load that began at
   // `load_began_at`.
   bool needs_load(NodeId node, Time load_began_at, Time faults_over_at);
-  // Returns whether the node has been under load for less than a failover since it last failed.
+  // Returns whether the node has been under load for less than `failover_ms` since it last failed.
   // Call it after needs_load().
   bool is_newly_loaded(NodeId node) const;
   // If `test` is a list: notes that each of its commands has been started at or after that time.

@@ -1,5 +1,8 @@
 // The role, the state and the excuses of each node during a run. The other parts of the cluster
 // report to it and ask it, and keep none of these themselves.
+//
+// An excuse is a reason to tolerate the exit of a node's process (see end_rules.h). A life lasts
+// from one start of a node's programs to their end.
 #pragma once
 
 #include "sim/harness/world/per_node.h"
@@ -9,13 +12,13 @@
 
 namespace quorate::sim::program {
 
-// For the world a node is up while its machine is, whatever its programs do.
+// The state of a node's programs. The World counts a node as up whenever its machine is.
 enum class NodeState : std::uint8_t {
   down,
   unpowered,
   up,
-  resting,   // a spare that nobody has added, or a node that is started again after an excused end
-  stopping,  // it has got SIGTERM
+  resting,   // a spare that was not added yet, or a node awaiting its restart after an excused end
+  stopping,  // it was sent SIGTERM
   halted,    // the world is about to take it down
 };
 
@@ -32,7 +35,8 @@ class NodeStatus {
   Time started_at(NodeId node) const { return all_[node].started_at; }
   // Returns when all processes of the node's machine were last killed.
   Time emptied_at(NodeId node) const { return all_[node].emptied_at; }
-  // Returns whether one of the node's lives on its present disk has lasted that many failovers.
+  // Returns whether the node has ever stayed up for `failovers` * `failover_ms` on its present
+  // disk.
   bool has_stayed_up(NodeId node, std::int64_t failovers = 1) const;
 
   // ---- role
@@ -52,8 +56,8 @@ class NodeStatus {
   // Notes that one request for the node's removal has certainly had no effect.
   void removal_refused(NodeId node) { --all_[node].removals; }
   void removed(NodeId node);
-  // Returns whether the node had been removed. `open_removals` is the number of requests for its
-  // removal that have not ended.
+  // Notes a request to add the node, and returns whether it had been removed. `open_removals` is
+  // the number of requests for its removal that have not ended.
   bool addition_asked(NodeId node, std::int64_t open_removals);
 
   // Returns when a client's machine has last sent bytes to the node.
@@ -61,17 +65,17 @@ class NodeStatus {
   // These two return none once the node in question has lost its processes.
   NodeId leader(const Role& of) const { return leaderships_[first_of(of.nodes)].leader; }
   NodeId last_to_answer() const { return last_to_answer_; }
-  // Returns a number that grows with each new leader of the role. No two roles have the same.
+  // Returns a number that grows with each new leader of the role. No two roles share a number.
   std::uint64_t term(const Role& of) const { return leaderships_[first_of(of.nodes)].term; }
-  // Returns the voters of the node's role: its founders, with the changes that are known to have
-  // succeeded. The set is empty if the role's members never change.
+  // Returns the voters of the node's role: its initial members, with the changes that are known to
+  // have succeeded. The set is empty if the role's members never change.
   NodeSet voters(NodeId node) const { return voters_ & role(node).nodes; }
   // Returns the nodes whose removal was never asked for, or has certainly failed each time.
   NodeSet never_removed() const;
   // Returns whether the node runs `join`, because it is a spare or was wiped.
   bool joins(NodeId node) const { return all_[node].joins; }
 
-  // ---- excuses: Circumstances has the event that ends each
+  // ---- excuses; Circumstances says how long each one lasts
 
   void disk_error(NodeId node, DiskError error);
   void lost_process(NodeId node) { all_[node].lost_process_at = world_.now(); }
@@ -103,8 +107,8 @@ class NodeStatus {
     return world_.is_up(node) && !all_[node].is_damaged && !all_[node].has_lost_data;
   }
   bool are_voters_intact(const Role& of) const;
-  // Returns whether the healthy nodes of each role are a majority of its voters, or lack no more
-  // than the role may lose.
+  // Returns whether, in each role, the healthy nodes are a majority of the voters, or at most
+  // `may_lose` voters are unhealthy.
   bool has_healthy_majorities() const;
   // Returns the excuses that are in force on the machine. A client's machine has none.
   Circumstances circumstances(Party machine) const;

@@ -20,8 +20,8 @@ namespace quorate::sim::program {
 
 class Operator {
  public:
-  // Requests are sent from the first client's machine, which then is on no side of a partition, and
-  // suffers no fault.
+  // Requests are sent from the first client's machine, which is then exempt from partitions and
+  // other faults.
   static constexpr Party kMachine = kFirstClient;
 
   // An action that has neither succeeded nor got one of the role's `refusals`, and that no later
@@ -39,9 +39,9 @@ class Operator {
 
   // Starts the action at the node. Throws CannotRun.
   void act(NodeId node, const Action& action);
-  // Collects the answers to requests. Call it after each turn of kMachine.
+  // Collects the answers to requests. Call it whenever kMachine has run.
   void look();
-  // The command of an action has ended on that node.
+  // Handles the exit of an action's command on `node`.
   void has_ended(NodeId node, const Exit& exit);
   bool has_carried_out(const Role& role, const std::string& name) const {
     return succeeded_.contains({role.name, name});

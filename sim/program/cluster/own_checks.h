@@ -1,11 +1,11 @@
-// What runs beside the clients and after them: a system's commands `test`, `finally` and `agree`,
-// and the recovery of its nodes.
+// Runs a system's own checks, the commands `test`, `finally` and `agree`, and checks that its nodes
+// recover.
 //
 // Copies of `test` run during the faults, and afterwards a node must answer one more copy. Then the
-// nodes must be up and ready, and get a few failovers of quiet. Then `finally` runs, and then
-// `agree`. A fault that waits for an event may be injected even that late; all checks that follow
-// the faults are then repeated. Last, a few seeds leave the nodes idle for a while, and repeat
-// those checks once more.
+// nodes must be up and ready, and are left alone for a few times `failover_ms`. Then `finally`
+// runs, and then `agree`. A fault that waits for an event may be injected even that late; all
+// checks that follow the faults are then repeated. Last, a few seeds leave the nodes idle for a
+// while, and repeat those checks once more.
 #pragma once
 
 #include <deque>
@@ -33,8 +33,8 @@ class OwnChecks {
   void begin(std::uint32_t copies);
   // Starts the copies that are due. Call it at each World::kBackendAlarm.
   void wake();
-  // Call it after each turn of a machine. Returns whether the machine is one for `test` or
-  // `finally`, rather than a client's or a node's.
+  // Call it whenever a machine has run. Returns whether the machine is one for `test` or `finally`,
+  // rather than a client's or a node's.
   bool look(Party machine);
   // Notes that a node has sent bytes to this client's machine.
   void answered(Party machine);
@@ -122,14 +122,16 @@ class OwnChecks {
   Time first_last_check_at_ = Time::never();
   bool has_hung_ = false;
   std::uint64_t idle_from_event_ = 0;
-  // Counts as the end of a fault. It is 0 until the nodes have been left idle.
+  // The end of the idle period, which is treated like the end of a fault. It is 0 until the nodes
+  // have been left idle.
   Time idled_until_;
   int requests_after_idling_ = 0;  // how many are yet to be sent
   Time stage_began_at_, ticks_at_, loads_at_, writes_again_at_;
   std::map<Party, Copy> copies_;
   std::uint64_t last_id_ = 0, draws_ = 0;
-  std::deque<ExtraLoad> extra_requests_;     // the rest of the present round
-  std::map<std::size_t, Time> answered_at_;  // by command: when a node has last sent a copy a byte
+  std::deque<ExtraLoad> extra_requests_;  // the rest of the present round
+  // By command: when a node last sent bytes to a copy of it.
+  std::map<std::size_t, Time> answered_at_;
   // By command: when its last copy was started.
   std::vector<Time> started_at_ = std::vector<Time>(system_.tests.size());
   // In Stage::serving: whether a copy has tried the network, and when one first did so in the

@@ -1,6 +1,6 @@
 // The test of a system of programs during a run, on any Machines.
 //
-// For the world each node is a Server that does nothing. The node's faults go to its machine, which
+// In the World, each node is a Server that does nothing. The node's faults go to its machine, which
 // runs at each World::kBackendAlarm. A backend derives from this class, and supplies the machines.
 #pragma once
 
@@ -69,7 +69,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
     Time until = {};
   };
   struct Leaders {
-    Claim told, deposed;  // the leader of which the world knows, and the one before it
+    Claim told, deposed;  // the leader last reported to the World, and the one before it
     NodeId first;
     bool has_changed = false;
   };
@@ -118,7 +118,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<ReplicaLogs> replica_logs_;
   std::optional<LateElections> late_elections_;
   std::optional<FinalActions> final_actions_;
-  std::vector<std::pair<Party, Exit>> exits_;  // this and the next wait for the turn's end
+  // These two queue events until after_turn().
+  std::vector<std::pair<Party, Exit>> exits_;
   std::vector<Party> crashed_clients_;
   PerNode<Leaders> leaders_{};                             // by the first node of each role
   PerNode<std::optional<std::uint64_t>> printed_terms_{};  // from each node's last line `leads`

@@ -19,13 +19,13 @@ struct ProgramRun {
   NodeStatus& status;
   ObservedOutput& output;
   Observations& observations;
-  bool has_overtime = false;  // checks may keep looking after their limits
+  bool has_overtime = false;  // checks may continue after their time limits; see Overtime
 
   // Adds a remark to the summary of a sweep, which counts the runs that have made it.
   void remark(std::string sentence) const {
     observations[{Observation::Kind::remark, std::move(sentence)}] = 1;
   }
-  // Counts an excused end for the summary of a sweep. `summary` comes from
+  // Counts a tolerated process exit for the summary of a sweep. `summary` comes from
   // ObservedOutput::summary_of(). `abort_message` is empty unless the process has crashed.
   void count_excuse(Judgement excuse, std::string summary, std::string abort_message = {}) const {
     const bool is_unprovoked_abort = excuse == Judgement::restarts && !abort_message.empty();
@@ -43,7 +43,7 @@ struct ProgramRun {
     const std::int64_t left_us = 1000 * scenario.recover_within_ms - waited_us;
     return microseconds(std::max(1000 * system.failover_ms / 2, std::min(waited_us, left_us) / 3));
   }
-  // Adds one unit that has just been judged to `evidence`.
+  // Counts one more checked item, such as an answer, in `evidence`.
   void count(reports::PromiseEvidence& evidence) const {
     ++evidence.judged;
     evidence.after_fault += world.now() >= checker.evidence().faults_from ? 1 : 0;

@@ -43,7 +43,8 @@ class Recovery {
  private:
   // The tries of `ready` on one node.
   struct Readiness {
-    Time life_began_at = Time::never();  // the start of the life that the next two are about
+    // When the node started; the next two fields apply since then.
+    Time life_began_at = Time::never();
     Time tries_at = {};
     bool has_succeeded = false;
     std::optional<ObservedOutput::Failure> failure = {};  // the last failure, in any life
@@ -55,7 +56,7 @@ class Recovery {
   NodeLives& lives_;
   Time began_at_;
   Time load_began_at_ = Time::never();
-  NodeSet loaded_ = 0;  // what nodes_needing_load() has returned last
+  NodeSet loaded_ = 0;  // the last result of nodes_needing_load()
   std::map<Party, Readiness> readiness_;
   int first_try_ = 1, last_try_ = 0;  // the numbers of the commands since begin()
   bool has_hung_ = false;

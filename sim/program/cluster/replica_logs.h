@@ -16,14 +16,14 @@ class ReplicaLogs {
   // `checker` must outlive this object.
   ReplicaLogs(const ProgramRun& run, BlackBoxChecker& checker) : run_(run), checker_(checker) {}
 
-  // Returns whether the fact is a claim to lead in a term below the highest one of its log.
+  // Returns whether the node claims to lead in a term below the highest one seen for its log.
   bool is_outdated(const LogFact& fact) const;
   // Passes the fact to the checker. Returns whether it is the first one with its term or index.
   bool compare(const LogFact& fact);
   void add_coverage(Coverage& to) const;
 
  private:
-  // What the lines of one kind have stated.
+  // What the log lines of one LogKind have stated so far.
   struct Seen {
     std::map<std::string, std::set<std::uint64_t>> numbers;  // the terms or indexes of each log
     NodeSet nodes = 0;

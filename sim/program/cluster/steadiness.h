@@ -1,4 +1,4 @@
-// Tells a node that stays up from one that keeps ending, by the ends that were excused.
+// Tells a node that stays up from one in a crash loop, by the history of its tolerated exits.
 //
 // After a failure a node must run clearly longer than it had run before that failure. Otherwise a
 // command that gives up after a timeout at each start would seem to be up. Likewise a periodic job
@@ -15,17 +15,19 @@ namespace quorate::sim::program {
 class Steadiness {
  public:
   Steadiness() = default;
-  // A node must run for `least`. After its first failure it must run at most `most_margin` longer.
+  // A node must run for `least`, plus a margin after a failure. After its first failure, that
+  // margin is at most `most_margin`.
   Steadiness(Duration least, Duration most_margin) : least_(least), most_margin_(most_margin) {}
 
-  // `started_at` is always the beginning of the node's present life.
+  // `started_at` is always the time of the node's latest start.
 
-  // A child has crashed, and the node's commands go on.
+  // Records that a child process crashed while the node's commands keep running.
   void child_failed(Time started_at, Time now) {
     failed_after(std::max(now - calm_since(started_at), failed_life_));
     child_failed_at_ = now;
   }
-  // A shell or a pipe may turn a child's crash into an exit with 0, which then is no success.
+  // Records that the node exited. After a child's crash, an exit with 0 does not count as a
+  // success, since a shell or a pipe may have hidden the crash.
   void ended(Time started_at, Time now, bool has_succeeded) {
     failed_life_ = {};
     if (child_failed_at_ >= started_at) {
@@ -55,7 +57,7 @@ class Steadiness {
   bool has_run_long_enough(Time started_at, Time now) const {
     return now >= calm_since(started_at) + needed();
   }
-  // Returns whether the node's last life has ended with 0, and had begun at or after `time`.
+  // Returns whether the node's last exit was with 0, after a start at or after `time`.
   bool is_job_since(Time time) const { return job_began_at_ >= time; }
   // Returns the later of the node's start and the last crash of a child.
   Time calm_since(Time started_at) const {
@@ -75,7 +77,7 @@ class Steadiness {
 
   Duration least_, most_margin_;
   Duration interval_;  // how long the node had run before its last failure
-  // The length of the node's last life, if a child crashed in it. A job may pause after each crash.
+  // How long the node last ran, if a child crashed in that time. A job may pause after each crash.
   Duration failed_life_;
   int failures_ = 0, failures_in_a_row_ = 0;
   int successes_ = 0, needed_successes_ = 1;  // in a row

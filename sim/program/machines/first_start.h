@@ -1,4 +1,5 @@
-// The time before 0: the nodes' set-up, their first start in the order of `after`, and the warm-up.
+// What precedes a run's time 0: the nodes' set-up, their first start in the order of the key
+// `after`, and the warm-up.
 #pragma once
 
 #include <deque>
@@ -17,7 +18,7 @@ class FirstStart : public ProgramEvents {
 
   // Waits for the end of a command of `setup`, which has just been started.
   void finish_setup(Party node, const SystemCommand& command);
-  // Starts the founders, and returns when all are ready.
+  // Starts all nodes except the spares, and returns when they are ready.
   void start_roles();
   // Lets `warm_up_ms` pass, and then as much as the backend needs.
   void warm_up();

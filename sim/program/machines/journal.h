@@ -19,9 +19,10 @@ class Journal {
 
   // Adds a line to the trace, if the run is traced.
   virtual void note(Party /*machine*/, const std::string& /*text*/) {}
-  // Adds a line that a story may show, too: a process has ended, or a request or action has failed.
+  // Adds a line that the short report of a failure may show, too: a process has ended, or a request
+  // or action has failed.
   virtual void note_outcome(Party /*machine*/, const std::string& /*text*/) {}
-  // Adds a line about the end of a command. Only a failure is an outcome.
+  // Adds a line about the end of a command: with note_outcome() if it failed, else with note().
   void note_result(Party machine, const std::string& text, bool has_succeeded) {
     has_succeeded ? note(machine, text) : note_outcome(machine, text);
   }

@@ -32,14 +32,14 @@ class MachineFacts {
 
   // Returns whether the node has written more than scratch files.
   virtual bool has_data(NodeId node) const { return has_written(node); }
-  // Returns whether the node listened on a socket before its last start, but has not since. If
-  // `has_waited` is false, it also counts that the node used to accept connections and has not
+  // Returns whether the node listened on a socket before its last start, but has not since. Unless
+  // `has_waited`, also returns true if it accepted connections before that start, but has not
   // since. Returns false if this is unknown.
   virtual bool has_given_up_serving(NodeId /*node*/, bool /*has_waited*/) const { return false; }
   // Returns a clause to append to a sentence that blames the programs, such as "; the programs have
   // asked for ...", or an empty string.
   virtual std::string caveat() const { return {}; }
-  // Returns whether a program has asked for io_uring in vain. Most do without it, but some give up.
+  // Returns whether a program was refused io_uring. Most do without it, but some give up.
   virtual bool has_refused_io_uring() const { return false; }
   // Returns whether the machine has refused an unsupported socket option in the last millisecond.
   virtual bool has_just_refused_option(Party /*machine*/) const { return false; }

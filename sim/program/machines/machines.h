@@ -1,8 +1,9 @@
 // The machines of a system during one run: the interface between the test and what it runs on.
 //
-// cluster/ and clients/ know only this. The run's World has the time and the state of the faults
-// that last (partitions, pauses, slow or full disks), and a backend follows it. Each function may
-// throw CannotRun.
+// cluster/ and clients/ use only this interface. The run's World holds the time and the state of
+// lasting faults (partitions, pauses, slow or full disks), which a backend must apply to its
+// machines. A Party is the number of a node's or a client's machine. Each function may throw
+// CannotRun.
 #pragma once
 
 #include <map>
@@ -20,8 +21,8 @@
 
 namespace quorate::sim::program {
 
-// Bytes between the test and a program: a TCP connection, or a command's standard input and output.
-// No function waits.
+// A byte stream between the test and a program: a TCP connection, or a command's standard input and
+// output. No function blocks.
 class Channel {
  public:
   enum class State : std::uint8_t {
@@ -32,7 +33,7 @@ class Channel {
 
   virtual ~Channel() = default;
 
-  // Returns how many bytes were taken. A command's input takes all.
+  // Returns how many bytes were accepted. A command's standard input always accepts all of them.
   virtual std::size_t send(std::string_view bytes) = 0;
   // Returns the bytes that have arrived and are not consumed yet.
   virtual std::string_view received() const = 0;
@@ -45,7 +46,7 @@ class Channel {
 
 enum class DiskError : std::uint8_t { full, failed_sync, failed_call, failed_transfer };
 
-// What the programs report, also before time 0.
+// Callbacks for the programs' output and exits, during both the warm-up and the run.
 class ProgramEvents {
  public:
   virtual ~ProgramEvents() = default;
@@ -61,7 +62,7 @@ class ProgramEvents {
   virtual void exited(Party machine, const Exit& exit) = 0;
 };
 
-// What the machines report. Only after_turn() may act on them.
+// Callbacks for the events of a run. Only after_turn() may act on the machines.
 class MachineEvents : public ProgramEvents {
  public:
   virtual void transmitted(Party from, Party to) = 0;
@@ -72,8 +73,8 @@ class MachineEvents : public ProgramEvents {
   virtual void lost_process(NodeId node, CommandId command) = 0;
   // The fault client_crash has begun, and the client is to be killed.
   virtual void client_crashed(Party client) = 0;
-  // The machine's programs have run, or its channels have news. If this returns false, run_due()
-  // must return at once.
+  // Called after the machine's programs have run (a "turn"), or one of its channels has changed. If
+  // this returns false, run_due() must return at once.
   virtual bool after_turn(Party machine) = 0;
   // Returns whether the nodes are working against a time limit, so that a backend must not skip any
   // time.
@@ -119,7 +120,7 @@ class Machines {
  public:
   virtual ~Machines() = default;
 
-  // At time 0 the nodes are set up, and the founders run if System::starts_early.
+  // At time 0 the nodes are set up. With System::starts_early, all but the spares are running.
   virtual const System& system() const = 0;
   virtual const WarmUp& warm_up() const = 0;
   virtual const MachineFacts& facts() const = 0;
@@ -160,7 +161,7 @@ class Machines {
   // ---- faults and drills
 
   // Throws CannotRun if the backend refuses the effect. A backend visits the variant without a
-  // catch-all, so that a new effect does not compile until each one has decided.
+  // catch-all, so that a new effect does not compile until every backend handles it.
   virtual void apply(const Effect& effect) = 0;
 };
 

@@ -2,8 +2,8 @@
 // machine has (kAssertionsFile).
 //
 // A failed "always" and a reached "unreachable" are violations. Each assertion that must be hit is
-// also a probe, which a program may declare before it gets there. An assertion is identified by its
-// message.
+// also a probe (a situation that a sweep should reach), and a program may declare it in advance. An
+// assertion is identified by its message.
 #pragma once
 
 #include <set>
@@ -24,8 +24,8 @@ inline constexpr About kAssertionsHold{
 
 class Assertions {
  public:
-  // Takes a line that `process` has written, even a malformed one. Returns words for the trace,
-  // which are empty unless the line has news. Throws CannotRun if the run exceeds its limit of
+  // Takes a line that `process` has written, even a malformed one. Returns text for the trace, or
+  // an empty string if the line says nothing new. Throws CannotRun if the run exceeds its limit of
   // lines or bytes.
   std::string read(std::string_view line, const std::string& process, const std::string& host);
   // Hands over the assertions that have failed since the last call. Throws CannotRun if a line

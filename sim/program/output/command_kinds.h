@@ -29,7 +29,7 @@ constexpr CommandId command_id(CommandKind kind, int number = 0) {
       .has_output_channel = kind == client || kind == agree,
       .may_be_held = kind != step,
       .records_exit_stack = kind != client,
-      // The other kinds start with any pid, so their images would rarely be used twice.
+      // The other kinds start with varying pids, so their process images would rarely be reused.
       .starts_from_image = kind == node || kind == client || kind == test,
       // A test may have written the file on another machine, and the report then says so.
       .notes_missing_files = kind == test && number == kNumberOfFinally};

@@ -13,10 +13,10 @@ enum class Ending : std::uint8_t {
   success,           // an exit with 0
   code_one,          // an exit with 1
   other_code,        // an exit with any other code
-  killed,            // by a signal that is no crash, such as SIGTERM
+  killed,            // by a signal that is not a crash, such as SIGTERM
   broken_pipe,       // killed by its own SIGPIPE, not a child's
   failed_assertion,  // also abort(), and a panic of its own
-  memory_fault,      // a segfault or the like, even if a handler or a runtime has made it an exit
+  memory_fault,  // a segfault or the like, even if a handler or a runtime turned it into an exit
 };
 
 enum class Owner : std::uint8_t {

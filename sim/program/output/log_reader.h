@@ -17,7 +17,7 @@ struct LogFact {
   std::uint64_t number = 0;  // the term or the index
   std::string entry;
   std::string quote;         // the line; if it is long, only the part around the match
-  bool aims_faults = false;  // the fact names a leader, and the role has no key `leader`
+  bool aims_faults = false;  // faults use this fact to find the leader, as the role lacks `leader`
 };
 
 class LogReader {

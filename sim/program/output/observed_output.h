@@ -1,4 +1,4 @@
-// The last lines of each command of each machine, and the words for a command's end.
+// Keeps the last lines of each command on each machine, and describes how a command ended.
 #pragma once
 
 #include <map>
@@ -27,8 +27,8 @@ class ObservedOutput {
     Failure after(const std::string& words) const;
   };
 
-  // `roles` name the machines, and must outlive this object. Groups and summaries drop digits,
-  // after which no secret could be recognised, so the `secrets` are hidden first.
+  // `roles` name the machines, and must outlive this object. The `secrets` are hidden before digits
+  // are dropped for group names and summaries, since they could not be recognised afterwards.
   explicit ObservedOutput(Roles roles = {}, Secrets secrets = {})
       : roles_(roles), secrets_(std::move(secrets)) {}
 
@@ -78,7 +78,7 @@ class ObservedOutput {
   std::map<std::pair<Party, CommandId>, Printed> printed_;
 };
 
-// Replaces each number by N, except for a line of source code, as in "client.c:12".
+// Replaces each number by N, except for a source line number, as in "client.c:12".
 std::string with_numbers_masked(const std::string& words);
 
 // Returns "kv on node-1 has exited with code 1".

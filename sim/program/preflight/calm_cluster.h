@@ -13,20 +13,20 @@ namespace quorate::sim::program {
 // Its functions throw CannotRun.
 class CalmCluster final : GapCollector {
  public:
-  // Starts the nodes, and calls `use`. It may do so again from the start, after a CountingLoop.
+  // Starts the nodes, and calls `use`. If the kernel throws CountingLoop, both steps are repeated.
   static void with(const System& system, const std::function<void(CalmCluster&)>& use);
 
   Time now() const { return kernel_.now(); }
   std::uint64_t calls() const { return kernel_.calls; }
-  // Lets that much time pass, or less if `is_done` says so.
+  // Advances time by `longest`, or until `is_done` returns true.
   void wait(
       Duration longest, const std::function<bool()>& is_done = [] { return false; });
   // Sends `request` on a new connection. Returns the bytes received once `is_whole` accepts them,
   // the connection ends, or the wait times out.
   std::string ask(const Endpoint& server, const std::string& request,
                   const std::function<bool(std::string_view)>& is_whole);
-  // Gives the system's client program one request for that node. Returns its line, which is empty
-  // if the wait times out.
+  // Gives the system's client program one request for that node. Returns its answer line, which is
+  // empty if the wait times out.
   std::string ask_client(Party node, const std::string& request);
   std::vector<const Socket*> sockets_of(Party node);
   // Returns the path of a file on disk that some node has mapped or open for writing; may be empty.

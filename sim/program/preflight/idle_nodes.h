@@ -19,8 +19,8 @@ class IdleNodes {
 
   // Takes the events of the trial run.
   void see(const RunEvent& event);
-  // Returns the warning, if any. A node that the trial has not shown at work first gets its chance
-  // in further runs of `calm`.
+  // Returns the warning, if any. If a node was idle in the trial run, first makes further runs of
+  // `calm` to see whether it takes part in those.
   reports::Observations find(const NodeKind& kind, const Scenario& calm);
 
  private:

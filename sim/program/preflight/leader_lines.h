@@ -17,8 +17,8 @@ struct NodeLine {
 // Returns a few distinct lines, in their order. It prefers those that speak of a leader.
 std::vector<NodeLine> telling_lines(std::span<const NodeLine> lines);
 
-// Returns a pattern for `log_lines.leads`, or an empty string. Within `lines`, it matches no term
-// at two nodes.
+// Returns a pattern for `log_lines.leads`, or an empty string. Applied to `lines`, the pattern
+// never finds two leaders in one term.
 std::string propose_leads(std::span<const NodeLine> lines);
 
 }  // namespace quorate::sim::program

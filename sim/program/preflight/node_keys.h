@@ -9,12 +9,13 @@
 
 namespace quorate::sim::program {
 
-// Returns one string with {id} and {others:...} that gives each node its own, if there is one.
-// `strings` are those of the nodes from the number `first` on.
+// Returns a template with {id} and {others:...} that expands to each node's string, if one exists.
+// strings[i] belongs to node `first` + i.
 std::optional<std::string> common_form(const std::vector<std::string>& strings,
                                        std::size_t first = 1);
 
-// Gives each node its value of `key`: at the top if possible, and otherwise under "node-N".
+// Gives each node its value of `key`: at the file's top level if possible, and otherwise under
+// "node-N".
 void set_for_nodes(reading::JsonObject& keys, const std::string& key,
                    const std::vector<std::string>& values);
 

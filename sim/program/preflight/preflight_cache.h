@@ -1,4 +1,4 @@
-// Keeps what preparatory runs have shown, such as the sites, so that a replay need not repeat them.
+// Caches the results of preparatory runs, such as the call sites, so that a replay can skip them.
 //
 // An answer is used only if those runs would give it again: with the same build of quorate, the
 // same system, and no change to any file that the programs had looked at or looked for. So the
@@ -21,7 +21,7 @@ class PreflightCache {
   PreflightCache(const System& system, const reports::SystemId& id, const std::string& question);
 
   std::optional<std::string> load() const;
-  // Requires that the runs behind the answer were made by this command.
+  // Requires that this invocation of quorate made the runs that produced `answer`.
   void store(const std::string& answer) const;
 
  private:

@@ -1,4 +1,5 @@
-// Decides when the trapped calls of nodes continue: by anchors, holds, and the faults of disks.
+// Decides when the trapped system calls of real nodes continue. That depends on thread holds, disk
+// faults and anchors. An Anchor is the point in a node's calls at which a fault is to be injected.
 //
 // Before a fault, a node's calls beyond those of the anchor are held, and the clock waits for the
 // anchor's calls. If all machines then become idle, the held calls are released one by one.
@@ -19,7 +20,7 @@ struct Miss {
 };
 void members(auto& each, Miss& of) { each(of.node, of.awaited, of.made, of.wanted, of.instead); }
 
-// The calls that a node has made from the beginning of an anchor until its fault.
+// The calls that a node made between Anchor::since and the anchor's fault.
 struct Arrival {
   std::size_t anchor = 0;  // an index into RealPlan::anchors
   Party node = 0;
@@ -31,10 +32,10 @@ struct Arrival {
 };
 void members(auto& each, Arrival& of) { each(of.anchor, of.node, of.calls, of.nearest); }
 
-// How a run has followed its plan.
+// How closely a real run followed its plan.
 struct Course {
   std::vector<Arrival> arrivals;
-  std::optional<Miss> miss;  // the first one
+  std::optional<Miss> miss;  // the first anchor that was missed
 };
 void members(auto& each, Course& of) { each(of.arrivals, of.miss); }
 
@@ -50,7 +51,8 @@ class CallPacer {
   void take(const TrappedCall& call);
   // Resumes the calls and threads that are due. Returns the time until more may be due.
   Duration release();
-  // Returns the time that the clock must not pass. `stood`: the real time for which it has waited.
+  // Returns the time that the clock must not pass. `stood` is how long the clock has been stopped,
+  // in real time.
   Time limit(const ClientsNeed& clients, Duration stood);
   // Records that the fault `stall` lasts on `node` until `until`.
   void stall(NodeId node, Time until) {
@@ -69,7 +71,7 @@ class CallPacer {
 
  private:
   struct Aim {
-    std::size_t number = 0;  // among the plan's anchors
+    std::size_t number = 0;  // an index into RealPlan::anchors
     Anchor anchor;
     Approach approach{anchor.calls};
     Party node = 0;  // 0: its calls are not counted yet
@@ -80,7 +82,7 @@ class CallPacer {
     TrappedCall call;
     Deadline due;
     Duration returns_after;  // how long the thread is stopped after the call
-    bool is_held = false;    // by an anchor
+    bool is_held = false;    // the call waits until an anchor's fault is injected
   };
 
   struct Trouble {

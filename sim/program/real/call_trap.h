@@ -1,4 +1,5 @@
-// System calls of real programs that wait for this process, by seccomp's user notification.
+// Traps system calls of real programs with seccomp user notification, until this process resumes
+// them.
 #pragma once
 
 #include "sim/program/real/host.h"
@@ -27,7 +28,7 @@ struct TrappedCall {
   // Returns whether a slow disk would delay it: it is a sync, a write with O_DSYNC, or an
   // io_submit() that may block.
   bool waits_for_disk() const;
-  // For a call on a descriptor: that file, opened for reading.
+  // Returns the file behind the call's descriptor, opened for reading.
   Fd file() const;
 
   int listener = -1;

@@ -1,7 +1,7 @@
 // Keeps the clients of a real run in step with those of the simulated run.
 //
 // A message or an answer that comes early is held until its simulated time, and the run's clock
-// waits for one that is late. So requests overlap each other and the faults as they did.
+// waits for one that is late. So requests overlap each other and the faults as in the simulation.
 #pragma once
 
 #include "sim/program/recorded/real_plan.h"
@@ -21,7 +21,7 @@ class ClientPacer {
 
   void began(Time now, Party client, const Request& request);
   void ended(Party client, TryEnd end);
-  // Returns when that message may leave.
+  // Records a message between a client and a node, and returns the time at which it may leave.
   Time sent(Time now, Party from, Party to);
   void on_answer(Party client) { clients_[client].has_answer = true; }
   // Returns the earliest time at which the test may see the client's answer.

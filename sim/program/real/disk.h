@@ -21,8 +21,9 @@ class Disk {
   // Does what the kernel may do at any time: writes back all files, and commits the journal. Skips
   // files that have the path_pattern() of one in `except`.
   void write_back(const HarmedFiles& except) const;
-  // Mounts a copy of what has reached the image. Open files stay on the old mount. The power fails
-  // while the drive writes the `torn` files, so their `kept_pages` and `appended_pages` survive.
+  // Simulates a power loss: mounts a copy of what has reached the image. Open files stay on the old
+  // mount. The `torn` files count as partly written: their `kept_pages` and `appended_pages`
+  // survive.
   void lose_power(const HarmedFiles& torn = {});
   // Imitates a failed write-back: the file's dirty pages become clean, but the image lacks them.
   void drop_dirty_pages(const Fd& file) const;

@@ -31,7 +31,7 @@ void put_text(const fs::path& file, std::string_view text);
 void bind_at(const fs::path& from, const fs::path& to);
 
 inline fs::path proc_of(int task) { return "/proc/" + std::to_string(task); }
-// The file that a descriptor of this process names.
+// Returns the path in /proc of one of this process's descriptors.
 inline fs::path path_to(const Fd& own) {
   return proc_of(::getpid()) / "fd" / std::to_string(own.get());
 }
@@ -47,7 +47,7 @@ std::string run_system_tool(std::vector<std::string> words, const std::string& p
 
 Time real_now();
 
-// The descriptors of one wait.
+// A set of descriptors to poll once, each with its handler.
 class Poller {
  public:
   // `handler` gets the events that have occurred.

@@ -1,4 +1,5 @@
-// The files of a real machine with an image: an overlay, whose changes are on the machine's disk.
+// The files of a real machine with a container image: an overlay that stores its changes on the
+// machine's disk.
 #pragma once
 
 #include "sim/linux/interface/container.h"
@@ -6,13 +7,13 @@
 
 namespace quorate::sim::program::real {
 
-// The folder of such a disk that has the machine's changed files.
+// The folder on the machine's disk that holds the overlay's changed files.
 inline constexpr const char* kChangedFiles = "files";
 
 // Its functions throw CannotRun or filesystem_error.
 class ImageRoot {
  public:
-  // The folder `own` has the machine's /dev and /sys. `container` must outlive this object.
+  // The folder `own` holds the machine's /dev and /sys. `container` must outlive this object.
   ImageRoot(const Container& container, TextsByName files, fs::path own, fs::path disk,
             bool is_short_lived);
 

@@ -26,10 +26,10 @@ class Machine {
     bool is_reported = false;
   };
 
-  // The system must outlive it.
+  // `system` must outlive this object.
   Machine(const System& system, Party party, bool can_lose_power);
 
-  // `network` is a namespace.
+  // Starts `command` in the network namespace `network`, and traps the system calls in `trapped`.
   Command& start(const SystemCommand& command, CommandId id, const Fd& network,
                  const std::set<long>& trapped);
   // Returns the processes of all commands or, with `only_own`, of the node's own commands.
@@ -37,7 +37,7 @@ class Machine {
   // Returns the command to which `process` belongs, or null.
   const Command* command_of(pid_t process) const;
   void signal(int number, bool only_own = false) const;
-  // See Machines::ask_to_stop().
+  // Sends the stop signal, as effects::Terminate describes.
   void ask_to_stop() const;
   // Returns whether any thread that is not in `held` computes or waits for a disk.
   bool is_busy(const std::set<pid_t>& held) const;
@@ -46,7 +46,7 @@ class Machine {
   const std::string name;
   Disk disk;
   RootFolder root;
-  // The first process of its namespaces, with which all others die; 0: there is none. It and the
+  // The init process of the machine's namespaces, or 0. When it dies, all others do. It and the
   // commands are children of this process, which must reap them.
   pid_t init = 0;
   std::list<Command> commands;

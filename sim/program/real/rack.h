@@ -15,7 +15,7 @@ class Rack {
  public:
   class Owner : public Router::Links {
    public:
-    // A node's call, which waits until it is resumed.
+    // Reports a node's trapped system call, which blocks until it is resumed.
     virtual void trapped(const TrappedCall& call) = 0;
     // `is_input`: bytes or the end of the stream have arrived. Otherwise the channel can send now.
     virtual void channel_changed(Party machine, bool is_input) = 0;
@@ -24,12 +24,12 @@ class Rack {
   };
   using Logs = std::map<std::string, StartLogs>;  // by machine
 
-  // The system and the owner must outlive it.
+  // `system` and `owner` must outlive this object.
   Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power);
 
   // Returns the machine, and creates it on first use.
   Machine& at(Party machine);
-  // Returns the stream of a client or of `agree`, and otherwise null.
+  // Starts the command. Returns its stream if it is a client or `agree`, and otherwise null.
   std::shared_ptr<Stream> start(Party machine, const SystemCommand& command, CommandId id);
   void start_node(Party node, const std::vector<SystemCommand>& commands);
   // Whether one of the node's own commands has a process, or an exit that is not reported yet.
@@ -49,7 +49,7 @@ class Rack {
   void reset_clock();
   // Waits for one round of events, for at most `longest`. The clock does not pass `limit`.
   void wait(Time limit, Duration longest = kLongestPoll);
-  // Whether a start has stopped the clock in the last wait().
+  // Returns whether the last wait() paused the clock for a command that was starting.
   bool awaits_start() const { return awaits_start_; }
   void has_started(Party machine) { starts_.erase(machine); }
   // Returns Machine::is_busy() for `machine`, or for any machine if it is 0.
@@ -65,7 +65,7 @@ class Rack {
 
   void watch(Poller& poller, Stream& stream);
   bool reap(int options);
-  // Must precede take_log(). Returns whether there was a line.
+  // Passes on the node's new log lines, and returns whether it had any. Must precede take_log().
   static bool report_log_lines(Machine& node, ProgramEvents& to);
   std::vector<std::string> take_log(const Machine& machine, Machine::Command& command);
 

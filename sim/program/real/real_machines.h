@@ -81,7 +81,7 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
   std::map<Party, State> states_;
   std::set<Party> woken_, answered_;
   Time moved_at_;   // the real time at which the clock last had no reason to wait
-  Time resume_at_;  // the latest at which a dropped packet of TCP can be sent again
+  Time resume_at_;  // the latest time at which TCP may retransmit a dropped packet
   std::size_t damages_ = 0;
 };
 

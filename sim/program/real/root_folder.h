@@ -1,4 +1,5 @@
-// The files that a real machine sees: its own, and an image's or the host's, which are read-only.
+// The files that a real machine sees: its own, and the read-only files of its container image or of
+// the host.
 #pragma once
 
 #include "sim/program/real/image_root.h"
@@ -17,7 +18,7 @@ class RootFolder {
   void empty_memory() const;
   // Makes the tree the root of this process, which must have new mount and PID namespaces.
   void enter(bool has_shared_folder) const;
-  // Where the sandbox sees that absolute path of the machine.
+  // Translates an absolute path on the machine into the path of the same file in the sandbox.
   fs::path outside(const fs::path& path) const;
   // Like outside(), for a file that the machine's programs have written. With an image, such a file
   // is in the overlay's upper folder.

@@ -29,7 +29,7 @@ class Router {
   // Returns the machine's network namespace, and creates it on first use. With
   // System::shares_localhost all machines share one, and have no links.
   const Fd& namespace_of(Party machine);
-  // A TCP socket of that machine, which is connecting or has failed to.
+  // Returns a TCP socket on `machine` whose connect() to `to` is in progress or has failed.
   Fd connect(Party machine, const Endpoint& to);
   // Drops the machine's link and namespace, so its connections vanish without notice to the peers.
   void unplug(Party machine);

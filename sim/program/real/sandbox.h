@@ -1,6 +1,6 @@
 // A process with PID, mount and network namespaces of its own, in which a real run takes place.
 //
-// The machines of this folder require it. The host's files are read-only there. When that process
+// Real machines can only exist inside it. The host's files are read-only there. When that process
 // ends, the kernel kills its descendants and frees their mounts, interfaces and loop devices. It
 // ends with its parent, so nothing needs cleaning up.
 #pragma once
@@ -11,14 +11,16 @@
 
 namespace quorate::sim::program::real {
 
-// A tmpfs in the sandbox. It covers a folder that every host has, and that holds no programs.
+// A tmpfs in the sandbox. It is mounted over a folder that every host has, and that holds no
+// programs.
 inline constexpr const char* kWorkFolder = "/sys/fs";
 
 // The number of user ids, and of group ids, in a sandbox with `has_users`.
 inline constexpr std::uint32_t kUsersOfSandbox = 65'536;
 
-// Returns what the job returns there, or nothing if it is interrupted or takes too long. An
-// exception of the job becomes a CannotRun. Requires that this process has one thread.
+// Runs `job` in a new sandbox and returns its result, or nullopt if it is interrupted or exceeds
+// `limit`. An exception from the job becomes a CannotRun. Requires that this process has one
+// thread.
 std::optional<std::string> run_in_sandbox(const std::function<std::string()>& job, Duration limit,
                                           const std::atomic<bool>* interrupted = nullptr,
                                           bool has_users = false);

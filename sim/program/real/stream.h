@@ -1,4 +1,4 @@
-// Bytes between the test and a real program, over pipes or a TCP socket.
+// A byte stream between the test and a real program, over pipes or a TCP socket.
 #pragma once
 
 #include "sim/program/machines/machines.h"
@@ -8,10 +8,10 @@ namespace quorate::sim::program::real {
 
 // Its descriptors must not block.
 struct Stream {
-  // Returns whether bytes or the end have arrived.
+  // Reads what is available. Returns whether any bytes, or the end of the stream, arrived.
   bool receive();
   void flush();
-  // Takes the whole lines out of `received`; a very long one in parts.
+  // Removes the complete lines from `received`, and returns them. A very long line is split.
   std::vector<std::string> take_lines();
 
   Party machine = 0;  // the machine that is notified when the stream changes

@@ -1,4 +1,5 @@
-// The point in a node's calls at which a real run injects a fault, and the node's progress to it.
+// An anchor is the point in a node's system calls at which a real run injects a fault. This file
+// also tracks the node's progress towards it.
 //
 // A real node may never make the anchor's call. The fault then falls back to the nearest call that
 // the node does make, which is the first of these:
@@ -23,7 +24,7 @@ struct Anchor {
   // An index into the faults of RealPlan::scenario; injected just after `at`.
   std::size_t fault = 0;
   Time since, at;
-  // `since` is the start of a try; false: the node's previous fault, or time 0.
+  // If true, `since` is when a client began a try; otherwise it is the node's previous fault, or 0.
   bool is_since_try = false;
   std::uint32_t answers = 0;  // the requests that have succeeded by `at`
   FileCalls calls = {};       // the calls from `since` to `at`; further calls are held
@@ -32,8 +33,8 @@ struct Anchor {
   bool follows_answer = false;  // an answer was sent between the last of `calls` and `at`
 };
 
-// Counts the calls of a real node against those of an anchor. Only their numbers matter, since
-// threads may make them in another order.
+// Counts the calls of a real node against those of an anchor. Only the count per class matters,
+// since threads may make them in another order.
 class Approach {
  public:
   explicit Approach(FileCalls wanted);

@@ -34,7 +34,7 @@ class Caller {
   virtual Party peer_of(int descriptor) const = 0;
 };
 
-// The numbers of the calls that can have an object.
+// Returns the numbers of the system calls whose CallClass::object can be other than `none`.
 std::set<long> calls_with_objects();
 
 // Returns the file that a call opens or may change: its path argument, or the path of its

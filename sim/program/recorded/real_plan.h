@@ -1,4 +1,5 @@
-// The plan of a real run: the faults of a simulated run, each anchored in the order of its events.
+// The plan for repeating a simulated run with real processes. Each fault is tied to a point in the
+// order of events, its Anchor.
 //
 // Times do not carry over to real processes, but the order of events does. So the clock of a real
 // run waits for what is slower in reality: for anchors, for programs that are starting, and for the
@@ -41,7 +42,7 @@ struct RealPlan {
   std::vector<Anchor> anchors = {};
   std::vector<RecordedRun::HeldCall> holds = {};
   std::map<std::size_t, RecordedRun::FailedCall> failed_calls = {};  // by their fault in `scenario`
-  std::vector<std::string> left_out = {};  // the faults that have no real form, in words
+  std::vector<std::string> left_out = {};  // describes the faults that a real run can't inject
   std::int64_t rounds = 0;  // how often the faults are repeated; 0: they are as simulated
   NodeId favourite = {};    // the node that gets a head start in the warm-up, to win the election
 
@@ -54,11 +55,11 @@ struct RealPlan {
   const HarmedFiles* unwritten_files(NodeId node, Time at) const;
 };
 
-// Returns `system` with the number of nodes and the chosen settings of the pinned `scenario`.
+// Returns `system` with the node count and the settings of `scenario`, a result of pinned().
 System system_of(const System& system, const Scenario& scenario);
 
-// `scenario` is pinned, and `system`, `recorded` and `events` are of its run. `recorded` must
-// outlive the plan. `nth`: the number of the try, from 0.
+// `scenario` must be a result of pinned(), and `system`, `recorded` and `events` must come from its
+// run. `recorded` must outlive the plan. `nth` is the number of the try, from 0.
 RealPlan plan_real_run(const System& system, const Scenario& scenario, const RecordedRun& recorded,
                        const std::vector<RunEvent>& events, unsigned nth);
 

@@ -26,8 +26,8 @@ struct HarmedFile {
   std::string path;
   // The offsets of the unsynced overwrites that survived.
   std::vector<std::uint64_t> kept_pages = {};
-  std::uint64_t grown_to = 0;  // its size, if that is more than it had synced; otherwise 0
-  // The offsets of the pages that it grew by, without holes.
+  std::uint64_t grown_to = 0;  // its size, if that exceeds its synced size; otherwise 0
+  // The offsets of the surviving pages that were appended since its last sync, except holes.
   std::vector<std::uint64_t> appended_pages = {};
 };
 using HarmedFiles = std::vector<HarmedFile>;
@@ -38,8 +38,8 @@ struct Dialogue {
     if (std::exchange(number, request.number) != request.number) ++requests;
     turns = 0;
   }
-  // The client has the first turn. Messages that follow each other in one direction are one turn,
-  // as a network splits and joins them.
+  // Records a message, and returns whether it begins a new turn. The client has the first turn.
+  // Consecutive messages in one direction form one turn, since a network may split and join them.
   bool begins_turn(Party sender) {
     if (is_client(sender) != (turns % 2 == 0)) return false;
     ++turns;
@@ -113,7 +113,8 @@ struct RecordedRun {
   struct FailedCall : Call {
     CallError error = CallError::eio;
   };
-  // A thread is held after its node's nth such call since the latest try of any client began.
+  // A call after which its thread was held. It is the node's `nth` call of this class after
+  // `since`, which is when the latest try of any client began.
   struct HeldCall : Call {
     Time since;
     std::uint32_t nth = 0;
@@ -150,8 +151,8 @@ struct RecordedRun {
   std::vector<Change> changes;
   std::vector<Command> commands;
   std::vector<Life> lives;
-  // The first errors and warnings that nodes have printed after the end of a node or an error of a
-  // disk, and never before.
+  // The first errors and warnings that nodes printed only after a node had ended or a disk had
+  // returned an error.
   LogLines alarms;
   bool has_idled = false;  // the run has reached the quiet period that some seeds end with
 
@@ -162,7 +163,7 @@ struct RecordedRun {
 };
 
 using CallCounts = std::vector<std::pair<CallClass, std::uint32_t>>;  // in the order of first use
-// Adds an entry if there is none.
+// Returns the counter for `call`, and creates it if it is missing.
 std::uint32_t& count_in(CallCounts& counts, const CallClass& call);
 
 class RunRecorder {
@@ -179,9 +180,9 @@ class RunRecorder {
   void exited(Time at, Party machine, const Exit& exit);
   void asked_to_stop(Party node);
   void killed(Time at, Party machine);
-  // The call that is being made finds the disk full.
+  // Records that the current call finds the disk full.
   void refuses() { is_refused_ = true; }
-  // The call that this thread is making fails by `fail_call`.
+  // Records that the fault `fail_call` makes this thread's current call fail.
   void fails(int thread, CallError error) { failing_ = {thread, error}; }
   // Records a hold after the most recent call.
   void held(Duration lasts, bool is_whole);

@@ -13,7 +13,7 @@ using StartLogs = std::vector<LogLines>;
 // Appends `line` to `log`, which keeps only its last lines, and only the beginning of each.
 void add_line(LogLines& log, std::string_view line);
 
-// Returns whether any start has printed one of `alarms`, ignoring numbers.
+// Returns whether `logs` contain one of the error lines `alarms`, ignoring numbers.
 bool has_alarm(const StartLogs& logs, const LogLines& alarms);
 
 // Returns the lines around the first of `alarms`, or else the end of the last log with any lines.

@@ -6,7 +6,7 @@
 
 namespace quorate::sim::program {
 
-// Throws CannotRun, with the remedy if there is one.
+// Throws CannotRun, whose message suggests a remedy if there is one.
 reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated,
                               const ConfirmOptions& options);
 

@@ -1,4 +1,4 @@
-// Writes scripts for a failure in several ways, and runs them until one shows it.
+// Generates variants of a bash script for a failure, and runs them until one reproduces it.
 #pragma once
 
 #include "reports/text/bug_report.h"

@@ -1,4 +1,4 @@
-// Gathers all that a report for the programs' maintainers says.
+// Gathers the contents of a bug report for the programs' maintainers.
 #pragma once
 
 #include "reports/text/bug_report.h"
@@ -7,8 +7,9 @@
 
 namespace quorate::sim::program {
 
-// Also looks for a script. Requires host::take_notes() since before the system was read. The
-// report's text still needs Secrets::hidden_in().
+// Builds the report, and searches for a script that reproduces the failure. Requires that
+// host::take_notes() was called before the system was read. The caller must still pass the report's
+// text through Secrets::hidden_in().
 reports::BugReport bug_report_on(const ProgramKind& kind, const PlainRun& run,
                                  const reports::Confirmation& real, const ConfirmOptions& options,
                                  const SystemSecrets& hidden);

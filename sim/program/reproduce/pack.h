@@ -1,8 +1,8 @@
-// A pack: one archive with a failure, and with all that its run has needed of its host.
+// A pack: one archive with a failure and all host files that its run needed.
 //
-// The archive's first member is a kept failure. A container image of one layer follows, in the
-// format of `docker save`. The layer has pack.json, and below host/ the contents of the files that
-// were read.
+// The archive's first member is a failure file, as a sweep saves it. A container image of one layer
+// follows, in the format of `docker save`. The layer contains pack.json and, below host/, the files
+// that were read.
 #pragma once
 
 #include <string>
@@ -12,8 +12,9 @@
 
 namespace quorate::sim::program {
 
-// Writes the files that were seen, and what is known of the images that are open. `failure`: the
-// text of a kept failure. `subject`: whatever else its replay needs. Throws BadInput and CannotRun.
+// Writes a pack with the `seen` files and what is known about the open container images. `failure`
+// is the text of a failure file, and `subject` is whatever else a replay needs. Throws BadInput and
+// CannotRun.
 void write_pack(const std::string& file, const std::string& failure,
                 const reading::JsonValue& subject, const host::SeenFiles& seen);
 

@@ -21,7 +21,7 @@ struct ConfirmOptions {
 };
 
 struct PlainRun {
-  Scenario scenario;  // pinned
+  Scenario scenario;  // with all that the seed draws written out; see pinned()
   System system;      // with the run's number of nodes and chosen settings
   RunResult result;   // with its events
   RecordedRun recorded;

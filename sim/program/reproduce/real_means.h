@@ -5,7 +5,7 @@
 
 namespace quorate::sim::program {
 
-// Each gives a clause for each sort of fault in the plan.
+// Each function returns one clause per kind of fault in the plan; see Confirmation::by_kernel.
 std::vector<std::string> done_by_kernel(const RealPlan& plan);
 std::vector<std::string> done_by_quorate(const RealPlan& plan);
 

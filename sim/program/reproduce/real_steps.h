@@ -8,7 +8,7 @@ namespace quorate::sim::program {
 
 // Requires that `plan` was made for `run`.
 std::vector<std::string> steps_of(const PlainRun& run, const RealPlan& plan);
-// Returns a clause for each fault that a run has injected at another call than `plan` has.
+// Returns a clause for each fault that was injected at a different system call than planned.
 std::vector<std::string> fallbacks_of(const System& system, const RealPlan& plan,
                                       const real::Course& course);
 

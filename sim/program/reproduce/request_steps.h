@@ -8,7 +8,7 @@ namespace quorate::sim::program {
 // `client-1 asks "SET k0 c1.7[+1,996 dots]", and gets "+OK"`
 std::string words_of(const System& system, const RecordedRun::Try& one);
 
-// The tries that have reached a node, but none that only repeats its client's last one.
+// Returns the tries that reached a node, except those that only repeat their client's previous try.
 std::vector<const RecordedRun::Try*> telling_tries(const RecordedRun& recorded);
 
 // Returns the steps by time. If there are many requests, only those in the failure or at a fault

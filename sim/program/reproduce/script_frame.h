@@ -1,4 +1,4 @@
-// The whole text of a script around its steps: its namespaces, its files, and its functions.
+// Wraps a script's steps in the code that sets up its namespaces, files and shell functions.
 #pragma once
 
 #include "reports/text/bug_report.h"
@@ -6,7 +6,7 @@
 
 namespace quorate::sim::program {
 
-// Sets `text`, `needs_root`, `has_control` and `packages`.
+// Returns a Script with `text`, `needs_root`, `has_control` and `packages` set.
 reports::Script framed(const PlainRun& run, const ScriptSteps& steps);
 
 }  // namespace quorate::sim::program

@@ -10,10 +10,11 @@ namespace quorate::sim::program {
 // How the steps depart from the simulated run. Real programs batch their work differently, so only
 // a try shows which way suits them.
 struct ScriptWay {
-  // The last call before a crash is held; false: the crash comes between two requests.
+  // If true, the node is held at its last system call before a crash. Otherwise the crash comes
+  // between two requests.
   bool holds_last_call = false;
   bool asks_all = false;  // false: sends only the requests that the failure or a fault needs
-  // The calls up to a fault are counted from the start; false: from the last request.
+  // Whether the calls up to a fault are counted from the start, rather than from the last request.
   bool counts_from_start = false;
   bool names_files = true;          // false: a fault at a sync applies to a sync of any file
   bool inverts_write_back = false;  // inverts whether files are written back before a power loss
@@ -24,8 +25,8 @@ struct ScriptWay {
 
 struct ScriptSteps {
   std::vector<std::string> lines = {};
-  std::string verdict = {};  // a condition, which holds if the failure has happened
-  std::string doubt = {};    // tested after `verdict`; holds if something else has failed
+  std::string verdict = {};  // a shell condition that is true if the failure has happened
+  std::string doubt = {};    // a condition tested after `verdict`; true if something else failed
   std::set<std::string> functions = {};  // the shell functions that the steps call
   std::string disk = {};                 // the folder that loses power; empty: none does
   bool awaits_recovery = false;          // a line or the verdict needs $WAIT

@@ -8,7 +8,7 @@
 
 namespace quorate::sim::program {
 
-// What a script has in place of /data.
+// The folder that a script uses in place of /data.
 inline constexpr std::string_view kDataOfScript = "/run/data";
 
 class ShellText {
@@ -20,7 +20,7 @@ class ShellText {
   // Quotes `text` as one word. Paths are changed to the script's own folders, and a long run of
   // padding dots becomes "$(dots N)".
   std::string word(std::string_view text) const;
-  // A word for the right side of [[ == ]], which only that text matches.
+  // Quotes `text` as a pattern for [[ == ]] that matches only `text`.
   std::string pattern(std::string_view text) const;
   // Returns the command line, preceded by the command's variables that are not in variables().
   std::string command(const SystemCommand& command) const;

@@ -10,8 +10,8 @@ namespace quorate::sim::program {
 // Copies the files of `disk` into the folder `to`, which it replaces. Keeps holes, links and
 // permissions. Throws CannotRun.
 void export_data(FileSystem disk, const std::filesystem::path& to);
-// Like export_data(), but only for the files that are new or copied up since FileSystem::end() was
-// `first`. Each gets its whole path below `to`.
+// Like export_data(), but only for the files that were created or copied on write since
+// FileSystem::end() returned `first`. Each keeps its full path below `to`.
 void export_changes(FileSystem disk, InodeId first, const std::filesystem::path& to);
 
 }  // namespace quorate::sim::program

@@ -1,4 +1,4 @@
-// Lets the programs of a kernel go on after their run is over, so that they can be asked questions.
+// Keeps the simulated programs running after their run is over, so that they can be inspected.
 //
 // The run sees none of this: there are no events, checks or new faults. Clocks keep their offsets,
 // and a blocked link stays blocked. All other hardware is healthy. Clients are stopped.

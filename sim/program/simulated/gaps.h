@@ -1,4 +1,4 @@
-// What the programs have asked for, and the simulator has only in part or not at all.
+// Gaps: features that the programs asked for, and that the simulator supports partly or not at all.
 #pragma once
 
 #include <optional>
@@ -20,14 +20,14 @@ struct Gaps {
   std::set<std::string> exceeded_limits;  // see KernelObserver::exceeds()
   // A program has crashed at such a limit, so a failure has no verdict.
   bool has_crashed_at_limit = false;
-  // Whether caveat() and add_to() present a probe, as for io_uring, as a possible cause of failure.
-  // A server may give up without it, but a test rarely does.
+  // Whether caveat() and add_to() name a failed feature test, such as for io_uring, as a possible
+  // cause of failure. A server may give up without the feature, but a test rarely does.
   bool blames_probes = true;
 
   // See MachineFacts::caveat().
   std::string caveat() const;
-  // Returns the sorted names of the calls, features, paths and amounts that the programs have asked
-  // for in vain. Leaves out those that runtimes probe for and then do without.
+  // Returns the sorted names of the calls, features, paths and amounts that the programs were
+  // refused. Leaves out those that runtimes probe for and then do without.
   std::vector<std::string> lacking() const;
   // Returns "a program has asked for ..., which is beyond the simulator's limits", if one has.
   std::optional<std::string> limit_met() const;
@@ -36,8 +36,8 @@ struct Gaps {
   void add_to(reports::Observations& all) const;
 };
 
-// The base of the observers of users' programs: it collects the gaps, and recognises a sanitizer's
-// report in any file.
+// The base class of the KernelObservers for users' programs. It collects the gaps, and recognises a
+// sanitizer's report in any file.
 class GapCollector : public KernelObserver {
  public:
   const Gaps& gaps() const { return gaps_; }

@@ -11,15 +11,15 @@ struct KernelRun {
   Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin); }
   Time in_kernel(Time of_world) const { return of_world + (origin - Time()); }
 
-  // Sets the kernel's clock to the world's. A hook must use `kernel` instead, since a machine runs
-  // ahead of the world during its turn.
+  // Sets the kernel's clock to the world's, and returns the kernel. A kernel hook must use `kernel`
+  // directly, since a running machine's clock is ahead of the world's.
   Kernel& kernel_now() {
     kernel.agenda.now = in_kernel(world.now());
     return kernel;
   }
   Machine& machine_now(Party party) { return kernel_now().machines.at(party); }
 
-  // Returns a number from 0 to below `bound`.
+  // Returns a random number in [0, bound).
   std::uint64_t draw(Party machine, std::uint64_t bound) {
     return world.choice().below(bound, Purpose::program_faults, whom_of(machine), draws++);
   }
@@ -32,7 +32,7 @@ struct KernelRun {
   MachineEvents& events;
   RunRecorder* const recorder;  // null unless a real run is to follow this one
   Kernel kernel;
-  const Time origin = kernel.now();  // the world's time 0
+  const Time origin = kernel.now();  // the kernel's time at the world's time 0
   SiteWatcher sites{world};
   std::uint64_t draws = 0;
 };

@@ -26,7 +26,7 @@ class RunDisks final : public DiskModel {
  private:
   struct Room {
     std::pair<Time, ByteCount> fault;  // SimDisk::full_until and full_at, which identify the fault
-    // The room that is left.
+    // The free space that is left.
     std::uint64_t bytes = 0;
   };
 

@@ -1,4 +1,4 @@
-// The links of a simulated run. They follow the world's faults, and trigger the clients' faults.
+// The network links of a simulated run. They apply the World's faults, and trigger client faults.
 #pragma once
 
 #include <map>
@@ -38,7 +38,7 @@ class RunLinks final : public LinkModel {
   };
 
   std::uint64_t draw_for(Party from, Party to);
-  // Returns how often a write of that size passes from one segment to the next.
+  // Returns the number of segment boundaries within a write of `size` bytes.
   std::size_t segment_bounds_in(std::size_t size) const;
   void count_message(Party client);
   void begin_disturbance(Party client, FaultKind how, Time until);

@@ -22,8 +22,8 @@ class RunObserver final : public GapCollector {
   // Returns a file that a copy of `test` has written and `finally` has not found, or an empty
   // string.
   const std::string& missed_file_of_test() const { return missed_file_of_test_; }
-  // Returns the end of each call by which a node has changed its disk or sent bytes, since
-  // forget_instants().
+  // Returns the end time of each call since forget_instants() by which a node changed its disk or
+  // sent bytes.
   std::span<const Time> instants() const { return instants_; }
   void forget_instants() { instants_.clear(); }
   std::uint64_t bytes_sent() const { return bytes_sent_; }
@@ -66,7 +66,7 @@ class RunObserver final : public GapCollector {
   std::vector<Time> instants_;
   std::uint64_t bytes_sent_ = 0;
   bool is_last_caller_node_ = false, has_shortened_file_ = false;
-  // A node serves from its first answer to a client, or one failover after its start, until
+  // A node serves from its first answer to a client, or `failover_ms` after its start, until
   // SIGTERM.
   PerNode<Time> serves_from_{};
   Endpoint last_refusal_;

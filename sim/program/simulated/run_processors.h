@@ -18,7 +18,7 @@ class RunProcessors final : public TimeModel {
   void hold_threads(const PlannedFault& fault);
   // Lets an interrupted fault hold threads again, once the fault that interrupted it is over.
   void resume_holds();
-  // Applies the fault slow_node after a node's turn.
+  // Applies the fault slow_node. Call it whenever the node has run.
   void keep_busy(NodeId node, std::uint64_t nth);
   // These two use the world's time.
   void pause_client(Party client, Time until) {

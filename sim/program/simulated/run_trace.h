@@ -12,7 +12,7 @@ namespace quorate::sim::program {
 
 class RunTrace final : public KernelTrace {
  public:
-  // In a traced run: the last news of a node's connections with another node.
+  // In a traced run: the latest event on the connections between two nodes.
   struct ConnectionNews {
     reports::Clue clue;
     bool is_reset = false;
@@ -29,10 +29,10 @@ class RunTrace final : public KernelTrace {
   void tell_of_output(Party machine, CommandId command, std::string_view process,
                       std::string_view line, Duration before_start = {});
   void tell_of_outcome(Party machine, const std::string& text);
-  // A fault has damaged or wiped the node's disk.
+  // Records that a fault has damaged or wiped the node's disk.
   void tell_of_damage(NodeId node, const std::string& words);
-  // Updates the value's trail after the node has done what `words` say, which may have changed its
-  // disk.
+  // Updates the ValueTrail after an event that may have changed the node's disk. `words` describe
+  // that event.
   void follow_value(NodeId node, const std::string& words,
                     ValueTrail::Actor actor = ValueTrail::Actor::program);
 

@@ -19,8 +19,8 @@ struct RuntimeDump {
   endings::Lines lines = {};  // may be empty or incomplete
 };
 
-// Returns a dump for each process of the nodes that has such a runtime. The dump ends a process of
-// Go or Python, and all other processes are stopped, so the run must be over.
+// Returns a dump for each process of the nodes that has such a runtime. Dumping kills a Go or
+// Python process, and all other processes are stopped, so the run must be over.
 std::vector<RuntimeDump> ask_runtimes(Kernel& kernel);
 
 bool is_jvm(const Process& process);

@@ -1,4 +1,4 @@
-// The Journal of a simulated run: it feeds the trace, a value's trail and the run's record.
+// The Journal of a simulated run: it feeds the trace, the ValueTrail and the RunRecorder.
 #pragma once
 
 #include "sim/program/simulated/run_trace.h"

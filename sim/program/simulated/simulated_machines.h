@@ -10,7 +10,8 @@ namespace quorate::sim::program {
 
 class SimulatedMachines final : public Machines {
  public:
-  // All arguments must outlive it. `recorder` may be null, and otherwise requires a traced run.
+  // All arguments must outlive this object. `recorder` may be null, and otherwise requires a traced
+  // run.
   SimulatedMachines(Testbed& bed, const RunContext& context, MachineEvents& events,
                     RunRecorder* recorder, bool shows_calls);
 

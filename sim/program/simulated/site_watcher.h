@@ -1,4 +1,4 @@
-// Counts the sites of the nodes' calls in one run, and triggers the faults that wait for a site.
+// Counts the nodes' system calls by call site, and triggers the faults that wait for a site.
 //
 // A site's name is the call, what it is made on, and the program's own functions that have led to
 // it: "fsync wal/*.log < Log::sync < Server::commit". Stacks are walked only where needed.
@@ -14,14 +14,14 @@
 
 namespace quorate::sim::program {
 
-// These two describe a call that has been tried. Its registers must still be as the program has set
-// them.
+// These two describe a call that the kernel has already attempted. Its registers must still be as
+// the program set them.
 CallClass class_of(const Call& call, long number);
 std::string file_of(const Call& call, long number);
 
 class SiteWatcher {
  public:
-  // The kind of a fault, and the site that it has named.
+  // The kinds of fault that were triggered, each with the site at which it aimed.
   using Hits = std::set<std::pair<FaultKind, std::string>>;
 
   explicit SiteWatcher(World& world) : world_(world) {}
@@ -71,7 +71,7 @@ class SiteWatcher {
 
   static bool is_met(const Watch& watch, const Call& call, long number);
   Seen& seen_in(const Call& call, long number, const CallClass& what);
-  // Returns the visit that the node's present call belongs to, or null if the site has too many.
+  // Returns the SiteVisit for the node's current call, or null if the site has no room for another.
   SiteVisit* visit_of(Site& site, NodeId node) const;
   void count(const Call& call, long number);
 

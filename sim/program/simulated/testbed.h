@@ -13,7 +13,8 @@
 
 namespace quorate::sim::program {
 
-// Returns the work that programs have done in this kernel, apart from their messages.
+// Returns the programs' work in this kernel: their system calls, plus a charge for the bytes that
+// they read from installed files. Messages are not counted.
 std::uint64_t work_in(const Kernel& kernel);
 
 // A line that a program has printed before time 0.
@@ -32,8 +33,8 @@ class Testbed {
   Testbed(const System& of, Mechanics mechanics, bool has_distinct_pids = true,
           std::uint64_t warm_up = 0);
 
-  // Makes the set-up and the warm-up, unless they have been made, and returns their work, as in
-  // Coverage. Requires that no kernel of a run exists.
+  // Runs the set-up and the warm-up on the first call, and returns their cost, as work_in() counts
+  // it. Requires that no kernel of a run exists.
   std::uint64_t prepare();
 
   // Returns the kernel at time 0, which still needs Kernel::attach(). Its nodes run if the system

@@ -19,9 +19,9 @@
 
 namespace quorate::sim::program {
 
-// Why a value is lost. Sweeps group lost values by it, so its words must stay as they are.
+// Why a value was lost. Sweeps group lost values by words_for(cause), so those must not change.
 enum class LossCause : std::uint8_t {
-  never_confirmed,  // a read has shown it, but its write was never answered
+  never_confirmed,  // a read returned the value, but its write was never answered
   never_stored,
   still_stored,
   not_synced,  // this and the next two: lost in a power loss
@@ -43,16 +43,16 @@ class ValueTrail {
   // outlive this object.
   ValueTrail(const std::string& value, const System& system);
 
-  // A client tries a request.
+  // Records that a client tries a request.
   void hear_of(Party client, const Request& request);
-  // That client's last try has succeeded.
+  // Records that the client's last try succeeded.
   void hear_of_success(Party client) { is_confirmed_ = is_confirmed_ || writers_.contains(client); }
-  // A power loss or a failed sync has harmed that file.
+  // Records that a power loss or a failed sync has damaged `file`.
   void add_loss(Party node, InodeId file, const reports::Clue& event);
   // Looks for the value on the machine's disk, which `event` may have changed. The event's words
   // say what the node has done.
   void look(const Machine& machine, const reports::Clue& event, Actor actor);
-  // Sets the trail, and the nodes that have or had the value.
+  // Adds the value's history to `details`, with the nodes that have or had the value.
   void add_to(FailureDetails& details) const;
   // Requires that a read has shown the value to be lost. If several nodes have lost it, the first
   // loss counts: the others may be its consequence.

@@ -1,4 +1,4 @@
-// Chooses and orders the waits that the report of a cluster's hang shows.
+// Chooses which waiting threads the report of a hung cluster shows, and in which order.
 #pragma once
 
 #include <string>

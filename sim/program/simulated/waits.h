@@ -1,4 +1,4 @@
-// The report of a hang. For each stuck thread of the nodes it has the call in which the thread
+// The report of a hang. For each stuck thread of the nodes it shows the call in which the thread
 // waits, since when, what for, and the stack. It also lists the connections, threads and processes
 // that nobody attends to any more.
 #pragma once
@@ -9,11 +9,12 @@
 
 namespace quorate::sim::program {
 
-// Sets FailureDetails::waits, and the focus if a wait is suspicious. `named` are the nodes that
-// the check names. It ends or stops the programs (runtime_dumps.h), so the run must be over.
+// Sets FailureDetails::waits, and FailureDetails::focus if a wait is suspicious. `named` are the
+// nodes that the failed check blames. This function kills or stops the programs (runtime_dumps.h),
+// so the run must be over.
 void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeSet named,
                FailureDetails& to);
-// Adds the waits of all threads, for a machine that is alone.
+// Adds the waits of all threads, for a machine that is not part of a cluster.
 void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to);
 
 }  // namespace quorate::sim::program

@@ -12,7 +12,8 @@
 
 namespace quorate::sim::program {
 
-// Returns the number of the warm-up that a run asks for. `seed` is without the scenario's salt.
+// Returns the number of the warm-up that a run asks for. `seed` does not include the scenario's
+// salt.
 std::int64_t warm_up_for(const Scenario& scenario, std::uint64_t seed);
 
 class WarmUps {

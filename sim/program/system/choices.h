@@ -29,11 +29,11 @@ std::uint64_t count_combinations(const Choices& choices);
 // empty combination.
 std::vector<TextsByName> combinations_of(const Choices& choices);
 
-// One value for each name: that of `chosen`, or else its first.
+// Returns a value for each name in `choices`: the one in `chosen`, or else the name's first value.
 TextsByName with_first_values(const Choices& choices, const TextsByName& chosen);
 
 // Returns the values that `seed` draws, overridden by those that the scenario names. `seed`
-// includes the salt.
+// includes the scenario's salt.
 TextsByName chosen_in(const Choices& choices, const Scenario& scenario, std::uint64_t seed);
 
 // "threshold = 2, sync = always"

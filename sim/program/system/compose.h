@@ -10,16 +10,17 @@
 
 namespace quorate::sim::program {
 
-// Its sentences name services, keys and paths, but no values of variables.
+// The result of translate_compose(). Its messages name services, keys and paths, but never the
+// values of variables.
 struct Translation {
-  reading::JsonObject system;         // it lacks a client or a test
+  reading::JsonObject system;         // the system file, still without a client or a test
   std::vector<std::string> left_out;  // "ports of api, web: ...", one for each key and reason
   std::vector<std::string> notes;     // what the user must know or do
-  std::vector<std::string> guesses;   // each says how to correct it
+  std::vector<std::string> guesses;   // what was guessed, each with how to correct it
 };
 
-// Paths become relative to `folder`, which is to have the system file. `secrets` has the file of
-// each {secret:NAME} in the project. Throws ScenarioError.
+// Paths become relative to `folder`, where the system file will be written. `secrets` maps each
+// {secret:NAME} in `project` to its file. Throws ScenarioError.
 Translation translate_compose(const reading::JsonValue& project, const reading::Place& at,
                               const std::filesystem::path& folder, reading::JsonObject secrets);
 

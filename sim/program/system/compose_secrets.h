@@ -7,8 +7,8 @@
 namespace quorate::sim::program {
 
 // Replaces each such value with {secret:NAME}, in variables, commands, health checks and configs.
-// `project` is the output of `docker compose config`, and `written` that with --no-interpolate.
-// Returns the values by name. A name is also fit for a file.
+// `project` is the output of `docker compose config`, and `written` is its output with
+// --no-interpolate. Returns the values by name. Each name is also a valid file name.
 TextsByName take_secrets(reading::JsonValue& project, const reading::JsonValue& written);
 
 // Undoes take_secrets() for one of its names.

@@ -12,7 +12,7 @@ namespace quorate::sim::program {
 struct DrillScenario {
   Swarm scenario;
   reports::Drill report;                // without an outcome
-  std::optional<Swarm> full_wait = {};  // see PlannedDrill
+  std::optional<Swarm> full_wait = {};  // see PlannedDrill::full_wait_scenario
 };
 
 // The drills of the whole system come first. `calm` is the system's scenario without faults.

@@ -1,4 +1,4 @@
-// The requests of the built-in HTTP client, as a system file describes them. Each is for a new
+// The requests of the built-in HTTP client, as a system file describes them. Each uses a new
 // connection.
 #pragma once
 
@@ -30,13 +30,13 @@ struct HttpRequest {
   std::string bytes(std::string_view key, std::string_view value) const;
 };
 
-// What a system's statuses mean.
+// What the HTTP status codes of a system mean.
 struct HttpMeanings {
   std::vector<std::int64_t> missing{404}, refused, confirmed;
   std::string confirmed_body;  // a regular expression; empty: any body will do
 };
 
-// Stands for the path in a request that `init` has left to the user.
+// The placeholder path that `quorate init` writes into a request for the user to fill in.
 inline constexpr std::string_view kPathToFillIn = "/FILL_IN";
 
 // A part of a request, with {key} and {value} spelled out.

@@ -22,14 +22,15 @@ class Placeholders {
       : system_(system), folder_(std::move(folder)) {}
 
   // Fills in `text` for node `id`. Throws ScenarioError. Pass the result to completed(), which adds
-  // {here} and secrets: they may have blanks and quotes, at which a command must not be split.
+  // {here} and secrets: their values may contain spaces and quotes, at which a command must not be
+  // split.
   std::string filled(std::string_view text, int id, const reading::Place& at);
   std::string completed(std::string text) const;
 
   bool lists_spares = false;  // {each} and {addresses} include the spares
-  // A placeholder of addresses has defaulted to the node's own role.
+  // Whether an address placeholder without a role has defaulted to the node's own role.
   bool has_used_own_role = false;
-  int subject = 0;      // the node that the action being read acts on; 0 outside of an action
+  int subject = 0;      // while an action is parsed: the node that it acts on; otherwise 0
   reading::Words late;  // names that filled() leaves to filled_late()
   const Container* container = nullptr;  // the container of the machine being read, if it has one
   std::map<int, std::string> servers;    // the value of {server}, by node
@@ -54,7 +55,8 @@ class Placeholders {
 // Escapes all placeholders, so that filled() turns the result into `text` again.
 std::string without_placeholders(std::string text);
 
-// Gives one of Placeholders::late its value: in a text, or in a command's words and variables.
+// Replaces the placeholder `name`, one of Placeholders::late, by `value`: in a string, or in a
+// command's arguments and environment.
 std::string filled_late(std::string text, std::string_view name, std::string_view value);
 SystemCommand filled_late(SystemCommand command, std::string_view name, std::string_view value);
 

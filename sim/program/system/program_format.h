@@ -1,4 +1,4 @@
-// The scenario files of programs: which keys have an effect on them.
+// The scenario format for programs. It accepts the keys that have an effect on programs.
 //
 // Any other key is refused. Those that an earlier release accepted get a warning instead.
 #pragma once
@@ -14,7 +14,7 @@ namespace quorate::sim::program {
 
 class ProgramFormat final : public ScenarioFormat {
  public:
-  // The system must outlive it. `warn` gets each sentence once.
+  // `system` must outlive this object. `warn` is called once for each distinct warning.
   ProgramFormat(const System& system, std::function<void(const std::string&)> warn);
 
   // Returns the keys of `cluster`, `network`, `disk`, `clock` and `workload` that can have an

@@ -1,5 +1,5 @@
-// Reads the roles of a system file: their names, sizes and order, and all else without
-// placeholders.
+// Reads the roles of a system file: their names, sizes and order, and all other settings that take
+// no placeholders.
 //
 // The file's structure must have been checked. All functions throw ScenarioError.
 #pragma once
@@ -8,7 +8,7 @@
 
 namespace quorate::sim::program {
 
-// A value of the file with its place, or the place where it is missing.
+// A value in the system file, with its location for error messages. `value` is null if missing.
 struct Given {
   const reading::JsonValue* value;
   reading::Place at;
@@ -22,7 +22,7 @@ struct Given {
   std::vector<std::string> texts() const;
 };
 
-// The role's own value of that key, or else the one at the top.
+// Returns the role's own value of `key`, or else the file's top-level value.
 Given key_of_role(const Given& file, const Role& role, std::string_view key);
 
 // Sets the system's roles, and sizes its `nodes`. Requires that its promises have been read.

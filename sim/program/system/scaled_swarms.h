@@ -1,4 +1,4 @@
-// Fits the shipped swarms to a system: to its failover, its nodes, its clients and its promises.
+// Adapts the built-in swarms to a system's `failover_ms`, nodes, clients and promises.
 #pragma once
 
 #include "sim/program/system/program_format.h"
@@ -6,7 +6,7 @@
 
 namespace quorate::sim::program {
 
-// `calm` is the first. The others get the variations of sim/swarms/shapes.json, too.
+// Returns the swarms, with `calm` first. The others get the variations of sim/swarms/shapes.json.
 std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& format);
 
 }  // namespace quorate::sim::program

@@ -1,6 +1,7 @@
 // A system of ordinary programs: what runs on each node, how clients ask, and what it promises.
 //
-// system_keys.h has the keys of its file. Placeholders are filled in here.
+// system_keys.h defines the keys of a system file. In a System, placeholders are already filled in,
+// except where noted.
 #pragma once
 
 #include <algorithm>
@@ -30,7 +31,7 @@ namespace quorate::sim::program {
 // The longest value in the swarms, unless the system has `max_value_bytes`.
 inline constexpr std::int64_t kLargeValueBytes = 20'000;
 
-// The promises that go with every workload.
+// The promises that can be made with any workload.
 inline constexpr std::array kSystemPromises{"survives_minority", "serves_without_minority",
                                             "survives_damage", "every_node_serves",
                                             "replicas_agree"};
@@ -38,8 +39,8 @@ inline constexpr std::array kSystemPromises{"survives_minority", "serves_without
 // The key `log_lines` of a role. Its `files` are in System::Node.
 struct DeclaredLines {
   std::map<LogKind, std::string> patterns;  // each is valid as a LogPattern
-  std::string log;                          // roles with the same name here are compared
-  bool is_inherited = false;                // the key is at the top of the file, not in the role
+  std::string log;            // the logs of roles that have the same value here are compared
+  bool is_inherited = false;  // the key is at the top of the file, not in the role
 };
 
 // The settings of a role that exist only for programs.
@@ -50,13 +51,13 @@ struct RoleSettings {
   bool restarts = false;
   std::optional<std::vector<std::int64_t>> ok_exits;
   bool agrees_exactly = false;
-  bool is_once = false;  // its `run` is in Node::init, and its machine then idles
-  NodeSet after = 0;     // these nodes are ready before its first start
+  bool is_once = false;  // a one-time job: its `run` is in Node::init, and its machine then idles
+  NodeSet after = 0;     // the nodes that must be ready before the role first starts
   std::set<DrillKind> drills{kDrillKinds.begin(), kDrillKinds.end()};
 
   // Whether that status, as wait() gives it, is an exit with one of `ok_exits`, by default with 0.
   bool is_ok_exit(int status) const;
-  // Whether a line tells which node leads.
+  // Returns whether the role has a pattern for the log line that names the leader.
   bool announces_lead() const {
     return !leader.empty() || log_lines.patterns.contains(LogKind::leads);
   }
@@ -73,7 +74,7 @@ struct System {
   struct RespClient {};
   struct HttpClient {
     HttpMeanings statuses;
-    std::string value_path;  // in the JSON that a read gets; empty: the body is the value
+    std::string value_path;  // the value's path in the JSON body of a read; empty: the whole body
   };
   struct ClientProgram {
     SystemCommand command;    // see client_command()
@@ -86,7 +87,7 @@ struct System {
     std::vector<SystemCommand> join, upgraded_run, upgraded_join;  // empty: not given
     std::optional<SystemCommand> agree, ready;
     TextsByName files;      // by absolute path
-    std::string host_name;  // empty: it calls itself by name_of()
+    std::string host_name;  // if empty, the host name is name_of()
     // The `files` of `log_lines`: absolute paths, which may have a shell's wildcards.
     std::vector<std::string> log_files;
     // By the action's name: one command for each node of the role that it can act on. A command
@@ -106,8 +107,8 @@ struct System {
   // 0, and `sizes` is the total number of nodes.
   bool has_roles = false;
   std::int64_t spares = 0;
-  // The numbers of founders and spares that the file allows. read_system() returns a system with
-  // the fewest founders, and no spares.
+  // The numbers of founders (initial members) and spares that the file allows. read_system()
+  // returns a system with the fewest founders, and no spares.
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
   std::map<std::string, Secret, std::less<>> secrets;  // by name
@@ -124,7 +125,7 @@ struct System {
       read_command;
   // With roles: the top-level `init`, which runs on the first node that clients ask.
   std::vector<SystemCommand> last_init;
-  std::string hosts, client_hosts;  // for /etc/hosts, unless a node's `files` have that
+  std::string hosts, client_hosts;  // the text of /etc/hosts, unless a node's `files` replace it
 
   std::string follow;  // a POSIX extended regular expression
   std::variant<NoClient, RespClient, HttpClient, ClientProgram> client = RespClient();
@@ -133,7 +134,8 @@ struct System {
   bool has_shared_folder = false;
   std::optional<Container> client_container;  // for all commands on clients' machines
   std::vector<std::string> folders;           // the host's folders that contain its programs
-  // All machines share 127.0.0.1, since the file names no node's address, or has it in `server`.
+  // All machines share 127.0.0.1. Set if the file has no roles, and either names no node's address
+  // or has 127.0.0.1 in `server`.
   bool shares_localhost = false;
   bool has_requests = false;  // some action is a request, not a command
   bool has_cas = false;
@@ -162,7 +164,7 @@ struct System {
   bool survives_damage = false;
   std::int64_t answers_within_ms = 0;  // 0: no promise
   std::vector<std::string> allowed_warnings;
-  Offers offers;  // from the top-level `without`; decides the faults of clients
+  Offers offers;  // the faults that the top-level `without` allows; used for client faults
 
   // The nodes start before time 0: the system has roles, an image, a warm-up, `init`, `ready` or
   // `start_apart_ms`.
@@ -190,7 +192,7 @@ struct System {
   // These two require a client of that kind.
   const HttpClient& http_client() const { return std::get<HttpClient>(client); }
   const ClientProgram& client_program() const { return std::get<ClientProgram>(client); }
-  // Returns the client program's command for requests to `node`, which is 0 unless it takes one.
+  // Returns the client program's command for requests to `node`. Pass 0 unless client_takes_node().
   SystemCommand client_command(Party node) const;
   bool client_takes_node() const { return has_client_program() && client_program().takes_node; }
   // Whether quorate decides which node a request goes to.
@@ -227,19 +229,21 @@ struct System {
   }
   // Returns the machine's initial files by absolute path, except for kSettingsFiles.
   TextsByName files_of(Party machine) const;
-  // `by_default`: what the scenario asks for.
+  // Returns whether disks are stricter than ext4. `by_default` is the scenario's setting, which
+  // `fsync_keeps_name` overrides.
   bool has_strict_disk(bool by_default) const { return !fsync_keeps_name.value_or(!by_default); }
 };
 
-// `name` begins each message, and "./x" is looked for in `folder`. Throws ScenarioError.
+// Parses a system file. `name` begins each error message, and paths such as "./x" are relative to
+// `folder`. Throws ScenarioError.
 System read_system(const reading::JsonValue& file, const std::string& name,
                    const std::string& folder);
 
 // The names that leave_out() knows.
 std::vector<std::string_view> faults_to_leave_out();
 
-// Leaves out the named faults, and all that can lead to one of them. The first form changes one set
-// of offers, the second those of all roles and the clients. Throws ScenarioError.
+// Disables the named faults, and all faults that can lead to one of them. The first overload
+// changes `offers`, the second the Offers of all roles and of the clients. Throws ScenarioError.
 void leave_out(const std::vector<std::string>& names, const reading::Place& at, Offers& offers);
 void leave_out(const std::vector<std::string>& names, const reading::Place& at, System& system);
 

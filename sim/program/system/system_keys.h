@@ -11,17 +11,18 @@ inline constexpr reading::Scope kOfNode = 1;      // the key is also allowed wit
 inline constexpr reading::Scope kWithClient = 2;  // the key is refused without "client"
 inline constexpr reading::Scope kOfRole = 4;      // allowed within a role, as all kOfNode keys are
 
-// The keys at the top; "node-1" stands for the keys of all nodes. The table itself reads numbers,
-// flags and plain texts into a System, and leaves all that has placeholders to read_system().
+// Returns the top-level keys; "node-1" stands for the keys of all nodes. The table itself reads
+// numbers, flags and plain strings into a System, and leaves values with placeholders to
+// read_system().
 const reading::Fields<System>& system_keys();
 
 // The keys of "client", if that is an object.
 const reading::Fields<HttpMeanings>& http_client_keys();
 
-// One role.
+// Returns the schema of one role.
 const reading::Shape& role_shape();
 
-// A whole file, with the keys from "node-1" to "node-16".
+// Returns the schema of a whole file, including the keys "node-1" to "node-16".
 const reading::Shape& system_shape();
 
 }  // namespace quorate::sim::program

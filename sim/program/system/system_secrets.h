@@ -16,7 +16,7 @@ struct SystemSecrets {
   std::set<std::string> files;  // the files with secrets: paths of the host, or of a machine
 };
 
-// Requires the system's `secrets` and `nodes`.
+// Requires that `system.secrets` and `system.nodes` are set.
 SystemSecrets collect_secrets(const System& system);
 
 }  // namespace quorate::sim::program

@@ -1,5 +1,5 @@
-// A sound system of saboteur.c that a seed has composed from the keys of a system file, with a
-// scenario for it, and the same system with one gross bug.
+// Generates from a seed a system file for saboteur.c that has no bug, a scenario for it, and the
+// same system with one blatant bug.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -26,7 +26,7 @@ class GeneratedSystem {
     is_sharded = is_drawn(25);
     for (Json* const system : {&sound, &buggy}) {
       if (seed % 4 == 1) add(*system, R"("start_apart_ms": 20)");
-      // Only with roles do all nodes that clients ask lead to the store.
+      // Only in a system with roles can clients reach the store through every node they ask.
       if (seed % 2 == 0 && has_roles() &&
           system->value("client", Json()) == "resp://{address:1}:7000")
         add(*system, R"("server": "{address}:7000", "client": "resp://{server}")");
@@ -44,7 +44,7 @@ class GeneratedSystem {
   bool is_sharded = false;
 
  private:
-  // Few systems ping with a shell script, as its processes are most of what their runs cost.
+  // Only one system in this many pings with a shell script, whose processes dominate a run's cost.
   static constexpr std::uint64_t kSystemsPerScript = 20;
 
   struct Machine {
@@ -122,7 +122,8 @@ class GeneratedSystem {
       add(sound, R"("max_value_bytes": 20)");
   }
 
-  // The excuses of the peers, and the events that end them.
+  // Draws a reason to tolerate a peer's exit, such as its removal, and the event that ends that
+  // reason.
   void draw_changes_of_peers() {
     Json& keys = keys_of(sound, peers_);
     Machine second{peers_, 2};
@@ -219,10 +220,10 @@ class GeneratedSystem {
   }
 
   Choice choice_;
-  std::string ping_;  // ends once the store answers
+  std::string ping_;  // a command that exits once the store answers
   std::uint64_t draws_ = 0;
-  std::string peers_ = "node";     // the role of three
-  std::vector<Machine> machines_;  // that are not lost; the store comes first
+  std::string peers_ = "node";     // the role that has three nodes
+  std::vector<Machine> machines_;  // the machines that are not lost; the store comes first
 };
 
 }  // namespace quorate::sim::program

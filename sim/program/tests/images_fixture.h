@@ -1,4 +1,4 @@
-// A folder with the root folder ./root of busybox, in which tests run shell scripts in containers.
+// A test folder with a busybox root file system in ./root, for running shell scripts in containers.
 #pragma once
 
 #include "sim/program/tests/programs_fixture.h"
@@ -21,7 +21,8 @@ class Images : public Programs {
     write("s.json", R"({"about": "A test."})");
   }
 
-  // Has that script run as `setup` on one node with these keys. Each line that fails is shown.
+  // Runs `script` as the `setup` of a one-node system with these `keys`, and returns the exit code.
+  // Shows the output if it fails.
   int check(const std::string& keys, const std::string& script, const std::string& options = "") {
     write("check.sh", "set -ex\n" + script);
     write(

@@ -1,4 +1,4 @@
-// A folder in which tests compile C programs and put them under `quorate`.
+// A folder in which tests compile C programs and run them under `quorate`.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -13,8 +13,8 @@ class Programs : public Shell {
   static constexpr const char* kAlone =
       "$Q replay calm --nodes 1 --client resp://{address}:1 --trace ";
 
-  // The least check that notices the drill `cut_off`: a node refuses the connection, but one that
-  // is cut off lets it hang.
+  // The simplest check that notices the drill `cut_off`: a reachable node refuses the connection,
+  // while a connection to one that is cut off hangs.
   static inline const std::string kKnocks =
       R"("finally": "bash -c 'true </dev/tcp/{node}/1; true'")";
 
@@ -51,7 +51,7 @@ class Programs : public Shell {
         pthread_create(&one, 0, talk, (void*)(long)accept(listener, 0, 0));
     })";
 
-  // `source` is relative to sim/program, or else in this folder.
+  // `source` is relative to sim/program if it contains a slash, and otherwise to the test's folder.
   void compile(const std::string& name, const std::string& source, const std::string& flags = "") {
     const bool is_ours = source.find('/') != std::string::npos;
     const std::string file =
@@ -69,7 +69,8 @@ class Programs : public Shell {
     write("node.c", text + "int main(int argc, char** argv) {" + body + "}\n");
     compile("node", "node.c");
   }
-  // One node that stores nothing. `on_request` sees `in`, and may change `answer` from OK.
+  // Builds a system of one node that stores nothing. The C code `on_request` finds the request in
+  // `in`, and may change `answer`, which is OK by default.
   void make_server(const std::string& at_start, const std::string& on_request,
                    const std::string& more_keys = "") {
     compile_main(at_start + R"(
@@ -94,14 +95,14 @@ class Programs : public Shell {
         "workload": {"writes": 5, "think_us": 10000}, "faults": [)" +
                         faults + "]}");
   }
-  // For a sweep in which no read is answered: as run(), but 0 if only that leaves it undecided.
+  // Like run(), but returns 0 if the sweep is undecided only because no read has succeeded.
   int run_without_reads(const std::string& sweep) {
     const int code = run(sweep);
     const std::size_t at =
         out.find("UNDECIDED: linearizable has judged nothing: no read has succeeded\n");
     return code == 4 && at != out.npos && at == out.find("UNDECIDED") ? 0 : code;
   }
-  // The image ./root, which has the host's programs if its machine has kMountsOfHost.
+  // With these keys, the image that make_root_for_host() creates can run the host's programs.
   static constexpr const char* kMountsOfHost = R"("image": "./root", "mounts": {"/usr": "/usr"})";
   void make_root_for_host() {
     REQUIRE(run("mkdir root && for one in bin lib lib64; do ln -s usr/$one root; done") == 0);

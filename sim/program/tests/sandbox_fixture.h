@@ -1,4 +1,4 @@
-// Whether this machine lets tests make real runs. If not, they say that they are skipped.
+// Checks whether this machine allows real runs. If it does not, each function reports a skip.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -20,7 +20,7 @@ inline bool has_system_tools(std::initializer_list<std::string> names) {
   return has_all;
 }
 
-// Asks another program, so that a bug in quorate can't skip its tests.
+// Probes with unshare(1), so that a bug in quorate can't cause its own tests to be skipped.
 inline bool can_make_namespaces() {
   const bool can = std::system("unshare -rnpf --mount-proc true 2>/dev/null") == 0;
   if (!can) MESSAGE("skipped: no privilege to make namespaces");
