@@ -15,7 +15,7 @@ struct BuiltProgram {
 
 struct Built {
   std::vector<BuiltProgram> programs;
-  std::string not_swept;  // "2 disabled tests"; empty if there are none
+  std::string not_swept;  // the tests that are left out, as in "2 disabled tests"; may be empty
 };
 
 bool is_build_tool(const Arguments& words);

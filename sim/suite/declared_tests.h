@@ -9,11 +9,12 @@
 
 namespace quorate::sim::program {
 
-// False also for a mode in which the tool can't list its tests, such as a script of CTest.
+// Returns whether `words` run `ctest` or `meson test`. Returns false for a mode in which the tool
+// can't list its tests, such as a CTest script.
 bool declares_tests(const Arguments& words);
 
-// Requires declares_tests(). The programs are sorted by their declared names, which differ. Meson
-// builds them first. Throws BadInput and ScenarioError.
+// Requires declares_tests(). The programs are sorted by their declared names, which are unique.
+// Meson builds them first. Throws BadInput and ScenarioError.
 Built list_declared_tests(const Invocation& tool);
 
 // Requires declares_tests(). Returns the command that runs the same tests, but builds nothing.

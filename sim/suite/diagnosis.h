@@ -1,4 +1,5 @@
-// Finds out what the failure of a test needs: a speed, some short holds, or a long one.
+// Finds out what the failure of a test needs: a certain machine speed, some short thread holds
+// (pauses of one thread), or a long one.
 #pragma once
 
 #include "sim/harness/run/node_kind.h"
@@ -6,8 +7,9 @@
 
 namespace quorate::sim::program {
 
-// For NodeKind::diagnose() of a kind whose scenarios have TestKeys. A failure that needs more than
-// the `demands` is marked as tolerated. Diagnosing a long hold takes about a dozen runs.
+// Implements NodeKind::diagnose() for a kind whose scenarios have TestKeys. A failure that needs
+// more extreme timing than `demands` covers is marked as tolerated. Diagnosing a long hold takes
+// about a dozen runs.
 void diagnose_test(const NodeKind& kind, const Demands& demands, const Scenario& scenario,
                    const Violated& seen, reports::ReplayResult& story);
 

@@ -1,4 +1,4 @@
-// A command as its caller has started it: the user, or a build tool.
+// A command with the folder and environment in which the user or a build tool started it.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 // What CTest or Meson declares about one of its tests.
 struct DeclaredTest {
   std::string name;
-  std::string project;  // a folder that the test sees, since it may be built outside of its sources
+  std::string project;  // the source folder, made visible since the test may be built outside it
   bool should_fail = false;
   bool speaks_tap = false;                      // its output is in the Test Anything Protocol
   int skip_exit_code = 0;                       // 0: it has none
@@ -26,9 +26,9 @@ struct Invocation {
   // Copies the program into the cache as `name`, and makes `words` refer to the copy. Its build
   // tool will remove the original, and a replay needs the same path. Throws BadInput.
   void keep_program(const std::string& name);
-  // Keeps the variables that say where files are or choose the locale, and those in `also`. Each
-  // other one gives way to a filler of the same size, so that the program's memory stays as it was.
-  // Returns the names of those that are kept.
+  // Keeps the variables that say where files are or choose the locale, and those in `also`.
+  // Replaces each other one by a filler of the same size, so that the program's memory layout is
+  // unchanged. Returns the names of those that are kept.
   std::vector<std::string> hide_variables(const std::vector<std::string>& also);
   // Returns a short hash of the variables, which shows a change without revealing their values.
   std::string fingerprint() const;

@@ -11,8 +11,8 @@
 
 namespace quorate::sim::program {
 
-// What has passed between the command and the real world. An attempt after a CountingLoop is the
-// same run: it gets the same input, and does not repeat the output.
+// The input and output that the command has exchanged with the caller. If the run starts over after
+// a CountingLoop, it gets the same input again, and does not repeat the output.
 struct Exchanged {
   std::vector<std::string> input;
   std::array<std::uint64_t, 3> output{};  // bytes, by descriptor
@@ -30,14 +30,14 @@ class LoneMachine : public LinkModel,
                     public GapCollector,
                     public KernelTrace {
  public:
-  // A machine in the middle of its command, whose input has ended.
+  // A snapshot of a machine whose command is still running, and whose standard input has ended.
   struct Image {
     Snapshot snapshot;
     Gaps gaps;
     std::array<std::uint64_t, 3> pipes{};  // by descriptor: the numbers of the output pipes
   };
 
-  // `exchanged` must outlive it.
+  // `exchanged` must outlive this object.
   LoneMachine(LoneCommand lone, Exchanged& exchanged)
       : lone_(std::move(lone)), exchanged_(exchanged) {
     gaps_.blames_probes = false;
@@ -58,7 +58,7 @@ class LoneMachine : public LinkModel,
   void advance();
 
   void exited(Party /*machine*/, const Exit& exit) override { status_ = exit.status; }
-  // Ends the turn after each write to standard output or error, so that the two keep their order.
+  // Interrupts the machine after each write to standard output or error, to keep the two in order.
   bool interrupts(Time /*at*/) const override {
     return !pipes_[STDOUT_FILENO]->bytes.empty() || !pipes_[STDERR_FILENO]->bytes.empty();
   }

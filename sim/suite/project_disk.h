@@ -11,14 +11,14 @@ namespace quorate::sim::program {
 std::filesystem::path project_of(const std::filesystem::path& folder,
                                  const std::filesystem::path& below = "/");
 
-// Returns the file to which reports link a test that names no line itself: the command's only
+// Returns the file to which reports link a failure without a source line: the command's only
 // script, or else the nearest build file. The path is relative to the command's folder.
 std::optional<std::string> file_of_tests(const Invocation& given);
 
 FileSystem project_disk(const Invocation& given, const SystemCommand& command);
 
-// Returns the day after the newest file of the project, but at most tomorrow, and at least the
-// usual date of machines.
+// Returns the day after the project's newest file was modified. The result is no later than
+// tomorrow, and no earlier than the default date of simulated machines.
 std::string date_after_files_in(const std::filesystem::path& project, std::time_t now);
 
 }  // namespace quorate::sim::program

@@ -16,7 +16,8 @@ struct RunOutcome {
 RunOutcome outcome_of(const Test& test, const Outputs& outputs, const TestResults& results,
                       bool has_failed);
 
-// Compares a run of all tests together with their list. Returns a sentence for each difference.
+// Compares the results of running all tests together with the program's list of tests. Returns a
+// sentence for each difference.
 std::vector<std::string> differences_from_list(const TestProgram& program,
                                                const TestResults& results);
 

@@ -9,8 +9,8 @@ namespace quorate::sim::program {
 class TestKind final : public NodeKind {
  public:
   TestKind();
-  // Builds and lists the tests. `stored`: the tests that kept failures or --test name. Returns what
-  // the user should be told. Throws BadInput, ScenarioError and CannotRun.
+  // Builds and lists the tests. `stored` holds the tests that saved failures or --test refer to.
+  // Returns notes for the user. Throws BadInput, ScenarioError and CannotRun.
   std::vector<std::string> load(const Arguments& words, const std::set<std::string>& stored);
   // In place of load(): loads only one of the programs that an earlier load() has found. `prefix`
   // begins the names of its tests.
@@ -20,7 +20,7 @@ class TestKind final : public NodeKind {
   const std::deque<TestProgram>& programs() const { return programs_; }
   // Throws FaultySystem if the command has no such test.
   const Test& test_of(const Scenario& scenario) const;
-  // Returns an empty string for a kept run of a release that had only one date.
+  // Returns the run's simulated date. Empty for a failure saved by a release that had a fixed date.
   std::string date_of(const Scenario& scenario) const;
   // Returns the seed of the first failure that diagnose() has seen in `test`, or 0.
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
@@ -50,7 +50,8 @@ class TestKind final : public NodeKind {
   const Arguments& typed_words() const;
   // The options that change a run.
   Arguments run_options() const;
-  // Requires a command of CTest or Meson. The first call runs all its tests, in the simulator.
+  // Returns whether the user's unchanged CTest or Meson command passes. Requires such a command.
+  // The first call runs all its tests, in the simulator.
   bool passes_as_typed() const;
 
   std::optional<Invocation> invocation_;

@@ -11,7 +11,7 @@
 
 namespace quorate::sim::program {
 
-// A test program that has loaded its tests, and waits for the choice of one.
+// A snapshot of a test program that has loaded its tests, and waits to be told which one to run.
 struct TestImage {
   LoneMachine::Image machine;
   std::string output;
@@ -22,8 +22,9 @@ struct TestImage {
 struct SeenFailure {
   std::string sentence;
   endings::Finding finding = {};
-  endings::Signature secret_signature = {};  // that of `finding`, before values were hidden in it
-  std::string test = {};                     // as the output names it
+  // The signature of `finding` before the values of environment variables were hidden in it.
+  endings::Signature secret_signature = {};
+  std::string test = {};  // the test's name in the output
   bool is_check = false;  // a check has failed; false: the failure is the end of the process
 
   // Returns a failure that has only this signature.
@@ -66,8 +67,8 @@ class TestMachine final : public LoneMachine {
   // continue afterwards, since its runtime is made to print those stacks.
   bool examine_hang(FailureDetails& to);
 
-  // Returns what the simulator lacks, and may have made the command fail. Programs look for many
-  // files that they do not need, so a file counts only if the output names it.
+  // Returns the missing features of the simulator that may have made the command fail. Programs
+  // look for many files that they do not need, so a file counts only if the output names it.
   std::vector<std::string> suspect_gaps() const;
   // Whether a process that has ended would have been checked for leaks on a real machine.
   bool has_skipped_leak_check();
@@ -90,7 +91,7 @@ class TestMachine final : public LoneMachine {
   endings::Lines lines() const { return lines_of(output_); }
   // Returns the lines around all[line], in the form that a report may show.
   std::vector<std::string> excerpt_at(const endings::Lines& all, std::size_t line) const;
-  // failures(), for one process with that output and end.
+  // Like failures(), for one process with the output `all` and this `exit`.
   std::vector<SeenFailure> failures_of(const endings::Lines& all, const Exit& exit,
                                        int usual_exit_code, FailureDetails& failure_details) const;
   std::vector<SeenFailure> failures_under_tool(const ToolFailure& test,

@@ -17,7 +17,7 @@ inline constexpr Duration kUsualTimeLimit = milliseconds(3'600'000);
 struct TestOptions {
   bool is_whole = false;                    // the command is one test
   bool runs_together = true;                // the tests also run all together, not only one by one
-  FaultKindSet without = 0;                 // the kinds of holds that are not drawn
+  FaultKindSet without = 0;                 // the kinds of thread hold that are disabled
   std::optional<Duration> time_limit = {};  // set by the user; a test that exceeds it fails
   std::uint64_t memory_mib = LoneCommand().memory_mib;
   OpenFilesLimit open_files = OpenFilesLimit::of_caller();

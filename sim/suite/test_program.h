@@ -34,7 +34,7 @@ struct Test {
   }
 };
 
-// What tells the runs of a test apart, besides their timing.
+// The inputs that distinguish the runs of a test, apart from their timing.
 struct DatedSeed {
   std::uint64_t seed = 0;
   std::string date;  // as TestKind::date_of() gives it
@@ -78,7 +78,8 @@ class TestProgram {
   // Returns the profile that `go test -cover` expects, or an empty string if it expects none.
   // Returns nullopt without -cover.
   const std::optional<std::string>& cover_profile() const { return cover_profile_; }
-  // Runs the whole command without holds, in a new process, with `first` before its arguments.
+  // Runs the whole command without thread holds, in a new process, with `first` before its
+  // arguments.
   Outputs run_calmly_with(const std::string& first) const;
   // Returns whether the whole command exits with 0 in such a run, without a further argument.
   bool passes_calmly() const { return run_calmly(launch_).status == 0; }
@@ -98,7 +99,7 @@ class TestProgram {
   std::string prefix_;
   const TestOptions& options_;
   SystemCommand command_;
-  Launch launch_;  // as it was typed
+  Launch launch_;  // the command as the user typed it
   const Framework* framework_ = nullptr;
   std::optional<std::string> cover_profile_;
   std::optional<Duration> time_limit_;

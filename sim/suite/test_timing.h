@@ -1,8 +1,8 @@
 // What a seed changes in the run of a test: the speed of its machine, and the holds of its threads.
 //
-// Seed 0 is the plain run. Any other has either one long hold, or many short holds, or none. Only a
-// run without holds may have a slow machine or one on which computing takes time, so that delays of
-// different kinds never add up.
+// A hold stops one thread for a while. Seed 0 is the plain run, without holds. Any other seed has
+// one long hold, many short holds, or none. Only a run without holds may have a slow machine or one
+// on which computing takes time, so that delays of different kinds never add up.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@
 
 namespace quorate::sim::program {
 
-// A drawn fault of a test whose `by_us` is more than this makes one long hold.
+// A random fault whose `by_us` exceeds this causes one long hold instead of many short ones.
 inline constexpr Duration kLongestShortHold = milliseconds(4);
 
 // The delays that a test must tolerate. A failure that needs more does not fail the sweep.
@@ -35,13 +35,13 @@ struct TestScenarioShape {
 
 std::string test_scenario_text(const TestScenarioShape& shape);
 
-// The scenario's own keys.
+// The keys that only the scenarios of tests have.
 struct TestKeys {
   std::string test;
   std::string speed;           // empty: the seed draws it
   std::string variables;       // Invocation::fingerprint() of the failed run
   std::string date;            // the simulated date of the failed run
-  bool is_preemptible = true;  // false: no seed draws a speed that needs switch points
+  bool is_preemptible = true;  // if false, no seed draws a speed with `computing_takes_time`
   friend bool operator==(const TestKeys&, const TestKeys&) = default;
 };
 
@@ -51,7 +51,7 @@ inline constexpr auto test_keys_of = [](auto& scenario) -> auto& {
 
 ScenarioFormat::Keys test_keys();
 
-// For NodeKind::pin(): writes down the speed.
+// For NodeKind::pin(): stores the speed that the seed draws in the scenario.
 void pin_timing(Scenario& scenario);
 // Sets the scenario's speed to "usual". It is also one of NodeKind::simplifications().
 void set_usual_speed(Scenario& scenario);
@@ -65,11 +65,11 @@ struct Speed {
   std::string_view name;
   std::int64_t share_without_holds, share_with_short_holds;  // in percent of such seeds
   Range call_us, name_us, sync_us, loopback_us;
-  const char* extreme = nullptr;  // for reports; null if every test must tolerate the speed
+  const char* extreme = nullptr;  // describes an extreme speed; null if tests must tolerate it
   bool computing_takes_time = false;
 };
-// Computing mostly takes no time, so calls take longer than real ones. Linux delays loopback only
-// under load.
+// Computing usually takes no simulated time, so system calls are slower than real ones to make up
+// for it. Only "slow" delays loopback traffic, as Linux does only under load.
 inline constexpr Speed kSpeeds[] = {
     {"usual", 6, 88, {3, 8}, {60, 120}, {500, 2000}, {0, 0}},
     {"fast", 6, 12, {1, 1}, {0, 0}, {10, 200}, {0, 0}, "a very fast machine"},
@@ -79,19 +79,21 @@ inline constexpr Speed kSpeeds[] = {
 // Throws FaultySystem.
 const Speed& speed_of(const Scenario& scenario, std::uint64_t seed);
 
-// What the hooks of a test's machine answer.
+// The delays and the clock offset of a test's machine. `name` is the time to create or remove a
+// directory entry.
 struct MachineTimes {
   Duration name, sync, loopback, wall_step;
 };
 
-// Draws from the kernel's `choice`, also in a kernel that has run before.
+// Draws the machine's timing from `kernel.choice`. Also works on a kernel that has already run.
 MachineTimes draw_machine_settings(Kernel& kernel, Machine& machine, const Speed& speed);
 
 // ---- the run
 
 class RunTiming {
  public:
-  // Gives a machine that has the test started at the usual speed, and that shows no output.
+  // Returns a machine on which the test has been started at the usual speed, with its output
+  // hidden.
   using StartPlainRun = std::function<std::unique_ptr<LoneMachine>(Exchanged&)>;
 
   using WeightsByTest = std::map<std::pair<std::string, FaultKind>, LongHoldAim::Weights>;

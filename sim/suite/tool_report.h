@@ -7,11 +7,11 @@
 
 namespace quorate::sim::program {
 
-// Return the options with which the tool runs one test at a time, and leaves its report.
+// These return the options that make the tool run one test at a time and write its report.
 Arguments ctest_report_options();
 Arguments meson_report_options();
 
-// The first test that has failed, which may be a fixture of the wanted one.
+// The first test that failed, which may be a fixture of the selected test.
 struct ToolFailure {
   std::string output;
   // The number of tests that have run after it. Nothing if the tool could not start it.

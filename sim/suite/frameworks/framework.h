@@ -1,7 +1,7 @@
 // A test framework: how its programs list their tests, run one alone, and say which ones have run.
 //
-// A framework only changes commands and reads what they leave behind. Why a test has failed is for
-// sim/support/endings to read.
+// A Framework only rewrites commands and parses their output and report files. sim/support/endings
+// finds out why a test failed.
 #pragma once
 
 #include <cstdint>
@@ -40,10 +40,10 @@ struct Outputs {
 };
 
 struct ListedTest {
-  std::string name;              // as the framework has it: any bytes, and perhaps not unique
+  std::string name;              // as the framework reports it: any bytes, and perhaps not unique
   std::string selector = {};     // for Framework::select(), if the name is not enough
   std::string skip_reason = {};  // if the list already says that it will not run
-  bool has_failed = false;       // in the run that has listed it
+  bool has_failed = false;       // it failed in the run that produced the list
 };
 
 struct TestResult {
@@ -56,7 +56,7 @@ struct TestResult {
 
 struct TestResults {
   std::vector<TestResult> tests;  // without subtests
-  bool is_complete = false;       // the framework has come to its end
+  bool is_complete = false;       // the framework ran to completion
 
   // Returns the result of the test `name`. If there is none, adds one in the state `running`.
   TestResult& operator[](const std::string& name);
@@ -76,19 +76,19 @@ struct FrameworkTraits {
   bool was_one_test = false;
   bool may_be_empty = false;  // its build tool also starts programs that have no tests
   int failure_exit_code = 1;  // the exit code if only checks have failed; 0: it may be any
-  // A name may select further tests. Then results() has each of them.
+  // Selecting a test by name may also run other tests. results() then includes all of them.
   bool selects_by_pattern = false;
   // The exit codes that mean "bad arguments", provided that no test has started.
   std::vector<int> usage_exit_codes = {};
   int nothing_ran_exit_code = 0;       // the exit code if all selected tests were skipped
   std::string_view hidden_bytes = {};  // bytes that mark lines for results(), hidden from users
-  // It can wait for the choice of a test: see Framework::wait_for_choice().
+  // Whether the framework supports Framework::wait_for_choice().
   bool can_wait = false;
 };
 
 class Framework {
  public:
-  // Makes a run without holds. Throws BadInput if it fails, unless `may_fail`.
+  // Runs `launch` without holding any thread. Throws BadInput if it fails, unless `may_fail`.
   using Lister = std::function<Outputs(const Launch& launch, bool may_fail)>;
 
   explicit Framework(FrameworkTraits its_traits = {}) : traits(std::move(its_traits)) {}
@@ -96,14 +96,14 @@ class Framework {
 
   // The tests that the user's arguments select.
   virtual std::vector<ListedTest> list(Launch launch, const Lister& run) const = 0;
-  // Makes the command leave what results() needs. It runs the same tests as before.
+  // Changes the command so that it writes what results() needs. It still runs the same tests.
   virtual void ask_for_results(Launch& launch) const = 0;
   // Narrows the command to one of the listed tests. Call it after ask_for_results().
   virtual void select(Launch& launch, const ListedTest& test) const = 0;
   virtual TestResults results(const Outputs& outputs) const = 0;
 
   // In place of select(): the process stops itself when it has loaded all tests. Before SIGCONT it
-  // must be given the files that select() adds. `switches_often`: its runtime then lets another
+  // must be given the files that select() adds. With `switches_often`, its runtime lets another
   // thread run as soon as one wants to.
   virtual void wait_for_choice(Launch& /*launch*/, bool /*switches_often*/) const {}
   // Returns whether the user's arguments ask only for the list of tests.
@@ -112,7 +112,7 @@ class Framework {
   const FrameworkTraits traits;
 
  protected:
-  // For a framework that has no list: the tests of a run of the whole command.
+  // For a framework that can't list its tests: runs the whole command, and returns those that ran.
   std::vector<ListedTest> list_by_running(Launch launch, const Lister& run) const;
 };
 

@@ -1,18 +1,19 @@
-// The tests that framework_of() tries. Each returns its framework if the command uses it, or null.
+// The detectors that framework_of() tries. Each returns its framework if the command uses it, and
+// otherwise null.
 #pragma once
 
 #include "sim/suite/frameworks/framework.h"
 
 namespace quorate::sim::program {
 
-// By the contents of a compiled program.
+// These inspect the contents of a compiled program.
 const Framework* as_go(std::string_view contents);
 const Framework* as_rust(std::string_view contents);
 const Framework* as_googletest(std::string_view contents);
 const Framework* as_doctest(std::string_view contents);
 const Framework* as_catch2(std::string_view contents);
 
-// By the words of the command, and the script that they name.
+// These inspect the command's arguments, and the script that they name.
 const Framework* as_python(const Launch& launch);
 const Framework* as_node(const Launch& launch);
 const Framework* as_junit(const Launch& launch);

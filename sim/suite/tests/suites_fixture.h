@@ -1,4 +1,4 @@
-// A folder in which tests put suites under `quorate test`.
+// A folder in which tests run test suites under `quorate test`.
 #pragma once
 
 #include <nlohmann/json.hpp>
