@@ -9,8 +9,8 @@
 
 namespace quorate::sim {
 
-// The shortest time from the death of the first leader to the next election, in a few calm runs of
-// three nodes. Zero: in one of them there was no second leader, or the nodes crashed.
+// Kills the first leader in a few runs of three nodes, and returns the shortest time until another
+// node leads. Returns zero if any run has no second leader, or the nodes' code crashes.
 Duration measure_failover(const NodeKind& kind);
 
 // Estimates the nodes' election timeout from `failover`. Returns `usual_ms` if that is near enough,

@@ -1,7 +1,8 @@
 // A user's Replicas or Servers during a run.
 //
-// It watches each call of their code: for the trace, for the user's invariant, for the system's
-// clock and random numbers (simulated_system.h), and for the report should the process die there.
+// The cluster observes each call into the user's code. It traces the call, checks the user's
+// invariant, supplies the simulated clock and random numbers (simulated_system.h), and records the
+// call for the report in case the process dies in it.
 #pragma once
 
 #include <quorate/test.h>
@@ -100,14 +101,14 @@ class GuestCluster final : public BlackBoxCluster, private Witness {
   ReplicaDamage damage_;
   MessageFaults messages_;
   PerPeer<Member> members_;
-  std::vector<const Inspectable*> code_;            // by node - 1; null: down
-  std::map<std::uint64_t, std::uint64_t> serials_;  // by session: the last that was applied
+  std::vector<const Inspectable*> code_;            // indexed by node id - 1; null while it is down
+  std::map<std::uint64_t, std::uint64_t> serials_;  // the last applied serial number, by session
   std::map<std::string, std::uint64_t> reached_;
   std::optional<Coverage> before_exit_;
   NodeId called_;  // the node whose call is under way
   Reactions reactions_;
   std::uint64_t seed_offset_ = 0;
-  // Of the last call:
+  // The fields below describe the current or most recent call.
   Time now_;
   std::uint32_t from_ = 0;  // the sender of its message; 0: it has none
   std::string_view message_;

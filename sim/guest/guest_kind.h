@@ -37,7 +37,7 @@ class GuestKind final : public NodeKind {
   std::vector<About> checks_;
   const GuestKind* sound_ = nullptr;
   GuestFormat format_{testing_};
-  mutable std::optional<Duration> failover_;  // once it is measured
+  mutable std::optional<Duration> failover_;  // caches measure_failover()
 };
 
 }  // namespace quorate::sim

@@ -1,9 +1,11 @@
-// The faults of a Replica's single messages: late, repeated and lost ones (`drop`), and those from
-// and to a frozen node (`freeze`). Faults of bytes and connections are in sim/harness/world.
+// The faults that affect individual messages of a Replica: late, repeated and lost ones (`drop`),
+// and those to and from a frozen node (`freeze`). Faults of bytes and connections are in
+// sim/harness/world.
 //
-// A second vote in one term does harm only if a rival of that term still asks for it, and has heard
-// nothing of the winner. `freeze` keeps such a rival. Its request is repeated to the others through
-// their restarts and snapshots, and it gets all their answers before it sees that time has passed.
+// A second vote in one term does harm only if a rival candidate of that term still asks for it, and
+// has not heard of the winner. `freeze` preserves such a candidate by pausing it. Its vote request
+// is delivered to the other nodes repeatedly, across their restarts and snapshots, and it receives
+// all their answers before it sees that time has passed.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +19,7 @@ namespace quorate::sim {
 
 class MessageFaults {
  public:
-  // A run begins. The world must stay until it is over.
+  // Resets the state for a new run. `world` must outlive the run.
   void begin(World& world);
   void change_dice(std::uint64_t by);
   LatePost& post_of(NodeId node) { return nodes_[node].post; }
@@ -37,8 +39,8 @@ class MessageFaults {
     LatePost post;
     std::uint64_t drawn = 0;
     Time frozen_until;
-    // When its messages begin to be repeated; by then the other nodes have usually elected a
-    // leader.
+    // When the frozen node's messages begin to be repeated. By then the other nodes have usually
+    // elected a leader.
     Time repeated_from;
     Duration longest_gap;
   };

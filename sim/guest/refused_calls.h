@@ -1,4 +1,4 @@
-// Helpers for the stand-ins with which a test program overrides functions of the C library.
+// Helpers for the functions with which a test program overrides those of the C library.
 #pragma once
 
 #include <dlfcn.h>
@@ -15,8 +15,8 @@ Function* next(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
-// Aborts the process during a replica's turn, and otherwise does nothing. `why` must be a string
-// literal that completes "a replica ...".
+// Aborts the process if a replica's code is running, and otherwise does nothing. `why` must be a
+// string literal that completes "a replica ...".
 void refuse(const char* why);
 
 }  // namespace quorate::sim

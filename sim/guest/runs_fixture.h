@@ -1,4 +1,4 @@
-// For tests that run small replicas in their own process, and look at what those have seen.
+// Helpers for tests that run small replicas in the test's process, and inspect what they saw.
 #pragma once
 
 #include <quorate/registers.h>
@@ -32,7 +32,7 @@ struct Single : Replica {
   Registers registers;
 };
 
-// `keys`: those of a scenario, without braces and `about`.
+// Parses a scenario. `keys` is its JSON text, without the outer braces and the key `about`.
 inline Scenario scenario_with(const NodeKind& kind, const std::string& keys) {
   return read_scenario(kind.format(), R"({"about": "A test.", )" + keys + "}", "test.json");
 }

@@ -1,4 +1,5 @@
-// During a replica's turn the system's clock and its random numbers are the simulated ones.
+// Simulates the system's clock and random numbers during a *turn*: any call into a replica's code,
+// including its constructor and destructor.
 //
 // Code that uses the real ones would give a different run each time. So a program that links this
 // file overrides the C library's functions, for itself and for its static and shared libraries.
@@ -27,9 +28,8 @@ struct SimulatedSystem {
 
 extern SimulatedSystem simulated_system;
 
-// `dice` is the state of a generator that each random number changes. It belongs to the replica, is
-// seeded with any number, and must live until the turn ends. Whatever runs the replica's code is a
-// turn, its constructor and its destructor, too.
+// `dice` is the state of the replica's random number generator, and each draw updates it. It may
+// start at any value, and must live until the turn ends.
 inline void begin_turn(std::int64_t now_us, std::uint64_t& dice, std::int64_t wall_step_us = 0) {
   simulated_system = {&dice, now_us, 0, wall_step_us};
 }

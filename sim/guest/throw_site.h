@@ -1,4 +1,4 @@
-// The stack at which a replica has thrown, which is gone by the time the exception is caught.
+// Saves the stack when a replica throws, since it is unwound by the time the exception is caught.
 #pragma once
 
 #include <vector>
@@ -7,8 +7,8 @@
 
 namespace quorate::sim {
 
-// Returns the stack of the last exception that was thrown during a turn. Empty if the program has
-// its own unwinder, as with -static-libgcc.
+// Returns the stack of the last exception that a replica's code threw. Empty if the program has its
+// own unwinder, as with -static-libgcc.
 std::vector<CodeAddress> stack_of_last_throw();
 
 }  // namespace quorate::sim

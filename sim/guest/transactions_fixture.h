@@ -56,7 +56,7 @@ class Store final : public Replica {
     host.wake_after(running_.empty() ? next_round_ - host.now() : kStep);
   }
 
-  // Node 1 sends "PLACE RECORD", and the others answer with the length of their logs.
+  // Node 1 sends "INDEX RECORD", and the others answer with the length of their logs.
   void on_message(Host& host, Node from, Text message) override {
     const std::size_t place = std::stoul(std::string(message));
     if (host.self() == 1) {
@@ -80,10 +80,10 @@ class Store final : public Replica {
   struct Transaction {
     RequestId id;
     std::vector<std::string> words;
-    std::size_t snapshot;  // the length of the log at its beginning
+    std::size_t snapshot;  // the length of the log when the transaction began
     std::size_t next_word = 1;
     std::vector<std::string> read = {};
-    std::map<std::string, std::vector<std::string>> appended = {};  // it has these keys' locks
+    std::map<std::string, std::vector<std::string>> appended = {};  // by key; these keys are locked
     std::string answer = {};
   };
   struct Commit {
@@ -92,7 +92,7 @@ class Store final : public Replica {
     std::size_t needs;  // the length of log that a majority must have before the answer
   };
 
-  // False when the transaction is over.
+  // Runs the next operation, or the commit. Returns false when the transaction is over.
   bool step(Host& host, Transaction& transaction) {
     std::size_t& at = transaction.next_word;
     if (at == transaction.words.size()) {
