@@ -1,7 +1,8 @@
-// One try of a system call: the calling thread, access to its memory and descriptors, and waiting.
+// One attempt at a system call: the calling thread, access to its memory and descriptors, and
+// waiting.
 //
-// A call returns its result, or throws CallFails. One that can't finish returns what wait() gives
-// it, and is tried again from its beginning; what it needs to remember goes into Thread::wait.
+// A call returns its result, or throws CallFails. A call that must block returns the result of
+// wait(), and is later retried from its beginning. It keeps any state in Thread::wait.
 #pragma once
 
 #include <optional>
@@ -14,7 +15,7 @@
 
 namespace quorate::sim::program {
 
-// Results that no program sees.
+// Internal results of a call, which never reach the program.
 inline constexpr long kWaits = -5000;
 inline constexpr long kRestarts = -5001;       // EINTR, unless the handler has SA_RESTART
 inline constexpr long kSetsRegisters = -5002;  // the thread does not continue after the call
@@ -86,8 +87,8 @@ class Call {
   // ---- descriptors and paths
 
   OpenFile* find_file(int descriptor) const;
-  // Returns the descriptor's file, or fails with EBADF. A call that waits keeps the last two such
-  // files open, and its later tries get the same ones.
+  // Returns the descriptor's file, or fails with EBADF. A blocked call keeps the last two files
+  // that it got here open, and its retries get the same files.
   OpenFile& file(int descriptor) const;
   template <class Kind>
   Kind& file_as(int descriptor, int otherwise) const {
@@ -100,7 +101,8 @@ class Call {
   // `directory` is a descriptor or AT_FDCWD. `flags`: AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH.
   Found find(int directory, Path path, int flags) const;
   FileRef find_existing(int directory, Path path, int flags) const;
-  // For a call that is about to change the file: copies it up, if its directory allows that.
+  // Prepares a file for a change: a host's file in a copy-on-write folder is copied to the
+  // simulated disk (FileSystem::copy_up()). Returns the copy, or else the same file.
   Found for_change(Found found) const {
     found.directory = for_change(found.directory);
     found.file = for_change(found.file);
@@ -146,7 +148,7 @@ class Call {
   Thread& thread;
   FileSystem& disk;
   bool is_idle = false;  // the call does not count as progress, even with a positive result
-  bool polls = false;    // the call only asks whether something has happened
+  bool polls = false;    // the call only checks for an event
   bool yields = false;
 
  private:

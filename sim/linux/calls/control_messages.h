@@ -1,5 +1,5 @@
-// What sendmsg() and recvmsg() carry beside the bytes: descriptors, credentials, and the address to
-// which a datagram has come.
+// The ancillary data of sendmsg() and recvmsg(): descriptors, credentials, and the destination
+// address of a datagram.
 #pragma once
 
 #include <sys/socket.h>
@@ -13,8 +13,9 @@ namespace quorate::sim::program {
 std::vector<FileNumber> get_passed_files(const Call& call, const Socket& socket,
                                          const msghdr& message);
 
-// Gives the process descriptors for the files that the message has room for, and closes the others.
-// Sets its msg_controllen and MSG_CTRUNC. Adds what the socket's options ask for.
+// Writes the ancillary data of `message`: what the socket's options ask for, and a new descriptor
+// for each received file that fits. Closes the other files. Sets msg_controllen, and MSG_CTRUNC if
+// anything was left out.
 void put_control_messages(const Call& call, const Socket& socket, msghdr& message,
                           const Receipt& receipt, bool closes_at_exec);
 

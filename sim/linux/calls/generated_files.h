@@ -1,4 +1,4 @@
-// The texts of the files in /proc that change. fresh_disk.cc has their paths.
+// Generates the contents of the dynamic files in /proc. fresh_disk.cc lists their paths.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// What the calls on sockets share: finding one, waiting for it, and its addresses.
+// Helpers for the socket calls: looking up a socket, blocking on it, and converting addresses.
 #pragma once
 
 #include "sim/linux/calls/call.h"
@@ -12,8 +12,8 @@ Socket& socket_of(const Call& call, int descriptor);
 int peer_pid(const Call& call, const Socket& socket);
 std::uint8_t tcp_state_of(const Socket& socket);
 bool may_wait(const OpenFile& file, int flags);
-// Waits for news. Returns `would_wait` if the call must not block, or has timed out. `flags` are
-// MSG_..., and `timeout` is SO_RCVTIMEO or SO_SNDTIMEO.
+// Blocks until something changes on the machine. Returns `would_wait` if the call must not block,
+// or has timed out. `flags` are MSG_..., and `timeout` is SO_RCVTIMEO or SO_SNDTIMEO.
 long wait_on(const Call& call, const OpenFile& file, const Socket& socket, int flags, int timeout,
              long would_wait = -EAGAIN);
 

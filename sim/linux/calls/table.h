@@ -1,11 +1,11 @@
-// The table of system calls. Each family's file ends with its rows.
+// The table of system calls. Each family of calls has a source file, which ends with its rows.
 //
 //   long sys_dup(Call& call, int descriptor);
 //   row<sys_dup>(SYS_dup)
 //
-// A row passes the registers as the arguments that its function declares. It is complete unless it
-// is wrapped in partial() or with_gaps(), or only returns ENOSYS. sim/docs/calls.md is generated
-// from the rows.
+// A row converts the registers to the arguments that its function declares. A call counts as fully
+// supported unless its row is wrapped in partial() or with_gaps(), or only returns ENOSYS.
+// sim/docs/calls.md is generated from the rows.
 #pragma once
 
 #include <sys/syscall.h>
@@ -26,7 +26,7 @@ struct CallRow {
   std::size_t arguments = 0;
   unsigned paths = 0;  // a bit for each argument that is a Path
   Support support = Support::complete;
-  const char* note = "";  // unless it is complete: how it differs from Linux's call
+  const char* note = "";  // how the call differs from Linux's, unless `support` is `complete`
 };
 inline constexpr long kCallNumbers = 512;
 using CallRows = std::vector<CallRow>;
@@ -56,7 +56,8 @@ inline CallRow partial(CallRow of, const char* note) {
   return of;
 }
 
-// For a call whose usual forms are complete. Its function reports the others with Call::lacks().
+// Marks a call whose usual forms are fully supported. Its function reports any other form with
+// Call::lacks().
 inline CallRow with_gaps(CallRow of, const char* note) {
   of.support = CallRow::Support::with_gaps;
   of.note = note;

@@ -1,4 +1,4 @@
-// What the families of calls share to move bytes: scattered buffers, and socket I/O.
+// Helpers for the calls that transfer bytes: scatter/gather buffers, and socket I/O.
 #pragma once
 
 #include <optional>
@@ -42,13 +42,13 @@ class Buffers {
 
 // The metadata of received bytes.
 struct Receipt {
-  Endpoint from, to;              // of a datagram
-  std::size_t whole_size = 0;     // of a datagram or a record
+  Endpoint from, to;              // set for a datagram
+  std::size_t whole_size = 0;     // the size of a datagram or record before truncation
   int sender = 0;                 // on a Unix socket: the sender's pid
   std::vector<FileNumber> files;  // the files passed with SCM_RIGHTS, which the caller must release
 };
 
-// `flags` are MSG_... Without a receipt, files that were passed are closed.
+// `flags` are MSG_... The overload without a Receipt closes any files passed with SCM_RIGHTS.
 long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Receipt& receipt);
 long receive(Call& call, OpenFile& file, const Buffers& to, int flags, Endpoint* from = nullptr);
 long send(Call& call, OpenFile& file, const Buffers& from, int flags, const Endpoint& to = {},

@@ -6,8 +6,9 @@
 // no other instruction is touched, and a stub has to be placed within the 256 bytes that such a
 // jump can reach.
 //
-// In low memory that place may be another program's. There the jump replaces the instruction before
-// the `syscall`, if it is one that a stub at kLowStubs can repeat.
+// In low memory (low_memory.h), those 256 bytes may belong to another program. There the jump
+// replaces the instruction before the `syscall`, provided that a stub at kLowStubs can execute that
+// instruction instead.
 //
 // A site for which neither works stays as it is.
 #pragma once

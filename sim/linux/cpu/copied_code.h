@@ -1,5 +1,5 @@
 // Recognises code that a program has copied from one of its files, as V8 does with its built-in
-// functions. Such a copy has the switch points (space.h) that were set when it was made.
+// functions. Such a copy includes the traps of any switch points (space.h) set at that time.
 #pragma once
 
 #include <optional>

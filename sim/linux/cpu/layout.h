@@ -24,7 +24,8 @@ struct Window {
   static constexpr std::uint64_t kSize = 256 * kGiB;
   static constexpr unsigned kCount = 192;
   static constexpr Address kEndOfAll = kFirst + kCount * kSize;
-  // A library is in the middle of a slot. The rest of the slot is for call_sites.h.
+  // Each shared library is mapped in the middle of an address range of this size, its *slot*. The
+  // rest of the slot is for the stubs of call_sites.h.
   static constexpr std::uint64_t kSlot = 4 * kGiB;
   static constexpr std::uint64_t kStackSize = 8 << 20;
 
@@ -32,13 +33,14 @@ struct Window {
 
   Address begin() const { return kFirst + number * kSize; }  // the slots begin here
   Address mappings() const { return begin() + 128 * kGiB; }
-  // Its lower bits differ between windows, because tcmalloc seeds its choice of addresses with it.
+  // The lower bits of this address differ between windows, because tcmalloc seeds its choice of
+  // addresses with it.
   Address first_mapping() const { return mappings() + number * (kGiB / 512); }
   Address heap() const { return begin() + 192 * kGiB; }
   Address stack() const { return end() - kGiB; }           // the stack's lowest address
   Address random() const { return stack() + kStackSize; }  // the page of AT_RANDOM
   Address end() const { return begin() + kSize - 2 * kGiB; }
-  // Where a low address is kept while other processes have their turn.
+  // Returns where the memory at the address `low` is kept while another process uses low memory.
   Address home_of(Address low) const { return end() + low; }
   bool holds(Address at, std::uint64_t size) const {
     return at >= begin() && at <= end() && size <= end() - at;
@@ -57,7 +59,7 @@ constexpr bool touches_windows(Address at, std::uint64_t size) {
   return at < Window::kEndOfAll && at + size > Window::kFirst;
 }
 
-// Whether a program may ask for these addresses. The simulator itself is in the others.
+// Returns whether a program may map this range. All other addresses are reserved for the simulator.
 constexpr bool is_for_programs(Address at, std::uint64_t size) {
   return is_low(at, size) || is_within(at, size, kLowStubsEnd, 0x5500'0000'0000) ||
          is_within(at, size, 0x5800'0000'0000, 0x7000'0000'0000);

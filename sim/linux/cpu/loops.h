@@ -1,13 +1,13 @@
-// Stops a thread that loops without a call, at a point that does not depend on real time.
+// Stops a thread that loops without a system call, at a point that does not depend on real time.
 //
-// A thread that has run for a while is followed instruction by instruction. If its registers and
-// all of its memory return to a former state, it can only be waiting for another thread, and every
-// pass is the same as the first. It then stops with Stop::Kind::loops, at the state of that cycle
-// which comes first in a fixed order.
+// A thread that has run for a while is single-stepped. If its registers and all of its memory
+// return to an earlier state, it can only be waiting for another thread, and every iteration is the
+// same as the first. It then stops with Stop::Kind::loops, at the state of that cycle which comes
+// first in a fixed order.
 //
-// If the state never repeats, as in a loop that counts its passes, there is no such point. After
-// kSpinSeconds the thread stops with Stop::Kind::spins and an address in the loop, and the run has
-// to be repeated with that address among its known loops.
+// If the state never repeats, as in a loop that counts its iterations, there is no such point.
+// After kSpinSeconds the thread stops with Stop::Kind::spins and an address in the loop, and the
+// run has to be repeated with that address among its known loops.
 #pragma once
 
 #include <functional>
@@ -21,8 +21,8 @@ namespace quorate::sim::program {
 // A thread is checked for loops only after it has run for this many ticks without stopping.
 inline constexpr int kTicksBeforeLoops = 2;
 
-// Breakpoints at known loops. To set and clear them takes five real system calls, so they can stay
-// from one slice to the next.
+// Breakpoints at known loops. Setting and clearing them takes five real system calls, so they may
+// stay in place from one time slice to the next.
 class LoopTraps {
  public:
   void set(const RealMemory& memory, std::span<const Address> loops);

@@ -1,9 +1,10 @@
 // The addresses below kLowEnd of the simulator's process, at which programs take turns.
 //
-// An executable with fixed addresses needs the same ones on every node. So a space's low regions
-// are kept in its window (Window::home_of), and are moved into place with mremap() before it runs.
-// They stay until another space needs the place. A pristine region serves every space that has the
-// same, so between nodes that run one program only its data moves.
+// An executable with fixed addresses needs the same ones on every node. So the low regions of an
+// address space are kept in its window (Window::home_of), and are moved into place with mremap()
+// before it runs. They stay until another space needs those addresses. Spaces share identical
+// regions that were never writable (Region::is_pristine), so a switch between nodes that run the
+// same program moves only its data.
 #pragma once
 
 #include <map>
@@ -39,7 +40,7 @@ class LowMemory {
 
   Places places_;
   unsigned current_ = Window::kCount;  // the window whose regions are all in place
-  std::set<Address> guarded_;          // the home addresses that have guard pages
+  std::set<Address> guarded_;          // the Window::home_of() addresses that have guard pages
 };
 
 }  // namespace quorate::sim::program

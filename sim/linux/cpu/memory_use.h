@@ -11,8 +11,8 @@ class Space;
 
 class MemoryUse {
  public:
-  // Returns whether it is time to call exceeds() again, as it is several times in a real second.
-  // This test costs a few nanoseconds.
+  // Returns whether it is time to call exceeds() again, which happens several times per real
+  // second. This test costs a few nanoseconds.
   static bool is_due() { return now_ms() >= due_at_ms_; }
   // Returns whether `spaces` together use more than `bytes`. A shared page is divided equally among
   // the processes that share it.

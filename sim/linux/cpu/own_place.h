@@ -6,7 +6,7 @@
 
 namespace quorate::sim::program {
 
-// If this process is in the way, executes it again with those arguments. Call it first in main().
+// Re-executes this process with `argv` if it occupies such addresses. Call it first in main().
 void leave_room_for_programs(char** argv);
 
 }  // namespace quorate::sim::program

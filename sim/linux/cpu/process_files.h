@@ -1,4 +1,5 @@
-// A real process's memory as /proc shows it: which pages were written, and bytes of any protection.
+// Accesses a real process's memory through /proc: finds the written pages, and reads or writes
+// bytes regardless of their protection.
 #pragma once
 
 #include <sys/types.h>

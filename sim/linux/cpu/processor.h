@@ -24,10 +24,11 @@ inline constexpr int kOneInstruction = 0;
 // if `ticks` is kOneInstruction.
 Stop run_thread(Registers& registers, ClockReadings& clock, int ticks);
 
-// Code that jumps here, with the address at which it continues in rcx, stops as after a `syscall`.
+// Returns the entry point for patched calls. A thread that jumps there, with its return address in
+// rcx, stops as if it had executed `syscall`.
 Address call_entry();
 
-// A call of the real kernel. Returns the result or -errno.
+// Makes a system call to the real kernel. Returns the result or -errno.
 long real_call(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0, long f = 0);
 
 }  // namespace quorate::sim::program

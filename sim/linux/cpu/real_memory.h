@@ -1,8 +1,9 @@
 // The real memory behind a program's addresses: in this process, or in a helper process.
 //
-// A helper is a fork of this process that only does what it is asked, and never runs at the same
-// time. It is for programs that can't share an address space: the child of a fork(), and one that
-// needs the addresses of another, or vast ones. A call costs about ten times as much there.
+// A helper is a fork of this process that only carries out its requests; the two never run at the
+// same time. Helpers are for programs that can't share an address space: the child of a fork(), and
+// a program that needs another's addresses or a huge range. A system call costs about ten times as
+// much in a helper.
 #pragma once
 
 #include <sys/types.h>
@@ -37,11 +38,11 @@ class RealMemory {
   ProcessFiles files() const { return ProcessFiles(helper_); }
 
   Stop run(Registers& registers, ClockReadings& clock, int ticks) const;  // see run_thread()
-  // A call of the real kernel on this memory: munmap, mprotect, madvise.
+  // Makes a real system call on this memory: munmap, mprotect or madvise.
   long call(long number, Address at, std::uint64_t size, long c = 0, long d = 0, long e = 0) const;
   // Moves pages with mremap(), replacing any at `to`. They must belong to one real mapping.
   void move(Address from, std::uint64_t size, Address to) const;
-  // As mmap(). `path` is empty for anonymous memory, and /proc/self is the simulator.
+  // Like mmap(). `path` is empty for anonymous memory; /proc/self in it refers to the simulator.
   long map(Address at, std::uint64_t size, int protection, int flags, const std::string& path,
            std::uint64_t offset) const;
   // These require that the memory is mapped, and may be read or written.

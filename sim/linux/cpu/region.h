@@ -21,7 +21,7 @@ struct Region {
   int protection = 0;
   std::string path = {};           // the real file that is mapped; empty: anonymous
   std::uint64_t offset = 0;        // in the file or the shared object
-  std::uint64_t shared = 0;        // names the object whose memory its mappings share; 0: private
+  std::uint64_t shared = 0;        // identifies the object behind a shared mapping; 0: private
   const Opcodes* traps = nullptr;  // the opcodes of that file that are replaced by kTrap
   bool stays_read_only = false;    // shared, and its file was opened only for reading
 
@@ -30,8 +30,8 @@ struct Region {
   // Changes whenever the region does, except for writes by the program. Two pristine regions that
   // are interchangeable have the same version.
   std::uint64_t version = 0;
-  bool is_pristine = false;  // a part of a file that the program could never write to
-  bool is_borrowed = false;  // anonymous to the program, but really a private mapping of an image
+  bool is_pristine = false;        // maps a file, and was never writable for the program
+  bool is_borrowed = false;        // anonymous to the program, but really maps SavedPages privately
   bool has_switch_points = false;  // if so, the region is not interchangeable with any other
 };
 using Regions = std::map<Address, Region>;

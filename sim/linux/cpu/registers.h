@@ -1,4 +1,4 @@
-// A thread of a program while it does not run: its x86-64 registers, and why it has stopped.
+// The state of a program's stopped thread: its x86-64 registers, and why it stopped.
 #pragma once
 
 #include <array>
@@ -46,8 +46,8 @@ inline char* pointer_to(Address address) {
 // What a thread reads from the vDSO without a call. Each reading adds kStepNs to `next_ns`.
 struct ClockReadings {
   static constexpr std::int64_t kStepNs = 1000;
-  // What a reading shows within its microsecond, so that the steps differ: .NET, for one, repeats a
-  // measurement until it takes more than 1,000 ns.
+  // Returns the nanoseconds to add to a reading, so that successive readings are not evenly spaced.
+  // .NET, for one, repeats a measurement until it takes more than 1,000 ns.
   static constexpr std::int64_t fraction_ns(std::int64_t of_ns) { return of_ns >> 6 & 511; }
 
   std::int64_t next_ns = 0;        // the next reading of the monotonic clock
@@ -59,14 +59,14 @@ struct Stop {
   enum class Kind : std::uint8_t {
     call,          // the call's number is in rax, and rip is after the instruction
     fault,         // rip is at the instruction
-    switch_point,  // rip is at the instruction, and the point is lifted (space.h)
+    switch_point,  // rip is at the instruction, whose trap is now removed (space.h)
     interrupted,   // at a point that depends on real time; Space::run() never returns this
-    loops,         // at a point of a loop without a call, which is the same in every run
-    spins,         // it has made no call for kSpinSeconds; `address` is in its loop, or 0
+    loops,         // in a loop without a system call, at the same point in every run
+    spins,         // no system call for kSpinSeconds; `address` is in the loop, or 0
   };
 
   Kind kind = Kind::call;
-  bool was_trapped = false;  // a call that has cost a signal: its site is not patched
+  bool was_trapped = false;  // the call arrived as a signal, because its site is not patched
   int signal = 0;            // for a fault: these three are as in siginfo_t
   int code = 0;
   Address address = 0;

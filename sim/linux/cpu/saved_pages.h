@@ -12,8 +12,8 @@
 
 namespace quorate::sim::program {
 
-// Regions are named by their address, and are in this process. `real` is where a region is now.
-// Each function throws CannotRun if this machine has no memory for it.
+// A region is identified by the address that the program sees, and must be in this process. `real`
+// is its current real address. Each function throws CannotRun if the host is out of memory.
 class SavedPages {
  public:
   SavedPages() = default;

@@ -1,8 +1,8 @@
-// The address space of one process of a program: its mappings, access to them, and its images.
+// The address space of one process of a program: its mappings, access to them, and snapshots.
 //
-// A space is in the simulator's process for as long as it can be (real_memory.h). The program can't
-// tell the difference. Addresses and sizes are whole pages, except in read() and write(). Functions
-// throw CannotRun if the real kernel refuses them.
+// A space lives in the simulator's process if possible, and otherwise moves to a helper process
+// (real_memory.h). The program can't tell the difference. Addresses and sizes are whole pages,
+// except in read() and write(). Functions throw CannotRun if a real system call fails.
 #pragma once
 
 #include <map>
@@ -34,7 +34,7 @@ struct Image {
   Regions regions;
   Address heap_end = 0;
   SavedPages saved;
-  RealMemory parked;  // in place of `saved`, for a space with a helper
+  RealMemory parked;  // for a space in a helper process: a fork of it, in place of `saved`
 };
 
 class Space {
@@ -82,20 +82,21 @@ class Space {
   // Maps the shared regions again. Call it after their files have been replaced by copies.
   void map_shared_again();
 
-  // A switch point is a trap in place of the first byte of an instruction, in pristine code. It
-  // stops the first thread that reaches it, and is then lifted. A fork inherits the points; do not
-  // make an image of a space that has any. Stores to such code do not fault. If the program copies
-  // it, run() repairs the copy.
+  // A switch point is a one-shot breakpoint at which the scheduler may switch threads: a trap that
+  // replaces the first byte of an instruction, in a region with Region::is_pristine. It stops the
+  // first thread that reaches it, and is then lifted. A fork inherits the points; do not make an
+  // image of a space that has any. Stores to such code do not fault. If the program copies the
+  // code, run() removes the traps from the copy.
   void set_switch_point(Address at, char first_byte);
   // Sets or lifts the switch point at `at`. Returns false if there is none, or nothing changes.
   bool toggle_switch_point(Address at, bool is_set);
-  // Removes all switch points. Nodes then share their code in low memory again, and need not move
-  // it at each turn.
+  // Removes all switch points. Nodes then share their code in low memory again, so it need not be
+  // moved whenever another node runs.
   void remove_switch_points();
   std::int64_t stops_at(Address point) const { return switch_points_.at(point).stops; }
 
   Address heap_end = 0;       // the program break
-  bool has_new_code = false;  // map() sets it; its reader resets it
+  bool has_new_code = false;  // map() sets this when it maps code; the scheduler clears it
 
  private:
   Space(const Space& other, RealMemory memory);
@@ -130,9 +131,9 @@ class Space {
     int protection = 0;
   };
   mutable std::array<Recent, 16> recent_{};
-  // Address and size of an inaccessible mapping, if that was the last real change. The real mapping
-  // is kept when the program unmaps it: Go maps and unmaps one 128 times, which took a fifth of an
-  // empty test.
+  // The address and size of an inaccessible mapping, if creating it was the last change to real
+  // memory. The real mapping is kept when the program unmaps it: Go maps and unmaps such a range
+  // 128 times, which otherwise takes a fifth of the time of an empty test.
   mutable std::pair<Address, std::uint64_t> reserve_;
   CallSites call_sites_;
   struct SwitchPoint {

@@ -1,8 +1,9 @@
-// The host's files, as they are seen by programs and by all that prepares their runs.
+// The host's files, as seen by programs and by the code that prepares their runs.
 //
-// Usually these are the real ones. While a pack is made, each access is recorded. While a pack is
-// replayed, its files take their place. Unless a function says otherwise, a path is that of the
-// original host, and a relative one begins in the working folder.
+// Usually these are the real files. A *pack* is an archive of a failure with the files that its run
+// read. While a pack is made, each access is recorded; while one is replayed, its files replace the
+// real ones. Unless a function says otherwise, paths are those of the host that made the pack, and
+// relative paths start at the working folder.
 #pragma once
 
 #include <cstdint>
@@ -62,8 +63,8 @@ struct SeenFiles {
   std::string search_path;            // the folders of PATH that are among `files`
 };
 
-// From now on, this process and those that it forks note what they look at. Within the folder
-// `hidden` they see only `shown`, and the folders on the way to those.
+// From now on, this process and its forks record the files that they access. Within the folder
+// `hidden` they see only the paths in `shown`, and the folders above those.
 void take_notes(const std::string& hidden = {}, const std::vector<std::string>& shown = {});
 // These two require an earlier take_notes().
 SeenFiles seen_files();

@@ -1,4 +1,4 @@
-// Streams of bytes, and the tar archives in them, by libarchive. Nothing here writes a file.
+// Reads byte streams and the tar archives in them, using libarchive. Nothing here writes a file.
 #pragma once
 
 #include <archive_entry.h>
@@ -25,7 +25,7 @@ using Chunks = std::function<std::string_view()>;
 // DamagedArchive, or whatever the source throws.
 class ArchiveReader {
  public:
-  // With `raw` there is one entry, which has all bytes.
+  // `raw` treats the whole stream as a single entry.
   enum class Format : std::uint8_t { tar, raw };
 
   ArchiveReader(const std::filesystem::path& file, Format format);
@@ -52,7 +52,7 @@ class ArchiveReader {
 // Returns the SHA-256 of `bytes` in hexadecimal.
 std::string sha256_of(std::string_view bytes);
 
-// Passes a stream on, and takes its SHA-256.
+// Passes a stream through, and computes its SHA-256.
 class DigestedChunks {
  public:
   explicit DigestedChunks(Chunks source);

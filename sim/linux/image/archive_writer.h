@@ -1,4 +1,4 @@
-// Writes a container image of one layer, by libarchive.
+// Writes a container image with a single layer, using libarchive.
 #pragma once
 
 #include <string>

@@ -34,7 +34,7 @@ struct ContainerImage {
   // Links are resolved within the image.
   std::string real_path(const std::string& path) const;
 
-  std::string name;  // as the system file has it
+  std::string name;  // as written in the system file
   std::string root;  // absolute, and without links
   // A file that is not listed here belongs to root, and has the permissions of the real file.
   AttributesByPath attributes;

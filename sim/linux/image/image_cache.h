@@ -11,11 +11,11 @@
 
 namespace quorate::sim::program {
 
-// The contents of an entry.
+// The names of the files and folders in an entry.
 inline constexpr const char *kRootInCache = "root", *kConfigurationInCache = "configuration.json",
                             *kAttributesInCache = "attributes";
 
-// Returns the folder, and makes it if it is missing.
+// Returns the cache's folder, and creates it if it is missing.
 std::filesystem::path image_cache();
 
 // While a CacheLock exists, no other process makes or removes `entry`, which may also be a link to

@@ -1,4 +1,4 @@
-// The files of an image, as its layers make them one after the other.
+// Builds the file tree of a container image by applying its layers in order.
 //
 // Names and links stay in memory until all layers are applied, and contents go into numbered files.
 // So no path of an archive is ever looked up on the real disk, where a link could lead anywhere.

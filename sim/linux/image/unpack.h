@@ -10,8 +10,8 @@
 
 namespace quorate::sim::program {
 
-// `packed` is an archive, or a folder with what such an archive has. `tag` may be empty if it has
-// only one image. `what` names the image in the message "unpacking ...".
+// `packed` is an archive, or a folder with the contents of one. `tag` may be empty if `packed`
+// contains only one image. `what` names the image in the message "unpacking ...".
 ContainerImage unpack(const std::filesystem::path& packed, const std::string& tag,
                       const std::string& what = "an image");
 

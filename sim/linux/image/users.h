@@ -1,4 +1,4 @@
-// The users of an image, by its /etc/passwd and /etc/group.
+// Looks up users in the /etc/passwd and /etc/group of a container image.
 #pragma once
 
 #include "sim/linux/image/container_image.h"

@@ -17,11 +17,12 @@ enum class IpVersions : std::uint8_t { four = 1, six, both };
 
 // Node n is 127.0.1.n, and client n is 127.0.2.n.
 Ip address_of(Party machine);
-// The machine with that address, in a system of that many nodes. 0: there is none.
+// Returns the machine with the address `ip` in a system of `nodes` nodes, or 0 if there is none.
 Party machine_at(Ip ip, std::uint32_t nodes);
 // "client-1" or "db-2"; without roles, "node-2".
 std::string host_name_of(Party machine, Roles roles);
-// The node of that name, or the founders of that role. Empty: there is none.
+// Returns the node called `name`, or the initial members (not the spares) of the role called
+// `name`. Empty if there is neither.
 NodeSet nodes_called(std::string_view name, Roles roles);
 std::string to_text(Ip ip);
 using Ipv6 = std::array<std::uint8_t, 16>;

@@ -21,11 +21,11 @@ struct CommandTraits {
   bool may_be_daemon = true;
   // The caller gets the other end of the standard input, or of the standard output.
   bool has_input_channel = false, has_output_channel = false;
-  // The scheduler may hold the command's threads.
+  // The faults `stall` and `preemption` may pause the command's threads.
   bool may_be_held = true;
   // An exit with an error records the stack of the exiting thread.
   bool records_exit_stack = true;
-  // The command starts so often in the same way that an image of the loaded process pays off.
+  // The command starts so often in the same way that a snapshot of the loaded process pays off.
   bool starts_from_image = true;
   // Each lookup of a file that does not exist calls KernelObserver::file_not_found().
   bool notes_missing_files = false;

@@ -26,7 +26,7 @@ struct Container {
   std::string folder;                   // the absolute working folder of every command
   std::map<std::string, Mount> mounts;  // by path, so an outer one comes first
   std::vector<std::string> volumes;     // folders that are made where the image lacks them
-  std::string here;                     // the real folder that shows at kHereFolder, read-only
+  std::string here;                     // the real folder that is mounted read-only at kHereFolder
 };
 
 // Returns whether `path` is reserved for the machine, so that nothing can be mounted there.

@@ -1,4 +1,4 @@
-// How a process has ended by itself, as a backend reports it.
+// The exit or crash of a process, as a backend reports it.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 namespace quorate::sim::program {
 
 struct Exit {
-  // A descendant whose failure an exit with 0 would hide: a daemon that has ended before the
-  // command which has started it, or a server in a pipe or a script.
+  // A descendant whose failure the command's exit code 0 would hide: a daemon that ended before the
+  // command that started it, or a server in a pipeline or a script.
   struct Hidden {
     int status = 0;  // 0: there is none
     std::string name;
@@ -26,12 +26,12 @@ struct Exit {
   CommandId command;  // the command that the process descends from
   int status = 0;     // as wait() gives it
   std::string name;   // the name of the process
-  // The stack of the process at its crash, or that of a child whose signal it has passed on, as a
-  // shell does. Without a signal, the stack at its exit with an error, if the backend knows it.
+  // The stack at the crash of the process, or of a child whose signal the process passed on, as a
+  // shell does. For an exit with an error, the stack at that exit, if the backend knows it.
   Stack crash;
   bool is_child = false;  // false: the whole command has ended with this process
   Hidden hidden = {};
-  // Whether `crash` would show a child's signal. If not, only the exit code hints at one.
+  // Whether the backend reports a child's crash in `crash`. If not, only the exit code hints at it.
   bool sees_crashes = true;
   // For a process of a node: the end of this process's own output, including a standard error that
   // is redirected to a file or a pipe. For the command's main process, it begins only at the first

@@ -11,7 +11,7 @@ inline constexpr std::string_view kDataFolder = "/data";
 inline constexpr std::string_view kHostsFile = "/etc/hosts";
 // {shared}: a folder that has the same contents on each machine that mounts it.
 inline constexpr std::string_view kSharedFolder = "/dev/shm/shared";
-// {here} on a machine with an image.
+// The value of the placeholder {here} on a machine with a container image.
 inline constexpr std::string_view kHereFolder = "/here";
 // A device: what is written to it is read as assertions, and never reaches the disk.
 inline constexpr const char* kAssertionsFile = "/dev/antithesis/sdk.jsonl";
@@ -22,8 +22,8 @@ inline constexpr std::array kMemoryFolders{"/run", "/dev/shm"};
 inline constexpr std::pair<std::string_view, std::string_view> kSettingsFiles[] = {
     {"/etc/passwd", "root:x:0:0::/root:/bin/sh\nquorate:x:1000:1000::/data:/bin/sh\n"},
     {"/etc/group", "root:x:0:\nquorate:x:1000:\n"},
-    // Without `dns` Go asks no resolver, not even the program's own. With `files` last, a name
-    // that nobody knows is unknown to glibc, and not a failure that is worth another try.
+    // Without `dns`, Go asks no resolver, not even the program's own. With `files` last, glibc
+    // reports an unknown name as not found, rather than as a temporary failure.
     {"/etc/nsswitch.conf",
      "passwd: files\ngroup: files\nhosts: files dns files\nservices: files\n"},
     {"/etc/resolv.conf", ""},

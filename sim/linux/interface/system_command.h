@@ -16,20 +16,21 @@ struct SystemCommand {
   std::string path;
   std::vector<std::string> words;
   std::vector<std::string> environment = {};  // NAME=VALUE
-  bool is_unique = false;  // the command contains the {id} of one copy of the test
+  bool is_unique = false;  // {id} was replaced by a value that is unique to one copy of the test
 
   bool operator==(const SystemCommand&) const = default;
 };
 
 using TextsByName = std::map<std::string, std::string>;
 
-// Splits at blanks; quotes of either kind keep a word together. A request may have words like `>`.
+// Splits `line` at blanks; single or double quotes keep a word together. Unquoted shell operators
+// such as `>` are an error, unless `is_request`.
 std::vector<std::string> split_command(const std::string& line, const reading::Place& at,
                                        bool is_request = false);
 
-// Finds the program that `words` start, and builds its environment. The words may begin with
-// NAME=VALUE, which adds to `variables` and to the usual ones. A relative path is one of the node's
-// `files` (by absolute path), or else is looked for in `folder`.
+// Finds the program that `words` start, and builds its environment from any leading NAME=VALUE
+// words, `variables` and add_usual_variables(). A relative path names one of the node's `files`
+// (whose keys are absolute paths), or else a file in `folder`.
 SystemCommand find_command(std::vector<std::string> words, TextsByName variables,
                            const TextsByName& files, const std::filesystem::path& folder,
                            const reading::Place& at);
@@ -56,7 +57,7 @@ void check_script(const std::string& path, const reading::Place& at);
 
 // Adds the real folders that a node must see in order to use that file.
 void add_folders_of(const std::filesystem::path& file, std::vector<std::string>& to);
-// Adds that folder, and those to which its links lead, such as an environment with libraries.
+// Adds `folder` and the folders that its symbolic links point to, such as a virtual environment.
 void add_with_linked_folders(const std::filesystem::path& folder, std::vector<std::string>& to);
 
 }  // namespace quorate::sim::program

@@ -34,7 +34,7 @@ struct Due {
 
 class Agenda {
  public:
-  // During a machine's turn this is that machine's time, which runs ahead of the others.
+  // While a machine runs its threads, this is that machine's time, which may be ahead of others'.
   Time now;
 
   void add(Time at, Due::Kind kind, std::uint64_t whose) {
@@ -62,7 +62,7 @@ class Agenda {
     for (const Slot& one : slots_) first_turn_ = std::max(first_turn_, one.turn);
   }
 
-  // Something has changed that a thread of that machine may be waiting for.
+  // Notes a change that a thread of `machine` may be waiting for, and schedules a turn for it now.
   void stir(Party machine) {
     slot(machine).has_news = true;
     give_turn(machine, now);
@@ -83,7 +83,8 @@ class Agenda {
     return slots_[machine];
   }
 
-  // All events but turns. Most turns are timeouts, which an earlier turn replaces.
+  // All events except turns. Those are in `slots_`, since most are scheduled for a timeout and then
+  // replaced by an earlier turn.
   std::priority_queue<Due> queue_;
   Due first_turn_;
   std::uint64_t added_ = 0;

@@ -20,7 +20,7 @@ std::span<const CodeSite> code_sites_in(const InstalledFile& file, bool only_ato
 std::string name_of_site(const std::string& path, std::uint64_t offset);
 // Returns the site called `name`, or nullopt if it is not in this file. `name` is a result of
 // name_of_site(), or a function's name, which means its first site. If kAnyInstruction follows the
-// function's name, `noise` chooses among its sites.
+// function's name, the random number `noise` chooses among its sites.
 std::optional<CodeSite> site_named(const InstalledFile& file, const std::string& name,
                                    std::uint64_t noise);
 

@@ -1,5 +1,5 @@
-// The user and groups of a process. Only on a machine with an image can a process be root, or
-// become another user.
+// The user and groups of a process. Only on a machine with a container image can a process be root,
+// or become another user.
 //
 // Linux keeps this for each thread, but the C library and Go change all threads together.
 #pragma once

@@ -1,6 +1,6 @@
-// The failure of a system call, thrown from wherever it is found up to the table of calls.
+// The failure of a system call. It is thrown where it is detected, and caught by perform().
 //
-// EAGAIN is too frequent for that: calls return it.
+// EAGAIN is too frequent for an exception, so calls return it instead.
 #pragma once
 
 #include <cerrno>

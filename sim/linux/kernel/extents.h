@@ -19,7 +19,7 @@ class Extents {
   // Returns the first range whose end is at least `offset`.
   Ranges::const_iterator first_reaching(std::uint64_t offset) const;
 
-  Ranges ends_;  // by begin; no two ranges touch
+  Ranges ends_;  // maps the start of each range to its end; no two ranges touch
 };
 
 }  // namespace quorate::sim::program

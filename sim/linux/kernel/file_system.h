@@ -1,10 +1,10 @@
-// A machine's disk: its files as readers see them, as they are durable, and the changes in between.
+// A machine's disk: the files that readers see, their durable state, and the unsynced changes.
 //
 // A sync of a file makes its bytes and size durable. As on ext4, changes of names and sizes reach
-// the disk in the order of one journal, which syncs commit. The strict disk has no journal: each
-// file and each directory needs a sync of its own. sim/docs/machine.md says what a power loss
-// leaves of the rest. Copies of a file system are cheap, and share only the mirrors of mapped
-// files and the SharedFiles.
+// the disk in the order of one journal, and a sync commits that journal. With `is_strict` there is
+// no journal: each file and each directory needs a sync of its own. sim/docs/machine.md says which
+// unsynced changes survive a power loss. Copies of a file system are cheap, and share only the
+// memory of mapped files (mirror.h) and the SharedFiles.
 #pragma once
 
 #include <quorate/units.h>
@@ -72,7 +72,7 @@ struct Inode {
 
   Contents data, durable_data;
   std::vector<Change> unsynced;
-  std::set<std::uint64_t> failed_pages;  // clean since a failed sync, though the disk lacks them
+  std::set<std::uint64_t> failed_pages;  // marked clean by a failed sync, but not on the disk
   std::int64_t changed_in_tick = -1;
   bool is_rewritten = false;  // truncated to nothing, and not closed since
   Extents extents;
@@ -83,13 +83,14 @@ struct Inode {
   std::set<std::uint64_t> untold;
 
   Entries entries, durable_entries;
-  // A real directory whose files show, unless `entries` hides them.
+  // A real directory whose files appear in this one, as in an overlay, unless `entries` hides them.
   const InstalledFile* under = nullptr;
-  const InstalledFile* origin = nullptr;  // the real file that was copied; programs see its number
+  // The real file of which this is a copy; programs see its inode number.
+  const InstalledFile* origin = nullptr;
   bool is_in_memory = false;     // as in /run: takes no disk space, and is lost at a power loss
   bool is_mount_point = false;   // it stays when the tmpfs above it is emptied
   bool copies_on_write = false;  // the files of `under` may be changed, which copies them
-  std::set<std::string, std::less<>> copied;  // names of `under` that no longer show
+  std::set<std::string, std::less<>> copied;  // names in `under` that are no longer visible
 
   // Returns whether this is a regular file on the disk that a program has written, unlike those
   // that a machine begins with.
@@ -110,7 +111,7 @@ struct PowerLoss {
   std::uint64_t noise = 0;
 };
 
-// What a power loss or a failed sync has taken from a file.
+// The changes that a file lost in a power loss or a failed sync.
 struct Loss {
   InodeId file = 0;
   std::string words;
@@ -129,7 +130,8 @@ class FileSystem {
     bool is_data_only = false;                  // as for fdatasync()
     std::uint64_t begin = 0, end = UINT64_MAX;  // the sync covers the pages that hold this range
   };
-  // What a sync is to make durable when it is complete: the changes up to these numbers.
+  // The changes that a sync makes durable when it completes: those whose sequence numbers are at
+  // most `changes` (for the file's data) or `journal` (for the journal).
   struct Mark {
     InodeId file = 0;
     std::uint64_t changes = 0;
@@ -137,7 +139,7 @@ class FileSystem {
     Scope scope = {};
     std::uint64_t opened_as = 0;  // the number of the open file that is being synced
     Time began_at = {};
-    bool is_doomed = false;  // a fault has chosen it to fail
+    bool is_doomed = false;  // a fault will make this sync fail
   };
 
   FileSystem();
@@ -151,7 +153,7 @@ class FileSystem {
   Inode& edit(InodeId id);
   std::string path_of(InodeId id) const;
 
-  // ---- names. These check nothing.
+  // ---- names. These functions do not validate their arguments.
 
   // Creates an inode without a name. The inode is shared if `directory` is.
   InodeId create(std::uint32_t mode, InodeId directory = 0);
@@ -179,7 +181,7 @@ class FileSystem {
   InodeId copy_up(const InstalledFile& real);
   const std::vector<InodeId>& mounts() const { return mounts_; }
 
-  // ---- a folder in memory that several machines have. No fault touches it.
+  // ---- a folder in memory that several machines share. No fault affects it.
 
   using SharedFiles = std::deque<Inode>;
   static bool is_shared(InodeId id) { return id >= kSharedRoot; }
@@ -191,7 +193,7 @@ class FileSystem {
   // ---- bytes
 
   std::size_t read(InodeId id, std::uint64_t offset, std::span<char> to) const;
-  // Throws CannotRun beyond kMostWritten.
+  // Throws CannotRun once the total of all writes exceeds kMostWritten.
   void write(InodeId id, std::uint64_t offset, std::string bytes, Time now);
   void resize(InodeId id, std::uint64_t size, Time now);
   // Keeps only `kept` bytes of the file's last change, which must be a write. `before` is the
@@ -204,7 +206,7 @@ class FileSystem {
 
   const Mirror& mirror(InodeId id);
   bool has_mirrors() const { return has_mirrors_; }
-  // Turns the stores to mappings into changes, which are then written back in time.
+  // Records programs' stores to shared mappings as unsynced changes, subject to normal write-back.
   void collect_stores(Time stored_at);
   // Collects the stores, and frees the mirrors. Call it when no process is left.
   void drop_mirrors(Time stored_at);

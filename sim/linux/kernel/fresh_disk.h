@@ -20,8 +20,9 @@ namespace quorate::sim::program {
 FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders);
 
-// Returns the disk of a machine with an image. Only /dev, /proc and /sys are simulated, and the
-// image's files are copied on write. `files` has the texts of further files, by path.
+// Returns the disk of a machine with a container image. Only /dev, /proc and /sys are simulated,
+// and the image's files are copied on write. `files` maps the paths of extra files to their
+// contents.
 FileSystem fresh_disk(const Container& container, const TextsByName& files);
 
 // Makes a simulated folder, in which files can be created. Real files at that path stay visible.

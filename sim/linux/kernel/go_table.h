@@ -39,13 +39,14 @@ class GoTable {
     std::uint32_t magic, sizes;
     std::uint64_t functions, files, code, names, units, file_names, values, table;
   };
-  // The beginning of a runtime._func. Three of its fields are lists for value().
+  // The beginning of a runtime._func. `stack_bytes`, `file` and `line` are offsets of pc-value
+  // tables, which value() decodes.
   struct Function {
     std::uint32_t entry, name, arguments, defer, stack_bytes, file, line, more_lists, unit;
   };
   struct InlineTree {
-    std::uint32_t list;    // gives the index of the innermost inlined call, or -1
-    std::uint64_t offset;  // of the calls, in the file
+    std::uint32_t list;    // the pc-value table for the index of the innermost inlined call, or -1
+    std::uint64_t offset;  // the file offset of the array of inlined calls
   };
   struct Format;
 

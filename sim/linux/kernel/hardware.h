@@ -32,9 +32,9 @@ class LinkModel {
   virtual bool detects_dead_host(Party /*from*/, Party /*to*/) const { return false; }
   // How many bytes of a write arrive ahead of the rest. 0: all arrive together.
   virtual std::size_t split(Party /*from*/, Party /*to*/, std::size_t /*size*/) { return 0; }
-  // The most bytes of a TCP segment, which arrives whole or not at all. 0: there is no limit.
+  // Returns the maximum size of a TCP segment, which arrives whole or not at all. 0: no limit.
   virtual std::size_t segment_bytes() const { return 0; }
-  // Asked as `size` of a connection's bytes in flight are about to arrive. If a fault is aimed at
+  // Called when `size` of a connection's `in_flight` bytes are about to arrive. If a fault targets
   // them, returns how many arrive before the fault, and otherwise 0.
   virtual std::size_t tear(Party /*from*/, Party /*to*/, std::size_t /*size*/,
                            std::size_t /*in_flight*/) {
@@ -46,7 +46,7 @@ class LinkModel {
                             std::size_t /*queued*/) {
     return size;
   }
-  // Called for all bytes that enter the link. It may damage them, and returns whether it has.
+  // Called for all bytes that enter the link. May corrupt them, and returns whether it did.
   virtual bool transmit(Party /*from*/, Party /*to*/, std::string& /*bytes*/) { return false; }
 };
 
@@ -57,17 +57,17 @@ class DiskModel {
   virtual Duration sync_time(Party /*machine*/) { return microseconds(200); }
   // Returns the extra time that a call takes for each name that it creates or removes.
   virtual Duration name_time() { return {}; }
-  // Asked at the end of a sync. `is_doomed`: fails_call() has chosen this sync.
+  // Returns whether a sync that is now ending fails. `is_doomed`: fails_call() chose this sync.
   virtual bool fails_sync(Party /*machine*/, bool /*is_doomed*/) { return false; }
-  // Asked just before a call does something to the disk for which Linux may return that error.
-  // This and fails_open() are asked only if KernelObserver::watches_calls.
+  // Returns whether to inject `error`. Called just before a disk operation for which Linux may
+  // return it. This and fails_open() are called only if KernelObserver::watches_calls.
   virtual bool fails_call(const Call& /*call*/, CallError /*error*/) { return false; }
   // Returns whether opening an existing file fails with EIO.
   virtual bool fails_open(const Call& /*call*/) { return false; }
   // Returns whether a part of a write still fits, after fails_call() has chosen it for ENOSPC. If
   // so, the attempt to write the rest fails.
   virtual bool takes_part(const Call& /*call*/) { return false; }
-  // Asked at each read and write of a file that the programs have stored.
+  // These return whether a read or write fails. Called only for files that programs have stored.
   virtual bool fails_read(Party /*machine*/) { return false; }
   virtual bool fails_write(Party /*machine*/) { return false; }
   // The free bytes of a disk that is nearly full.
@@ -89,8 +89,8 @@ class TimeModel {
   virtual Duration wall_step(Party /*machine*/) const { return {}; }
   // Whether a machine whose time has run ahead to `at` must let others act before its next call.
   virtual bool interrupts(Time /*at*/) const { return false; }
-  // Returns false while a time limit is running that the naps of a busy wait (idleness.h) must not
-  // use up.
+  // Returns whether the simulator may skip time for a thread that busy-waits (idleness.h). False
+  // while a time limit is running that skipped time must not use up.
   virtual bool may_skip_time() const { return true; }
 };
 

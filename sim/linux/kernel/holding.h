@@ -1,4 +1,6 @@
 // The state of a machine's fault `stall` or `preemption`, on which scheduler/holds.h acts.
+//
+// A *hold* is a brief pause of one thread. A fault either lists its holds, or draws them at random.
 #pragma once
 
 #include <quorate/units.h>
@@ -33,16 +35,16 @@ struct Holding {
   std::int64_t made = 0;
   bool is_drawn = true;
   std::multimap<Time, Listed> listed;  // the listed holds still to be made, by their earliest time
-  std::map<int, Stack> creators;       // for a report: by new thread, where it was started
+  std::map<int, Stack> creators;       // for reports: the stack that created each thread, by id
 
   // The rest is for drawn holds.
   Sites sites = Sites::many;
-  bool has_site = false;    // the fault holds threads only at one site
+  bool has_site = false;    // the fault holds threads only at one call site
   bool is_at_site = false;  // the machine's last call was at that site
   std::uint64_t salt = 0;   // seeds the choices that stay the same throughout the run
   std::uint64_t draws = 0;
   Duration covered;  // the budget used: time covered by holds, plus budget that has expired
-  std::uint64_t aim = UINT64_MAX;  // the rank of the call or instruction that the fault aims at
+  std::uint64_t aim = UINT64_MAX;  // the salted hash of the call or instruction that is targeted
   Time aim_seen_at;
   // If set, the fault makes only this hold, and ignores `sites`.
   std::optional<LongHoldAim> long_hold;

@@ -1,7 +1,8 @@
-// Tells a thread that waits busily from one that merely makes many calls, and how long it may nap.
+// Distinguishes a thread that busy-waits from one that merely makes many system calls.
 //
-// A busy wait would take a million calls for each second. So the simulator skips time for such a
-// thread: it naps between its calls, for ever longer, while the other threads run as usual.
+// A busy wait would take a million calls per simulated second. So the simulator skips time for such
+// a thread: it inserts ever longer sleeps (*naps*) between the thread's calls, while the other
+// threads run as usual.
 #pragma once
 
 #include <quorate/units.h>
@@ -11,19 +12,20 @@
 
 namespace quorate::sim::program {
 
-// What a thread has done with its last microsecond.
+// What a thread did in its last step.
 enum class Activity : std::uint8_t {
-  progress,  // it has moved bytes, or got something new
-  idle,      // it has read the clock, looked at a file, printed a line
-  poll,      // it has asked whether something has happened, or has yielded
-  pause,     // it has executed the instruction PAUSE
-  loop,      // it has made a pass of a loop without a call
+  progress,  // transferred bytes, or got something new
+  idle,      // read the clock, looked at a file, or printed a line
+  poll,      // checked for an event, or yielded
+  pause,     // executed the instruction PAUSE
+  loop,      // ran one iteration of a loop without a system call
 };
 
 class Idleness {
  public:
-  static constexpr std::int64_t kFreeCalls = 100'000;  // in a row, without progress
-  // The polls before the first nap. Each microsecond of waiting cancels one poll.
+  // Naps begin after this many consecutive calls without progress.
+  static constexpr std::int64_t kFreeCalls = 100'000;
+  // Naps also begin after this many polls. Each microsecond spent blocked cancels one poll.
   static constexpr std::int64_t kFreePolls = 30'000;
   static constexpr Duration kLongestNap = milliseconds(1);
 
@@ -60,9 +62,9 @@ class Idleness {
     const std::int64_t us = waits ? (now - since_).us() / 16 : (in_a_row_ - kFreeCalls) / 1024;
     return std::clamp(microseconds(us), Duration(), kLongestNap);
   }
-  // Returns how long the thread may nap while another thread is held for `hold` more. That is all
-  // of `hold` once it has polled for longer than locks spin before they sleep. Each PAUSE costs a
-  // real signal, so naps between those begin much earlier.
+  // Returns how long the thread may nap while a fault pauses another thread for the remaining time
+  // `hold`. That is all of `hold` once the thread has polled for longer than locks spin before they
+  // sleep. Each PAUSE costs a real signal, so naps in a loop with PAUSE begin much earlier.
   Duration nap_during(Duration hold, Activity last) const {
     constexpr std::int64_t kLongSpin = 2000, kLongLoop = 16, kQuickPauses = 16;
     if (last == Activity::pause)

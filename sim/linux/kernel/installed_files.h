@@ -1,7 +1,7 @@
 // The files of the real machine, as programs see them: read-only, and as they were when first seen.
 //
-// Only regular files, directories and symbolic links are there. They stay until the process ends.
-// The bytes of small files are kept. Those that are large or mapped are watched for changes.
+// Only regular files, directories and symbolic links are visible. An InstalledFile lives until the
+// process ends. Small files are cached; large or mapped files are watched for changes.
 #pragma once
 
 #include <elf.h>
@@ -38,8 +38,8 @@ class InstalledFile {
   static std::shared_ptr<void> share();
   // Throws CannotRunAny if a watched file has changed since it was first seen.
   static void require_unchanged();
-  // Returns the paths that the processes which share the files have looked at, even in vain. A
-  // folder that they have listed is also there with a slash at its end.
+  // Returns all paths, existing or not, that were looked up by the processes that share() the
+  // files. A folder that was listed appears a second time, with a trailing slash.
   static std::vector<std::string> seen_paths();
   // Returns whether all of seen_paths() still look the same to programs.
   static bool are_as_first_seen();
@@ -59,7 +59,7 @@ class InstalledFile {
                sizeof(Item));
     return all;
   }
-  // Empty unless it is an ELF file. Throws CallFails.
+  // Returns the ELF program headers, or none for any other kind of file. Throws CallFails.
   std::vector<Elf64_Phdr> segments() const;
   // Returns the header of the ELF section `name`, with size 0 if there is none. Throws CallFails.
   Elf64_Shdr section(std::string_view name) const;
@@ -93,9 +93,9 @@ class InstalledFile {
 
   const Tree* tree_ = nullptr;
   std::string_view status_;                       // as it was first seen
-  mutable std::optional<std::string_view> kept_;  // all of its bytes, or none
+  mutable std::optional<std::string_view> kept_;  // the cached contents; empty if too large to fit
   mutable std::map<std::string, std::unique_ptr<InstalledFile>, std::less<>> entries_;
-  mutable std::optional<Entries> listed_;  // without names that came later
+  mutable std::optional<Entries> listed_;  // the directory's entries when it was first listed
   mutable bool is_watched_ = false;
 };
 

@@ -73,10 +73,10 @@ struct Machine {
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // the address windows that its processes may use
   int last_pid = 0;
-  int pid_offset = 0;                  // its process ids begin at Kernel::kFirstPid + pid_offset
-  int starts = 0;                      // how often its node has been started
-  bool has_written = false;            // a program has changed the disk since the set-up
-  bool has_data = false;               // it has written more than scratch files
+  int pid_offset = 0;        // its process ids begin at Kernel::kFirstPid + pid_offset
+  int starts = 0;            // how often its node has been started
+  bool has_written = false;  // a program has changed the disk since the set-up
+  bool has_data = false;     // a program has written more than temporary, pid or .pyc files
   Serving serving = Serving::nothing;  // since the last start of its node
   Serving earlier_serving = Serving::nothing;
   std::optional<LastWrite> last_write;
@@ -88,8 +88,8 @@ struct Machine {
   // The machine's clock shows the kernel's time until `drifts_from`.
   Time drifts_from;
   SimClock drift;
-  Time booted_at;                      // by its clock
-  Time busy_until;                     // the end of its last turn
+  Time booted_at;                      // on the machine's own clock
+  Time busy_until;                     // when its threads last stopped running
   Time next_timer_at = Time::never();  // no signal timer or AIO request is due before this
   bool has_used_network = false;       // it has made a socket that can reach other machines
   bool has_new_socket = false;         // it has made a network socket since this was last cleared
@@ -98,7 +98,7 @@ struct Machine {
   Duration call_time = microseconds(1);
   Holding stall, preemption;
   std::optional<Computing> computing;  // nullopt: computing takes no time
-  Time held_until;                     // the end of its last hold of a thread
+  Time held_until;                     // when the last pause of a thread ends (holding.h)
   std::int64_t computed_us = 0;        // real processor time in the code of its programs
   std::uint64_t draws = 0;
   std::uint64_t switches_drawn = 0;
@@ -122,8 +122,10 @@ struct MachineSettings {
   std::int64_t epoch_seconds = 1'767'225'600;  // the wall clock at the kernel's time 0
   std::uint64_t memory_bytes = 2 * kGiB;
   std::int64_t most_calls = kMostEvents;  // the limit for all machines together
-  std::int64_t most_held_percent = 100;  // the share of time that one fault's drawn holds may cover
-  std::optional<Duration> longest_short_hold = {};  // if set, a longer hold is a long hold
+  // The share of time for which one fault may pause threads at random (holding.h).
+  std::int64_t most_held_percent = 100;
+  // If set, a pause of a thread that exceeds this counts as a long hold (Thread::has_long_hold).
+  std::optional<Duration> longest_short_hold = {};
   // If a command exits with 0 and leaves a descendant, that daemon becomes its main process.
   bool follows_daemons = true;
   // The real processor time for which a thread may compute without waiting (scheduler/runaways.h),
@@ -133,7 +135,8 @@ struct MachineSettings {
   // Any process may raise its hard limit of open files this far. That stands in for the operator
   // or the container engine that would have raised it for a server.
   std::uint64_t most_open_files = 1 << 20;
-  // Files of the project that are newer than the epoch seem to be from the second before it.
+  // If true, the project's files that are newer than `epoch_seconds` appear to have been modified
+  // one second before it. Files ending in .py keep their times.
   bool backdates_files = false;
 };
 
@@ -171,7 +174,7 @@ class Kernel {
   int install(Machine& machine, Process& process, OpenFile& file, bool closes_at_exec,
               int least = 0);
   void close(Machine& machine, Process& process, int descriptor);
-  // Drops the reference that a message or a waiting call has had to the file.
+  // Drops the reference to the file that a message or a blocked call held.
   void release(Machine& machine, FileNumber file);
   // Frees the inode's disk space if it has no name and is not open.
   void release_if_unused(Machine& machine, InodeId id);
@@ -189,13 +192,13 @@ class Kernel {
   // Appends to kAssertionsFile. Lines are assembled separately for each process.
   void write_assertions(Machine& machine, const Process& process, std::string_view bytes) const;
 
-  // ---- threads and processes. What has ended stays in its map until bury() is called.
+  // ---- threads and processes. Those that have ended stay in their maps until bury() is called.
 
   // Wakes up to `most` waiters of the futex, the longest waiting first. Returns their number.
   int wake(Machine& machine, FutexKey key, std::uint32_t bits, int most);
   FutexKey futex_key(const Process& process, Address at) const;
   void release_held_files(Machine& machine, Thread& thread);
-  // Gives up the thread's call and its robust mutexes, which are in the memory of `process`.
+  // Cancels the thread's system call, and releases its robust mutexes in the memory of `process`.
   void abandon(Machine& machine, const Process& process, Thread& thread);
   void end_thread(Machine& machine, Thread& thread, int status);
   // `status`: as wait() gives it.
@@ -215,16 +218,16 @@ class Kernel {
   Mechanics mechanics;
   MachineSettings settings;
   std::uint64_t calls = 0;
-  std::uint64_t installed_bytes_read = 0;  // such as scripts and classes
-  std::uint64_t slices = 0;                // the times that a thread has run
+  std::uint64_t installed_bytes_read = 0;  // from the host's files, such as scripts and classes
+  std::uint64_t slices = 0;                // counts the time slices of all threads
   // The address of each CountingLoop, by the number of the slice that enters it.
   std::map<std::uint64_t, Address> counting_loops;
   std::uint64_t counted_passes = 0;  // the iterations of counting loops so far
   std::vector<SharedLoop> shared_loops;
   std::vector<MadeHold> holds;
-  std::vector<HeldThread> named_holds;  // only in a run that is traced
+  std::vector<HeldThread> named_holds;  // the holds that the report describes; traced runs only
   std::uint64_t missed_holds = 0;  // the holds that faults list, and that have not happened yet
-  // If set, collects the files of code that each process has mapped when it ends.
+  // If set, collects the paths of the executables and libraries of each process that ends.
   std::optional<std::set<std::string>> code_of_ended;
 
  private:

@@ -1,4 +1,4 @@
-// The simulated kernel's surroundings: three models that decide, and two listeners.
+// The simulated kernel's hooks: three models that decide delays and faults, and two listeners.
 #pragma once
 
 #include "sim/linux/kernel/hardware.h"

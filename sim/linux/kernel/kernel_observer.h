@@ -23,7 +23,7 @@ class KernelObserver {
   // Moment::truncation, in addition: it has renamed, removed or shortened a file. Moment::syncing:
   // a sync has begun. Moment::sync: a sync is complete.
   virtual void did(Party /*machine*/, Moment /*what*/) {}
-  // A thread is held. A hold after a call refers to the machine's most recent call.
+  // A fault has paused a thread. If `hold` follows a system call, that is the machine's latest one.
   virtual void held(Party /*machine*/, const Hold& /*hold*/) {}
   virtual void printed(Party /*machine*/, CommandId /*command*/, std::string_view /*process*/,
                        std::string_view /*line*/) {}
@@ -52,7 +52,7 @@ class KernelObserver {
   virtual void called(const Call& /*call*/, long /*number*/, long /*result*/) {}
   // A program has made a system call that the table of calls marks as partial or refused.
   virtual void meets_limit(long /*call*/) {}
-  // A call, or a use of one, that the simulator does not have. The program gets an error.
+  // A program has used an unsupported system call, or an unsupported form of one. It gets an error.
   virtual void misses(const std::string& /*call*/) {}
   // The simulator lacks this path below /proc or /sys. A process's number is written as "PID".
   virtual void misses_path(const std::string& /*path*/) {}

@@ -33,7 +33,7 @@ class KernelTrace {
                                bool /*is_reset*/) {
     note(machine, text, Topic::routine);
   }
-  // Bytes enter a link. Returns a ticket for carried(), or 0.
+  // Called when bytes enter a link. Returns an id to pass to carried() as `ticket`, or 0.
   virtual std::uint64_t note_message(Party /*from*/, Party /*to*/, const std::string& /*bytes*/,
                                      bool /*is_damaged*/) {
     return 0;

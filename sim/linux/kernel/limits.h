@@ -1,4 +1,4 @@
-// What one machine may use up in a run. Beyond that the run has no verdict.
+// The resource limits of one machine. A run that exceeds one ends without a verdict.
 //
 // Each function throws a CannotRun that names the machine and the limit.
 #pragma once

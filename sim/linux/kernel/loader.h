@@ -18,8 +18,9 @@ struct Command {
   std::string path;  // of an x86-64 ELF file, or of a script that begins with #!
   std::vector<std::string> words;
   std::vector<std::string> environment;
-  bool is_unique = false;  // no other start has these words, so a checkpoint would be useless
-  const Container* container = nullptr;  // the machine's; set for the first process of a command
+  bool is_unique = false;  // no other start has these words, so a snapshot would be useless
+  // The machine's container; set for a command's first process.
+  const Container* container = nullptr;
 };
 
 // Loads the program, and sets the thread's registers. If it throws CallFails, nothing has changed.

@@ -1,4 +1,5 @@
-// The state of the search for the point of a long hold, on which scheduler/long_hold.h acts.
+// The state with which scheduler/long_hold.h chooses the one point of a run at which a thread is
+// paused for a long time.
 #pragma once
 
 #include <quorate/units.h>
@@ -32,7 +33,7 @@ struct LongHoldAim {
   Duration length;
 
   Weights met{};  // by kind: the total weight of the points passed so far
-  std::map<std::uint64_t, Visits> visits = {};  // by place and kind
+  std::map<std::uint64_t, Visits> visits = {};  // by a hash of the code location and the kind
   std::map<int, bool> has_runtime_stack = {};   // by thread, once it has waited
 };
 

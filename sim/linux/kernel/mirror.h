@@ -1,7 +1,7 @@
 // The real memory of a simulated file that programs have mapped with MAP_SHARED.
 //
-// Programs write to this memory without a system call, so it is compared with the file whenever
-// that matters.
+// Programs write to this memory without a system call, so the file system finds their writes by
+// comparing the memory with the file.
 #pragma once
 
 #include <functional>

@@ -1,8 +1,9 @@
 // The sockets of all machines: TCP and UDP over IPv4 and IPv6, and Unix sockets.
 //
-// Within a machine everything arrives at once. Between machines a stream's bytes stay with their
-// sender until they arrive, so a partition holds them up, and a power loss may lose them. The
-// functions are the system calls of the same names: they throw CallFails, and never wait.
+// Within a machine, data arrives at once, apart from LinkModel::loopback_delay(). Between machines
+// a stream's bytes stay with their sender until they arrive, so a partition holds them up, and a
+// power loss may lose them. The functions implement the system calls of the same names: they throw
+// CallFails, and never block.
 #pragma once
 
 #include <map>
@@ -21,7 +22,7 @@
 
 namespace quorate::sim::program {
 
-using FileNumber = std::uint64_t;  // of an OpenFile; never used twice on a machine; 0: none
+using FileNumber = std::uint64_t;  // identifies an OpenFile; never reused on a machine; 0: none
 
 struct Datagram {
   Endpoint from;
@@ -51,11 +52,11 @@ struct Socket {
 
   // The last byte that was sent with MSG_OOB, until the reader has gone past it.
   struct UrgentByte {
-    std::size_t offset = 0;  // in `in`
+    std::size_t offset = 0;  // the byte's position in Socket::in
     bool is_read = false;    // the byte has been read with MSG_OOB
   };
 
-  // Bytes of `in` that one call has sent on a Unix socket, as a record or with files.
+  // A range of Socket::in that one call sent on a Unix socket, as a record or with passed files.
   struct Parcel {
     std::size_t offset = 0, size = 0;
     std::vector<FileNumber> files;
@@ -82,11 +83,11 @@ struct Socket {
   std::size_t charged = 0;  // UDP: the bytes of SO_RCVBUF that `datagrams` take
   std::vector<SocketNumber> backlog;
   std::size_t most_backlog = 0;
-  int error = 0;              // not reported yet
+  int error = 0;              // the pending error, as in SO_ERROR
   bool is_read_shut = false;  // by either end
   bool is_write_shut = false;
   bool has_told_connection = false;  // connect() has returned 0
-  std::uint64_t news = 0;            // counts what epoll calls an edge
+  std::uint64_t news = 0;            // counts the events for edge-triggered epoll
 
   std::vector<Segment> sent;  // the segments in flight, oldest first
   std::size_t sent_bytes = 0;
@@ -103,9 +104,9 @@ struct Socket {
   // counts as closed until its handshake is complete.
   bool is_closed = false;
   bool has_lost_power = false;
-  bool is_accepted = false;  // it has the port of a listener
+  bool is_accepted = false;  // the server's end of a TCP connection
   bool has_peer_ended = false;
-  bool is_lingering = false;   // its close() waits
+  bool is_lingering = false;   // close() is blocked by SO_LINGER
   bool is_queued = false;      // in the backlog of a listener
   bool has_read_part = false;  // its last read ended within a message that the network has split
 
@@ -129,7 +130,7 @@ class Network {
  public:
   // Required before anything else, and again for a copy.
   void attach(Agenda& agenda, const KernelHooks& hooks, const Choice& choice);
-  // All machines have one 127.0.0.1: a port there belongs to the machine that has bound it.
+  // If true, all machines share 127.0.0.1, and a port there belongs to the machine that bound it.
   bool shares_localhost = false;
   // The ports of that 127.0.0.1 on which only one machine at a time may listen, as on a real host.
   // Any other port may be bound on several machines, and belongs to the last of them.
@@ -148,7 +149,7 @@ class Network {
   void pair(Socket& one, Socket& other);
   void bind(Socket& socket, Endpoint to);
   void listen(Socket& socket, int backlog);
-  // Begins to connect. False: a Unix listener has no room.
+  // Begins to connect. Returns false if the backlog of a Unix listener is full.
   bool connect(Socket& socket, const Endpoint& to);
   Socket* accept(Socket& listener);  // returns null if no connection is waiting
   void shut_down(Socket& socket, bool reading, bool writing);
@@ -168,7 +169,7 @@ class Network {
   // Requires an open stream that has room for `bytes`.
   void send(Socket& socket, std::string bytes, std::vector<FileNumber> files = {},
             bool is_urgent = false);
-  // False: a Unix receiver has no room.
+  // Returns false if the receiver is a Unix socket whose queue is full.
   bool send_datagram(Socket& socket, const Endpoint& to, std::string bytes,
                      std::vector<FileNumber> files);
   // Removes what the reader has taken: `count` bytes of a stream, or one datagram.
@@ -177,9 +178,9 @@ class Network {
   // ---- for the kernel
 
   void happen(const Due& due);
-  // The files that were passed to sockets which have been closed since the last call.
+  // Returns the passed files (SCM_RIGHTS) left unread in sockets closed since the last call.
   std::vector<FileNumber> take_unreceived() { return std::exchange(unreceived_, {}); }
-  // Returns whether there was a connection to break.
+  // Breaks the connections between two machines. Returns whether there were any.
   bool cut(Party a, Party b);
   // Returns the time by which all connections that a partition has delayed send again.
   Time resumes_at() const;
@@ -228,8 +229,8 @@ class Network {
   bool is_unpowered(Party machine) const {
     return machine <= kMaxNodes && (unpowered_ >> machine & 1) != 0;
   }
-  // Returns when a socket that has been sending in vain from `since` on learns that there is no
-  // route to its peer, or Time::never().
+  // Returns when a socket that has had no answer since `since` learns that there is no route to its
+  // peer, or Time::never().
   Time unreachable_at(const Socket& socket, Time since) const;
   // Breaks the connection of such a socket, with EHOSTUNREACH or ETIMEDOUT.
   void give_up(Socket& socket, Time since);

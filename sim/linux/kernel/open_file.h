@@ -1,4 +1,4 @@
-// What a descriptor can name. Descriptors that were duplicated or inherited share one OpenFile.
+// The kinds of open file. Descriptors that were duplicated or inherited share one OpenFile.
 #pragma once
 
 #include <algorithm>
@@ -101,7 +101,7 @@ struct Epoll {
     std::uint64_t news_told = 0;  // for EPOLLET: 1 + Kernel::news_of() at the last report
     std::uint64_t told_as = 0;    // Epoll::told at the last report; the lowest is reported first
     // A socket that had nothing to report, and its Network::changes_of() at that time. This saves
-    // most lookups, a tenth of a run of etcd.
+    // most lookups, which would take a tenth of the time of a run of etcd.
     SocketNumber quiet_socket = 0;
     std::uint32_t quiet_at = 0;
   };

@@ -1,4 +1,4 @@
-// Finds what a path names: a file of the simulated disk, or an installed one that shows through it.
+// Resolves a path to a file of the simulated disk, or to a visible file of the host.
 #pragma once
 
 #include <string>
@@ -42,7 +42,7 @@ struct Viewpoint {
   FileRef directory;  // where a relative path begins
   int pid = 0;
   const Machine* machine = nullptr;    // null: /proc shows no processes
-  KernelObserver* observer = nullptr;  // hears of the paths that /proc and /sys lack
+  KernelObserver* observer = nullptr;  // is told of paths missing from /proc and /sys
   FileRef root{FileSystem::kRoot};     // where an absolute path begins
 };
 
@@ -63,7 +63,7 @@ const OpenFile* opened_as(const FileSystem& disk, FileRef link, const Viewpoint&
 // Returns the number of bytes read.
 std::size_t read_file(const FileSystem& disk, FileRef file, std::uint64_t offset,
                       std::span<char> to);
-// Without "." and "..". Sorted.
+// Returns the directory's entries, sorted, without "." and "..".
 Listing list_directory(const FileSystem& disk, FileRef directory, const Viewpoint& from = {});
 
 }  // namespace quorate::sim::program

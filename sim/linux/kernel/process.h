@@ -1,4 +1,4 @@
-// Processes and threads as plain data. They know each other by their ids.
+// Processes and threads as plain data. They refer to each other by id.
 #pragma once
 
 #include <array>
@@ -51,7 +51,7 @@ struct HeldFile {
 };
 using HeldFiles = std::array<HeldFile, 2>;
 
-// What a call keeps from one try to the next.
+// The state that a blocked system call keeps between its attempts.
 struct Wait {
   bool has_begun = false;
   bool follows_wall_clock = false;  // `deadline` moves when the wall clock is set
@@ -60,7 +60,7 @@ struct Wait {
   bool has_failed = false;  // such a stop has happened, so the next try returns EINTR
   // Any change on the machine wakes the thread, not only its deadline, a signal or a futex.
   bool wants_news = false;
-  bool is_sleep = false;  // its deadline is a timer of the program's, and nothing else is awaited
+  bool is_sleep = false;  // a plain sleep: only its deadline or a signal ends it
   Time deadline = Time::never();
   Time began_at = {};
   std::uint64_t progress = 0;  // depends on the call: bytes transferred, a child's pid, ...
@@ -75,7 +75,7 @@ struct Thread {
     runs,   // ready to continue from its registers
     calls,  // ready to try its system call
     waits,  // blocked in a system call, which is tried again later
-    naps,   // skips time in a busy wait (idleness.h), until `wait.deadline` or any news
+    naps,   // skips time in a busy wait (idleness.h), until `wait.deadline` or any change
     ended,
   };
   // A signal handler that has been entered and has not returned.
@@ -92,7 +92,7 @@ struct Thread {
   bool has_begun = false;     // it has been chosen to run
   int id = 0;
   int pid = 0;
-  Time held_until;             // by the fault `stall` or `preemption`
+  Time held_until;             // the fault `stall` or `preemption` pauses it until then
   bool has_long_hold = false;  // for this and `rest_of_hold`, see scheduler/interpreter_lock.h
   Duration rest_of_hold;
   Wait wait;
@@ -100,11 +100,11 @@ struct Thread {
   Idleness idleness;
   Duration skipped;         // the time spent in naps that the trace does not show yet
   Address loop = 0;         // the loop in which it has waited since its last call (cpu/loops.h)
-  bool has_looped = false;  // it has been in a counting loop since its last call
+  bool has_looped = false;  // it has been in a CountingLoop since its last call
   std::optional<std::string> name;  // nullopt: the name of its process
   int nice = 0;                     // this and `processors` are only kept for the program to read
   std::uint8_t processors = 0b11;
-  std::uint64_t waits_after = 0;  // in a run that is traced: the event before its wait
+  std::uint64_t waits_after = 0;  // the last trace event before it blocked; traced runs only
   Address cleared_at_exit = 0;
   Address robust_mutexes = 0;  // the head of the list of robust mutexes that it holds
 
@@ -122,8 +122,8 @@ struct Descriptor {
 };
 
 struct SignalTimer : Timer {
-  Signal signal;   // number 0: it sends none
-  int thread = 0;  // 0: any
+  Signal signal;   // if its number is 0, the timer sends no signal
+  int thread = 0;  // the thread that gets the signal; 0: any
   // For a timer of processor time: the time until it expires, or 0 if it is not set. Its
   // `expires_at` is only the time of its next sample.
   Duration left = {};
@@ -135,7 +135,7 @@ struct AioContext {
     std::array<std::uint64_t, 4> event{};    // struct io_event
     FileSystem::Mark mark;                   // what the request syncs; nothing if `mark.file` is 0
     std::optional<FileSystem::Mark> direct;  // set for a write with O_DIRECT that does not sync
-    FileNumber counter = 0;                  // an eventfd
+    FileNumber counter = 0;                  // the eventfd to notify on completion
     bool has_ended = false;
   };
 
@@ -156,13 +156,13 @@ struct Process {
   int group = 0;
   int session = 0;
   CommandId command;          // the command from which the process descends
-  bool is_main = false;       // its end is the end of that command
+  bool is_main = false;       // the command ends when this process does
   bool is_heir = false;       // it is a daemon that has taken over as the main process
   bool is_dismissed = false;  // the main process of its command has told it to end
   bool has_listened = false;  // it has called listen(), or an ancestor had before the fork
   std::optional<int> status;  // as wait() gives it, once it has ended
   Stack crash, crash_of_child;
-  std::string own_words;                            // as in Exit
+  std::string own_words;                            // becomes Exit::own_words
   Exit::Hidden hidden;                              // in a main process: becomes Exit::hidden
   std::vector<std::pair<int, Time>> ended_threads;  // thread id and exit time; traced runs only
   int exit_signal = 0;
@@ -176,14 +176,14 @@ struct Process {
 
   std::shared_ptr<Space> space;
   std::uint64_t memory = 0;                   // identifies `space` on this machine
-  std::optional<std::uint32_t> preempted_by;  // the fault that has set its switch points
+  std::optional<std::uint32_t> preempted_by;  // the fault that set its switch points (space.h)
   // Disabled switch points, by the time at which they are enabled again.
   std::multimap<Time, Address> resting_points;
   std::vector<Address> counting_loops;
   std::size_t shared_loops_seen = 0;  // how many of Kernel::shared_loops it has looked at
   bool tries_addresses = false;       // an mmap() with MAP_FIXED_NOREPLACE has failed with EEXIST
-  Address relocations = 0;  // the beginning of the RELRO segment, if its addresses are fixed
-  std::string program;      // its path
+  Address relocations = 0;  // the start of the RELRO segment of a non-PIE executable, or 0
+  std::string program;      // the path of the executable
   std::string name;
   ProgramCost* cost = nullptr;            // in program_costs()
   std::string command_line, environment;  // each word ends with a zero byte

@@ -1,6 +1,7 @@
-// The processor that programs see: a Broadwell with two cores, less what the real one lacks.
+// The processor that programs see: a Broadwell with two cores, minus the features that the real
+// processor lacks.
 //
-// It does not offer RDRAND, RDSEED and RDPID, so programs that ask first do not use them.
+// It does not advertise RDRAND, RDSEED and RDPID, so programs that check CPUID do not use them.
 #pragma once
 
 #include <array>

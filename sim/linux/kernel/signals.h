@@ -34,7 +34,7 @@ siginfo_t info_of(const Signal& signal, const Process& receiver);
 // they have interrupted, if SA_RESTART applies to it.
 void deliver_signals(Kernel& kernel, Machine& machine, Thread& thread,
                      std::optional<long> restarts = {});
-// rt_sigreturn(). False: the frame can't be read.
+// Implements rt_sigreturn(). Returns false if the signal frame can't be read.
 bool return_from_handler(Machine& machine, Thread& thread);
 // The state of the code that a signal handler has interrupted. interrupted_by() finds it by the
 // stack pointer with which the handler returns.

@@ -1,6 +1,7 @@
 // The threads of a machine in an array, in the order of their ids.
 //
-// Each switch and each wake-up looks at all of them. To walk their map took 4 % of MongoDB's time.
+// Each thread switch and each wake-up scans all threads. Walking their map instead takes 4 % of the
+// time of a run of MongoDB.
 #pragma once
 
 #include <map>

@@ -16,7 +16,7 @@ void notify(Kernel& kernel, Machine& machine, InodeId watched, std::uint32_t mas
 void notify_of_file(Kernel& kernel, Machine& machine, InodeId file, std::uint32_t mask);
 void end_watch(Watcher& watcher, int number);
 
-// Sends SIGIO for each file with O_ASYNC that has got input or room since the last call.
+// Sends SIGIO for each file with O_ASYNC that has new input or buffer space since the last call.
 void send_io_signals(Kernel& kernel, Machine& machine);
 
 }  // namespace quorate::sim::program

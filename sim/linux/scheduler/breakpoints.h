@@ -1,4 +1,4 @@
-// What gdb must be told to stop in the programs of one machine, which it has not loaded itself.
+// The commands that make gdb stop in a machine's programs, although gdb did not load them.
 #pragma once
 
 #include <string>
@@ -12,11 +12,12 @@ namespace quorate::sim::program {
 // calls are not patched.
 std::string breakpoints_in(const Machine& machine);
 
-// Whether the machine has running processes, and all of them are in helpers (real_memory.h).
+// Returns whether the machine has running processes, and all of them live in helper processes
+// (cpu/real_memory.h).
 bool is_hidden_from_gdb(const Machine& machine);
 
-// gdb waits here for a thread, and only then sets its breakpoint at `resumes_at`. An earlier one
-// could be overwritten by a switch point.
+// Called just before a thread resumes. gdb stops here, and only then sets its breakpoint at
+// `resumes_at`: a switch point (cpu/space.h) could overwrite a breakpoint that was set earlier.
 extern "C" void quorate_thread_is_next(Address resumes_at);
 
 }  // namespace quorate::sim::program

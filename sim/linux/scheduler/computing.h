@@ -1,8 +1,9 @@
 // Lets computing take time, so that the time slice of a thread can end without a system call.
 //
-// Nothing counts instructions. A sample of them has switch points, and each stop at one is charged
-// for the instructions that it stands for. As with holds, the charges have a budget, and beyond it
-// computing is free: each stop costs a real trap, and tests have timeouts.
+// Instructions are not counted. Instead, a sample of them gets breakpoints (the switch points of
+// cpu/space.h), and each stop at one is charged the time of the instructions that it represents.
+// The charges have a budget, beyond which computing takes no time: each stop costs a real trap, and
+// tests have timeouts.
 #pragma once
 
 #include "sim/linux/kernel/kernel.h"
@@ -19,7 +20,7 @@ class ComputingSlice {
   // Sets the switch points.
   ComputingSlice(Machine& machine, Process& process, const Thread& thread, Time now);
 
-  // After Stop::Kind::switch_point. Returns whether the slice is over.
+  // Call it after Stop::Kind::switch_point. Returns whether the slice is over.
   bool at_switch_point();
   Duration spent() const { return spent_; }
 

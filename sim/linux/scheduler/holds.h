@@ -1,8 +1,9 @@
-// Decides where threads are held, and for how long: after system calls by the fault `stall`, and
-// before instructions by `preemption`.
+// Decides where threads are *held* (briefly paused), and for how long: after system calls by the
+// fault `stall`, and before instructions by `preemption`.
 //
-// Deciding against a hold has no side effect: it takes no time, and none of the scheduler's draws.
-// So a fault that lists the holds which it has drawn gives the same run.
+// Deciding against a hold has no side effect: it takes no time, and uses none of the scheduler's
+// random numbers. So replacing a fault's random holds by an explicit list of them gives the same
+// run.
 #pragma once
 
 #include "sim/harness/fault/fault.h"
@@ -34,7 +35,7 @@ class Holder {
   // These two return the hold that is due, if any. They require is_active().
   std::optional<Hold> at_start();
   std::optional<Hold> after_call(const FinishedCall& finished);
-  // Call it before the slice. Each point stops the thread at most once in a slice.
+  // Call it before the time slice. Each switch point stops the thread at most once per slice.
   void set_switch_points() {
     if (process_.preempted_by || is_active()) update_points();
   }

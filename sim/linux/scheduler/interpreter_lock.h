@@ -1,8 +1,8 @@
-// Lets a long hold stop only one thread of Python, although that thread has the interpreter's lock.
+// Lets a long hold (long_hold.h) pause a single Python thread, even if that thread owns the GIL.
 //
-// Otherwise the hold would stop them all, and none could overtake the held one. So once another
-// thread asks for the lock, the held one may hand it over, and gets the rest of its hold when it
-// wakes from doing so. Linux can schedule it in just that way.
+// Otherwise the hold would stop all threads, and none could overtake the paused one. So once
+// another thread asks for the GIL, the paused thread runs to hand it over, and serves the rest of
+// its hold when it next wakes. Linux can produce the same schedule.
 #pragma once
 
 #include "sim/linux/scheduler/long_hold.h"

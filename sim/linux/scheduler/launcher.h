@@ -1,11 +1,11 @@
-// Starts a machine's commands, from images of their processes.
+// Starts a machine's commands from *images*: snapshots of their processes after start-up.
 //
-// The beginning of a program is the same at each start: it is loaded, its libraries are linked, a
-// Python client imports its modules. That part runs once, takes no virtual time and is in no trace.
-// It ends at the first use of the clock, of random bytes, of other machines or of a node's disk, so
-// each start has its own. python_start.h makes the exceptions. A client has several images, which
-// differ in their addresses and in the seed of Python's hash(). A node in a container has one for
-// each state of the files that this part looks at.
+// The start-up of a program is the same each time: it is loaded, its libraries are linked, a Python
+// client imports its modules. That part runs once, takes no virtual time and is not traced. It ends
+// at the first use of the clock, of random bytes, of other machines or of a node's disk, since
+// these differ between starts; python_start.h describes the exceptions. A client has several
+// images, which differ in their addresses and in the seed of Python's hash(). A node in a container
+// has one image for each state of the files that its start-up accesses.
 #pragma once
 
 #include <list>
@@ -37,7 +37,7 @@ class Launcher {
   // CannotRun, also if the command can't be executed.
   Started start(Kernel& kernel, Machine& machine, const Command& command, CommandId id,
                 Party aim = 0);
-  // Adds the paths of the files that have code in one of its images.
+  // Adds the paths of the files whose code is mapped in any image.
   void list_code(std::set<std::string>& to) const;
 
  private:
@@ -62,8 +62,8 @@ class Launcher {
   // What a start in a container depends on, besides its look-ups: the working folder, and the files
   // of the program.
   using Origin = std::tuple<const Container*, std::string, std::vector<const InstalledFile*>>;
-  // Words, environment, id, pid, window, the image's seed, and the machine whose name it knows,
-  // or 0.
+  // The command's words, environment and id, the machine's last pid, the address window, the
+  // image's seed, the machine whose host name the process has read (or 0), and the Origin.
   using Key = std::tuple<std::vector<std::string>, std::vector<std::string>, CommandId, int,
                          unsigned, std::uint64_t, Party, Origin>;
 

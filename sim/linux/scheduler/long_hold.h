@@ -1,9 +1,10 @@
-// Chooses the one point of a run at which a thread is held for long.
+// Chooses the one point of a run at which a thread is paused for a long time: the *long hold*.
 //
-// Each point that a thread passes has a weight. The more often its place has been passed lately,
-// the smaller the weight. An earlier run of the same program, without a hold, gives the total
-// weight of all points. The hold comes when a drawn share of that total has been passed. So the two
-// runs need not match in detail, and the end of a run is hit as well as its beginning.
+// Each point that a thread passes has a weight. The more often its code location was passed
+// recently, the smaller the weight. An earlier run of the same program, without a hold, gives the
+// total weight of all points. The hold begins once a random fraction of that total has been passed.
+// So the two runs need not match in detail, and holds reach the end of a run as well as its
+// beginning.
 //
 // The seed first draws one of four kinds of point, with the shares in kSharesOfKinds:
 // - The thread's sleep or timeout has run out. Only `stall` has such points.
@@ -31,7 +32,7 @@ struct FinishedCall {
   bool ends_sleep() const { return has_timed_out && waited >= microseconds(500); }
 };
 
-// For one thread at one point. Each function returns whether the hold comes here.
+// One thread at one point of the run. Each function returns whether to hold the thread here.
 class LongHoldPoint {
  public:
   // Requires a `holding` with a `long_hold`.

@@ -1,7 +1,7 @@
-// The paths that a process has looked at, with what each has led to.
+// The paths that a process has looked up, and the file to which each resolved.
 //
-// A container may change any file of its image. So what its program has done in one start can be
-// used for another start only if all paths still lead to the same files.
+// A container may change any file of its image. So the snapshot of a program's start-up
+// (launcher.h) can be reused only if all paths still resolve to the same files.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// Notes what other threads do while one is held, for Kernel::named_holds.
+// Records what other threads do while a fault pauses one thread, for Kernel::named_holds.
 #pragma once
 
 #include "sim/linux/kernel/kernel.h"

@@ -1,8 +1,9 @@
-// The readings of the clock and of random bytes that the image of a Python client may contain.
+// Decides which *readings* (of the clock, or of random bytes) may precede the image of a Python
+// client, which is the snapshot from which launcher.h starts it.
 //
-// Python makes such readings in each import, and `random` and `logging` keep theirs. An image
-// that ended there would leave most imports to each start. So the image is taken later, if the
-// readings have left nothing in memory but values that each start can renew.
+// Python makes readings in each import, and `random` and `logging` store theirs. With an image
+// taken at the first reading, each start would repeat most imports. So the image is taken later,
+// provided that the readings left only values in memory that each start can replace by fresh ones.
 //
 // To find those values, the imports are run twice, with clocks that are kLater apart, and the
 // memory of both runs is compared.
@@ -17,7 +18,7 @@
 
 namespace quorate::sim::program {
 
-// What each start renews, by its address in the image.
+// The addresses of the values in an image that each start replaces by fresh ones.
 struct Renewables {
   struct Bytes {
     std::size_t size = 0;
@@ -31,7 +32,7 @@ struct Renewables {
   std::vector<Bytes> draws;         // results of os.urandom()
 };
 
-// Follows one preparation of an image.
+// Observes one execution of the start-up from which an image is prepared.
 class PythonStart {
  public:
   // The clock offset of the second preparation. It changes each unit of time up to the hour.
@@ -48,7 +49,8 @@ class PythonStart {
 
   // These require finish().
   std::size_t readings() const { return readings_; }
-  // The number of readings before the first draw or look at the wall clock after the last import.
+  // Returns how many readings belong to the imports. They end at the first reading of random bytes
+  // or of the wall clock that follows the last import.
   std::size_t readings_of_imports() const { return std::min(readings_of_imports_, readings_); }
   // Returns the number of readings before the first generator that has been used.
   std::size_t find_generators(Renewables& to) const;

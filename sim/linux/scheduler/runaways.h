@@ -8,10 +8,10 @@
 
 namespace quorate::sim::program {
 
-// For a thread that makes no more calls, and that no other thread will stop.
+// Call it for a thread that makes no more system calls, and whose loop no other thread will end.
 [[noreturn]] void throw_spins(const Machine& machine, const Process& process, const Thread& thread);
 
-// For the thread that has made the first call beyond MachineSettings::most_calls.
+// Call it for the thread whose system call exceeded MachineSettings::most_calls.
 [[noreturn]] void throw_too_many_calls(const Kernel& kernel, const Machine& machine,
                                        const Thread& last);
 

@@ -5,8 +5,9 @@
 
 namespace quorate::sim::program {
 
-// The runtime's own threads collect garbage, compile and watch, and run none of the user's code.
-// Some have a name that says so. The others are known by their stack, once they have waited.
+// These return whether a thread belongs to the runtime: it collects garbage, compiles or monitors,
+// and runs none of the user's code. Some such threads are recognised by name, and the others by
+// their stack once they have blocked.
 bool has_runtime_name(const Thread& thread);
 bool has_runtime_stack(const Process& process, const Thread& thread);
 
@@ -14,7 +15,7 @@ bool has_runtime_stack(const Process& process, const Thread& thread);
 // nothing about the program that it runs.
 std::vector<CodeAddress> stack_without_interpreter(const Process& process, const Thread& thread);
 
-// The names of the first frames that are the program's own, not of a runtime or standard library.
+// Returns the names of up to `most` innermost frames outside runtimes and standard libraries.
 std::vector<std::string> own_callers(const Process& process, const Thread& thread,
                                      std::size_t most);
 

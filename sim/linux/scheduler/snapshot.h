@@ -17,7 +17,7 @@ class Snapshot {
   Kernel restore() const;
 
  private:
-  Kernel kernel_;                                  // without spaces
+  Kernel kernel_;                                  // without the processes' address spaces
   std::map<std::pair<Party, int>, Image> images_;  // by machine and pid
 };
 

@@ -22,7 +22,7 @@ inline Address set_point(Space& space, Address at, const Region& code, CodeSite 
   return point;
 }
 
-// Sets switch points at one in `one_in` of the sites, on average. `salt` decides at which.
+// Sets switch points at a random sample of `sites`, one in `one_in` on average. `salt` is the seed.
 inline void set_sample_of_points(Space& space, Address at, const Region& code,
                                  std::span<const CodeSite> sites, std::size_t one_in,
                                  std::uint64_t salt) {
