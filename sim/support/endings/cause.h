@@ -11,7 +11,8 @@
 
 namespace quorate::sim::endings {
 
-// How sure a reader is from the text alone. last_words() adds what the end of the process shows.
+// How sure it is, from the text alone, that a report explains the failure. last_words() also
+// considers the exit code and the signal.
 enum class Certainty : std::uint8_t {
   possible,  // a line of a log may look the same
   likely,    // a real report, but the process may have survived the failure
@@ -24,7 +25,7 @@ struct Cause {
   enum class Kind : std::uint8_t {
     error,         // such as an exception
     assertion,     // or a panic
-    memory_fault,  // the program has not chosen to end
+    memory_fault,  // an involuntary crash, such as a segmentation fault
     failed_check,  // does not end the process by itself
   };
 
@@ -34,7 +35,7 @@ struct Cause {
   // "KeyError", or "panic"; empty if only the headline tells what has failed.
   std::string type = {};
   std::vector<CodeAddress> frames = {};  // the printed stack, innermost frame first
-  std::string origin = {};  // the type of the chain's first exception, if it is a different one
+  std::string origin = {};  // for chained exceptions: the type of the first, if it differs
   bool is_hang = false;     // the runtime has ended a deadlock, or a test that takes too long
 
   // These four are set for failed checks and assertions.
@@ -48,7 +49,7 @@ struct Cause {
   bool may_abort = false;
   bool is_of_thread = false;  // the failure has ended a thread, and the process may continue
 
-  // Lines of the output, from 0.
+  // These three are line numbers in the output, from 0.
   std::size_t line = 0;
   std::size_t end = 0;                      // the first line after the report
   std::optional<std::size_t> summary = {};  // where a failed check's framework sums up its tests

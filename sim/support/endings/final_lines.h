@@ -36,8 +36,8 @@ class FinalLines {
 
  private:
   std::string shape_of(std::size_t at) const;
-  // Returns the shapes of the lines that recur after other lines. The program has survived these
-  // before, so they do not explain its exit.
+  // Returns the lines that recur with other lines in between, as shape_of() gives them (with
+  // numbers masked). The program has survived these before, so they do not explain its exit.
   std::set<std::string> recurring_lines() const;
 
   const Output& output_;

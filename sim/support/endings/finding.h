@@ -1,4 +1,4 @@
-// The fields of a failure of the user's code: who has failed, with which message, and where.
+// Describes a failure of the user's code: what failed, with which message, and where.
 #pragma once
 
 #include <cstdint>
@@ -32,21 +32,22 @@ struct Frame {
 
 using Frames = std::vector<Frame>;  // the innermost first
 
-// A field that does not apply is empty, as all are for a wrong answer.
+// A field that does not apply is empty. If the failure is a wrong answer to a client, all are.
 struct Finding {
-  // The parts of the failure's signature that the program's output or end shows.
+  // The parts of the signature that follow from the program's output and exit status.
   Signature signature = {};
   std::string message = {};  // the cause, without node and time
   std::optional<reports::SourceLine> source = {};
   Frames frames = {};
-  std::set<std::string> waiting_lines = {};  // the lines_of() the stuck threads of a hang
+  std::set<std::string> waiting_lines = {};  // for a hang: lines_of() for the stuck threads
   std::string termination = {};              // "Aborted" or "exit code 3", if a process has ended
-  bool is_native_crash = false;              // the frames are those at a signal, and not printed
+  bool is_native_crash = false;              // `frames` were unwound at a signal, not parsed
 
-  // No report may show these three, since they may have secrets. Only kept files are compared with
-  // them. Each may be empty if it equals what reports show.
-  std::string secret_message = {};  // the message before values were hidden in it
-  // The signature, apart from its program and role, and the sentence as release 0.6.0 saw them.
+  // No report may show these three, since they may contain secrets. They serve only to match
+  // failures against saved files. Each may be empty if it equals what reports show.
+  std::string secret_message = {};  // the message before secrets were masked
+  // The signature (without program and role) and the failure's sentence in the form that release
+  // 0.6.0 saved.
   std::optional<Signature> former_signature = {};
   std::string former_sentence = {};
 };

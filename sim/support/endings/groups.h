@@ -1,4 +1,4 @@
-// Turns what a program has printed, and how it has ended, into the fields of a failure.
+// Builds a Finding and its Signature from a program's output and exit status.
 #pragma once
 
 #include <set>
@@ -18,27 +18,27 @@ std::string without_numbers(std::string_view text);
 // Returns the innermost functions of the user's code, without those that only report a crash.
 std::vector<std::string> own_functions(const Frames& frames);
 
-// Returns ", in trim, called by main" for the first two. The first alone may be a helper that many
-// failures share.
+// Returns text such as ", in trim, called by main" for the first two `functions`. It names two
+// because the first may be a helper that many failures share.
 std::string in_functions(const std::vector<std::string>& functions);
 
-// Returns the lines of the user's two innermost frames, such as "log.cc:12". The first alone may be
-// that of a helper.
+// Returns the source lines of the user's two innermost frames, such as "log.cc:12". It takes two
+// because the first may be in a shared helper.
 std::set<std::string> lines_of(const Frames& frames);
 // Returns all lines that locate a failure. They tell apart more bugs than a signature does, but any
 // edit shifts them, so they count only within one build.
 std::set<std::string> lines_of(const Finding& finding);
 
-// Returns the fields of a failed check, except its signature.
+// Returns the Finding for a failed check, without a signature.
 Finding finding_of(const Cause& check);
 
-// Returns the fields of the end of a process, except its signature. `stack` is where it has ended.
+// Returns the Finding for an exit or crash, without a signature. `stack` is where it happened.
 Finding finding_of_end(const LastWords& words, Termination end,
                        const std::vector<CodeAddress>& stack, FileMemo memo = nullptr);
 
-// Returns the signature of that end, without its check, program and role. A crash is named by its
-// kind and its functions; an assertion, a plain exit and a crash without such functions are named
-// by their message.
+// Returns the signature of an exit or crash, without its check, program and role. A crash is
+// identified by its kind and the user's functions on its stack. An assertion, a plain exit and a
+// crash without such functions are identified by their message.
 Signature signature_of_end(const LastWords& words, Termination end, const Finding& finding);
 
 // Returns a signature that has only this kind, and the innermost of the user's functions.

@@ -1,7 +1,7 @@
-// What the output of a process says about its end, and how far that can be trusted.
+// What the output of a process says about why it ended, and how far that can be trusted.
 //
-// A signal outranks any text. Text may name a failure only if the end of the process bears it out;
-// any other text may be quoted. No text excuses an end.
+// A signal outranks any text. Text identifies a failure only if it is consistent with how the
+// process ended; any other text is at most quoted. No text turns a failure into a success.
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ struct Termination {
   int exit_code = 0;  // 0 if a signal has ended the process
 };
 
-// Whether the signal ends a process that has not chosen to end.
+// Returns whether `signal` means an involuntary crash: SIGSEGV, SIGBUS, SIGFPE or SIGPIPE.
 bool is_wild(int signal);
 // Whether `signal` is one by which a process ends itself, as abort() does.
 bool is_abort(int signal);
@@ -30,13 +30,13 @@ struct LastWords {
   // The report that may have ended the process. It names the failure only if `is_certain`.
   std::optional<Cause> cause = {};
   bool is_certain = false;
-  // `cause` is not certain, but can't be ruled out. So it names the group together with `message`.
+  // `cause` is not certain, but can't be ruled out. So the signature uses both it and `message`.
   bool shares_group = false;
-  // Without a certain cause: the message with which the process has given up. Empty if no line can
-  // be trusted to be that.
+  // If no cause is certain: the error message with which the process exited or aborted. Empty if no
+  // line can be trusted to be that message.
   std::string message = {};
-  // For a person: the cause or the message, or else the line that seems to say most. Empty without
-  // output.
+  // The text to show the user: the cause or the message, or else the most informative line. Empty
+  // if there is no output.
   std::string quote = {};
   // The failed checks without duplicates, in the order of the output.
   Causes failed_checks = {};

@@ -19,7 +19,7 @@ bool tells_of_error(std::string_view line);
 bool is_vague(std::string_view line);
 // Returns whether the line says only that the program ends: "Exiting JVM with code 1".
 bool is_farewell(std::string_view line);
-// Returns whether the line has a word such as "error" or "warn", so that a story should show it.
+// Returns whether the line has a word such as "error" or "warn", so that a report should show it.
 bool is_alarming(std::string_view line);
 
 }  // namespace quorate::sim::endings

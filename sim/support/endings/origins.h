@@ -1,4 +1,4 @@
-// Decides whose code a frame is. No other file may.
+// Classifies stack frames by their Origin. All rules for that belong here.
 #pragma once
 
 #include <string_view>
@@ -8,14 +8,14 @@
 
 namespace quorate::sim::endings {
 
-// Returns the origin as far as the executable or library that has the code shows it.
+// Returns the origin, judging only by the executable or library that contains `code`.
 Origin origin_of_binary(const CodeAddress& code);
 
 // `function` has no parameters, but in Go it has the path of its package. `file` is the source
 // file, with its folder. Either may be empty.
 Origin origin_of(std::string_view function, std::string_view file);
 
-// Combines these two, with only what `code` itself says: it reads no debug information.
+// Combines origin_of_binary() and origin_of(). Uses only `code`, and reads no debug information.
 Origin origin_of_frame(const CodeAddress& code);
 
 // Returns whether the code is a part of Python, Node or the JVM.

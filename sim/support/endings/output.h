@@ -28,7 +28,7 @@ class Output {
   bool is_indented(std::size_t nth) const;
   // Returns the number of the first line at or after `from` that contains one of `marks`.
   std::optional<std::size_t> find(std::size_t from, StringList marks) const;
-  // The code at a source such as "log_test.go:12". Empty if that file is not at hand.
+  // Returns the source code at a location such as "log_test.go:12", or "" if the file is not found.
   std::string code_at(std::string_view source) const;
 
  private:
@@ -36,7 +36,7 @@ class Output {
   std::string source_folder_;
 };
 
-// The first "src/log.cc:12" in the text, or else nothing.
+// Returns the first source location in `text`, such as "src/log.cc:12", or "".
 std::string source_in(std::string_view text);
 
 }  // namespace quorate::sim::endings

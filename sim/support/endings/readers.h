@@ -1,4 +1,5 @@
-// The readers of the table in formats.cc. Each adds all causes of its format that the output has.
+// The parsers for the table in formats.cc. Each appends to `found` all failures that `output`
+// reports in its format.
 #pragma once
 
 #include <algorithm>
@@ -51,7 +52,7 @@ inline std::size_t indentation_of(std::string_view line) {
   return std::min(line.find_first_not_of(' '), line.size());
 }
 
-// For the readers of test frameworks. Any of the three texts may be empty.
+// Builds the Cause for a test framework's failed check. Any of the three strings may be empty.
 inline Cause failed_check(std::string test, std::string source, std::string message,
                           std::size_t line) {
   if (message.empty()) message = "no message";

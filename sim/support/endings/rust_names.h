@@ -1,6 +1,6 @@
-// The names of Rust's functions as a person writes them, from their symbols.
+// Demangles the symbols of Rust functions.
 //
-// Names are part of the groups of failures, so they must not depend on the version of a library.
+// Failures are grouped by these names, so the names must not depend on the version of a library.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// The classes and functions that own inlined calls, from the debug information of a binary.
+// Finds the qualified names of inlined functions in the debug information of a binary.
 //
 // gcc gives no symbol to a lambda, or to a function of an unnamed namespace. So addr2line calls
 // every inlined lambda "operator()". The scopes are read with libdw, which is loaded at its first
@@ -10,9 +10,9 @@
 
 namespace quorate::sim::endings {
 
-// Returns a line for each call at `address` in `file`, innermost first. A line has the function's
-// plain name, a tab, and its name with its owners: "store\tkv::Log::store". The latter is the name
-// of the enclosing function for a lambda. Returns an empty string without libdw or debug
+// Returns a line for each call at `address` in `file`, innermost first. A line consists of the
+// function's plain name, a tab, and its qualified name: "store\tkv::Log::store". For a lambda, the
+// latter is the name of the enclosing function. Returns an empty string without libdw or debug
 // information.
 std::string scopes_at(const std::string& file, std::uint64_t address);
 

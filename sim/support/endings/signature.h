@@ -1,5 +1,5 @@
 // The identity of a failure: the fields that all runs of one bug have in common, whatever their
-// seeds, and whichever checkout has built the code.
+// seeds, and whichever checkout built the code. Failures with matching signatures form a *group*.
 #pragma once
 
 #include <cstdint>
@@ -13,23 +13,24 @@ namespace quorate::sim::endings {
 struct Signature {
   std::string check = {};
 
-  // Who has failed.
+  // What failed.
   std::string program = {};
   std::string role = {};     // "db", "finally" or "ready on db"; under `quorate test`, the test
   std::string subtest = {};  // as the output names it
 
-  // How. In a pattern, a * replaces each word that varies, and $NAME a variable's value.
+  // How it failed. A *pattern* is text with * for each word that varies, and $NAME for the value of
+  // a variable.
   std::string kind = {};           // "a lost write", "Segmentation fault", "KeyError", "deadlock"
   std::string message = {};        // a pattern
   std::string origin = {};         // the type of the first exception of a chain
   std::string ending = {};         // a pattern: how the process ended after the reported failure
   std::string cause_of_loss = {};  // "not synced"
 
-  // Where.
-  std::string file = {};                    // of `line`, or else of the first of `functions`
-  std::uint32_t line = 0;                   // only if the line names the failure, as of a check
-  std::vector<std::string> functions = {};  // the user's, innermost first; two of them count
-  std::vector<std::string> waiting = {};    // the user's functions in which a hang waits, sorted
+  // Where it failed.
+  std::string file = {};                    // the file of `line`, or else of `functions[0]`
+  std::uint32_t line = 0;                   // only if it identifies the failure, as for a check
+  std::vector<std::string> functions = {};  // the user's, innermost first; groups use two
+  std::vector<std::string> waiting = {};    // for a hang: the user's blocked functions, sorted
   bool waits_for_lock = false;
 
   // The whole message of one run, as wording_of() returns it. It does not split groups, but it
@@ -44,7 +45,7 @@ struct Signature {
 // The Signature::kind of a user's check that has not ended in time.
 inline constexpr const char* kCommandHangs = "a hang";
 
-// From the closest to the most distant.
+// How similar two failures are, from most to least.
 enum class Likeness : std::uint8_t {
   identical,  // the same group, and the same wording
   same,       // the same group, and a wording that differs only in its numbers

@@ -20,7 +20,7 @@ std::optional<SourceLine> source_line_in(std::string_view text);
 // Returns "log.cc:17", without the file's folder.
 std::string line_text(const SourceLine& source);
 
-// Reads a place such as "my src/log.go:12", and ignores what follows its line.
+// Parses a location such as "my src/log.go:12", and ignores any text after the line number.
 std::optional<SourceLine> source_at(const std::string& place);
 
 }  // namespace quorate::reports

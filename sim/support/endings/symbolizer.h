@@ -30,11 +30,11 @@ bool has_name(const Frame& frame);
 // Returns "log.cc:12", or an empty string for a frame without a line.
 std::string place_of(const Frame& frame);
 
-// Returns the name of a symbol of C, C++ or Rust. In C++ it has its parameters.
+// Demangles a symbol of C, C++ or Rust. A C++ name includes its parameters.
 std::string demangled(const std::string& symbol);
 
 // Returns "Log::at" for "int (anonymous namespace)::Log::at<int>(long) const". A lambda gets the
-// name of the function that has it.
+// name of its enclosing function.
 std::string bare_function(std::string name);
 
 }  // namespace quorate::sim::endings

@@ -16,11 +16,11 @@ struct DumpedThread {
   std::string words = {};
   std::vector<CodeAddress> frames = {};
   WaitKind kind = WaitKind::other;
-  std::uint64_t id = 0;  // in Java its id in Linux, in Python its pthread_t
+  std::uint64_t id = 0;  // for Java the Linux thread id, for Python the pthread_t
 };
 
 struct ThreadDump {
-  // The threads, except the JVM's own. Their words have their names and states. Threads that wait
+  // The threads, except the JVM's own. `words` gives each one's name and state. Threads that wait
   // for a lock come last.
   std::vector<DumpedThread> threads;
   bool has_cycle = false;      // the JVM has found threads that wait for each other's locks
@@ -33,12 +33,12 @@ ThreadDump thread_dump_in(const Output& output);
 // Returns what one of goroutines_in() waits for.
 WaitKind wait_kind_of(const Cause& goroutine);
 
-// Returns the goroutines, without the frames of the runtime. Their words are like "waits in chan
-// send".
+// Returns the goroutines, without the frames of the runtime. `words` gives each one's state, such
+// as "waits in chan send".
 std::vector<DumpedThread> go_threads_in(const Output& output);
 
-// Reads the stacks of a fatal error of Python. They have no words, and their kind holds only for a
-// thread that waits in futex().
+// Parses the stacks that Python prints at a fatal error. `words` is left empty, and `kind` is valid
+// only for a thread that waits in futex().
 std::vector<DumpedThread> python_threads_in(const Output& output);
 
 }  // namespace quorate::sim::endings

@@ -5,13 +5,13 @@
 
 namespace quorate::sim::endings {
 
-// The earlier kinds say more about a hang.
+// Ordered by how much they reveal about a hang, the most revealing first.
 enum class WaitKind : std::uint8_t {
   lock,
   hopeless,  // it waits on a dead connection, is stopped, or has died
-  handover,  // nobody takes what it sends
+  handover,  // it is blocked sending, because nothing receives
   other,     // a condition, a channel or a peer; or it is running
-  remark,    // not a thread, but a fact about its node
+  remark,    // not a wait, but other information, such as a fact about the node
   idle,      // it accepts, polls, selects or sleeps, as in a healthy server
 };
 

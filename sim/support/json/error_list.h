@@ -17,7 +17,7 @@ class ErrorList {
   void add(const std::string& pointer, const std::string& cause);
   // Drops all later errors at or below that place.
   void silence(const std::string& pointer) { silenced_.insert(pointer); }
-  // The reader has moved a value. Errors in it will name the place that it has in the file.
+  // Records that the reader moved a value. Errors in it still name its original place in the file.
   void moved(const std::string& from, const std::string& to) { origins_[to] = as_written(from); }
 
   bool empty() const { return errors_.empty(); }

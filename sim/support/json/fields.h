@@ -24,8 +24,8 @@
 
 namespace quorate::sim::reading {
 
-// The three functions of a Field, without the type of its owner. As three std::function objects
-// they took about 30 % of the time to compile sim/harness/scenario.
+// The three functions of a Field, with the struct's type erased. Three std::function objects
+// instead would take about 30 % of the time to compile sim/harness/scenario.
 struct FieldAccess {
   virtual ~FieldAccess() = default;
   virtual void read(const JsonValue& value, const Place& at, void* into) const = 0;
@@ -40,7 +40,7 @@ struct AnyField {
 
   KeyShape key;
   std::shared_ptr<const FieldAccess> access = {};
-  std::ptrdiff_t offset = 0;  // in bytes, from the owner to what `access` takes
+  std::ptrdiff_t offset = 0;  // in bytes; added to the struct's address before calling `access`
 };
 
 struct AnyFields {
@@ -48,7 +48,7 @@ struct AnyFields {
   void read(const JsonValue& value, const Place& at, const Shape& shape, const std::string& whose,
             void* into) const;
   JsonObject write(const void* from) const;
-  // Copies what read() has set in `from` when it read `given`.
+  // Copies from `from` to `into` the members whose keys are in the JSON object `given`.
   void copy(const JsonValue& given, const void* from, void* into) const;
   const AnyField* find(std::string_view key) const;
 
@@ -68,8 +68,8 @@ struct Field : AnyField {
 
   // read(value, place, Owner& into) reads the key's value.
   // write(const Owner& from, bool always) gives nothing for a default value, unless `always`.
-  // copy(given, const Owner& from, Owner& into) copies what read() has set in `from` when it read
-  // `given`. Only variations need it.
+  // copy(given, const Owner& from, Owner& into) copies the members that read() sets for the JSON
+  // value `given`. Only the variations of a scenario need it.
   template <class Read, class Write, class Copy = std::nullptr_t>
   Field(KeyShape described, Read read, Write write, Copy copy = {})
       : AnyField{std::move(described)} {
@@ -173,7 +173,7 @@ Field<Value> value_field(std::string_view key, const Value& usual, const Shape& 
           [](const JsonValue&, const Value& from, Value& into) { into = from; }};
 }
 
-// A member of any type that read_value and write_value know.
+// Returns a field for a member of any type that read_value() and write_value() support.
 template <class Owner, class Member>
 Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& shape,
                    const KeyUse& use = {}) {
@@ -223,8 +223,8 @@ Field<Owner> part(std::string_view key, Member Owner::*member, const Fields<Part
           }};
 }
 
-// A member that is a list of objects, of one kind (Fields) or of several (Variants). `whose` is
-// what one of them is called in a complaint.
+// Returns a field for a list of objects, of one kind (Fields) or of several (Variants). `whose` is
+// what error messages call one of the objects.
 template <class Owner, class Item, class Table>
 Field<Owner> items(std::string_view key, std::vector<Item> Owner::*member, Limits limits,
                    const Table& table, const KeyUse& use = {}, const std::string& whose = "") {

@@ -33,13 +33,13 @@ class JsonMapping {
 
   bool reads() const { return from_ != nullptr; }
 
-  // Whether to map an optional key. In reading: this is an object, and the key's value is there and
-  // not null. In writing: `is_written`.
+  // Returns whether to map an optional key. When reading, that is whether this is an object with a
+  // non-null value for `key`. When writing, it is `is_written`.
   bool has(std::string_view key, bool is_written = true) const;
   // Returns the mapping for the value of `key`. When writing, adds the key, and the result is valid
   // until the next key is added.
   JsonMapping operator[](std::string_view key) const;
-  // A key that is only written.
+  // Writes `key` with `value`. Does nothing when reading.
   void derived(std::string_view key, reading::JsonValue value) const;
 
   void flag(bool& value) const;
@@ -55,7 +55,8 @@ class JsonMapping {
   void text(std::string& value) const;          // null is read as empty
   void text_or_null(std::string& value) const;  // like text(), but empty is written as null
   void texts(std::vector<std::string>& values) const;
-  // Any value, as its JSON text. Writing throws ScenarioError with `name` if that is not JSON.
+  // Maps any value to and from its JSON text. Writing throws a ScenarioError that mentions `name`
+  // if `text` is not JSON.
   void nested_json(std::string& text, const std::string& name) const;
 
   // Calls map(mapping, item, context...) for each item.
@@ -82,7 +83,7 @@ class JsonMapping {
   reading::Place place_{""};
 };
 
-// What `map` writes for the value.
+// Converts `value` to JSON with the mapping function `map`.
 template <class Value>
 reading::JsonValue mapped_json(const Value& value, void (*map)(const JsonMapping&, Value&)) {
   reading::JsonValue json;

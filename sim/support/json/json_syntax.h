@@ -1,7 +1,7 @@
-// Explains why a text is not JSON: where the first fault begins, and its cause in plain words.
+// Explains why a string is not JSON: where the first error begins, and its cause in plain words.
 //
-// The parser finds the fault. This adds the causes that it does not know: another encoding,
-// comments, trailing commas, typographic quotes.
+// The parser finds the error. This file adds the causes that the parser does not recognise: another
+// encoding, comments, trailing commas, typographic quotes.
 #pragma once
 
 #include <cstddef>
@@ -28,7 +28,7 @@ struct ParserStop {
   bool awaits_value = false;  // it has just read a key, or nothing at all
 };
 
-// Requires a text without unreadable bytes.
+// Requires that unreadable_bytes() finds nothing in `text`.
 SyntaxFault explain_syntax(std::string_view text, const ParserStop& stop);
 
 }  // namespace quorate::sim::reading

@@ -15,7 +15,7 @@ namespace quorate::sim::reading {
 class ErrorList;
 
 inline constexpr std::size_t kLargestText = std::size_t{4} << 20;  // bytes
-inline constexpr std::size_t kDeepestNesting = 16;  // lists and objects, the outermost counted
+inline constexpr std::size_t kDeepestNesting = 16;  // levels, including the outermost
 
 // Throws ScenarioError "name: place: cause". The place is a line and a column for a syntax error,
 // and a JSON pointer for a key given twice and for nesting that is too deep.
@@ -35,7 +35,7 @@ std::string bytes_of_json_file(const std::string& path, std::size_t largest = kL
 enum class JsonLayout {
   compact,   // {"a":[1,2]}
   one_line,  // {"a": [1, 2]}
-  filled,    // a list or object stands on one line if that is shorter than 100 columns
+  filled,    // a list or object goes on one line if that is shorter than 100 columns
   expanded,  // every item and member has its own line
 };
 

@@ -1,4 +1,4 @@
-// Finds the line on which each value of a JSON text stands. The parser does not tell positions.
+// Finds the line number of each value in a JSON text, since the parser does not report positions.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace quorate::sim::reading {
 
-// Returns the lines, from 1, by JSON pointer. A member has the line of its key.
+// Returns a map from JSON pointers to line numbers, from 1. A member gets the line of its key.
 // Requires that `whole` was parsed from `text`.
 std::map<std::string, std::size_t> value_lines(std::string_view text, const JsonValue& whole);
 

@@ -16,11 +16,12 @@ class Secrets {
   bool empty() const { return values_.empty(); }
   std::set<std::string> names() const;
 
-  // Replaces each line of a value that has at least four characters, also if it has been quoted,
-  // wrapped, or shortened with "...". Placeholders in the text stay as they are.
+  // Returns `text` with a placeholder for each line of a secret value, even one that was quoted,
+  // wrapped, or shortened with "...". Lines of fewer than four characters are not replaced, and
+  // existing placeholders stay as they are.
   std::string hidden_in(std::string_view text) const;
-  // Also replaces any six or more consecutive characters of a value. That suits the label of a
-  // message, which the network may have split or damaged.
+  // Like hidden_in(), but also replaces any six or more consecutive characters of a value. Use it
+  // for the label of a message, which the network may have split or damaged.
   std::string hidden_in_fragment(std::string_view text) const;
   // Returns the placeholder if the text is exactly one value, however short; otherwise the text.
   std::string hidden_as_whole(const std::string& text) const;

@@ -1,4 +1,4 @@
-// A command that a report or a message offers to its reader, as words.
+// A command line that a report or a message suggests to the user.
 #pragma once
 
 #include <string>
@@ -20,14 +20,15 @@ struct ShellCommand {
   std::string line() const;
 };
 
-// Returns the word as a shell needs it. One with a line break or another unprintable character is
-// written as $'...', which bash, zsh and POSIX.1-2024 read.
+// Quotes `word` for a shell, if necessary. A word with a line break or another unprintable
+// character is written as $'...', which bash, zsh and POSIX.1-2024 read.
 std::string printable_shell_word(const std::string& word);
 
-// Somebody who has started build/sim/cli/quorate may have no `quorate` on the PATH, so text for
-// people names the program as it was typed. JSON and XML are for other machines and keep the name.
+// Records how the user typed the program's name, for shown_command(). A user who ran
+// build/sim/cli/quorate may have no `quorate` on the PATH. JSON and XML are read on other machines,
+// so they keep the name `quorate`.
 void set_typed_program(const std::string& first_word);
-// Returns the command's line for people.
+// Returns the printable command line, with a leading `quorate` replaced by the name as typed.
 std::string shown_command(const ShellCommand& command);
 std::string shown_command(const std::string& line);
 

@@ -1,7 +1,7 @@
 // The call that a node is in, for the report if its process dies there.
 //
-// A cluster records this before each call of its nodes. In a worker (workers.h) that is memory
-// which its parent reads after a death; anywhere else it is written and never read.
+// A cluster records this before each call into a node. In a worker (workers.h), the record is in
+// shared memory, which the parent reads if the worker dies. Elsewhere it is never read.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +17,7 @@ namespace quorate::sim {
 struct CallSite {
   static constexpr std::size_t kMostMessage = 160;
 
-  std::uint32_t node = 0;         // whose turn it is; 0: nobody's
+  std::uint32_t node = 0;         // the node whose code is running; 0: none
   std::uint32_t from = 0;         // the sender of the message; 0: there is none
   std::int64_t at_us = 0;         // virtual time
   const char* call = "";          // "on_message"
@@ -55,7 +55,8 @@ extern CallSite* call_site;
 // Returns `bytes` quoted and escaped, on one line. Adds "..." unless `is_whole`.
 std::string quoted_bytes(std::string_view bytes, bool is_whole);
 
-// "node-2 in on_message("vote 3" from node-1) at 12.345 ms"; empty where it is nobody's turn.
+// Returns text such as "node-2 in on_message("vote 3" from node-1) at 12.345 ms", or "" if no
+// node's code is running.
 std::string words(const CallSite& place);
 
 }  // namespace quorate::sim

@@ -1,4 +1,4 @@
-// The end of a worker process in the middle of a run, and the words for it.
+// The death of a worker process in the middle of a run, and its description for reports.
 #pragma once
 
 #include <cstdint>
@@ -37,16 +37,16 @@ struct Death {
 // In one line: "node-1 in on_timer() at 5.000 ms: log.cc:12: ... Assertion `n > 0' failed."
 std::string words(const Death& death);
 
-// What the worker's output says about that death: an assertion, a sanitizer's summary, or the
-// message with which it has given up. Sweeps group by it, so it is empty rather than a guess.
+// Returns what the worker's output says about its death: an assertion, a sanitizer's summary, or a
+// final error message. Sweeps group failures by the result, so in doubt it is empty.
 std::string last_words(const Death& death, std::string_view output);
 
-// Returns the fields of a death by a signal, an exit or a wait. Its frames are the user's: from a
-// stack in the worker's `output`, such as a sanitizer's, or else from Death::stack.
+// Returns the Finding for a death by a signal, an exit or a real wait. Its frames are the user's:
+// from a stack in the worker's `output`, such as a sanitizer's, or else from Death::stack.
 endings::Finding finding_of(const Death& death, std::string_view output);
 
-// What a worker has reported and may have survived: undefined behaviour, or a failed EXPECT or
-// CHECK of a test framework. Each has its source.
+// Returns the errors that a worker printed and may have survived: undefined behaviour, or a failed
+// EXPECT or CHECK of a test framework. Omits those without a source location.
 endings::Causes complaints(std::string_view output);
 
 }  // namespace quorate::sim

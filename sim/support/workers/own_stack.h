@@ -15,13 +15,14 @@ struct OwnStack {
 
   std::array<void*, kMostCalls> addresses{};  // the innermost first
   int count = 0;
-  bool is_of_signal = false;  // the first address is that of an instruction, and not of a return
+  bool is_of_signal = false;  // addresses[0] is the interrupted instruction, not a return address
 
   // Returns the frames as addresses within their files.
   std::vector<CodeAddress> in_files() const;
 };
 
-// Keeps what lies between the simulator's call of the node and the node's call of the simulator.
+// Returns only the node's frames: those between the simulator's call into the node and any call
+// back into the simulator.
 endings::Frames without_simulator(const endings::Frames& frames);
 
 // Records the stack without the function that calls this one.

@@ -21,7 +21,7 @@
 
 namespace quorate::sim {
 
-// Packs, or unpacks if it is given bytes.
+// Serializes values, or deserializes them if it was constructed from bytes.
 class Packing {
  public:
   Packing() = default;

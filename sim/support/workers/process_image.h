@@ -1,4 +1,4 @@
-// Makes many runs in one process, each from the same image of its memory.
+// Makes many runs in one process, each from the same snapshot (*image*) of its memory.
 //
 // Code under test keeps things in statics, in thread_locals, and in heap memory that those own. So
 // after each run all private writable memory is put back, the state of malloc included. Only pages

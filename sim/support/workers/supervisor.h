@@ -1,5 +1,5 @@
-// Lets a command cancel any wait for worker processes, and hear of its progress, however deep in a
-// search the wait is.
+// Lets a command cancel any wait for worker processes and receive progress reports, however deeply
+// the wait is nested in a search.
 #pragma once
 
 #include <functional>
@@ -25,7 +25,7 @@ class Supervisor {
   // Returns whether runs are cancelled; once true, it stays true. No run is then waited for, and a
   // single run ends without a verdict.
   static bool calls_off() { return in_force != nullptr && in_force->calls_off_(); }
-  // Called often while a run takes long, with words that name it.
+  // Reports progress. Called repeatedly during a long run; `words` describes that run.
   static void tell(const std::string& words) {
     if (in_force != nullptr) in_force->tell_(words);
   }

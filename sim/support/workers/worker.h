@@ -59,7 +59,7 @@ class Worker {
     std::atomic<bool> is_running = false;
     std::size_t output_taken = 0;  // bytes
     CallSite place;
-    OwnStack stack;  // of a fatal signal
+    OwnStack stack;  // recorded at a fatal signal
   };
 
   [[noreturn]] void live(const std::function<void(Worker&)>& body, pid_t parent) noexcept;
@@ -75,7 +75,7 @@ class Worker {
   pid_t process_ = 0;
   std::int64_t flushed_at_us_ = 0;
   std::string arrived_;             // received bytes that are not yet a whole record
-  std::uint64_t parts_ = 0;         // the parts received from the current process
+  std::uint64_t parts_ = 0;         // counts send_part() messages from the current process
   std::uint64_t parts_passed_ = 0;  // the parts passed to on_part, from all processes
 
   // What look() has seen of the run under way.

@@ -33,17 +33,18 @@ struct JobResult {
   // So the earlier jobs have damaged memory, or left state in globals. `answer` is then from the
   // repetition.
   bool died_after_others = false;
-  std::string untaken_output;  // after a death: the end of `output` that take_output() has not got
+  std::string untaken_output;  // after a death: the output since the last take_output()
   int killed_by = 0;           // the signal from outside that ended an earlier attempt; 0: none
 };
 
 struct WorkerSettings {
   unsigned jobs = 1;  // processes at a time
-  // A run is endless when neither its virtual time nor a program advances for this much CPU time,
-  // and slow when it takes kSlowRun times as much in all. A busy machine makes no difference.
+  // A run counts as endless if it uses `cpu_ms` of CPU time while neither its virtual time nor a
+  // program advances, and as slow if it uses kSlowRun * `cpu_ms` in total. Other load on the
+  // machine affects neither limit.
   static constexpr std::int64_t kSlowRun = 10;
   std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // sanitized code is slower
-  // No run counts as slow. For runs that are bounded by counting their work.
+  // If true, no run counts as slow. Use it for runs that already have a limit on their work.
   bool may_be_slow = false;
   // How long a run may sleep in system calls, as measured by sampling.
   std::int64_t asleep_ms = 3'000;
@@ -51,7 +52,7 @@ struct WorkerSettings {
   // reported at once and ends all jobs. Its outcomes travel in batches, which saves a third of the
   // time of very short runs.
   bool is_trusted = false;
-  // Each job finds the memory of its process as the parent has left it (process_image.h).
+  // If true, each job starts with the memory as it was at the fork (process_image.h).
   bool restores_image = false;
   bool records_stacks = false;                     // a fatal signal sets Death::stack
   const std::atomic<bool>* interrupted = nullptr;  // once true, the remaining jobs are abandoned
@@ -70,7 +71,7 @@ unsigned run_in_workers(std::uint64_t count, const Job& job,
 
 // In a worker: sends a part of its answer ahead, so that it survives the death of the process.
 void send_part(std::string_view part);
-// In a worker: what it has printed since the last call. Anywhere else: nothing.
+// In a worker, returns what it has printed since the last call. Elsewhere, returns "".
 std::string take_output();
 
 // A job may exec a program that calls send_part() in its place. The job passes the result of
