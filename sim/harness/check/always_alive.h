@@ -1,4 +1,4 @@
-// Names the ways in which nodes keep a run from ever ending, before time or memory runs out.
+// Detects nodes that would keep a run from ever ending, before time or memory runs out.
 //
 // A run can't report its own death: the process that watches it does (sim/harness/run/runs.cc).
 #pragma once
@@ -12,7 +12,8 @@ class AlwaysAlive : public Check {
   static constexpr About kAbout{"always_alive", "", kAnyLeader,
                                 "no call throws, aborts, crashes or runs for ever"};
 
-  // A timer of zero is also a way to work off a log in small steps, so the limit grows with it.
+  // Detects an endless series of zero-length timers. A node may use such timers to process its log
+  // in small steps, so the limit grows with the number of requests.
   void on(const event::TurnOver& turn) const {
     const std::uint32_t times = world().timers_in_a_row(turn.node);
     if (times >= kMostTimers + kTimersPerRequest * requests_)

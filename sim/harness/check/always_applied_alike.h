@@ -45,7 +45,7 @@ class AlwaysAppliedAlike : public Check {
     std::string text;
     std::string line;
   };
-  // Each log is sorted by index. Linked code has only the first, which needs no look-up.
+  // Each log is sorted by index. Linked code uses only `commands_`, which avoids a map lookup.
   std::vector<Command> commands_;
   std::map<std::string, std::vector<Command>> named_logs_;
 };

@@ -1,5 +1,5 @@
-// Reports what the workload finds in the clients' history. For registers and users' models that is
-// this check; the findings of the other workloads name their own
+// Reports the violations that the workload finds in the clients' history. Registers and users'
+// models report them as always_linearizable. Other workloads use their own check names
 // (sim/harness/workload/catalogue.h).
 #pragma once
 

@@ -1,5 +1,4 @@
-// Names an answer of the wrong kind as such, so that it never becomes a false verdict on the
-// history.
+// Reports answers of the wrong type, so that they are not mistaken for an anomaly in the history.
 #pragma once
 
 #include "sim/harness/check/check.h"

@@ -31,27 +31,27 @@ class BlackBoxChecker final : public Checker {
   // Starts a run. The world and the workload must outlive the run.
   void begin(const World& world, const Topology& topology, std::uint32_t clients,
              workload::Workload& workload, std::function<std::string(NodeId)> state);
-  // Writes must succeed again only if no node is down permanently.
+  // Requires writes to succeed again only if no node is down permanently.
   void need_all_nodes() { evidence_.quorum = static_cast<int>(evidence_.nodes.size()); }
-  // Also checks the history while it grows, so that a costly run ends soon after a violation.
+  // Enables checks of the history during the run, so that a costly run ends soon after a violation.
   void judge_early() { judges_at_ = 0; }
   void read_finally(const FinalReadsSettings& settings);
   void write_finally(FinalWritesSettings settings);
   bool have_final_writes_begun() const { return final_writes_.have_begun(); }
   // Makes add_coverage() report evidence for the `named` promises, and for those of the workload.
   void count_evidence(workload::Promises named) { counter_.emplace(evidence_, std::move(named)); }
-  // Each of these kinds must succeed again after the faults, and has evidence of its own, as do
-  // reads and plain writes. Requires count_evidence().
+  // Requires each kind of write in `others` to succeed again after the faults. Evidence is counted
+  // separately for each, and for reads and plain writes. Call count_evidence() first.
   void check_each_kind(const std::vector<WriteKind>& others);
   // See EventuallyServes::await_each_node().
   void await_each_node(std::function<bool(bool of_writes, Time since)> have_skipped_node);
   void carried_out(NodeId node, std::uint64_t index, std::string_view command);
-  // Compares what a program has printed with the other nodes' lines. Its entries are in its own
-  // format, so the workload does not get them.
+  // These compare a term or an entry that a program printed with those of the other nodes. Entries
+  // are in the program's own format, so they are not passed to the workload.
   void compare(const event::Leads& leads);
   void compare(const event::CarriedOut& applied);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
-  // At the end of a run.
+  // Called at the end of a run.
   void add_coverage(Coverage& to) const;
 
   std::uint64_t committed() const override { return last_index_; }

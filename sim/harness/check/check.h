@@ -1,6 +1,6 @@
-// The shape of a check: a class in the file of its name, with a constant kAbout and a public
-// function on() for each event that it looks at (events.h). Each run has a new one. A checker
-// has a list of them (check_list.h).
+// The base class of checks. Each check is a class in a file of the same name, with a constant
+// kAbout and a public on() for each event that it handles (events.h). Each run gets a new instance,
+// which the checker keeps in a CheckList (check_list.h).
 #pragma once
 
 #include <concepts>
@@ -15,7 +15,7 @@
 
 namespace quorate::sim {
 
-// How far a verdict depends on the inside of a node.
+// Whether a check depends on a node's internal state.
 enum class Tier : std::uint8_t {
   none,
   guarantee,   // judged from disks, wires and clients
@@ -29,7 +29,7 @@ constexpr std::string_view to_text(Tier tier) {
 struct About {
   const char* name;
   const char* clause;  // the clause of the fault model that the check rests on; may be empty
-  Features leader;     // kFixedLeader or kElectedLeader if it applies only there
+  Features leader;     // kFixedLeader or kElectedLeader restricts the check to such clusters
   const char* sentence;
   Tier tier = Tier::none;  // the list of checks copies it from kTier
 };
@@ -56,8 +56,8 @@ class Check {
                                                   const auto&... parts) const {
     return fill(sentence, {text(parts)...});
   }
-  // Returns a violation with that sentence. It names the nodes among the parts, and its subject is
-  // their first LSN.
+  // Returns a violation whose sentence is format(sentence, parts...). Its `nodes` are the nodes
+  // among `parts`, and its `subject` is the first LSN among them.
   Violated violation(const char* sentence, const auto&... parts) const {
     Violated violated = plain_violation(format(sentence, parts...));
     (mention(parts, violated), ...);
@@ -68,7 +68,7 @@ class Check {
   [[gnu::cold, gnu::noinline]] void violate(const char* sentence, auto... parts) const {
     verdict_->violate(violation(sentence, parts...));
   }
-  // A violation by two lines that programs have printed. `anomaly` names its group.
+  // Reports that two lines printed by programs conflict. `anomaly` names the failure group.
   [[gnu::cold, gnu::noinline]] void violate_by_lines(const char* anomaly, const std::string& what,
                                                      NodeId first, std::string_view first_line,
                                                      NodeId second,

@@ -1,4 +1,4 @@
-// One of each check of a std::tuple, made again for each run.
+// Holds one instance of each check type in a std::tuple. Each run gets a new list.
 //
 // Checks hear each event in the order of the list, and the first violation is the verdict. The list
 // is walked at compile time: an event costs only the checks that look at it, and these are inlined

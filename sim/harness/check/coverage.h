@@ -23,7 +23,7 @@ enum class DrillFate : std::uint8_t {
   pending,  // not injected yet, or the run has no drill
   injected,
   injected_on_scratch,  // a loss of data, on machines that had written only scratch files
-  no_data,              // its machines have written nothing that they could lose
+  no_data,              // the drill's machines wrote nothing that they could lose
 };
 
 struct Coverage {
@@ -41,7 +41,7 @@ struct Coverage {
   std::string settings;  // the settings that the seed has drawn, in words; only for the runner
   // One sentence for each thing that was not checked. A sweep reports those common to all its runs.
   std::vector<std::string> not_looked_at;
-  std::vector<std::string> excused_errors;  // the kinds of end, other than a success
+  std::vector<std::string> excused_errors;  // summaries of the error exits that were tolerated
   // "ID PATH" for each program and library. Filled only for programs, and on request.
   std::vector<std::string> build_ids;
   ProgramCosts costs;

@@ -1,4 +1,4 @@
-// The words with which a check of liveness says when its deadline began to run.
+// Phrases with which a liveness violation states the start of its time limit.
 #pragma once
 
 #include <string>
@@ -21,8 +21,8 @@ inline constexpr DeadlineWords kAfterFaults{"after the last fault", "in a run wi
 inline constexpr DeadlineWords kAfterFaultsAndRequests{"after the last fault and the last request",
                                                        "after the last request of the run"};
 
-// Returns the sentence as a run with faults has it. Failures are grouped by that form, so that one
-// stays in its group when shrinking removes its last fault.
+// Returns `sentence` as it would be worded in a run with faults. Failures are grouped by that form,
+// so that a failure stays in its group when shrinking removes its last fault.
 inline std::string as_with_faults(std::string sentence) {
   for (const DeadlineWords& words : {kAfterFaults, kAfterFaultsAndRequests})
     if (const std::size_t at = sentence.find(words.without_faults); at != std::string::npos)

@@ -12,7 +12,7 @@ namespace quorate::sim::event {
 struct TurnOver {
   NodeId node;
 };
-struct NodeDown {  // by a crash, or because it has stopped itself
+struct NodeDown {  // the node crashed, or stopped itself
   NodeId node;
   bool has_halted;
 };
@@ -21,7 +21,7 @@ struct WroteToPeer {
   NodeId to;
   std::size_t bytes;
 };
-// Where a program has stated a term or an entry. Both fields are empty for linked code.
+// The output in which a program reported a term or an entry. Both fields are empty for linked code.
 struct Source {
   std::string_view log;   // the replicated log; terms and indexes are compared only within one
   std::string_view line;  // the program's line, for a violation to quote
@@ -31,7 +31,8 @@ struct Leads {
   std::uint64_t term;
   Source source = {};
 };
-struct CarriedOut {  // durably, as the node reports through TestHooks::applied() or in a line
+// A node durably applied a command, as reported by TestHooks::applied() or by a log line.
+struct CarriedOut {
   NodeId node;
   std::uint64_t index;
   std::string_view command;
@@ -44,10 +45,10 @@ struct StrayAnswer {
 struct RequestBegan {
   const Request& request;
 };
-struct RequestSent {  // each try
+struct RequestSent {  // once for each attempt
   const Request& request;
 };
-struct RequestEnded {  // at its client
+struct RequestEnded {  // as seen by the client
   const Request& request;
   const Answer& answer;
 };
@@ -58,8 +59,8 @@ struct FinalRead {
   bool reconnects = false;  // on a new connection, or in a new client program
 };
 
-// Told after each step once the clients are done and the faults are over. The run ends unless a
-// check asks for more.
+// Sent to the checks after each step, once the clients are done and the faults are over. The run
+// ends unless a check sets `next`.
 struct Settling {
   enum class Next : std::uint8_t { end, wait, write, read, final_read };
 
@@ -78,7 +79,7 @@ struct Settling {
   mutable NodeId node = {};      // the only node to ask for that write; none: any
   mutable Time not_before = {};  // when that write is due
 
-  // The end of `within`, counted from when the clients were done for the first time.
+  // The deadline: `within` after the faults ended or the clients first finished, if later.
   Time first_deadline(const Evidence& evidence) const {
     return std::max(evidence.first_settling, faults_over_at) + within;
   }

@@ -1,8 +1,8 @@
 // Keeps a run going until the states of the voters are equal.
 //
-// Some protocols commit old entries only with a new one, and so need another write. Others tell
-// followers of a commit only with the next heartbeat, and so need a rest. A client therefore writes
-// at intervals that double, and not at all in the second half of the time.
+// Some protocols commit old entries only together with a new one, and so need another write. Others
+// announce a commit only in the next heartbeat, and so need an idle period. A client therefore
+// writes at doubling intervals, and not at all in the second half of the time limit.
 #pragma once
 
 #include <optional>

@@ -1,9 +1,8 @@
-// Measures how long writes go without a success once the faults are over, and likewise reads. This
-// begins while the clients are still at work. When they are done, a client reads until a read that
-// began after the last fault succeeds, and then does the same with writes. The read comes first,
-// since a write may repair what holds up reads, and hides a value that was lost. Where kinds of
-// write are told apart, each kind that has succeeded in the run is measured by itself, and is asked
-// for last.
+// Measures how long writes, and separately reads, go without a success once the faults are over.
+// Measuring begins while the clients are still active. When they are done, a client reads until a
+// read that began after the last fault succeeds, and then does the same with writes. The read comes
+// first, since a write may repair what blocks reads, or hide a lost value. Each kind of write
+// passed to tell_apart() is measured separately if it ever succeeded in the run, and is tried last.
 //
 // Only a request that is tried after the deadline shows that the cluster has missed it. An earlier
 // one may have been lost just before the cluster recovered.
@@ -32,8 +31,8 @@ class EventuallyServes : public Check {
     if (!kinds.empty()) writes_.wish = workload::Wish::write;
   }
 
-  // For clients that choose their nodes themselves. The function returns whether their writes, or
-  // their reads, have gone only to some of the nodes since that time.
+  // For clients that choose their nodes themselves. `have_skipped_node` returns whether some node
+  // has received none of their writes (or reads, unless `of_writes`) after the time `since`.
   void await_each_node(std::function<bool(bool of_writes, Time since)> have_skipped_node) {
     have_skipped_node_ = std::move(have_skipped_node);
   }
@@ -111,8 +110,8 @@ class EventuallyServes : public Check {
     return nullptr;
   }
 
-  // Returns the request's Service, with its outage brought up to date. Returns null for a probe and
-  // for a pinned read, since the node need not serve those.
+  // Returns the request's Service, with its outage brought up to date. Returns null for a test
+  // write (Request::is_probe) or a read pinned to one node, since that node need not serve them.
   Service* service_of(const Request& request) {
     if (request.is_probe || (!request.is_write() && !request.pinned.is_none())) return nullptr;
     const auto other = std::ranges::find(others_, request.op, &Service::op);
@@ -136,7 +135,8 @@ class EventuallyServes : public Check {
     if (outage.length > within) outage.overdue_at = std::min(outage.overdue_at, now());
   }
 
-  // The timeouts of a user's nodes are unknown, but hardly any is too short for a local network.
+  // Returns a hint if the network may be too slow for the nodes' timeouts. Those are unknown, but
+  // are rarely too short for a local network.
   std::string hint_on_delays() const {
     constexpr std::int64_t kLongRoundTripMs = 50;
     const std::int64_t round_trip_ms = 2 * world().settings().network.delay.us.min / 1000;

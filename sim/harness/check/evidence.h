@@ -28,13 +28,15 @@ struct ClientTotals {
   // The answers to the workload's requests, and to those that checks have added.
   AnswerCounts answers, added_answers;
   Time answered_at;     // when the last request ended
-  Time written_at{-1};  // when the newest write began that was answered OK
+  Time written_at{-1};  // the start time of the newest successful write
   // How long the workload's successful writes took, as their clients saw it.
   std::int64_t least_write_us = std::numeric_limits<std::int64_t>::max();
   std::int64_t most_write_us = 0;
-  Time must_succeed_from = Time::never();  // requests that begin from then on (L2)
-  Duration recover_within;                 // the faults end this long before `must_succeed_from`
-  Time first_settling = Time::never();     // not put off by the writes that checks ask for
+  // Requests that begin from this time on must succeed (clause L2).
+  Time must_succeed_from = Time::never();
+  Duration recover_within;  // the faults end this long before `must_succeed_from`
+  // The time of the first event::Settling; requests that checks add do not postpone it.
+  Time first_settling = Time::never();
   // The times of the first fault, the first damaged disk, and the first permanent loss of a node.
   Time faults_from = Time::never(), damaged_from = Time::never(), lost_from = Time::never();
 
@@ -46,7 +48,7 @@ struct Evidence : ClientTotals {
   Topology topology = kWithElections;
   std::vector<NodeId> nodes;
   int quorum = 0;                          // nodes that must be up for a write to succeed
-  workload::Workload* workload = nullptr;  // has the history of the requests
+  workload::Workload* workload = nullptr;  // holds the history of the requests
   // Returns how a node that is up describes its state, or an empty string.
   std::function<std::string(NodeId)> state;
 
@@ -54,7 +56,7 @@ struct Evidence : ClientTotals {
   void begin(const World& of, const Topology& shape, workload::Workload& asked);
   void count(const Request& request, Outcome outcome);
 
-  // kFixedLeader or kElectedLeader.
+  // Returns whether the run has this kind of leader: kFixedLeader or kElectedLeader.
   bool is(Features leader) const { return leader_ == leader; }
   Time now() const { return world->now(); }
   // Whether the cluster can go on although the nodes of `gone` never come back.

@@ -1,10 +1,10 @@
 // The reads that end a run, once the faults are over and the cluster serves again.
 //
-// First each of the workload's final reads is asked of any node, and the workload checks the
-// answers. Then, where that is promised, all nodes must give the same answers. The reads are asked
-// one at a time, and each try is a request of its own. A later fault or request restarts them.
-// After the final writes (final_writes.h) only the keys of those are read again, which shows a
-// replica that has caught up once and then stopped following.
+// First, each of the workload's final reads is sent to any node, and the workload checks the
+// answers. Then, if the system promises it, all nodes must give the same answers. The reads are
+// sent one at a time, and each attempt is a separate request. A later fault or request restarts
+// them. After the final writes (final_writes.h), only the keys that they wrote are read again. This
+// exposes a replica that caught up once and then stopped following.
 //
 // With `waits_for_writes`, a missing write has `recover_within_ms` to appear. Replicas have as long
 // to agree. After that the reads go into overtime (overtime.h).
@@ -46,7 +46,7 @@ class FinalReads : public Check {
   // The reads wait this many failovers after the last fault. A deposed leader may serve that long,
   // with data that the others have lost.
   static constexpr std::int64_t kQuietFailovers = 6;
-  // The limit if the reads need not be answered.
+  // Limits the attempts if the reads need not be answered.
   static constexpr std::uint32_t kTriesPerNode = 8;
 
   FinalReads() = default;
@@ -56,7 +56,7 @@ class FinalReads : public Check {
   bool are_under_way(const event::Settling& settling) const {
     return !tasks_.empty() && settling.faults_over_at == faults_over_at_;
   }
-  // A write is missing, or no node answers. A further request would discard that finding.
+  // Returns true if a write is missing or no node answers. Another request would hide that.
   bool have_given_up() const { return has_given_up_; }
   void on(const event::Settling& settling);
   void on(const event::RequestEnded& ended);
@@ -96,19 +96,19 @@ class FinalReads : public Check {
   Duration within_;
   Time began_at_;
   bool had_faults_ = false;
-  std::optional<workload::Finding> overdue_;  // what was missing at the limit
+  std::optional<workload::Finding> overdue_;  // the writes still missing at the deadline
   std::optional<Violated> disagreement_;      // the latest disagreement after the limit
   Time agreed_at_;                            // when that disagreement ended
   std::optional<Overtime> overtime_;
   bool has_given_up_ = false;
   // The keys of the final writes since the reads were planned. A TextWorkload's key is empty.
   std::set<std::string> probed_keys_;
-  Time settled_at_;            // an earlier read that fails, or misses a write, is repeated then
+  Time settled_at_;  // a read that fails or misses a write before this time is retried at this time
   std::vector<NodeId> nodes_;  // the voters that are not gone
   NodeSet excused_ = 0;
   NodeSet have_served_ = 0;  // the nodes that have served any request of the run
   bool must_be_answered_ = false;
-  std::vector<Task> tasks_;                                       // the present one is the last
+  std::vector<Task> tasks_;  // a stack; back() is the current task
   std::map<std::string, std::map<NodeId, std::string>> samples_;  // answers, by key and node
   event::FinalRead next_;
   std::uint64_t answers_of_each_ = 0, comparisons_ = 0;  // counted since the reads were planned

@@ -4,7 +4,7 @@
 // Nothing tells for certain which node leads, and a former leader may rightly refuse writes. So a
 // node that refuses is stuck only if the run shows that more than one node takes writes at a time:
 //
-// - before the first fault it took turns with another node, faster than the lead could move; or
+// - before the first fault, it and another node confirmed writes in turn within one failover; or
 // - two other nodes confirm a write each time that it refuses one.
 //
 // The nodes are asked in rounds, at growing intervals, until `recover_within_ms` has passed. These
@@ -19,8 +19,8 @@
 namespace quorate::sim {
 
 struct FinalWritesSettings {
-  // Returns the nodes that clients may ask, and that have no excuse. If it is null, no final writes
-  // are made.
+  // Returns the nodes that clients may ask and that are required to serve. If it is null, no final
+  // writes are made.
   std::function<NodeSet()> healthy_nodes = {};
   // If true, a stuck node is a violation, not a warning, and at least one write is made.
   bool every_node_serves = false;

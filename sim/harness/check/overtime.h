@@ -11,7 +11,7 @@ namespace quorate::sim {
 
 class Overtime {
  public:
-  // The group of replicas that come to agree in overtime.
+  // The name of the failure group for replicas that agree only after the limit.
   static constexpr const char* kLateAgreement = "the nodes agree too late";
 
   // Begins now. The check has waited since `began_at`, and `limit` has passed.

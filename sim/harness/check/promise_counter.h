@@ -38,7 +38,7 @@ class PromiseCounter {
 
   const Evidence& evidence_;
   workload::Promises named_;
-  // Each answer as the time at which its request began.
+  // Each answer is stored as the start time of its request.
   std::vector<std::pair<workload::Promise, std::vector<Time>>> by_promise_;
   std::vector<Time> of_any_promise_;
   std::vector<Time> writes_;  // the writes that are not among `kinds_`
