@@ -8,7 +8,7 @@
 // the same connection.
 //
 // A stale read needs a write at a new leader and then a read at the old one, often within a few
-// milliseconds. Clients that ask at random seldom do that, so one of them may do nothing else.
+// milliseconds. Random requests seldom do that, so one client may be dedicated to this pattern.
 #pragma once
 
 #include <cstdint>
@@ -79,7 +79,7 @@ class Clients {
     bool is_leaving = false;      // the client leaves once all its sent requests are answered
     bool stays = false;
     bool tests_old_leader = false;
-    bool has_written_at_new_leader = false;  // by its last request
+    bool has_written_at_new_leader = false;  // the client's last request was such a write
     bool is_sent_away = false;  // the node does not serve, so the client leaves despite `stays`
     bool is_shutting = false;   // the client half-closes the connection once `out` is flushed
     bool is_watched = false;    // the alarm for the timeout is set
@@ -98,7 +98,7 @@ class Clients {
     Duration pause;              // the length of the next pause
     Duration timeout;            // the timeout of one try
     Time tried_at;               // when the client last began a request, dialed or sent
-    // The time of the alarm for the next listed operation, or for the next look for an old leader.
+    // When the client wakes for its next listed operation, or to look for a deposed leader.
     Time called_at;
 
     bool has_pipe() const { return link >= Link::dialing; }
@@ -161,9 +161,10 @@ class Clients {
   std::vector<ClientListener*> listeners_;
   std::vector<Client> clients_;
   std::size_t done_ = 0;
-  std::size_t writers_ = 0;           // the number of writers that are not done
-  std::uint32_t begun_ = 0;           // the number of requests that have begun
-  std::uint32_t overdue_writes_ = 0;  // the number of writes confirmed since the last fault
+  std::size_t writers_ = 0;  // the number of writers that are not done
+  std::uint32_t begun_ = 0;  // the number of requests that have begun
+  // The writes confirmed after both the last fault and the last scheduled burst.
+  std::uint32_t overdue_writes_ = 0;
   bool has_written_ = false, has_read_ = false;
   Time faults_over_at_ = Time::never();
   Duration longest_try_;

@@ -24,21 +24,23 @@ struct Manners {
   // request succeeds.
   Duration pause = milliseconds(20);
   Duration longest_pause = pause;
-  Duration after_failure = {};                // the minimum wait after a failed request
-  Duration between_looks = milliseconds(30);  // the minimum wait of a reader beside writers
-  Duration between_tests = milliseconds(2);   // the wait between two tests of an old leader
+  Duration after_failure = {};  // the minimum wait after a failed request
+  // The minimum wait between the requests of a read-only client, while others write.
+  Duration between_looks = milliseconds(30);
+  Duration between_tests = milliseconds(2);  // the wait between two tests of an old leader
   // Some clients occasionally idle on their connection, for up to 4 * `idle`.
   Duration idle = {};
   // Early writes that fail before any is confirmed do not count towards a client's share.
   bool awaits_start = false;
-  // The client ends a try itself after the write timeout. For nodes that keep no deadline.
+  // The client abandons a try after the write timeout. For nodes that never time out a request.
   bool times_tries = false;
   bool has_hasty = false;  // some clients time out after a quarter of the write timeout
   // After the end of the faults, each try that times out doubles the timeout. For slow nodes.
   bool doubles_timeout = false;
   bool follows_hints = false;  // the client follows answers such as "NOTLEADER ask node 2"
-  // Where there are reads, every third client only reads. It never waits for a write, so it stays
-  // with a leader that has lost its majority and is the first at a new one.
+  // If the workload has reads, every third client only reads. Such a client never blocks on a
+  // write, so it stays with a leader that has lost its majority, and is the first to reach a new
+  // leader.
   bool has_readers = false;
   // After a write without an answer the client reads: another write would hide what a crash has
   // lost.

@@ -1,4 +1,5 @@
-// How much one client asks, and when: its share of a scenario's operations, or of a workload.
+// Decides how many requests one client sends, and when. They are its share of the scenario's listed
+// operations, or of the drawn workload.
 #pragma once
 
 #include <algorithm>
