@@ -1,7 +1,7 @@
 // What all command lines share: exit codes, interrupts, common arguments, and the terminal.
 //
-// If the machine refuses a folder, a port or room for the output, that counts as bad input, since
-// the user chose them. With --json, standard output gets one JSON object and nothing else.
+// An unusable folder or port, or a lack of space for the output, counts as bad input, since the
+// user chose them. With --json, standard output gets one JSON object and nothing else.
 #pragma once
 
 #include <unistd.h>

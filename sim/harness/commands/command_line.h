@@ -35,7 +35,7 @@ struct Option {
   std::string name;  // "--seed", or "FILE" for a positional argument
   Target target;
   std::string help;
-  std::string value_name = {};            // in the help; by default N, or the name in capitals
+  std::string value_name = {};            // shown in the help; default: N, or the name in capitals
   std::string group = {};                 // its heading in the help
   std::optional<Range> range = {};        // inclusive
   std::vector<std::string> choices = {};  // if not empty, the only values that it accepts

@@ -27,7 +27,7 @@ struct RunArguments {
   std::string seed;
   std::string mistake;
 
-  // Prints a notice if the seed meant another run in earlier releases.
+  // Returns --seed, or else the scenario's seed. Warns if it gave a different run before 0.3.0.
   std::uint64_t seed_of(const sim::Scenario& scenario) const;
 };
 
@@ -48,7 +48,7 @@ struct ReplayRequest {
   bool gdb = false;
   std::uint64_t event = 0;
   std::string logs;
-  // Only programs have these, so declare() leaves their options to the caller.
+  // These four apply only to programs, so the caller, not declare(), adds their options.
   std::string files;
   std::string exec;
   std::vector<std::string> on;
@@ -105,7 +105,7 @@ struct SweepRequest {
   ReportArguments report;
 };
 void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind);
-// The options that `quorate test` has, too. `noun` is "scenario" or "test".
+// These add the options that `sweep` shares with `quorate test`. `noun` is "scenario" or "test".
 void add_seed_options(Command& command, SweepRequest& request, const std::string& noun);
 void add_result_options(Command& command, SweepRequest& request);
 // Call this before anything can fail, so that no earlier sweep's output is mistaken for this one's.
@@ -146,18 +146,19 @@ int run_checks(const sim::NodeKind& kind, const ChecksRequest& request);
 // Adds the command `mistakes`, for a kind that has known mistakes. `kind` must outlive `program`.
 void add_mistakes(Program& program, const sim::NodeKind& kind);
 
-// The main() of a test program that has all of these, and sweeps by default.
+// The main() of a test program that offers all commands above. The default is `sweep`.
 int run_test_program(const sim::NodeKind& kind, int argc, char** argv);
 
-// ---- what several commands take
+// ---- arguments shared by several commands
 
 void add_run_arguments(Command& command, const sim::NodeKind& kind, RunArguments& to);
 
-// The scenarios that a command line names, and the nodes with the mistake that it names.
+// The scenarios named on a command line, and the kind of node with any --mistake enabled.
 struct UnderTest {
-  // Both throw BadInput and ScenarioError. The first leaves NodeKind::fit() to start_sweep(). The
-  // second may need runs that take minutes, so check the values of options before. If the user's
-  // nodes no longer lead to a shrunk scenario, the second takes the original run, and says so.
+  // Both constructors throw BadInput and ScenarioError. The first leaves NodeKind::fit() to
+  // start_sweep(). The second calls fit(), which may take minutes, so validate the options first.
+  // If it can't rebuild a scenario from its ShrunkName, it prints a notice and uses the original
+  // run.
   UnderTest(const sim::NodeKind& sound, const std::vector<std::string>& words,
             const std::string& mistake);
   UnderTest(const sim::NodeKind& sound, const RunArguments& run);
@@ -174,7 +175,7 @@ void add_jobs_option(Command& command, int& to);
 int jobs_for(const sim::NodeKind& kind, int given = 0);
 // Throws BadInput unless `quorate check` can read the histories of these nodes.
 void check_has_history(const sim::NodeKind& kind);
-// Tells the user that the output of this option may have the secrets of these nodes, if any.
+// If the nodes have secrets, warns that the output of `option` may contain them.
 void warn_of_secrets(const sim::NodeKind& kind, const std::string& option);
 
 // --strategy is still accepted, for old scripts. The second function prints that it has no effect.

@@ -1,8 +1,8 @@
-// `replay --gdb`: a run under gdb, stopped in a node's own code at the turn of one event.
+// `replay --gdb`: runs under gdb, and stops in a node's code as it handles one event (a turn).
 //
-// The command replaces itself by gdb, which starts the same command line again. That process makes
-// the run in itself, and before the turn hands gdb the breakpoints of the kind of node. The
-// commands `earlier` and `later` start it once more, for another turn.
+// The command execs gdb, which starts the same command line again. That process makes the run
+// without workers, and passes Cluster::breakpoints() to gdb just before the turn. The gdb commands
+// `earlier` and `later` restart it for a different turn.
 #pragma once
 
 #include <cstdint>

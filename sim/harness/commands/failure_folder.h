@@ -1,4 +1,4 @@
-// The failures that earlier sweeps found, one file for each check and place.
+// The failures that earlier sweeps found, with one file for each group of similar failures.
 //
 // A sweep runs them before anything else, and records each failure when it is found. Shards only
 // run them: what they find travels in their results, and the merge records it. So there is one
@@ -22,8 +22,8 @@ class FailureFolder {
   // Returns the files as they were before this sweep.
   const FailureFiles& files() const { return files_; }
 
-  // Writes the failures that are new and adds them to `result.kept`; marks the fixed ones; renews a
-  // file whose run passes although its failure was met again. May be called again with a later
+  // Writes the new failures and adds them to `result.kept`, and marks the fixed ones. Rewrites a
+  // file if its own run passes but another run showed its failure. May be called again with a later
   // result of the same sweep. The folder must exist. If a file can't be written, prints an error
   // and returns false.
   bool record(reports::SweepResult& result);
@@ -37,12 +37,12 @@ class FailureFolder {
 };
 
 struct FirstFailure {
-  FailureFile file;                            // as the folder would have it
-  const reports::ReplayResult* run = nullptr;  // within the sweep's result
+  FailureFile file;                            // the file that the folder would store for it
+  const reports::ReplayResult* run = nullptr;  // points into the sweep's result
 };
 
-// Returns the first failure that fails the sweep, if one does.
-// `files`: as they were before the sweep.
+// Returns the first failure that fails the sweep, if any. `files` are the failure files from before
+// the sweep.
 std::optional<FirstFailure> first_failure_of(const reports::SweepResult& result,
                                              const FailureFiles& files);
 

@@ -1,4 +1,4 @@
-// The views of `replay` that show the nodes' own words: --exec and --logs.
+// The options of `replay` that show the nodes' own output: --exec and --logs.
 #pragma once
 
 #include <string>

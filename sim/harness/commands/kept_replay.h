@@ -1,4 +1,4 @@
-// The run that a command makes when it is given a kept failure.
+// Chooses the run to replay for a kept failure, which an earlier sweep saved as a file.
 //
 // On another machine, or with another build, the kept seed may give a different run, which passes
 // although the bug is still there. Then a similar run that has the failure takes its place.
@@ -11,11 +11,12 @@ namespace quorate::cli {
 
 class KeptReplay {
  public:
-  // `given.file` may name any scenario. Only a kept failure with its own seed is tried and
-  // searched. Prints a notice if it arrives at a failing run that differs from the kept one.
+  // Uses `given` unchanged, unless `given.file` is a failure file and `given_seed` is its seed.
+  // Then tries that run, and searches similar ones if it passes. Prints a notice if the failing run
+  // differs from the kept one.
   KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given, std::uint64_t given_seed);
 
-  // Adds what was found, and corrects the commands that repeat the run.
+  // Adds the outcome of the search to `result`, and corrects its replay commands.
   void add_to(reports::ReplayResult& result) const;
   // Returns a warning if the run passes but is not the kept run, and otherwise "".
   std::string caveat() const;

@@ -1,8 +1,8 @@
-// A file that a command was asked to write: whole, or not at all.
+// An output file of a command, which is written completely or not at all.
 //
-// Whether it can be written is found out before the work: nobody wants to hear that after an hour.
-// The text goes to a new file beside it, which takes its place at the end; so a full disk or an
-// interruption leaves what was there before.
+// The constructor checks that the file can be written, so that a command does not fail after an
+// hour of work. The text goes to a temporary file in the same folder, which is then renamed, so a
+// full disk or an interruption leaves the old file intact.
 #pragma once
 
 #include <sstream>
@@ -40,13 +40,14 @@ class OutFile {
 // its beginning. So a mistyped option destroys no other file. Throws BadInput.
 void remove_old_file(const std::string& option, const std::string& path, std::string_view mark);
 
-// For --picture. Throws BadInput if the name promises another format: no program would open it.
+// For --picture. Throws BadInput if the extension implies another format, as no viewer would open
+// the file.
 void check_is_svg(const std::string& path);
 
 // Writes a file at once, in the same way as OutFile. On failure, prints an error and returns false.
 bool write_file(const std::string& option, const std::string& path, const std::string& text);
 
-// Makes the folder where there is none. Throws BadInput unless files can be written into it.
+// Creates the folder if it is missing. Throws BadInput unless it is writable.
 void make_folder(const std::string& option, const std::string& path);
 
 }  // namespace quorate::cli

@@ -1,4 +1,4 @@
-// The pages that commands write: of one run, or of each run that a sweep reports.
+// Writes HTML pages, for one run or for each run that a sweep reports.
 #pragma once
 
 #include <optional>

@@ -17,7 +17,7 @@ namespace quorate::cli {
 enum class Report {
   text,
   json,
-  text_on_standard_error,  // since a file that was asked for goes to standard output
+  text_on_standard_error,  // used when a requested file goes to standard output
 };
 
 // Chooses the form of the report. Throws BadInput if both the JSON and a requested file would go to
@@ -28,7 +28,7 @@ inline Report report_as(bool as_json, bool is_output_taken) {
   return as_json ? Report::json : is_output_taken ? Report::text_on_standard_error : Report::text;
 }
 
-// False: standard output can't be written any more, see print().
+// Returns false if standard output can't be written; see print().
 inline bool print_as(Report report, const std::string& text) {
   if (report != Report::text_on_standard_error) return print(text);
   std::cerr << text;

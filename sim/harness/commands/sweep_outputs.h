@@ -26,7 +26,7 @@ struct ReportArguments {
   std::string junit;
   std::string sarif;
   std::string pages;  // a folder
-  // Another program has called the sweep, and shows its result. It keeps its streams and signals.
+  // The calling program shows the result, so the sweep prints no report and catches no signals.
   bool is_for_caller = false;
 };
 
@@ -36,8 +36,8 @@ void remove_old_reports(const ReportArguments& arguments);
 class SweepOutputs {
  public:
   // Checks in advance that all outputs can be written, and that none is among `inputs`. A shard
-  // leaves the failure folder to the merge. Throws BadInput and ScenarioError. `system` has the
-  // options that name the nodes.
+  // does not write the failure folder; `merge` does. `system` holds the options that select the
+  // nodes. Throws BadInput and ScenarioError.
   SweepOutputs(ReportArguments arguments, reports::ShellCommand system,
                std::vector<std::string> inputs, bool is_shard);
 

@@ -1,4 +1,4 @@
-// What a sweep, or another long search, says on standard error while it runs.
+// Prints the progress of a sweep, or of another long search, to standard error.
 //
 // A terminal gets one live line. Anything else is a log, which may be all that is left of a job: it
 // gets each failure when it is found, and a line of progress now and then.
@@ -18,7 +18,7 @@ namespace quorate::cli {
 
 class SweepProgress {
  public:
-  // `is_reticent`: a log gets nothing, as a script may read both streams as one JSON object.
+  // With `is_reticent`, prints only to a terminal, as a script may parse both streams as JSON.
   explicit SweepProgress(bool is_reticent, std::function<std::int64_t()> wall_us = sim::wall_us);
 
   // These two may be called often. `total` is 0 where it is not known.
@@ -27,7 +27,7 @@ class SweepProgress {
 
   // Prints the failures of `result` that have not been printed yet.
   void found(const reports::SweepResult& result);
-  // Says why the sweep outlasts its time.
+  // Prints why the sweep is exceeding its time limit.
   void overran() const;
 
  private:

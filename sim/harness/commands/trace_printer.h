@@ -14,7 +14,7 @@ class TracePrinter {
   TracePrinter(Report report, bool details) : report_(report), details_(details) {}
 
   void add(const std::string& line);
-  // False: some of the output could not be written, see print().
+  // Prints the report. Returns false if any output could not be written; see print().
   bool finish(const reports::ReplayResult& result);
 
  private:
