@@ -11,12 +11,12 @@
 
 namespace quorate::sim {
 
-// Lines of one party that differ only in their numbers are the same line. Memory is bounded: of
-// very many distinct lines, the oldest are forgotten.
+// Lines from one node or client count as equal if they differ only in their numbers. To bound
+// memory, the oldest lines are dropped when there are too many.
 class DistinctLines {
  public:
   struct Line {
-    RunEvent event;           // the first of the latest occurrences that are exactly equal
+    RunEvent event;           // the start of the latest series of identical occurrences
     std::uint64_t first = 0;  // the numbers of the events of its first and last occurrence
     std::uint64_t last = 0;
     std::uint64_t count = 0;

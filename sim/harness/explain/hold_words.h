@@ -1,4 +1,4 @@
-// Says where a thread was held, and what the others did meanwhile, in terms of the user's code.
+// Describes where a thread was held, and what other threads did meanwhile, in the user's own code.
 #pragma once
 
 #include "reports/model/needed_hold.h"

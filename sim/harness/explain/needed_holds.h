@@ -1,4 +1,4 @@
-// The holds of threads that a failure needs, for its report.
+// Finds the thread suspensions (see Hold) that a failure depends on, for its report.
 #pragma once
 
 #include "reports/model/result.h"
@@ -7,9 +7,9 @@
 
 namespace quorate::sim {
 
-// Takes the last few holds that the scenario lists, makes the run without each, and returns those
-// without which it passes. A clue's `stack` ends with what the others did meanwhile. Makes no run
-// if the scenario lists no holds.
+// Repeats the run without each of the scenario's last few holds, and returns those without which it
+// passes. Each Clue's `stack` ends with what the other threads did meanwhile. Makes no run if the
+// scenario lists no holds.
 std::vector<reports::Clue> needed_holds(const NodeKind& kind, const Scenario& scenario,
                                         std::uint64_t seed);
 

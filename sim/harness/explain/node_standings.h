@@ -19,14 +19,14 @@ class NodeStandings {
 
   std::size_t count() const { return nodes_.size(); }
   bool is_up(Party node) const { return nodes_.contains(node) && nodes_.at(node).is_up; }
-  // Returns the event after which some running node has not changed its state, or UINT64_MAX.
+  // Returns the earliest event among the running nodes' latest state changes, or UINT64_MAX.
   std::uint64_t oldest_state() const;
   // Returns one line for each node.
   std::vector<reports::ShortStory::Node> lines(const Scenario& scenario,
                                                const DistinctLines& printed,
                                                const ValueSightings& value,
                                                const FailureDetails& disks) const;
-  // Returns the same as sentences, for the full report.
+  // Converts the result of lines() to sentences, for the full report.
   std::vector<std::string> sentences(const std::vector<reports::ShortStory::Node>& lines) const;
 
  private:

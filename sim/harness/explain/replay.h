@@ -21,12 +21,12 @@ struct ReplayOptions {
   TimeWindow window = {};  // the part of the run that is traced
 };
 
-// Code that is not trusted runs several times: if the runs differ, that is a violation.
+// Unless kind.is_trusted(), the run is made several times, and any difference is a violation.
 reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ReplayOptions& options = {});
 
-// Like replay() for a run that has been made and has failed, but with one more run in place of
-// three. Returns nothing if the new run differs from `failed`.
+// Like replay(), for a run whose result `failed` is already known. Needs one run instead of three.
+// Returns nothing if the new run differs from `failed`.
 std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario& scenario,
                                             std::uint64_t seed, const RunResult& failed);
 

@@ -1,4 +1,4 @@
-// The page of a run: its events, verdict and story. The run's picture is drawn from the page.
+// Builds a run's HTML page: its events, verdict and story. The sequence diagram uses the same data.
 #pragma once
 
 #include "reports/model/result.h"

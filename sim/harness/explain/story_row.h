@@ -1,4 +1,4 @@
-// An event as a row of a short story, in few enough words for one line.
+// Formats an event as one line of a reports::ShortStory.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 // The story of a violation: the few events of its run that a person should read first.
 //
-// It knows no protocol, and weighs nothing. Each event that may be told goes into one of a few
-// lists, and rows are taken from these in a fixed order:
+// The Storyteller knows no protocol and computes no scores. It sorts the candidate events into a
+// few lists, and takes rows from them in a fixed order ("disputed" means named by the violation):
 //
 //   1. faults and actions, and their damage;
 //   2. the disputed requests, and the step at which the check has failed;
@@ -28,8 +28,8 @@ namespace quorate::sim {
 
 class Storyteller {
  public:
-  // `followed` is the user's own id that the failure is about, if any. The scenario must outlive
-  // this object.
+  // `followed` is an application's id to track, from NodeKind::followed_in(), or empty. The
+  // scenario must outlive this object.
   Storyteller(const Scenario& scenario, Violated violated, const std::string& followed = {});
 
   // Takes each event of the run, which needs RunOptions::explains_messages and, to follow a value
@@ -44,7 +44,7 @@ class Storyteller {
     std::string suffix = {};  // " (3 times)"
   };
   using Rows = std::deque<Row>;
-  // What a client has met since the beginning of its last try.
+  // What happened to a client during its latest attempt at a request.
   struct Try {
     Party node = 0;  // the node that has answered, or else was asked
     std::optional<RunEvent> remark = {};
@@ -90,8 +90,8 @@ class Storyteller {
   std::map<std::uint32_t, RunEvent> unanswered_;  // the last try of each open disputed request
   std::map<Party, Try> tries_;
   std::map<Party, Node> nodes_;
-  std::map<Party, Row> refusals_;  // how each node has last failed a request, since `last_write_`
-  std::optional<Row> last_write_;  // the last that has succeeded
+  std::map<Party, Row> refusals_;  // each node's latest failed request since `last_write_`
+  std::optional<Row> last_write_;  // the last successful write
   std::uint64_t first_fault_ = UINT64_MAX;
   std::uint64_t wrong_reply_ = 0;  // the event that has sent the last disputed answer
 };

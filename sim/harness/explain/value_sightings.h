@@ -1,4 +1,4 @@
-// Follows a disputed value, or any other string, through the messages and lines of a run.
+// Tracks a string, usually the value that a violation is about, through a run's messages and logs.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,12 @@ class ValueSightings {
   ValueSightings(const Scenario& scenario, std::string text)
       : scenario_(scenario), sought_(std::move(text)) {}
 
-  // Takes each event of a run that has RunOptions::records_bytes. If the event is a send or a line
-  // that contains the text, returns words for it in which the text shows.
+  // Call this for each event of a run made with RunOptions::records_bytes. If the event is a send
+  // or a log line that contains the text, returns a description of the event that shows the text.
   std::optional<std::string> add(const RunEvent& event);
   bool is_written_by(const RunEvent& request) const;
-  // Returns what is known of the value at a node, such as "never received c1.7". That is empty
-  // unless a client has written the value, and such values show in the system's bytes.
+  // Describes what happened to the value at `node`, as in "never received c1.7". Returns "" unless
+  // a client wrote the value, and values appear verbatim in the system's messages or files.
   std::string at_node(NodeId node, const FailureDetails& disks) const;
 
  private:
