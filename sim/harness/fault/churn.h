@@ -26,9 +26,9 @@ class Churn {
   // The nodes that are cut off from their peers.
   NodeSet minority() const { return barrier_.sides().one; }
 
-  // Called when `node` leads after its turn.
+  // Called if `node` is a leader after it has handled an event.
   void leads(World& world, NodeId node, Generation generation);
-  // One of its alarms has gone off. Returns whether minority() has changed.
+  // Called when alarm() goes off. Returns whether minority() changed.
   bool wake(World& world);
 
  private:
@@ -40,7 +40,7 @@ class Churn {
   Duration longest_election_;  // after this long without an election, a new victim is picked
   std::uint32_t alarm_;
   NodeSet peers_;  // the first victim's peers; all other nodes reach both sides
-  NodeId victim_;  // none: any
+  NodeId victim_;  // the next node to cut off; none: any node
   Generation newest_;
   Time cut_off_at_;
   Time heal_at_ = Time::never();

@@ -1,4 +1,4 @@
-// The random decisions of a fault that lasts, one after the other.
+// A sequence of random numbers for a fault that keeps making decisions while it is active.
 #pragma once
 
 #include <cstdint>

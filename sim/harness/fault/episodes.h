@@ -1,5 +1,5 @@
-// The faults of each Episode. Random faults seldom make a cluster send a snapshot, truncate a log
-// or take in a member, so the tours would miss the sites of those tasks.
+// The fixed faults of each Episode. Random faults seldom make a cluster send a snapshot, truncate a
+// log or add a member, so the runs that discover call sites (tours.h) would miss that code.
 //
 // - catch_up: A node is away for half of the plan's window, while the leader gets each upkeep
 //   action. So a snapshot is sent and installed.

@@ -1,9 +1,9 @@
-// The operator of a run: which changes of members it has asked for, which ones it may ask for next,
-// and how many nodes the cluster can lose.
+// Simulates a cluster's operator. Tracks the membership changes requested so far, and decides which
+// ones may come next and how many nodes the cluster can lose.
 //
-// It never learns whether an action has succeeded, so it assumes the worst: that every node it has
-// tried to remove is out if alive, and that every node it has tried to add or remove is in if dead.
-// The budget is that the live voters are a majority even then, within each role.
+// The operator never learns whether an action succeeded, so it assumes the worst: a live node that
+// it tried to remove is no longer a voter, and a dead node that it tried to add or remove is one. A
+// run is "within budget" if, even then, the live voters are a majority within each role.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,9 @@ class Membership {
   // `rejoins`: the nodes that may be added again when they have left.
   explicit Membership(NodeSet rejoins = 0) : rejoins_(rejoins) {}
 
-  // Draws a subject for `action` that suits it (see quorate/hooks.h) and keeps the budget. Returns
-  // NodeId() if the action has no subject, and nullopt if no node is suitable now.
+  // Draws the node that `action` is about. The node suits the action (see quorate/hooks.h) and
+  // keeps the run within budget. Returns NodeId() if the action has no subject, and nullopt if no
+  // node is suitable now.
   std::optional<NodeId> draw_subject(const World& world, std::string_view action, NodeId receiver,
                                      SubjectIs wanted, std::uint64_t bits) const;
   // Call it before asked(). Returns true if the action adds a node that has left, which the caller
@@ -28,9 +29,9 @@ class Membership {
   bool takes_back(std::string_view action, NodeId subject);
   void asked(const World& world, std::string_view action, NodeId subject);
 
-  // Marks `node` as permanently down or unable to vote. Returns false if the budget forbids that.
-  // Where all nodes vote and none is damaged, the budget is the scenario's concern, or
-  // Role::may_lose.
+  // Marks `node` as permanently down or unable to vote. Returns false if that would exceed the
+  // budget or Role::may_lose. If the membership is fixed and no node is damaged, the budget is not
+  // checked: keeping a majority is then up to the scenario.
   bool lose(const World& world, NodeId node, bool is_damaged = false);
   // Marks a removed node as shut down. Returns false if the cluster may still need it.
   bool retire(const World& world, NodeId node);
@@ -40,11 +41,11 @@ class Membership {
   // Returns the nodes whose removal was requested, whether or not it has succeeded.
   NodeSet removed() const { return removed_; }
   NodeSet retired() const { return retired_; }
-  // False: a listed action has left no live majority, and the cluster need not recover.
+  // Returns false if a listed action left no live majority. The cluster then need not recover.
   bool is_within_budget() const { return is_within_budget_; }
 
  private:
-  // The nodes that are neither voters nor gone, and began or came back empty.
+  // Returns the spare or re-added nodes that are neither voters nor lost.
   NodeSet outsiders(const World& world, const Voters& voters) const;
   NodeSet suitable_subjects(const World& world, const Voters& voters, std::string_view action,
                             NodeId receiver) const;

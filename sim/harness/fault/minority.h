@@ -1,8 +1,8 @@
-// Finds a write that has been confirmed before a majority had it on disk.
+// Detects a write that was confirmed before a majority had it on disk.
 //
 // Such a write is lost only if just the right nodes fail within a millisecond or so, which random
-// faults rarely do. The formats of the nodes are unknown, so this merely looks for the bytes of the
-// value. It may therefore be wrong, and only aims a fault: the verdict is still that of the checks.
+// faults rarely achieve. The nodes' file formats are unknown, so this merely searches for the
+// value's bytes. The result may be wrong, so it only guides a fault. The checks decide the verdict.
 #pragma once
 
 #include <optional>
@@ -23,7 +23,7 @@ inline std::optional<NodeSet> minority_that_holds(const World& world, NodeSet ro
     const Servers::Copy copy = world.servers().holds(world, node, value);
     is_stored = is_stored || copy != Servers::Copy::none;
     if (copy == Servers::Copy::durable) durable |= bit(node);
-    // Without spares, this saves asking for the voters.
+    // Fast path: without spare nodes, there is no need to ask which nodes vote.
     const bool is_most = 2 * std::popcount(durable) >= std::popcount(role & world.nodes());
     if (is_most && world.settings().spares == 0) return {};
   }

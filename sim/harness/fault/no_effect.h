@@ -1,6 +1,6 @@
-// The reasons why a fault that a scenario lists can be without effect.
+// The reasons why a fault listed in a scenario may have no effect.
 //
-// sim/harness/explain/fault_notices.cc has the words for each.
+// The message for each reason is in sim/harness/explain/fault_notices.cc.
 #pragma once
 
 namespace quorate::sim {
@@ -10,7 +10,7 @@ struct PlannedFault;
 
 enum class NoEffect {
   none,  // the fault has had an effect
-  // It was not injected.
+  // The fault was not injected.
   absent_node,
   no_event,
   no_election,
@@ -19,7 +19,7 @@ enum class NoEffect {
   one_process,
   over_budget,
   no_identity,
-  // It found nothing to act on.
+  // The fault found nothing to act on.
   node_down,
   not_running,
   no_link,
@@ -37,16 +37,16 @@ enum class NoEffect {
   nothing_stored,
   no_hold,
   idle_client,
-  // It was injected, but not as written.
+  // The fault was injected, but not as specified.
   no_leader,
   nothing_torn,
   tear_unread,
-  // No request was left that it could disturb.
+  // No request was left for the fault to disturb.
   after_workload,
 };
 
-// For a fault that is about to be injected. Tells the world's EffectWatch what would confirm it,
-// and returns the reason that applies if nothing does.
+// Called just before `fault` is injected. Tells the world's EffectWatch which effects to look for,
+// and returns the reason to report if none of them occurs.
 NoEffect await_effect(World& world, const PlannedFault& fault);
 
 // Returns the reason for a fault whose time has come, but which still waits for its trigger.

@@ -1,5 +1,5 @@
-// The faults that set a level for a while: the delay of a link, a disk or a node, or the room on a
-// disk. The world holds one level of each kind, and this class decides it where faults overlap.
+// Resolves overlaps between faults that temporarily set a level: the delay of a link, disk or node,
+// or a disk's size limit. The World stores one value for each, and this class chooses that value.
 //
 // Of several delays, the longest applies. Of several limits on a disk, the latest applies. When
 // that fault ends, the others apply again for the rest of their time.
@@ -14,8 +14,8 @@ namespace quorate::sim {
 
 class Overlaps {
  public:
-  // The owner must call update() when the world's alarm with this number goes off. It is set only
-  // where faults overlap.
+  // The caller must call update() when the world's alarm number `alarm` goes off. The alarm is set
+  // only if faults overlap.
   explicit Overlaps(std::uint32_t alarm) : alarm_(alarm) {}
   void clear() { levels_.clear(); }
 

@@ -1,8 +1,11 @@
-// Procedures: sequences of actions and faults, each of which leads to one situation.
+// Procedures: sequences of operator actions and faults, each designed to reach one situation.
 //
-// Actions and faults that are drawn independently seldom meet, and a costly cluster gets too few
-// runs to wait for that. The steps of a procedure are ordinary faults, so a scenario can list them,
-// and `shrink` can drop them.
+// Independently drawn actions and faults seldom coincide, and an expensive cluster gets too few
+// runs to rely on chance. The steps of a procedure are ordinary faults, so a scenario can list
+// them, and `shrink` can drop them.
+//
+// Below, an action's subject is the node that it concerns, upkeep is an action such as a snapshot
+// or a compaction, and durations are multiples of the system's failover time.
 //
 // - absent_subject: The subject goes away before the action, or as it begins, and stays away for 3,
 //   6 or 12 failovers. No further procedure follows, since that could repair what the action has
@@ -25,8 +28,8 @@
 
 namespace quorate::sim {
 
-// Appends the steps of up to `spec.count` procedures, one after the other, to `plan.faults`. Draws
-// only those of `spec.procedures` for which the nodes have the actions.
+// Appends the steps of up to `spec.count` consecutive procedures to `plan.faults`. They are drawn
+// from those `spec.procedures` whose actions the nodes support.
 void draw_procedures(const Scenario& scenario, const RandomFault& spec, const Choice& choice,
                      Plan& plan);
 

@@ -1,7 +1,7 @@
-// Lets the random faults of a plan wait for events that will really come.
+// Adjusts a plan's random faults so that the events they wait for actually occur.
 //
-// A recovery, a start, an election, an action or a fault is the result of another fault. If the
-// times of both are drawn apart, most faults begin to wait when their last chance has passed.
+// A recovery, start, election, action or fault event results from another fault. If the two faults'
+// times are drawn independently, the waiting one is usually armed after the last such event.
 #pragma once
 
 #include "sim/harness/fault/plan.h"

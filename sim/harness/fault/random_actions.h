@@ -9,12 +9,12 @@
 
 namespace quorate::sim {
 
-// Returns the words of `spec.names` that select an offered action, or all offered actions if
-// there are no `names`.
+// Returns the entries of `spec.names` that match an offered action, or all offered actions if
+// `spec.names` is empty.
 std::vector<std::string_view> offered_names(const RandomFault& spec, const Offers& offers);
 
-// Completes `action`, the `nth` of its seed, whose time and node are drawn already. Appends it, and
-// after an `add` the `promote` for it.
+// Completes `action`, the seed's `nth`, whose time and node are already drawn, and appends it to
+// `to`. An `add` is followed by the matching `promote`.
 void draw_action(PlannedFault action, const RandomFault& spec, const Offers& offers,
                  const Choice& choice, std::uint64_t nth, std::vector<PlannedFault>& to);
 

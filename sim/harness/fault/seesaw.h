@@ -1,9 +1,10 @@
 // The fault `seesaw`: two majorities that overlap in as few nodes as possible take turns.
 //
-// Two sides never reach each other. Each is a majority together with the pivot, which is connected
-// to one of them at a time. All that a side learns of the other's votes, promises and entries, it
-// learns from the pivot. So the seesaw tips just when the pivot has stored or sent something, and
-// often the pivot loses power then. Under other faults a second node mostly knows it, too.
+// Two sides never reach each other. Each forms a majority with the pivot, which is connected to one
+// side at a time, and is their only source of each other's votes, promises and entries. So the
+// seesaw tips (the pivot changes sides) right after the pivot stores or sends something, and the
+// pivot often loses power at that moment. Under other faults, a second node usually has the same
+// information.
 #pragma once
 
 #include <cstdint>
@@ -27,11 +28,11 @@ class Seesaw {
   void saw_cue(World& world);
 
   struct Tip {
-    bool has_moved = false;    // sides() is new
-    NodeSet crashing = 0;      // the caller restarts these
+    bool has_moved = false;    // sides() was updated
+    NodeSet crashing = 0;      // the nodes that the caller must crash and restart
     std::uint64_t number = 0;  // differs from tip to tip, for the caller's draws
   };
-  // One of its alarms has gone off.
+  // Called when alarm() goes off.
   Tip wake(World& world);
 
  private:
@@ -43,7 +44,7 @@ class Seesaw {
   Duration longest_stay_;
   std::uint32_t alarm_;
   NodeSet peers_;      // the peers of `first`; all other nodes reach both sides
-  NodeId first_;       // none once the first sides are dealt
+  NodeId first_;       // reset to none once the initial sides are chosen
   NodeSet pivot_ = 0;  // one node, or two if the number of peers is even
   NodeSet near_ = 0;   // the side that the pivot is connected to
   NodeSet far_ = 0;

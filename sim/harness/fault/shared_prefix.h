@@ -1,4 +1,4 @@
-// How long two scenarios certainly have the same run, if both get the same seed.
+// Computes how long the runs of two scenarios are guaranteed to be identical, given the same seed.
 #pragma once
 
 #include <quorate/units.h>

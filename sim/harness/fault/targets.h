@@ -5,12 +5,13 @@
 
 namespace quorate::sim {
 
-// Returns the nodes that its `node` or its `sides` name.
+// Returns the nodes named by the fault's `node` or `sides`.
 inline NodeSet named_by(const PlannedFault& fault) {
   return fault.node.is_none() ? fault.named_sides.nodes() : candidates_for(fault.node);
 }
 
-// "All others" leaves out the roles that are tested without this fault.
+// Returns the nodes that the fault's `peer` can refer to, except those whose role excludes this
+// kind of fault.
 inline NodeSet peers_in(const World& world, const PlannedFault& fault) {
   return candidates_for(fault.peer) & exposed_to(world.roles(), fault.kind) & world.nodes();
 }
@@ -33,7 +34,7 @@ void each_pair(const World& world, const PlannedFault& fault, Act act) {
     for (const NodeId node : EachOf{side}) act(node, peer);
 }
 
-// Calls act(from, to).
+// Calls act(from, to) for each link that the fault affects in `direction`.
 template <class Act>
 void each_link(const World& world, const PlannedFault& fault, Direction direction, Act act) {
   each_pair(world, fault, [&](NodeId node, NodeId peer) {

@@ -1,5 +1,5 @@
-// The plan of a run that has shown sites (sim/harness/run/tours.h). Other runs repeat its beginning
-// in order to reach the same sites.
+// The plan of a tour: a run that discovers the programs' call sites (sim/harness/run/tours.h).
+// Other runs repeat the beginning of a tour to reach the same sites.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace quorate::sim {
 
-// Returns which of a system's combinations of settings a run has.
+// Returns the index of the combination of system settings that a run uses.
 inline std::uint64_t draw_combination(const Choice& choice, std::uint64_t combinations) {
   return choice.below(combinations, Purpose::program_choice, 0, 0);
 }
@@ -24,7 +24,7 @@ struct Tour {
   std::vector<Step> steps = {};  // sorted by time
   Episode episode = Episode::none;
   std::uint64_t combination = 0, combinations = 1;  // see draw_combination()
-  // The rest is as in Plan.
+  // The remaining fields mean the same as in Plan.
   std::uint32_t nodes = 1, spares = 0;
   std::uint32_t clients = 1, keys = 1, writes = 0, burst = 1;
   std::size_t value_bytes = 0;

@@ -13,8 +13,8 @@ namespace quorate::sim {
 // name, so adding or removing a variation leaves the others as they were.
 std::uint64_t variations_on(const Scenario& scenario, std::uint64_t seed);
 
-// The scenario with those variations applied in the order of the file, and none left to draw. It is
-// `scenario` itself if that has no variations, and otherwise lives in `storage`.
+// Returns the scenario with the variations in the mask `on` applied in file order, and none left to
+// draw. The result is `scenario` itself if that has no variations, and otherwise `storage`.
 const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& storage);
 
 std::vector<std::string> variation_names(const Scenario& scenario, std::uint64_t on);
