@@ -1,7 +1,8 @@
 // Checks a stored history, from the file's content to the result that is shown.
 //
-// Registers take turns, with four times as many steps in each round, so that a hard key can't keep
-// an easy one from being refuted. Steps are counted, not timed: the result is the same everywhere.
+// Keys are searched round-robin, with four times as many steps in each round, so that a hard key
+// can't hide a violation on an easy one. Steps are counted, not timed, so the result is the same on
+// every machine.
 #pragma once
 
 #include <cstdint>
@@ -13,12 +14,12 @@
 
 namespace quorate::cli {
 
-// Reported when a key has used up its steps, and waits for its next turn.
+// Reported when a key's search runs out of steps for this round.
 struct CheckProgress {
   std::string_view key;  // as JSON text
   std::uint64_t steps = 0;
   std::uint64_t round = 0;      // from 1
-  std::uint64_t keys_done = 0;  // the number of keys that need no further turn
+  std::uint64_t keys_done = 0;  // the number of keys that need no further round
 };
 
 struct CheckOptions {
@@ -29,7 +30,8 @@ struct CheckOptions {
   std::vector<std::string> promises = {};  // none: the workload's default
 };
 
-// `memory_mib` bounds the search of each register. Throws BadInput for a promise that does not fit.
+// `memory_mib` limits each register's search. Throws BadInput if the file's workload does not
+// support one of the promises.
 reports::CheckResult check_history(const HistoryFile& file, std::uint64_t memory_mib,
                                    const CheckOptions& options = {});
 

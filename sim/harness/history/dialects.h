@@ -1,4 +1,4 @@
-// Translates the events of Jepsen, Porcupine and Maelstrom into quorate's own words and shapes.
+// Translates the events of Jepsen, Porcupine and Maelstrom into quorate's own format.
 //
 // It knows their names for operations on registers, transactions of one operation, and values that
 // are maps of key and value. sim/docs/histories.md has the table.

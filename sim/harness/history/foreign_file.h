@@ -1,4 +1,4 @@
-// Names the files that get mistaken for a history: Jepsen's binary files, archives, pictures.
+// Recognises files that users mistake for a history: Jepsen's binary files, archives and pictures.
 #pragma once
 
 #include "sim/harness/history/input.h"

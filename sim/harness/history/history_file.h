@@ -34,12 +34,12 @@ struct HistoryFile {
   std::string name;
   sim::linear::History history;
   std::vector<ToldOperation> told;  // one for each of the history's operations
-  // As JSON texts, by their numbers in the history: 3, "abc", null.
+  // Keys and values as JSON text (3, "abc", null), indexed by their numbers in `history`.
   std::vector<std::string> keys;
   std::vector<std::string> values;
   std::vector<std::string> notes;  // tell the user what was skipped or assumed
 
-  // Unless the workload is "registers", `history` has only the order of the events and the fates.
+  // For workloads other than "registers", `history` holds only the event order and each Fate.
   std::string_view workload = "registers";
   sim::workload::History requests;  // `began` and `ended` are indexes into History::events
 };

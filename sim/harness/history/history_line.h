@@ -1,4 +1,4 @@
-// Reads one line of a history as an event, and checks it by itself.
+// Parses one line of a history as an event, and validates it in isolation.
 //
 // history_file.cc checks the event against the earlier ones.
 #pragma once

@@ -1,4 +1,4 @@
-// The page of a stored history: a lane for each process, with its operations.
+// Builds the HTML page for a stored history, with one lane of operations per process.
 #pragma once
 
 #include "reports/model/check_result.h"

@@ -13,7 +13,7 @@
 
 namespace quorate::cli {
 
-// In bytes; in EDN, it limits an event.
+// The maximum size in bytes of a line or, in EDN, of an event.
 inline constexpr std::size_t kLongestLine = std::size_t{8} << 20;
 
 // Receives each event that a reader parses, with its line number.

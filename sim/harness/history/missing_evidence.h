@@ -1,4 +1,4 @@
-// Whether a stored history has evidence for each kind of request that it tries.
+// Checks that each kind of request in a stored history succeeds at least once.
 #pragma once
 
 #include <string>

@@ -73,7 +73,7 @@ class RequestReader {
   std::vector<LoosePoll> loose_polls_;
   std::map<std::string, std::set<std::uint64_t>> polled_;  // offsets, by topic
   std::uint64_t unseen_polls_ = 0;  // polls whose entries are not in the file
-  std::uint64_t bare_polls_ = 0;    // unseen polls that have succeeded
+  std::uint64_t bare_polls_ = 0;    // how many of `unseen_polls_` succeeded
   bool has_kafka_transaction_ = false;
 };
 
