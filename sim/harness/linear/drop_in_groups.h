@@ -1,4 +1,4 @@
-// The loop with which contradictions are shrunk.
+// The loop that minimizes a set of contradictory operations.
 #pragma once
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 // Finds a read of a value that was certainly not there, in one pass and without a search.
 //
-// A read of v is stale if an operation that ended before it began had another value in the
-// register, and every write of v that began in time had ended before that. This holds however often
-// values repeat. A cas that swapped counts as a read, too.
+// A read of v is stale if some operation X saw or wrote a different value and ended before the read
+// began, and every write of v that began early enough for the read had ended before X took effect.
+// This holds however often values repeat. A cas that swapped counts as a read, too.
 #pragma once
 
 #include <span>
@@ -15,10 +15,10 @@ namespace quorate::sim::linear {
 // Reuses its storage between calls. A call takes time linear in the events of its key.
 class StaleReadFinder {
  public:
-  // For the stale read that ends first, the operations whose answers prove it, in the order of
-  // their ends: the read; one that had another value, unless v was never written; and each cas to v
-  // since then that did not swap. Empty if there is none, which proves nothing. `events` are those
-  // of one key.
+  // Finds the stale read that ends first, and returns the operations that prove it, sorted by their
+  // ends: the read; X, unless v was never written; and each cas to v since X that did not swap. An
+  // empty result means no stale read, but does not prove linearizability. `events` must all concern
+  // one key.
   std::vector<OpId> find(const History& history, std::span<const Event> events);
 
  private:
@@ -37,9 +37,10 @@ class StaleReadFinder {
   std::vector<OpId> proof(const History& history, std::span<const Event> events, OpId read,
                           Witness against) const;
 
-  std::vector<Span> spans_;         // by operation
-  std::vector<Witness> witnesses_;  // by operation: the latest with another value when it began
-  std::vector<Span> written_;       // by value: covers all its writes that have begun
+  std::vector<Span> spans_;  // by operation
+  // By operation: the latest Witness of a different value at the time when the operation began.
+  std::vector<Witness> witnesses_;
+  std::vector<Span> written_;  // by value: covers all its writes that have begun
 };
 
 }  // namespace quorate::sim::linear

@@ -7,7 +7,7 @@
 
 namespace quorate::sim::linear {
 
-// The results of updates that leave the value as it was.
+// The error results of an update. They leave the value unchanged.
 inline constexpr std::string_view kNotAnInteger = "not_an_integer";
 inline constexpr std::string_view kOverflow = "overflow";
 inline constexpr std::string_view kTooLong = "too_long";
