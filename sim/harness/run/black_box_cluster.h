@@ -1,7 +1,7 @@
 // A cluster whose formats are unknown: any Servers that speak RESP2 to their clients.
 //
-// It has the common checks, and takes its words from Inspectable (quorate/hooks.h). A kind of node
-// overrides make(), and whatever else it knows better.
+// It uses the common checks, and gets descriptions from Inspectable (quorate/hooks.h). A kind of
+// node must override make(), and may override the rest.
 #pragma once
 
 #include <map>
@@ -46,7 +46,7 @@ class BlackBoxCluster : public Cluster, public Servers, public Tap {
   const RunContext& run() const { return run_; }
   BlackBoxChecker& checker() { return checker_; }
   const BlackBoxChecker& checker() const { return checker_; }
-  // A message in the words of that node's code.
+  // Returns the description that the code of `node` gives for `message`.
   std::string explain(NodeId node, std::string_view message) const;
   // Adds a line to the trace and the picture. Requires a recorder.
   void note(NodeId node, const std::string& what);

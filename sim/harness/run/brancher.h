@@ -1,4 +1,4 @@
-// Makes one run after the other in a warm worker, and shares the common beginning of branches.
+// Executes the runs of a warm worker, so that runs with a common prefix compute it only once.
 //
 // For a run with a Branch it keeps a trunk: a run that is paused at the branch's time. A forked
 // copy of the process turns it into the branch, and has the same result as a run from the start.
@@ -14,8 +14,8 @@ namespace quorate::sim {
 
 class Brancher {
  public:
-  // A copy costs a millisecond, and a fault for each page that it changes. After a prefix that has
-  // taken less processor time than this, the trunk itself becomes the branch.
+  // A fork costs a millisecond, plus a page fault for each page that it changes. If the prefix took
+  // less processor time than this, the trunk itself continues as the branch.
   static constexpr std::int64_t kLeastPrefixUs = 10'000;
 
   // `kind` must outlive this object.

@@ -1,4 +1,4 @@
-// The nodes of one kind during a run: what the runner asks of them.
+// The interface through which the Runner drives the nodes of one kind.
 //
 // A runner keeps its cluster from run to run. It calls prepare() and begin(), starts the nodes,
 // calls equip(), and starts the clients.
@@ -27,13 +27,13 @@ struct RunContext {
   World* world = nullptr;
   Recorder* recorder = nullptr;     // null: nobody wants the run's events
   std::uint32_t attempt = 0;        // how often this run has been ended by RunAgain (run_again.h)
-  std::string followed_value = {};  // these two as in RunOptions
+  std::string followed_value = {};  // this and `lists_build_ids` are as in RunOptions
   bool lists_build_ids = false;
   std::span<const std::string> known_assertions = {};  // as in NodeKind
   bool lists_sites = false;                            // as in RunOptions
 };
 
-// The state after the last fault. A late fault, which waits for an event, changes it again.
+// The state after the last fault. It changes if a fault that waits for an event fires later.
 struct Aftermath {
   Time faults_over_at;
   bool can_recover = true;  // enough nodes are left for the cluster to serve
@@ -64,23 +64,22 @@ class Cluster {
   virtual FormatFaults* format_faults() { return nullptr; }
   // Called when World::choice() has been replaced, so that the nodes' random numbers change too.
   virtual void reseeded() {}
-  // Handles an event of one of the cluster's own parties: see World::is_of_stranger().
+  // Handles an event of a network endpoint that the cluster created: see World::is_of_stranger().
   virtual void happened(const Happening& /*happening*/) {}
-  // For `explore`: times within the last step, if that has taken time, at which a fault can be
-  // injected.
+  // For `explore`: if the last step took simulated time, returns the times within it at which a
+  // fault can be injected.
   virtual std::span<const Time> instants() const { return {}; }
-  // When the last connection that a partition has held up will resume. Asked when faults end.
+  // Returns when the last connection stalled by a partition resumes. Called when the faults end.
   virtual Time connections_resume_at() const { return {}; }
-  // Returns the nodes that no action has removed, if that is certain, even though one may have
-  // tried.
+  // Returns the nodes that were certainly never removed, even if an action tried to remove them.
   virtual NodeSet never_removed() const { return 0; }
-  // Called before continues_at_end(), and before the checker's own last requests, if the cluster
-  // must serve.
+  // Returns the next extra request. Called only if the cluster is required to serve, before
+  // continues_at_end() and before the checker's final requests.
   virtual ExtraLoad extra_load(Time /*faults_over_at*/) { return {}; }
   // Called after each step once the faults are over and the clients are done. Returns whether the
   // run must continue.
   virtual bool continues_at_end(const Aftermath& /*aftermath*/) { return false; }
-  // The run is over, and no check has objected. The nodes get no further turn.
+  // Called when the run ends without a violation. The nodes handle no further events.
   virtual void passed() {}
   // These two are called at the end of the run.
   virtual void add_coverage(Coverage& to) const = 0;
@@ -95,20 +94,20 @@ class Cluster {
 
   // ---- descriptions, which are requested only while a run is recorded
 
-  // Tells the recorder what the node, which is up, has decided in its last turn.
+  // Tells the recorder what the node decided while handling its last event. The node is up.
   virtual void record_turn(NodeId /*node*/) {}
-  // The size of the message between nodes with which these bytes begin; 0: it is not whole yet.
+  // Returns the size of the first peer message in `bytes`, or 0 if it is incomplete.
   virtual std::size_t message_size(ByteSpan bytes) const = 0;
   virtual MessageWords message_words(NodeId from, NodeId to, ByteSpan message) = 0;
   // Returns the parts of `bytes` that the code under test has written, without the framing that its
   // kind has added. `bytes` is a message between nodes, or what a node has stored in one step.
   virtual std::vector<ByteSpan> unframed(ByteSpan bytes) const { return {bytes}; }
-  // Describes the beginning of a request, or with `is_try` one try. Empty: it is not worth a line.
+  // Describes the start of a request or, with `is_try`, of one try. Returns "" to omit the line.
   virtual std::string asked_words(const Request& request, bool is_try) const = 0;
-  // False: a client chooses its node by itself, so Request::node does not tell which one it asks.
+  // Returns false if clients choose their nodes themselves, so that Request::node is unreliable.
   virtual bool aims_clients() const { return true; }
-  // False: the nodes do not say which of them leads, and may have no leader at all. Faults then aim
-  // at the node that has last confirmed a write, which reports do not call a leader.
+  // Returns false if the nodes do not report a leader, and may have none. Faults then target the
+  // node that last confirmed a write, but reports do not call it a leader.
   virtual bool names_leader(NodeId /*node*/) const { return true; }
   // Describes a node that has begun to lead. Returns an empty string if the node has a successor,
   // and the world only assumes that it still acts as a leader.

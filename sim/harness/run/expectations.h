@@ -23,14 +23,14 @@ class Expectations final : public ClientListener {
 
   void began(const Request& request) override;
   void ended(const Request& request, const Answer& answer) override;
-  // Tells the checker's verdict the first expectation that is not met. Requires that the run, which
-  // had this seed, is over.
+  // Reports the first unmet expectation to the checker's verdict. Requires that the run is over.
+  // `seed` is the run's seed.
   void check(std::uint64_t seed);
-  // Adds the warning of check(), and what it could not compare.
+  // Adds any warning from check(), and the expectations that it had to skip.
   void add_coverage(Coverage& to) const;
 
  private:
-  // The figures that an added request can change.
+  // The totals that are affected when a check adds a request.
   struct Totals {
     AnswerCounts answers;
     std::uint64_t last_lsn = 0;
@@ -55,8 +55,8 @@ class Expectations final : public ClientListener {
   const Cluster& cluster_;
   Checker& checker_;
   std::optional<Totals> before_added_requests_;
-  std::uint64_t given_up_ = 0;  // lost requests of the workload that no answer has ended
-  std::string corrections_;     // for a file that fits only if the added requests count
+  std::uint64_t given_up_ = 0;  // the workload's requests that were given up without a reply
+  std::string corrections_;     // advice for an `expect` that holds only with the added requests
   bool has_skipped_digest_ = false;
 };
 

@@ -17,8 +17,8 @@ class ExpectedAnswers final : public ClientListener {
       : world_(world), operations_(operations) {}
 
   void ended(const Request& request, const Answer& answer) override;
-  // Reports the first wrong answer, if there was one. This waits for the end of the run, since a
-  // broken guarantee explains more.
+  // Reports the first wrong answer, if any. Called only at the end of the run, so that a violated
+  // guarantee, which is more informative, takes precedence.
   void report(Verdict& verdict) const;
 
  private:

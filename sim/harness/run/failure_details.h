@@ -16,12 +16,13 @@ struct FailureDetails {
   std::vector<HeldThread> holds;
   std::vector<ThreadWait> waits;                   // where the threads of a hung cluster wait
   std::vector<reports::Clue> trail;                // what happened to RunOptions::followed_value
-  std::optional<std::vector<std::string>> output;  // lines that take the place of the story
+  std::optional<std::vector<std::string>> output;  // if set, reported instead of the run's events
   std::uint64_t focus = 0;  // the event at which things went wrong; 0: it is not known
   // The nodes that have the followed value in a file at the end, and those that ever had it in one.
   NodeSet have_value = 0, had_value = 0;
-  std::vector<CodeStack> all_stacks = {};  // whole, and also of idle threads; only for a `match`
-  bool is_deadlock = false;                // none of `waits` can end
+  // Full stacks, including idle threads; only for a FailureMatch.
+  std::vector<CodeStack> all_stacks = {};
+  bool is_deadlock = false;  // none of `waits` can end
 };
 
 }  // namespace quorate::sim

@@ -1,7 +1,7 @@
 // A kind of node: all that the harness needs to know to test it.
 //
-// The least that a kind brings is a cluster (black_box_cluster.h) and a scenario. With that it has
-// every command, check and report; sim/harness/commands/toy_kind_test.cc is a whole example.
+// A kind must provide at least a cluster (black_box_cluster.h) and a scenario. It then supports
+// every command, check and report. sim/harness/commands/toy_kind_test.cc is a complete example.
 #pragma once
 
 #include <array>
@@ -41,9 +41,9 @@ struct NamedScenario {
 struct KnownMistake {
   std::string name;
   std::string about;         // what it does, in a sentence
-  std::string source;        // where it was made
+  std::string source;        // where this bug comes from
   std::string rule = {};     // the decision that it gets wrong
-  std::string profile = {};  // the profile of the scenarios that can show the bug
+  std::string profile = {};  // the profile_name() of the scenarios that can show the bug
   bool needs_elections = false;
   std::function<Scenario()> swarm = {};        // the swarm to search in; empty: the default sweep
   std::function<std::string()> shown_by = {};  // the command of a run in which a check catches it
@@ -51,7 +51,7 @@ struct KnownMistake {
 
 using ScenarioChange = std::function<void(Scenario&)>;
 
-// The facts in which kinds of node differ.
+// The properties in which kinds of node differ.
 struct KindTraits {
   enum class Code : std::uint8_t {
     // The nodes are part of quorate, so a crash, a hang or a run that does not repeat is a bug of
@@ -60,16 +60,19 @@ struct KindTraits {
     // The nodes are linked into the worker, whose memory is restored after each run
     // (process_image.h).
     linked,
-    // The nodes are separate programs. The death of a worker is not a verdict on the nodes, and
-    // runs are costly: workers stay warm, searches branch, and sweeps fit their seeds to the time.
+    // The nodes are separate programs, so a worker's death is not their fault. Runs are expensive:
+    // workers are reused (warm_workers.h), searches fork runs (brancher.h), and sweeps run as many
+    // seeds as time allows.
     loaded,
   };
 
   Code code = Code::linked;
-  std::span<const Clause> clauses = {};                   // empty: those of the common checks
+  // The fault model's clauses; empty: those of the common checks.
+  std::span<const Clause> clauses = {};
   std::span<const std::string_view> counted_probes = {};  // the names for Coverage::probe_counts
-  std::array<std::string_view, 2> profiles = {};          // with a fixed and with an elected leader
-  // For `shrink`: takes the node with that number out of the kind's own keys.
+  // The protocol's name with a fixed leader, and with an elected one.
+  std::array<std::string_view, 2> profiles = {};
+  // For `shrink`: removes the node with the given number from the kind's own scenario keys.
   std::function<void(Scenario&, std::int64_t)> remove_node = [](Scenario&, std::int64_t) {};
   std::string_view scenario_noun = "scenario";  // what a sweep's report calls a scenario
   // A sweep that is not told when to stop ends early once each scenario has had this many seeds.
@@ -81,7 +84,7 @@ struct KindTraits {
   // The processor time without progress after which a run counts as endless. The default depends
   // on `code`.
   std::optional<std::int64_t> endless_after_cpu_ms = {};
-  // The line of the user's code to which reports link a failure that names none itself.
+  // The source line to which reports link if a failure has no location of its own.
   std::optional<reports::SourceLine> source = {};
   bool any_majority_suffices = true;  // false: no fault leaves a node down permanently
   // A sentence for the report of always_repeats: what else may make two runs of these nodes differ.
@@ -103,25 +106,25 @@ class NodeKind {
   const KindTraits& traits() const { return traits_; }
   std::optional<reports::SourceLine> source() const { return traits_.source; }
 
-  // Returns the words by which a printed command names these nodes.
+  // Returns the command-line arguments that select these nodes, for printed commands.
   virtual reports::ShellCommand arguments() const { return {}; }
 
   // Returns the command that replays the run of this scenario file and seed.
   virtual std::string repro(const std::string& file, std::uint64_t seed) const;
 
-  // What tells the shards of different systems apart. Empty for nodes that are compiled in.
+  // Identifies the system, to tell shards of different systems apart. Empty for compiled-in nodes.
   virtual reports::SystemId system_id() const { return {}; }
 
   // ---- preparation
 
-  // Tries out the nodes before a search of these scenarios, which need not be fitted yet. Throws
-  // BadInput or CannotRun if no run could succeed.
+  // Tries out the nodes before a search of `scenarios`. May be called before fit(). Throws BadInput
+  // or CannotRun if no run could succeed.
   virtual Prepared prepare(const std::vector<Scenario>& scenarios) const;
   // Takes the finished runs of Prepared::tours. Returns the names of the further scenarios that the
   // default sweep needs.
   virtual std::vector<std::string> learn(const Tours& /*tours*/) const { return {}; }
-  // Completes a scenario that has been read with what only runs of these nodes can tell. Makes
-  // those runs, unless the two functions above have their results.
+  // Completes a parsed scenario with data that only trial runs can provide, such as call sites.
+  // Makes those runs, unless prepare() and learn() already have the results.
   virtual void fit(Scenario& /*scenario*/) const {}
 
   // ---- runs
@@ -136,7 +139,7 @@ class NodeKind {
   virtual bool allows_events(std::uint64_t /*count*/) const { return false; }
   RepeatSample& repeat_sample() const { return repeat_sample_; }
   WarmWorkers& warm_workers() const;
-  // The messages of the assertions after which runs go on. A change replaces the warm workers.
+  // The messages of the assertions that do not end a run. Adding one restarts the warm workers.
   const std::vector<std::string>& known_assertions() const { return known_assertions_; }
   void add_known_assertions(const std::vector<std::string>& messages) const;
   // Returns what further runs tell about a violation. A full report appends it to the sentence.
@@ -152,7 +155,7 @@ class NodeKind {
   // Adds what a search can tell about a run that has failed in a sweep.
   virtual void diagnose(const Scenario& /*scenario*/, const Violated& /*seen*/,
                         reports::ReplayResult& /*story*/) const {}
-  // The part of a violation's sentence that its story follows. Empty: none.
+  // Returns the id in a violation's sentence that the report should track through the run, or "".
   virtual std::string followed_in(const std::string& /*sentence*/) const { return {}; }
   // Describes the cluster for a report, as in "3 nodes".
   virtual std::string describe(const Scenario& scenario, std::uint32_t nodes) const;
@@ -169,15 +172,15 @@ class NodeKind {
   }
   // Returns whether the kept failures of `scenario` are to be run now.
   virtual bool covers(const std::string& /*scenario*/) const { return true; }
-  // If the scenario runs a user's whole test command, as every sweep does with seed 0, returns how
-  // many of the scenarios before it in scenarios() are that command's single tests.
+  // If the scenario runs a user's whole test suite, returns the number of its single tests, which
+  // precede it in scenarios(). Every sweep runs such a scenario with seed 0.
   virtual std::optional<std::uint64_t> together_of(const Scenario& /*scenario*/) const {
     return {};
   }
-  // Whether the scenario is a test that has failed before the sweep, which then begins with it.
+  // Returns whether the scenario is a test that failed before this sweep. Such tests run first.
   virtual bool has_failed_before(const Scenario& /*scenario*/) const { return false; }
-  // Replaces the kind's own keys by the values that the scenario's seed draws. The other keys are
-  // already pinned.
+  // Fixes the kind's own keys at the values that the scenario's seed draws. The common keys are
+  // already fixed.
   virtual void pin(Scenario& /*scenario*/) const {}
   // For `shrink`: each change puts a key back to its plainest value.
   virtual std::vector<ScenarioChange> simplifications() const;
@@ -185,7 +188,8 @@ class NodeKind {
   // ---- checks and probes
 
   virtual std::span<const About> checks() const;
-  // The probes that these scenarios should reach. Sorted, if runs may name further ones.
+  // Returns the coverage probes that `scenarios` should reach. The list must be sorted if runs can
+  // report additional probes.
   virtual std::vector<std::string> probes_of(const std::vector<Scenario>& /*scenarios*/) const {
     return {};
   }
@@ -202,7 +206,7 @@ class NodeKind {
   virtual const NodeKind* without_mistake() const { return nullptr; }
 
  protected:
-  // For facts that are known only after the construction.
+  // For traits that are known only after construction.
   KindTraits& mutable_traits() { return traits_; }
 
  private:
@@ -213,11 +217,11 @@ class NodeKind {
   mutable std::shared_ptr<WarmWorkers> warm_workers_;
 };
 
-// Returns the scenario with all that the seed draws written out, also for the kind's own keys.
+// Returns the scenario with every value that `seed` draws made explicit, including the kind's keys.
 Scenario pinned(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed);
 
-// The same nodes with the mistake of that name. Throws BadInput, which begins with `option`, if
-// there is none.
+// Returns `sound` with the planted bug `name` enabled. If there is no such bug, throws BadInput
+// with a message that begins with `option`.
 std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,
                                         const std::string& name);
 
@@ -228,7 +232,7 @@ std::string command_that_shows_mistake(const NodeKind& kind);
 void check_mistake_can_show(const NodeKind& kind, const std::string& option,
                             const std::vector<Scenario>& scenarios);
 
-// Returns the kind's program with these words, and with those that name its nodes.
+// Returns a command line made of kind.program(), `words` and kind.arguments().
 reports::ShellCommand command_of(const NodeKind& kind, const std::vector<std::string>& words);
 // Returns a command such as "quorate replay a.json --seed 7 --mistake skips_crc".
 reports::ShellCommand command_for(const NodeKind& kind, const char* verb, const std::string& file,

@@ -16,8 +16,8 @@ namespace quorate::sim {
 struct PlannedDrill {
   std::string scenario;   // one of NodeKind::scenarios()
   reports::Drill report;  // the report for the case that no check notices the drill
-  // The checks that the user has written, with the key of each. They run after Drill::promise has
-  // had its chance.
+  // Maps the name of each user-defined check to its key in the system file. These checks run after
+  // the check of Drill::promise.
   std::map<std::string, std::string> own_checks = {};
   // A variant of `scenario` with the full wait. Set if `scenario` saves time by a short wait, which
   // may fail a slow system.

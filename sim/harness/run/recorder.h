@@ -20,20 +20,20 @@ class Recorder final : public ClientListener {
   Recorder(const Scenario& scenario, const World& world, Cluster& cluster, bool explains_messages,
            EventSink sink);
 
-  // For the cluster; the arguments are those of RunEvent.
+  // Called by the cluster to record a note. The arguments set the RunEvent's fields.
   void note(NodeId node, std::string text, std::string caption, NodeId peer = {},
             std::string_view lesson = {});
   // Records the node's state if it has changed. With `is_shown` it appears in the usual trace and
   // the picture.
   void state(NodeId node, std::string words, bool is_shown);
-  // The node's code gets a message, whose words are those that its send had.
+  // Records that the node's code receives a message. `words` must match those of its send event.
   void delivery(NodeId node, NodeId from, const std::string& words);
   // For messages that do not go through the world's pipes. send() returns the ticket for carry().
   std::uint64_t send(Party from, Party to, std::string_view bytes, bool is_damaged);
   // Records the arrival or loss of a message. `is_queued`: the message has come to a connection
   // that its receiver has not accepted.
   void carry(std::uint64_t ticket, bool has_come, bool is_queued = false);
-  // For files that are not on the world's disks: a change, or else a sync.
+  // Records a change or a sync of a file that is not on the world's disks.
   void used_disk(NodeId node, bool is_sync, std::string text);
   // Records a note that appears in the trace, but says little about the node's state.
   void note_routine(NodeId node, std::string text);
@@ -42,7 +42,7 @@ class Recorder final : public ClientListener {
   // A line of a program's log.
   void note_logged(NodeId node, std::string_view process, std::string_view line, bool is_routine,
                    RunEvent::Salience salience = {}, Duration before_start = {});
-  // Notes what the process has printed since the last time as that node's output.
+  // Records what this process has printed since the last call as the output of `node`.
   void note_output(NodeId node);
   // Returns the number of the node's last event, or 0 if it has had none.
   std::uint64_t last_event(NodeId node) const { return known_[node].last_event; }
@@ -58,7 +58,7 @@ class Recorder final : public ClientListener {
   void ended(const Request& request, const Answer& answer) override;
 
  private:
-  // What the events so far have said of a node.
+  // A node's state according to the events recorded so far.
   struct Known {
     struct Change {
       ByteCount ends_at;
@@ -104,16 +104,16 @@ class Recorder final : public ClientListener {
   std::uint64_t count_ = 0;
   PerNode<Known> known_;
   std::uint32_t requests_ = 0;
-  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> open_;  // by client and place
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> open_;  // by client and slot
   std::map<std::size_t, std::uint64_t> tickets_;                           // by Carried::number
   std::map<std::uint64_t, Message> under_way_;                             // by ticket
   std::deque<Message> arrived_;  // in this step, and not delivered yet
-  // The cause of what a party does in this step: what it has received, a sync, or a fault (party
-  // 0).
+  // For each node or client, the event that caused its activity in this step: a receive or a sync.
+  // A fault is stored under key 0.
   std::map<Party, std::uint64_t> causes_;
 };
 
-// Notes for the lines of a node's output.
+// Returns a note event for each line of a node's output.
 std::vector<RunEvent> output_notes(Party node, Time at, std::string_view output);
 
 }  // namespace quorate::sim

@@ -15,7 +15,7 @@ struct RepeatOptions {
   // Executes the program again if possible (second_run.h), which takes a few milliseconds. With
   // warm workers, a different worker makes the second run.
   bool is_thorough = true;
-  // The number of repetitions, up to 4. Two addresses may happen to lead to the same decision.
+  // The number of repetitions, up to 4. Two memory layouts may give the same run by chance.
   int times = 1;
   bool goes_on = false;  // as in the RunOptions of the first run
 };

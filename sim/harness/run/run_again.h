@@ -1,4 +1,4 @@
-// A cluster's request to make the run under way again, from its start and in the same process.
+// An exception with which a cluster restarts the current run from scratch, in the same process.
 //
 // A cluster throws it from begin() or from a step, after it has noted what to do differently. The
 // next attempt (RunContext::attempt) must be the same run up to the point of the throw. The cluster

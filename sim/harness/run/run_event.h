@@ -1,4 +1,4 @@
-// One event of a run: when, at whom, what, and because of which other event.
+// One event of a run: its time, its node or client, what happened, and the event that caused it.
 //
 // A run yields them in the order of their times. Trace, story, picture and page are views of them.
 #pragma once
@@ -29,24 +29,24 @@ struct RunEvent {
     down,
     lead,      // a node begins or ceases to lead
     store,     // a node changes its file
-    sync,      // its cause is the last change that is durable now
+    sync,      // `cause` is the last change that this sync made durable
     delivery,  // a node's code gets a message
     request,   // a client begins a request, or retries it
     answer,    // a client's request ends
     send,
-    receive,  // its cause is the send, as is that of a loss
+    receive,  // for `receive` and `loss`, `cause` is the send
     loss,
   };
 
-  // What a note is to a story.
+  // How important a note is for explaining a failure.
   enum class Salience : std::uint8_t {
-    usual,    // the node's or client's own words
+    usual,    // the node's or client's own output
     low,      // the simulator's bookkeeping, such as a connection or a partial read
     outcome,  // a process has ended, or an action or a try of a request has failed
     high,     // the damage that a fault has done
   };
 
-  static constexpr std::size_t kValueBytes = 32;  // a workload's values begin with their names
+  static constexpr std::size_t kValueBytes = 32;  // enough for the id that begins each value
 
   Type type = Type::note;
   Time at;
@@ -54,11 +54,11 @@ struct RunEvent {
   // The other end of a message, or the node of a fault. For a note, it is set if the note says only
   // that a message goes to this peer.
   Party peer = 0;
-  std::string text = {};     // its line in the usual trace; empty: it has none
-  std::string caption = {};  // its words in the picture; empty: it has none
-  bool is_damaged = false;   // these two as in MessageWords
+  std::string text = {};     // the event's line in the default trace; may be empty
+  std::string caption = {};  // the event's label in the sequence diagram; may be empty
+  bool is_damaged = false;   // this and `is_routine` are as in MessageWords
   bool is_routine = false;
-  std::string detail = {};  // its words if it has no text; of a logged line, the line alone
+  std::string detail = {};  // used if `text` is empty; for a log line, the bare line
   std::string lesson = {};  // what a student should learn from it; mostly empty
 
   std::uint64_t number = 0;  // from 1
@@ -80,7 +80,7 @@ struct RunEvent {
   bool is_alarming = false;  // the printed line is an error or a warning
 
   std::string printed = {};    // for a logged line: "PROCESS| LINE", with the line unedited
-  Duration before_start = {};  // a line of the warm-up has the time 0, but came this much earlier
+  Duration before_start = {};  // for a warm-up line, whose `at` is 0: how much earlier it came
 
   const std::string& words() const { return text.empty() ? detail : text; }
   bool is_of_node() const { return party != 0 && !is_client(party); }

@@ -1,4 +1,4 @@
-// The result of one run, of any kind of node, and what can be asked for beside its verdict.
+// The options and the result of one run, for any kind of node.
 #pragma once
 
 #include <atomic>
@@ -30,8 +30,8 @@ struct Opening {
   std::optional<After> after;
 };
 
-// What became of one fault of the plan. Without padding, which Valgrind would report when it is
-// sent.
+// The outcome of one planned fault. The struct must have no padding, since Valgrind would report
+// the uninitialised bytes when a worker sends it.
 struct FaultFate {
   enum class Injection { never, late, in_time };  // late: the clients were done
 
@@ -41,10 +41,10 @@ struct FaultFate {
       NoEffect::none;  // only for a listed fault, in a run that has reached its end
 };
 
-// Makes a run diverge from the one that its seed gives. Without dice and spared faults it changes
-// nothing, and only says where runs that follow each other may diverge (brancher.h).
+// Makes a run diverge from the one that its seed gives. Without `later_seed` and `spared` it
+// changes nothing, and only marks the time at which subsequent runs may diverge (brancher.h).
 struct Branch {
-  Time after;                               // the last instant that is the same; before 0: none is
+  Time after;                               // the last shared instant; negative: none
   std::optional<std::uint64_t> later_seed;  // the seed of all later draws
   std::vector<std::size_t> spared;          // the faults of the plan that are not injected
 };
@@ -85,7 +85,7 @@ struct RunResult {
   };
   // The run has reached the simulator's limit of events or processor time.
   struct TooLong {};
-  // The run has ended without a verdict, and has no figures.
+  // The run ended without a verdict or statistics.
   struct Aborted {
     enum class Blame : std::uint8_t { limit_of_simulator, bad_input, own_bug };
 
@@ -96,7 +96,7 @@ struct RunResult {
   // A check that could not be made in a run that has come to its end.
   struct OpenCheck {
     std::string name;
-    std::string reason = {};  // empty: it had too much to search
+    std::string reason = {};  // empty: the check exceeded its search budget
   };
 
   std::variant<Passed, Failed, TooLong, Aborted> outcome;
@@ -105,16 +105,16 @@ struct RunResult {
   std::uint64_t digest = 0;
   std::uint64_t happenings = 0;  // steps of the world
   Time ended_at;
-  Time workload_ended_at;    // before the requests that the checks add
+  Time workload_ended_at;    // excludes the requests that checks add
   std::int64_t took_us = 0;  // on this machine; only run_all() measures it
   std::int64_t cpu_us = 0;   // processor time, with RunOptions::measures_cpu
   std::uint32_t nodes = 0;
   std::uint64_t faults = 0;            // the number of injected faults
   std::vector<FaultFate> fault_fates;  // one for each of the scenario's `faults`, then drawn ones
   reports::AimedFaults aimed_faults;   // empty unless the run has reached its end
-  std::uint64_t committed = 0;         // records or commands
-  AnswerCounts answers;                // to the workload's requests
-  AnswerCounts added_answers;          // to those that checks have added
+  std::uint64_t committed = 0;         // the number of committed records or commands
+  AnswerCounts answers;                // the answers to the workload's requests
+  AnswerCounts added_answers;          // the answers to requests that checks added
   Coverage coverage;
 
   // These are filled only if RunOptions asks for them.
@@ -162,7 +162,7 @@ struct RunResult {
   const Failed& failed() const { return std::get<Failed>(outcome); }
 };
 
-// `reason`: empty for a limit of events or time.
+// Returns an Aborted result or, if `reason` is empty, a TooLong one.
 inline RunResult without_verdict(std::string reason, RunResult::Aborted::Blame blame = {},
                                  bool spoils_all_runs = false) {
   RunResult result;

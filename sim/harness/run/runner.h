@@ -24,31 +24,31 @@ namespace quorate::sim {
 
 class Runner {
  public:
-  // A run that takes more steps is not judged; with a trusted kind it is a violation.
+  // A run with more steps has no verdict or, if kind.is_trusted(), is a violation.
   static constexpr std::uint64_t kMostHappenings = kMostEvents;
 
   // `kind` must outlive this object.
   explicit Runner(const NodeKind& kind) : Runner(kind, kind.make_cluster()) {}
   Runner(const NodeKind& kind, std::unique_ptr<Cluster> cluster)
       : kind_(kind), cluster_(std::move(cluster)) {}
-  Runner(const Runner&) = delete;  // its cluster knows where its world is
+  Runner(const Runner&) = delete;  // the cluster points to `world_`
   Runner& operator=(const Runner&) = delete;
 
-  // The scenario must stay until the run is over.
+  // `scenario` must outlive the run.
   RunResult run(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
 
-  // To stop in the middle: run() is begin(), advance() for as long as each says that the run goes
-  // on, end() and result(). After a RunAgain, advance() returns with the run at its start.
+  // For stepping through a run. run() is equivalent to begin(), advance() until either returns
+  // false, end() and result(). After a RunAgain, advance() returns with the run at its start.
   bool begin(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
   bool advance(std::uint64_t steps = 1);
-  void end();  // makes the checks of a whole run, unless one is violated already
+  void end();  // runs the end-of-run checks, unless there is already a violation
   RunResult result();
 
-  // In place of advance(), end() and result().
+  // Completes the run, as advance(), end() and result() would.
   RunResult finish();
 
-  // For a trunk (brancher.h): a run that has begun without a branch, and records nothing.
-  // Makes all steps up to that time. False: the run is abandoned. Throws CannotRun.
+  // Runs up to the time `last`, for brancher.h. Requires a run that began without a Branch and
+  // records nothing. Returns false if the run was abandoned. Throws CannotRun.
   bool pause_at(Time last);
   void forked() { is_forked_ = true; }
   // Finishes a paused run, and returns the same as run() would for `scenario` and `options`. The
@@ -62,13 +62,13 @@ class Runner {
   const Verdict& verdict() const { return checker_->verdict(); }
   bool is_running() const { return is_running_; }
   const Plan& plan() const { return plan_; }
-  const Happening& last() const { return last_; }  // what advance() has seen last
+  const Happening& last() const { return last_; }  // the latest event that advance() handled
   // Sets a listener for the clients of later runs, or null for none. It must outlive those runs.
   void set_listener(ClientListener* listener) { listener_ = listener; }
 
  private:
-  // An invariant that breaks in what `act` does is a violation like others, if it may be the
-  // nodes' own. Programs throw nothing, so there it is a bug of quorate, and is passed on.
+  // Calls `act`, and reports a broken invariant as a violation if the nodes' code may have thrown
+  // it. Separate programs can't throw, so with them it is a bug in quorate, and is not caught.
   template <class Act>
   void guarded(Act act);
   bool begin_attempt();
@@ -120,10 +120,11 @@ class Runner {
   std::uint32_t attempt_ = 0;
   std::uint64_t events_told_ = 0;  // the events passed to on_event, by all attempts
   bool is_before_branch_ = false;
-  bool is_running_ = false;  // what begin() or advance() has said last
+  bool is_running_ = false;  // the latest result of begin() or advance()
   bool is_forked_ = false;
   bool must_recover_ = false;
-  bool has_continued_at_end_ = false;  // so the cluster has looked at what late faults did
+  // Cluster::continues_at_end() returned true, so the effects of late faults were checked.
+  bool has_continued_at_end_ = false;
   Plan plan_;
   Checker* checker_ = nullptr;
   World world_;
@@ -142,7 +143,7 @@ class Runner {
   // When the clients were first done; never() if they have asked nothing.
   Time workload_ended_at_;
   Time last_read_at_;               // when the checks last asked for a read
-  Time connections_awaited_after_;  // the end of the faults, when await_connections() last asked
+  Time connections_awaited_after_;  // the last Faults::over_at() that await_connections() handled
   bool clients_done_ = false;
   bool is_given_up_ = false;
   bool has_reached_end_ = false;

@@ -1,10 +1,10 @@
 // Runs in worker processes: the one way to make many runs, and to run code that may crash.
 //
-// If a worker dies of a run, or a test framework or sanitizer complains in it, that is the run's
-// violation. For a trusted kind it is a bug of quorate, and these functions throw.
+// If a run kills its worker, or a test framework or sanitizer reports an error, that is the run's
+// violation. If kind.is_trusted(), it is a bug in quorate instead, and these functions throw.
 //
-// Nodes that have memory of their own run in warm workers (warm_workers.h), where such a death
-// leaves the run without a verdict. If their set-up fails, these functions throw CannotRun.
+// Nodes that are separate programs run in warm workers (warm_workers.h), where such a death leaves
+// the run without a verdict. If their set-up fails, these functions throw CannotRun.
 //
 // Each run of linked code starts from the same image of the process. Unless the kind is trusted, a
 // sample of the runs (repeat_sample.h) is made a second time, and a difference is a violation.
@@ -33,7 +33,8 @@ struct RunOrder {
 };
 
 struct Jobs {
-  // Worker processes. 0 is for a few short runs: none if the kind is trusted, and otherwise one.
+  // The number of worker processes. 0, meant for a few short runs, uses no worker if
+  // kind.is_trusted(), and otherwise one.
   int count = 0;
   const std::atomic<bool>* interrupted = nullptr;
   // A run in a warm worker that takes more real time than this, its set-up aside, has no verdict.
@@ -50,8 +51,8 @@ int run_all(const NodeKind& kind, std::size_t count,
             const std::function<RunOrder(std::size_t)>& order, const Jobs& jobs,
             const std::function<bool(std::size_t, RunResult&)>& take);
 
-// Makes one run. A run that dies has the events up to its death. A run that passes is made a second
-// time, unless its events are asked for, or `checks_repeats` is off.
+// Makes one run. If its worker dies, the result has the events up to then. A passing run is
+// repeated to check determinism, unless its events are requested or `checks_repeats` is off.
 RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                   const RunOptions& options = {});
 

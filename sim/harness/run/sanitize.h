@@ -1,9 +1,9 @@
-// The one place at which the nodes' text enters results: every result and event of a run passes it.
+// Cleans up text from the nodes. Every result and event of a run passes through here.
 //
-// Afterwards the text is valid UTF-8, with a '?' for each other byte, and has no secret. Control
-// characters stay, since each format escapes them in its own way. Names by which a user or a
-// scenario refers to something stay, too: those of checks, probes, sites, roles and functions. So
-// does the history, whose values `quorate check` compares.
+// Invalid UTF-8 bytes become '?', and secrets are hidden. Control characters are kept, since each
+// output format escapes them in its own way. The names of checks, probes, sites, roles and
+// functions are unchanged, since users and scenarios refer to them. So is the history, whose values
+// `quorate check` compares.
 #pragma once
 
 #include "sim/harness/run/run_result.h"

@@ -1,5 +1,5 @@
-// A kind of node for tests of the harness: one node that confirms every write, and a function of
-// the test that runs at each of its starts. Its runs are made by warm workers.
+// A kind of node for testing the harness. Its single node confirms every write, and calls the
+// test's `on_start` whenever it starts. It runs in WarmWorkers.
 #pragma once
 
 #include <atomic>

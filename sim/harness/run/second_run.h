@@ -4,8 +4,8 @@
 // uninitialised memory. If the program is executed again, the addresses of code and statics differ
 // too, and whatever the program draws before its first run is drawn again.
 //
-// Nodes that have memory of their own get a warm worker instead, and so their set-up is made again
-// only if that is another worker.
+// Nodes that are separate programs use a warm worker (warm_workers.h) instead, so their set-up is
+// repeated only if a different worker makes the second run.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct SecondRun {
   int layout = 1;                   // selects the memory layout: 1 to 9
   bool starts_program = false;      // execute the program again if possible; otherwise only fork
   bool goes_on = false;             // as in RunOptions
-  bool records_bytes = false;       // the result has the events that have bytes
+  bool records_bytes = false;       // return the events that carry bytes
   std::uint32_t avoids_worker = 0;  // as in RunOptions
 };
 

@@ -9,8 +9,8 @@ namespace quorate::sim {
 
 // A number at the end of the string matches only as a whole: "order-1" is not in "order-17".
 //
-// A key and a number, as in "k3 7", are also found apart, as stores keep them: the number within
-// kReach bytes after the key, and before the next such key.
+// A key and a number, as in "k3 7", also match if they are stored separately. The number must then
+// follow within kReach bytes of the key, and before the next such key.
 class SoughtText {
  public:
   static constexpr std::size_t kReach = 256;
@@ -18,7 +18,7 @@ class SoughtText {
   explicit SoughtText(std::string text);
 
   std::optional<std::size_t> find_in(std::string_view bytes) const;
-  // The text and what surrounds it, on one line. `at`: from find_in().
+  // Returns the match and its context as one line. `at` is a result of find_in().
   std::string excerpt(std::string_view bytes, std::size_t at) const;
   const std::string& text() const { return text_; }
 
@@ -26,7 +26,7 @@ class SoughtText {
   std::optional<std::size_t> number_after_key(std::string_view rest) const;
 
   std::string text_;
-  std::string key_, number_;  // empty: the text has another form
+  std::string key_, number_;  // empty unless `text_` is a key and a number
 };
 
 }  // namespace quorate::sim

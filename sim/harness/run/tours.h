@@ -1,4 +1,4 @@
-// Tours: the few runs from which the sites of programs are learned.
+// Tours: a few initial runs that discover the programs' call sites (see Site).
 //
 // They are the same in every command, so a run that aims at sites still depends only on its
 // scenario and seed. They may be made in parallel, as their results are taken in order.
@@ -39,12 +39,12 @@ class Tours {
   // The plan must outlive this object.
   explicit Tours(const TourPlan& plan) : plan_(plan) {}
 
-  // `is_reported`: the run gets the further checks of any run of a sweep.
+  // Returns the `nth` tour's run. With `is_reported`, it is checked like any other run of a sweep.
   RunOrder order(std::size_t nth, bool is_reported) const;
   // Takes the result of the next tour. Requires !is_complete().
   void add(const RunResult& run);
   bool is_complete() const { return is_complete_; }
-  // False: a tour has met a limit, which it might not on a faster machine.
+  // Returns false if a tour hit a limit, which it might not have hit on a faster machine.
   bool have_verdicts() const { return have_verdicts_; }
   // Returns the sites so far, sorted by name.
   std::vector<Site> sites() const;

@@ -35,7 +35,7 @@ struct TraceFilter {
   static std::vector<std::string> known_kinds();
 
   std::vector<std::string> kinds = {};
-  std::vector<Party> parties = {};  // empty: all; faults and violations are shown with any
+  std::vector<Party> parties = {};  // empty: all; faults and violations ignore this filter
   bool has_numbers = false;         // each line begins with the number of its event
 
   bool lets_through(const RunEvent& event) const;

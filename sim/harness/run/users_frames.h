@@ -1,6 +1,6 @@
-// The user's frames in a violation that no process's end names: a hang, or a replica's exception.
+// Finds the user's stack frames for violations without a crash: a hang, or a replica's exception.
 //
-// A worker only records their stacks. Its parent looks them up, since it can remember the answers.
+// A worker only records the raw stacks. Its parent symbolizes them, since it can cache the results.
 #pragma once
 
 #include "sim/harness/check/verdict.h"
@@ -8,9 +8,9 @@
 
 namespace quorate::sim {
 
-// Sets Violated::stuck_stacks to those of the threads that say most about a hang: the threads whose
-// data nobody takes, or else those that wait for a lock. Healthy servers have neither for long.
-// Only in a deadlock do other waits count.
+// Sets Violated::stuck_stacks from the threads that best explain a hang: those blocked on handing
+// over data, or else those waiting for a lock. Neither wait lasts long in a healthy server. Other
+// waits count only in a deadlock.
 void record_stuck_threads(const FailureDetails& details, Violated& violated);
 
 // Turns Violated::stuck_stacks and ::throw_stack into fields of its finding, and clears them.

@@ -1,7 +1,7 @@
-// Worker processes that stay for as long as their kind of node, and get their runs by message.
+// A pool of worker processes that live as long as their NodeKind, and receive runs as messages.
 //
-// They are for nodes that have memory of their own, whose set-up takes seconds: a worker makes it
-// once, for all sweeps, stories and searches of a command. A worker that dies is replaced.
+// They are for nodes that are separate programs, whose set-up takes seconds. Each worker does the
+// set-up once, for all runs of a command. A worker that dies is replaced.
 #pragma once
 
 #include <cstddef>
@@ -23,14 +23,15 @@ class WarmWorkers {
   WarmWorkers(const WarmWorkers&) = delete;
   WarmWorkers& operator=(const WarmWorkers&) = delete;
 
-  // As run_all(), but without second runs. `order` is called in this process, and so is on_event.
-  // `take` may call this function again.
+  // Like run_all(), but does not repeat runs to check determinism. `order` and on_event are called
+  // in this process. `take` may call this function again.
   int run(std::size_t count, const std::function<RunOrder(std::size_t)>& order, const Jobs& jobs,
           const std::function<bool(std::size_t, RunResult&)>& take);
 
-  // Names the runs that will probably be ordered next. While run() waits, idle workers make them
-  // in this order, and a later order for the same run gets that result. Those that have begun stay
-  // until they are ordered or forgotten. Requires that the orders have no on_event.
+  // Announces the runs that will probably be requested next. While run() waits, idle workers make
+  // them in this order, and a later request for the same run reuses the result. A run that has
+  // begun is kept until it is requested, or until forget_expected(). The orders must have no
+  // on_event.
   void expect(const std::vector<RunOrder>& orders, const Jobs& jobs);
   void forget_expected() { expected_.clear(); }
 
