@@ -1,4 +1,4 @@
-// The scenario files of one kind of node: the common keys with the kind's own, and what it refuses.
+// The scenario format for one kind of node: the common keys, its own keys, and what it rejects.
 #pragma once
 
 #include <string>
@@ -37,11 +37,12 @@ class ScenarioFormat {
     return features_ | kOwnKeys | (scenario.elects ? kElectedLeader : kFixedLeader);
   }
 
-  // The number of nodes, unless the kind allows a scenario another. 0: any is allowed.
+  // Returns the system's own number of nodes, or 0 if any is allowed. A kind may still let a
+  // scenario override it.
   virtual std::int64_t fixed_nodes() const { return 0; }
   virtual Offers offers() const { return {}; }
   virtual std::vector<Role> roles() const { return {}; }
-  // Why a key is refused that needs the features `missing`.
+  // Returns the error message for a key that needs the unsupported features `missing`.
   virtual std::string refusal(Features missing) const;
   // Reports the errors that the common checks (scenario_sense.h) can't detect.
   virtual void check(const Scenario& /*scenario*/, const reading::Place& /*whole*/) const {}

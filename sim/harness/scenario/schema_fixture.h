@@ -23,7 +23,7 @@ inline void check_generated(const std::string& file, const std::string& fresh) {
   CHECK_MESSAGE(is_fresh, file, " is stale: run this test with QUORATE_WRITE_PAGES=1");
 }
 
-// The table of that page that begins with `head` has these rows.
+// Checks that the table that begins with `head` in `file` consists of `rows`.
 inline void check_table(const std::string& file, const std::string& head, const std::string& rows) {
   std::string page = bytes_of_json_file(QUORATE_SOURCE_ROOT "/" + file);
   REQUIRE(page.find(head) != std::string::npos);
@@ -50,7 +50,7 @@ class SchemaWriter {
  public:
   using Describe = std::string (*)(const KeyShape&);
 
-  // `probe`: the schema of a text of that form.
+  // `probe` is the schema for strings of TextForm::probe.
   explicit SchemaWriter(Describe describe, JsonObject probe = {})
       : describe_(describe), probe_(std::move(probe)) {}
 
@@ -163,7 +163,7 @@ class SchemaWriter {
     JsonObject schema{{"description", json(describe_(key))}};
     if (has_default(key, object)) schema.push_back({"default", key.by_default});
     for (const JsonMember& member : of(key.shape)) schema.push_back(member);
-    // Variations have an object once more, and node-1 is like node-2.
+    // Share the definition: variations repeat each object, and node-1 has the same keys as node-2.
     if (object.family.empty() && key.shape.kind == ShapeKind::object)
       return shared(std::string(key.key.substr(0, key.key.find('-'))), schema);
     if (object.family.empty() || object.family == key.key) return schema;

@@ -1,8 +1,8 @@
 // The first pass over a scenario's JSON, which leaves only keys that the tables know.
 //
-// It converts each duration to the unit of its table. It reports unknown keys and words, and
-// suggests only what these nodes accept. Where the reader goes on after an error, it also follows
-// its own suggestion, so that the later passes find the errors that this one has hidden.
+// It converts each duration to the unit in its table. It reports unknown keys and words, and
+// suggests only what these nodes accept. If parsing continues after an error, the suggestion is
+// applied, so that later passes can find the errors that the misspelling would hide.
 #pragma once
 
 #include "sim/harness/scenario/scenario_format.h"

@@ -13,14 +13,14 @@ namespace quorate::sim::reading {
 // Returns "_ms", "_us", or nothing.
 std::string_view time_unit_of(std::string_view key);
 
-// Returns the further names of a key of that object: none unless it is a duration.
+// Returns the alternative names of `key` in `object`. Only durations have any.
 std::vector<std::string> other_spellings(const KeyShape& key, const Shape& object);
 
 // Returns the key's shape, with its limits in the unit of that spelling.
 Shape shape_as_spelt(const KeyShape& key, std::string_view spelling);
 
-// Converts a value from the unit of that spelling to the key's own. Complains if the value is
-// wrong, or would have to be rounded.
+// Converts `value` from the unit of `spelling` to the key's own. Reports an error if the value is
+// invalid, or would have to be rounded.
 JsonValue in_own_unit(const JsonValue& value, const Place& at, const KeyShape& key,
                       std::string_view spelling);
 
