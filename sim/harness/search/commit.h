@@ -6,8 +6,8 @@
 
 namespace quorate::sim {
 
-// HEAD of the git repository around the working directory; without one, what GitHub or GitLab say
-// in the environment. Empty if unknown.
+// Returns HEAD of the git repository that contains the working directory, or else the commit in
+// GitHub's or GitLab's environment variables. Empty if unknown.
 std::string current_commit();
 
 // A fingerprint of the executable of this process; 0 if that can't be read.

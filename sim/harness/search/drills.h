@@ -1,4 +1,5 @@
-// Makes the drills of a sweep that has found nothing (sim/docs/drills.md).
+// Runs the drills after a sweep finds no failure. A drill breaks the system on purpose, to test
+// whether a check notices (sim/docs/drills.md).
 #pragma once
 
 #include <vector>
@@ -10,8 +11,8 @@
 
 namespace quorate::sim {
 
-// Each drill is an ordinary run of its scenario, with a few seeds until a check notices it. A
-// `known` failure counts if no seed shows another. The result is void if the jobs are interrupted.
+// Runs each drill's scenario with a few seeds, until a check fails. A `known` failure counts only
+// if no seed shows a different one. The result is meaningless if the jobs are interrupted.
 std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<PlannedDrill> planned,
                                         const KnownFailures& known, const Jobs& jobs);
 

@@ -1,4 +1,4 @@
-// The `match` of a known file: a regular expression that says which failures the file covers.
+// The `match` key of a known failure's file: a regular expression for the failures that it covers.
 #pragma once
 
 #include <memory>

@@ -13,12 +13,12 @@ namespace quorate::sim {
 using endings::Likeness;
 using endings::Signature;
 
-// Returns the signature of the first failure of `violated`. The first of these names it:
+// Returns the signature of the first failure of `violated`. It is based on the first of:
 // - For a missed expectation, the scenario's name.
 // - An anomaly that a check has named, or the fields of a crash or of a failed test.
 // - For a sentence that names a line of code, that line.
 // - The sentence_pattern().
-// Its file is named from the root of the repository, and all of its strings are printable.
+// The signature's file is relative to the repository root, and all of its strings are printable.
 Signature signature_of(const Violated& violated, const Scenario& scenario);
 
 // Returns the main clause of a sentence, with a * for nodes, numbers, commands and quoted text:

@@ -1,4 +1,5 @@
-// The stories of a sweep's failures. A run that has failed in several ways has one for each.
+// Builds the story of each failure in a sweep: the few events that led to it. A run with several
+// failures gets one story for each.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +10,12 @@
 
 namespace quorate::sim {
 
-// Makes the run again, for its story. If it passes this time, the story has the violation that was
-// `seen`, with kNotAlone. If it has no verdict this time, the story has nothing but that violation.
-// With `history`, the result includes the clients' history.
+// Replays the run to get its story. If the replay passes, the story reports `seen`, with kNotAlone
+// appended. If the replay has no verdict, the story contains only `seen`. With `history`, the
+// result includes the clients' history.
 reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                const Violated& seen, bool history);
-// The same with fewer runs, where those are costly.
+// Like the above, but uses the result `failed` to save replays if runs are expensive.
 reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                const RunResult& failed, bool history);
 
@@ -28,8 +29,8 @@ std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
 // elsewhere.
 void use_project_paths(endings::Finding& finding);
 
-// Adapts a run's `story` to `failure`, which is one of the run's failures_in(). Only a failure that
-// is not known gets the kind's diagnosis, which takes many runs.
+// Adapts a run's `story` to `failure`, which is one of the run's failures_in(). Skips
+// NodeKind::diagnose(), which takes many runs, if the failure is known.
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,
                                   const Violated& failure, bool is_known,
                                   reports::ReplayResult story);

@@ -1,7 +1,7 @@
-// Reduces the holds of threads in a failing run to those that it needs: the last step of shrink.h.
+// Minimizes the thread suspensions (see Hold) in a failing run. This is the last step of shrink.h.
 //
-// Any change to a hold moves all that follows, so a failure that hangs on the timing of many
-// threads keeps earlier holds that are not its cause. The search therefore begins at the end.
+// Changing a hold shifts all later events, so a failure that depends on the timing of many threads
+// seems to need earlier holds that are not its cause. The search therefore begins at the end.
 #pragma once
 
 #include <functional>
@@ -10,8 +10,8 @@
 
 namespace quorate::sim {
 
-// `made`: the holds of that pinned scenario's run. `fails` gets copies that list ever fewer and
-// plainer holds; the last one for which it returns true is the result.
+// `scenario` must come from pinned(), and `made` lists the holds in its run. Calls `fails` on
+// copies with fewer and simpler holds. The last copy for which it returns true is the result.
 void reduce_holds(Scenario scenario, std::vector<MadeHold> made,
                   const std::function<bool(const Scenario&)>& fails);
 

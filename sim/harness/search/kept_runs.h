@@ -1,4 +1,4 @@
-// The runs that a folder of kept failures needs: trying a kept failure again, and shrinking.
+// Reruns and shrinks kept failures, which sweeps save as files (failure_file.h).
 #pragma once
 
 #include <functional>
@@ -20,9 +20,9 @@ std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder);
 // can't show the failure. Throws ScenarioError.
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file);
 
-// Makes the runs of each file and, if they do not show its failure, searches near them (nearby.h).
-// Shrinks the run that fails unless the file has it already. `on_failure` gets the entries so far
-// whenever one more fails the sweep. Throws ScenarioError if a shrunk scenario is not valid.
+// Replays each file's runs and, if the failure does not recur, searches similar runs (nearby.h).
+// Shrinks the failing run unless the file already contains it. Calls `on_failure` with the entries
+// so far whenever another one fails the sweep. Throws ScenarioError for an invalid shrunk scenario.
 std::vector<reports::KeptFailure> run_kept(
     const NodeKind& kind, const FailureFiles& folder, const SweepOptions& options,
     const Doing& doing,
@@ -33,8 +33,9 @@ std::vector<reports::KeptFailure> run_kept(
 void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenarios,
                      reports::SweepResult& result, const SweepOptions& options, const Doing& doing);
 
-// The time for shrinking all failures, and again for searching near them: half of the sweep's, or a
-// second. Nothing: the sweep has no limit of time.
+// Returns the time limit for shrinking all failures, which also applies separately to searching
+// similar runs. It is half the sweep's limit but at least a second, or nothing for an untimed
+// sweep.
 std::optional<std::int64_t> follow_up_us(const SweepOptions& options);
 
 }  // namespace quorate::sim

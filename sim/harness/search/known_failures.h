@@ -1,7 +1,8 @@
-// The failures that their user has marked as known, and whether a run has any other.
+// The failures that the user has marked as known, each identified by its check and its place (the
+// name of its group).
 //
-// This judges single runs. Whether a known failure has become too frequent is a question about a
-// whole sweep, which reports::is_known() answers.
+// This class looks at single runs. reports::is_known() decides whether a known failure has become
+// too frequent in a whole sweep.
 #pragma once
 
 #include <map>
@@ -25,19 +26,19 @@ class KnownFailures {
   explicit KnownFailures(const std::vector<reports::KeptFailure>& kept);
 
   void add(const std::string& check, const std::string& place);
-  // Returns the place under which a sweep counts one failure of a run: that of the known file which
-  // covers it, or else that of its signature.
+  // Returns the place under which a sweep counts `failure`: the place of the known failure that
+  // matches it, or else the one derived from its signature.
   std::string place_of(const Violated& failure, const Scenario& scenario) const;
   // Returns the path of the known file that has this place, or an empty string.
   std::string file_at(const std::string& check, const std::string& place) const;
   bool has(const std::string& check, const std::string& place) const;
-  // The first failure of a run that is not known. Nothing: all that has failed in it is known.
+  // Returns the run's first failure that is not known, or nothing if all are known.
   std::optional<Violated> first_new(const Violated& violated, const Scenario& scenario) const;
 
   // Returns the names of the known files, sorted, without their folder but with their `match`.
   const std::vector<std::string>& files() const { return files_; }
-  // Returns the known assertions, for NodeKind::add_known_assertions(). The rarest comes first, so
-  // that no other hides its rate.
+  // Returns the known assertions, for NodeKind::add_known_assertions(). They are sorted rarest
+  // first, so that a frequent assertion does not mask the failure rate of a rare one.
   const std::vector<std::string>& assertions() const { return assertions_; }
 
  private:

@@ -21,7 +21,7 @@ reports::SweepResult merge(const std::vector<ShardResult>& parts);
 // parts of the same sweep.
 std::string sweep_difference(const reports::SweepResult& one, const reports::SweepResult& other);
 
-// The same for two sorted lists of the files of known failures.
+// Like sweep_difference(), but compares two sorted lists of known failures' files.
 std::string known_difference(const std::vector<std::string>& one,
                              const std::vector<std::string>& other);
 

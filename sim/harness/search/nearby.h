@@ -18,10 +18,10 @@
 
 namespace quorate::sim {
 
-// How many runs count as near.
+// The number of similar runs that a search tries.
 inline constexpr std::uint64_t kNearbyRuns = 1500;
 
-// Called often, with a few words on the work in hand.
+// A progress callback, called often with a short description of the current work.
 using Doing = std::function<void(const std::string& what)>;
 
 // A failure, and the runs that showed it: each scenario with its own seed.
@@ -30,10 +30,10 @@ struct SoughtFailure {
   std::optional<Scenario> shrunk;
   std::optional<Scenario> original;
   std::optional<std::int64_t> search_us = {};  // the time limit of a nearby search
-  KnownFailures known = {};                    // a search passes over these
+  KnownFailures known = {};                    // the failures that a search ignores
 
-  // Returns whether `violated` is the violation that the shrunk run had when it was written.
-  // In a file without a signature, that violation's place can differ from the record's.
+  // Returns whether `violated` is the violation that the shrunk run had when its file was written.
+  // In a file without a signature, that violation may be in a different group than `record`.
   bool is_as_shrunk(const NodeKind& kind, const Violated& violated) const;
 };
 
@@ -54,11 +54,12 @@ struct NearbySearch {
 NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
                            const Jobs& jobs, const Doing& doing);
 
-// Whether so few nearby runs fail, within a budget of work, that later all might pass by chance.
+// Returns whether so few nearby runs fail, within a work budget, that a later search might miss the
+// failure by chance.
 bool is_rare(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
              const Doing& doing);
 
-// The same, judged only by how many of the runs of its scenario have failed.
+// Like the above, but estimates from the scenario's failure rate: `failed` out of `runs`.
 bool is_rare(std::uint64_t failed, std::uint64_t runs, std::uint64_t nearby_runs = kNearbyRuns);
 
 }  // namespace quorate::sim

@@ -8,10 +8,10 @@ namespace quorate::sim {
 
 class Pace {
  public:
-  // `shortest_us`, at most a minute, is the time until the first turn and between the early ones.
+  // `shortest_us` is the initial delay and the minimum interval. It must not exceed a minute.
   explicit Pace(std::int64_t shortest_us) : shortest_us_(shortest_us), next_us_(shortest_us) {}
 
-  // Returns whether a turn is due, and if so, schedules the next one.
+  // Returns whether the task is due and, if so, schedules its next execution.
   bool is_due(std::int64_t elapsed_us) {
     if (elapsed_us < next_us_) return false;
     next_us_ = elapsed_us + std::clamp(elapsed_us / 4, shortest_us_, kLongestUs);

@@ -1,4 +1,4 @@
-// The time that a search may take. It is processor time, so a busy machine gives the same search.
+// A time limit for a search. It counts processor time, so machine load does not affect the search.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +17,7 @@ class ProcessorBudget {
       : us_(us_per_job.value_or(0) * std::max(jobs, 1)), is_limited_(us_per_job.has_value()) {}
 
   bool is_limited() const { return is_limited_; }  // if so, runs need RunOptions::measures_cpu
-  // `jobs`: how many were occupied for as long as this run took.
+  // Charges the run's processor time once for each of the `jobs` workers that it kept occupied.
   void add(const RunResult& run, int jobs = 1) { of_runs_us_ += run.cpu_us * jobs; }
   // Returns whether `percent` of the budget is used. It takes the greater of two measures: the
   // runs' own times, and the system's time for this process and the workers that have ended.

@@ -1,6 +1,6 @@
-// What a kept file records of its failure, and which failure of a run is that one.
+// The failure described by a failure file, and how to recognise it in a run.
 //
-// That the file's seed shows a failure proves nothing: only the record decides.
+// A failure with the file's seed may be a different one, so only the description is compared.
 #pragma once
 
 #include <optional>
@@ -17,17 +17,19 @@ namespace quorate::sim {
 struct RecordedFailure {
   std::string check;
   std::optional<Signature> signature = {};  // nothing for a file of release 0.6.0 or earlier
-  // The record of such a file. Beside a signature, it is what the file covered before it got one.
+  // The description in such an old file. If `signature` is set, this is what the file matched
+  // before it was given a signature.
   ReleasedFailure released = {};
-  std::optional<FailureMatch> match = {};         // if there is one, it alone decides
-  std::vector<std::string> places_of_twins = {};  // it does not move to these; see is_twin_of()
-  bool is_current = false;  // a run of this build has shown it, so it can't have moved
+  std::optional<FailureMatch> match = {};  // if set, replaces the usual comparison
+  // The groups of similar recorded failures (is_twin_of()), which never count as this one.
+  std::vector<std::string> places_of_twins = {};
+  bool is_current = false;  // the failure was seen in this build, so its code has not moved
 
   // Returns the failure among failures_in(violated) that is the recorded one, if any.
   std::optional<Violated> find_in(const Violated& violated, const Scenario& scenario) const;
   // Returns whether a sweep counts `failure`, whose signature is `seen`, as the recorded one.
   bool covers(const Violated& failure, const Signature& seen, const Scenario& scenario) const;
-  // Returns whether an edit could turn this failure into `other`.
+  // Returns whether an edit of the tested code could turn this failure into `other`.
   bool is_twin_of(const RecordedFailure& other) const;
 };
 

@@ -1,4 +1,4 @@
-// Files as a code host knows them: by their path from the root of the repository.
+// Converts file names to paths relative to the repository root, as a code host expects them.
 #pragma once
 
 #include <optional>
@@ -9,17 +9,18 @@
 
 namespace quorate::sim {
 
-// Returns the path of `file` from the root of the repository. `file` is named as a user or a
-// compiler would: absolute, or from the working directory, the build folder or a folder above
-// these. The repository is the one around the working directory, else the one around the file, else
-// the working directory itself. A name without a folder may also be that of the only such file that
-// git tracks. Returns nothing if the repository has no such file.
+// Returns the path of `file` relative to the repository root, or nothing if the repository has no
+// such file. `file` may be absolute, or relative to the working directory, the build folder or an
+// ancestor of either. A bare file name also matches if git tracks exactly one file of that name.
+// The repository is the one that contains the working directory, else the one that contains the
+// file, else the working directory itself.
 std::optional<std::string> repository_path(const std::string& file);
 
 // Returns `path` as a code host shows it: without "." and "..", and relative if it is below the
 // working directory.
 std::string project_path(const std::string& path);
-// The same for a path that is relative to the working directory, and may lead back into it.
+// Like project_path(), but also simplifies a path that leaves the working directory and re-enters
+// it, such as "../project/a.json".
 std::string plain_path(const std::string& path);
 
 // Returns NodeKind::source(), with its repository_path() if it has one.

@@ -15,11 +15,12 @@ namespace quorate::sim {
 // Returns a name such as "shard-03-of-16.json".
 std::string result_file_name(Shard shard);
 
-// The kind supplies the titles of clauses. Throws ScenarioError with `name`, place and cause.
+// Parses a result. `kind` supplies the titles of the fault model's clauses. Throws ScenarioError
+// with `name`, the position and the cause.
 reports::SweepResult parse_result(const NodeKind& kind, std::string_view text,
                                   const std::string& name);
 
-// False unless the file is a result of a sweep that has come to its end.
+// Returns whether `file` contains the result of a sweep that ran to completion.
 bool is_finished_result(const std::string& file);
 
 // Reads these files, and the shard-*.json in these folders and below them. An empty file is left

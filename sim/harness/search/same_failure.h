@@ -11,17 +11,18 @@
 
 namespace quorate::sim {
 
-// Returns the most distant likeness at which a smaller run still shows the failure. For a check of
-// the fault model, any violation will do. But one check covers all crashes, and another all of a
-// scenario's expected answers, which a run with fewer requests soon misses differently.
+// Returns the weakest Likeness at which a smaller run still counts as showing `failure`. For a
+// check of the fault model, any violation of that check will do. Others need a closer match: one
+// check covers all crashes, and another all expected answers, which a run with fewer requests
+// easily misses for a different reason.
 inline Likeness usual_likeness(const NodeKind& kind, const Violated& failure) {
   if (reports::is_expectation(failure.check)) return Likeness::identical;
   return !failure.clause.empty() || kind.is_trusted() ? Likeness::related : Likeness::reworded;
 }
 
-// Returns whether the first failures of both runs have that likeness or a closer one, and their
-// further failures are in the same groups. Two bugs may share a group, so unless any related
-// failure will do, `one` must also lie within the lines of `other`.
+// Returns whether the first failures of both runs are at least as similar as `likeness`, and their
+// further failures are in the same groups. Two bugs may share a group, so unless `likeness` is
+// `related`, the source lines of `one` must also be a subset of those of `other`.
 inline bool is_same_failure(const Violated& one, const Violated& other, const Scenario& scenario,
                             Likeness likeness) {
   const auto compared = [&scenario](const Violated& left, const Violated& right) {

@@ -1,5 +1,5 @@
-// The scenario that a word of a command line means: a file, a kept failure, or a name that the kind
-// of node knows.
+// Resolves a command-line argument (`word`) to a scenario. The argument names a scenario file, a
+// failure file, or one of NodeKind::scenarios().
 #pragma once
 
 #include <cstdint>
@@ -10,25 +10,25 @@
 
 namespace quorate::sim {
 
-// The `file` of the result is the word. A kept failure stands for its shrunk scenario or, until
-// it has one, for its original run. Throws ScenarioError, with names that are like the word.
+// Returns the scenario, with `file` set to `word`. A failure file yields its shrunk scenario or, if
+// it has none yet, its original run. Throws ScenarioError, which suggests similar names.
 Scenario find_scenario(const NodeKind& kind, const std::string& word);
 
 // Like find_scenario(), but does not call NodeKind::fit().
 Scenario unfitted_scenario(const NodeKind& kind, const std::string& word);
 
-// Replaces each word that names a folder by the folder's *.json files, in alphabetical order, but
-// for the system file. Subfolders are not searched. Throws ScenarioError for a folder without any.
+// Replaces each folder in `words` by its *.json files, in alphabetical order, skipping the system
+// file. Subfolders are not searched. Throws ScenarioError if a folder has no such files.
 std::vector<std::string> with_folders_expanded(const NodeKind& kind,
                                                const std::vector<std::string>& words);
 
 // Returns the scenarios that a sweep runs if the user names none.
 std::vector<Scenario> default_scenarios(const NodeKind& kind);
 
-// The same scenario with another seed as its own.
+// Returns `scenario` with its seed set to `seed`.
 Scenario with_seed(Scenario scenario, std::uint64_t seed);
 
-// The file to which reports link for that word. Empty if there is none.
+// Returns the file to which reports link for the scenario `word`, or "" if there is none.
 std::string scenario_path(const NodeKind& kind, const std::string& word);
 
 struct FailureFile;

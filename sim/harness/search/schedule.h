@@ -10,9 +10,10 @@
 // The others run ahead, so that each gets its share of the work. The work is counted in the events
 // of the first 16 runs: unlike time, that is the same on every machine.
 //
-// A whole sweep of costly runs may be shorter than a stage, so they have one order, with or without
-// a time limit: the next run is of the scenario that is furthest below its share of the counted
-// work. Within a round that work is estimated, so the order does not depend on the jobs.
+// If runs are expensive, a whole sweep may be shorter than one stage. Such runs follow one fixed
+// order, with or without a time limit: the next run goes to the scenario that is furthest below its
+// share of the work. Within a round the work is estimated, so the order does not depend on the
+// number of jobs.
 #pragma once
 
 #include <cstdint>
@@ -42,15 +43,15 @@ struct SweepPlan {
   bool favours_swarms = false;
   Shard shard = {};
   bool has_costly_runs = false;
-  // By scenario: NodeKind::together_of(). Such a scenario begins with seed 0, after the first
-  // round.
+  // For each scenario that runs a whole test suite, its number of tests (NodeKind::together_of()).
+  // Such a scenario begins with seed 0, after the first round.
   std::map<std::size_t, std::uint64_t> together_of = {};
   // The scenarios are a user's tests. There may be thousands, so the time limit ends even the first
   // round.
   bool is_of_tests = false;
 };
 
-// All that the shards of one sweep must agree on.
+// Describes the settings on which all shards of one sweep must agree.
 std::string plan_text(const SweepPlan& plan);
 
 bool is_swarm(const Scenario& scenario);
@@ -64,27 +65,27 @@ class Schedule {
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
   // Guesses `count` costly runs that will follow this round, for workers that would otherwise idle.
   std::vector<PlannedRun> likely_after(std::vector<PlannedRun> round, std::size_t count) const;
-  // That scenario gets no further run. The rest of the round must be planned again.
+  // Schedules no more runs of `scenario`. The rest of the round must be planned again.
   void drop(std::size_t scenario) { lanes_[scenario].left = 0; }
-  // That test has failed. Its first 16 runs come before the further runs of all others, so that
-  // the report can tell how often it fails, and when. In the first round, too, it comes first.
+  // Called when `test` fails. Its first 16 runs then take priority over other tests, even in the
+  // first round, so that the report can tell how often and when it fails.
   void favour(std::size_t test) { lanes_[test].is_favoured = lanes_[test].together_of == 0; }
   // Records a finished run. `work` is its number of events plus Coverage::work.
   void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work = 1);
-  // An earlier process has made the first `runs` of this scenario. Call it before any round.
+  // Skips the first `runs` of `scenario`, which an earlier process made. Call it before any round.
   void skip(std::size_t scenario, std::uint64_t runs, double took_us, std::uint64_t events);
-  // The run that is about to be reported as played has failed, and the sweep should end soon. Its
-  // scenario runs no further seed. The others finish their stage or, under a time limit, their
-  // first one: so none is left out, and where they end does not depend on the jobs. A sweep of
+  // Ends the sweep soon after a failure. Call it before played() for the failing run. `scenario`
+  // gets no further seed. The others finish their current stage or, under a time limit, their
+  // first, so none is left out and the result does not depend on the number of jobs. A sweep of
   // costly runs ends at once.
   void wind_down(std::size_t scenario);
 
   // Returns whether the time limit has passed. It stays false until each scenario has had a run or,
   // with tests, until one of them has.
   bool is_out_of_time(std::int64_t elapsed_us) const;
-  // The highest seed that was run, apart from scenarios' own.
+  // Returns the highest seed that was run, not counting each scenario's own `seed`.
   std::uint64_t reached() const { return reached_; }
-  // How many runs are left; 0 under a time limit, or if that is beyond counting.
+  // Returns the number of runs left, or 0 under a time limit or if there are too many to count.
   std::uint64_t runs_left() const;
 
  private:
@@ -108,7 +109,7 @@ class Schedule {
   struct Lane {
     Seeds seeds;
     bool is_test = false;           // a regression test, which has to leave time to swarms
-    std::uint64_t together_of = 0;  // the number of the lanes before it that it runs together
+    std::uint64_t together_of = 0;  // for a whole suite: how many preceding lanes are its tests
     bool is_favoured = false;
     double shares = 1;  // its weight among the swarms, or among the tests
     std::uint64_t left = 0;
@@ -117,7 +118,7 @@ class Schedule {
     std::uint64_t counted_runs = 0;  // the runs of this process, without those of skip()
     std::uint64_t work = 0;          // the total work of `counted_runs`
     std::uint64_t first_events = 0;  // the events of the lane's first stage
-    std::uint64_t lead = 1;          // its stages are this many times as long
+    std::uint64_t lead = 1;          // multiplies the length of this lane's stages
   };
 
   std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);

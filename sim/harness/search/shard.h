@@ -16,8 +16,8 @@ struct Shard {
 // The value of an environment variable, or null: getenv.
 using Environment = std::function<const char*(const char* name)>;
 
-// "3/16"; "auto/16" takes the number from the engine that started this process, and "auto" the
-// count as well. Throws BadInput.
+// Parses "3/16". "auto/16" reads the shard's number from the batch engine's environment variables,
+// and "auto" reads the count as well. Throws BadInput.
 Shard parse_shard(const std::string& text, const Environment& environment);
 
 }  // namespace quorate::sim

@@ -1,5 +1,5 @@
-// The name of a briefly shrunk scenario, from which a command can rebuild it without a file or a
-// run.
+// A name that encodes the steps of a quick shrink, so that a command can rebuild the shrunk
+// scenario without a file or a run.
 //
 // "general_swarm@3:a2ad1-3f" begins with the original scenario and seed. Each letter is one of
 // kReductions or kShortenings, and a number after it says which of its copies was taken, if not

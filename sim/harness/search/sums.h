@@ -24,7 +24,7 @@ void add_joint_failures(reports::SweepResult& sum, const reports::JointFailures&
 // Adds `part`, and returns the entry of `sum` that now includes it.
 const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Failure& part);
 
-// Every shard runs all kept failures. One fails if it does in any of them.
+// Every shard reruns all kept failures. A kept failure counts as failing if it fails in any shard.
 void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part);
 
 // Keeps only the items of `sum` that `part` has too. Used for lists of what never happened.
@@ -36,9 +36,9 @@ void keep_common(std::vector<Item>& sum, const std::vector<Item>& part) {
   });
 }
 
-// Stories and shrinking take time, and a check whose sentences quote a user's text may have any
-// number of places. So only the first 20 failures of each check get them, or the first 500 failures
-// of users' tests.
+// Returns whether failures[index] is to be explained and shrunk. Both take time, and a check that
+// quotes a user's text may have any number of distinct failures. So the limit is the first 20
+// failures of each check, or the first 500 failures of users' tests.
 bool gets_story(const std::vector<reports::Failure>& failures, std::size_t index);
 
 }  // namespace quorate::sim

@@ -1,7 +1,8 @@
-// The start of a sweep: its kind prepares, and the first runs complete its scenarios.
+// Starts a sweep: calls NodeKind::prepare(), and makes the runs that NodeKind::fit() needs.
 //
-// Scenarios that aim at sites need the tours (tours.h). Those are made in one batch with the runs
-// that the schedule has before any such scenario, so an early failure does not wait for them.
+// Scenarios that inject faults at call sites need tours, the runs that discover those sites
+// (tours.h). The tours run in one batch with the runs scheduled before any such scenario, so they
+// do not delay an early failure.
 #pragma once
 
 #include <optional>
@@ -27,13 +28,14 @@ struct SweepStart {
   std::optional<std::size_t> tour = {};
   std::vector<Run> runs = {};  // the runs already made, which count for the sweep
   std::int64_t took_us = 0;    // the time that `runs` took
-  // True if the sweep ends with `runs`. Its scenarios that aim at sites are then not fitted.
+  // True if the sweep ends after `runs`. Scenarios that need tours then skip NodeKind::fit().
   bool is_all = false;
   std::string why_spoiled = {};  // the reason, if no further run can be made at all
 };
 
-// `scenarios` must not be fitted yet. `is_default`: the user has named none, so the kind may add
-// some, and the tours count as runs of the first shard. Throws as NodeKind::prepare() does.
+// Requires that NodeKind::fit() has not been applied to `scenarios`. `is_default` means that the
+// user named no scenario: the kind may then add some, and the tours count as runs of the first
+// shard. Throws as NodeKind::prepare() does.
 SweepStart start_sweep(const NodeKind& kind, std::vector<Scenario> scenarios, bool is_default,
                        const SweepOptions& options);
 

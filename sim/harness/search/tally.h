@@ -1,4 +1,4 @@
-// Adds the runs of a sweep up to its result, in memory that does not grow with their number.
+// Accumulates the runs of a sweep into its result. Memory does not grow with the number of runs.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ class Tally {
 
   const reports::SweptScenario& swept(std::size_t nth) const { return result_.scenarios[nth]; }
 
-  // Returns the result of a run that has a story. Null if an earlier process has made the run.
+  // Returns the result of a run that was kept for its story, or null if an earlier process made it.
   const RunResult* told_run(const PlannedRun& run) const;
 
   // The first run of each scenario.
@@ -51,15 +51,15 @@ class Tally {
     std::vector<bool> listed;  // by index into its `faults`
   };
 
-  // The listed faults in a scenario's run with the lowest seed. A fault that has had an effect in
-  // any run is marked as if it had had one here.
+  // The outcomes of a scenario's listed faults in the run with the lowest seed. A fault that had an
+  // effect in any other run is also marked as effective.
   struct Ineffective {
     std::uint64_t seed = 0;
     Time workload_ended_at;
     std::vector<FaultFate> fates;
   };
 
-  // The first run of a scenario that had some failure, or the first such run at a usual speed.
+  // A scenario's first run with a given failure, or its first without `is_at_extreme_speed`.
   struct First {
     RunResult result;
     std::optional<reports::ReplayResult> story = {};

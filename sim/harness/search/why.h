@@ -19,7 +19,7 @@ namespace quorate::sim {
 struct WhyOptions {
   std::uint64_t runs = 48;  // the number of runs from each measured instant
   Jobs jobs = {};
-  // Processor time for each job. Then the search ends with the results so far.
+  // The limit on processor time per job. At the limit, the search returns its results so far.
   std::optional<std::int64_t> lasts_us = {};
   std::function<void(std::uint64_t runs)> progress = {};
   // Gets a first estimate of the needed faults, from a few runs, before the rest of the search.

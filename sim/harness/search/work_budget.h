@@ -1,5 +1,5 @@
-// The work that a search may do with costly runs: a fixed amount or a number of runs, whichever is
-// more. So cheap runs are tried in their thousands, and long ones only that number of times.
+// Limits a search to a fixed amount of work or a minimum number of runs, whichever allows more. So
+// a search makes thousands of cheap runs, but only the minimum number of long ones.
 //
 // Work is what the simulator has counted, never time, so the search is the same on every machine.
 #pragma once
