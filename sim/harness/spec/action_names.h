@@ -17,7 +17,7 @@ constexpr bool is_upkeep(std::string_view action) {
   return action != "add" && action != "promote" && action != "remove" && action != "transfer";
 }
 
-// Returns the offered actions that a word of `names` selects. They point into `offers`.
+// Returns the offered actions that match `word`, an entry of `names`. They point into `offers`.
 inline std::vector<std::string_view> actions_meant_by(std::string_view word, const Offers& offers) {
   std::vector<std::string_view> actions;
   for (const std::string& action : offers.actions)

@@ -73,16 +73,18 @@ struct FaultRow {
   std::string_view word;
   std::string_view about;
   Keys required = {};      // besides `node` and the time
-  Keys optional = {};      // a fault with `peer` names links, any other a node
+  Keys optional = {};      // a fault that takes `peer` names pairs of nodes, any other one node
   std::string_view trace;  // sim/harness/fault/fault_words.cc fills in the braces
-  // Either how sim/store/real/fault_injector.cc does it to processes, or why it can't be done.
+  // Exactly one is set: how sim/store/real/fault_injector.cc injects the fault into real processes,
+  // or why it can't.
   std::string_view real_by = {};
   std::string_view not_real = {};
-  Features features = 0;        // those that the nodes must have
-  bool shows_at_start = false;  // only at a restart, so a random fault also takes its node down
-  // The fault names no node, and waits for a state that sound nodes may never reach.
+  Features features = 0;  // the features that the nodes must have
+  // The fault takes effect only at a restart, so a randomly drawn one also restarts its node.
+  bool shows_at_start = false;
+  // The fault names no node, and waits for a state that correct nodes may never reach.
   bool needs_cause = false;
-  bool applies_to_real_programs = true;  // in sim/program/real
+  bool applies_to_real_programs = true;  // sim/program/real can inject the fault
 
   // ---- what the fault does, for planning, checking and reporting a run
 
@@ -99,17 +101,18 @@ struct FaultRow {
 
   // ---- for ordinary programs
 
-  bool may_end_node = false;             // so a system `without` crashes is also without this fault
-  bool needs_several_processes = false;  // on its node
-  bool needs_suitable_site = false;      // a random one that finds no site to aim at is dropped
+  // The fault may terminate its node, so a system `without` crashes also excludes it.
+  bool may_end_node = false;
+  bool needs_several_processes = false;  // the fault's node must run several processes
+  bool needs_suitable_site = false;      // a random fault is dropped if no Site suits it
   // The fault stops or fails its node's calls, so a real run counts them to find the same point.
   bool ends_calls = false;
   bool is_real_signal = false;  // a real run injects it by sending a signal
   bool only_slows = false;      // a real run treats a failure under such faults alone as a race
-  // A system must bear the fault any number of times, so a real run may inject it in rounds.
+  // A system must tolerate the fault any number of times, so a real run may inject it repeatedly.
   bool is_repeatable = false;
-  bool needs_power_loss = false;  // so a system `without` power losses is also without this fault
-  // A system that is `without` any of these kinds is also without this fault.
+  bool needs_power_loss = false;  // a system `without` power losses also excludes this fault
+  // A system whose `without` lists any of these kinds also excludes this fault.
   FaultKindSet left_out_with = 0;
 
   constexpr bool needs(std::string_view key) const {

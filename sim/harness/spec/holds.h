@@ -1,4 +1,4 @@
-// Holds of threads, as the faults `stall` and `preemption` draw or list them.
+// A hold suspends a thread for a while. The faults `stall` and `preemption` draw or list holds.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ inline constexpr std::int64_t kMostHolds = 10'000;  // per fault
 // Over how many calls or instructions the drawn holds are spread.
 enum class Sites { many, few, one };
 
-// In place of a call: a new thread or process is held before its first instruction.
+// A value for Hold::call: a new thread or process is held before its first instruction.
 inline constexpr std::string_view kThreadStart = "start";
 
 // A suffix for a function's name in Hold::code. It means any one of the function's instructions,
@@ -34,7 +34,7 @@ struct Hold {
   friend bool operator==(const Hold&, const Hold&) = default;
 };
 
-// A hold that has happened. If each fault lists the holds that it has made, the run stays the same.
+// A hold that occurred in a run. Listing all such holds in their faults reproduces the run.
 struct MadeHold {
   std::uint32_t fault = 0;  // the fault's index in the plan
   Hold hold;

@@ -1,4 +1,4 @@
-// Sets of nodes, and the ids by which a fault names something other than one known node.
+// Sets of nodes, and placeholder ids with which a fault can name a group, the leader and so on.
 #pragma once
 
 #include <bit>
@@ -9,7 +9,8 @@
 namespace quorate::sim {
 
 inline constexpr std::uint32_t kMaxNodes = 16;
-inline constexpr std::uint32_t kMaxPeers = 7;  // the most nodes of the store, and of replicas
+// The maximum cluster size for the store and for linked replicas.
+inline constexpr std::uint32_t kMaxPeers = 7;
 
 using NodeSet = std::uint32_t;
 inline constexpr NodeSet kAllNodes = ~NodeSet();
@@ -24,7 +25,7 @@ constexpr std::uint32_t count_of(NodeSet set) {
 constexpr NodeId first_of(NodeSet set) {
   return NodeId(static_cast<std::uint32_t>(std::countr_zero(set)) + 1);
 }
-// Counts from 0, and wraps around. Requires that `set` is not empty.
+// Returns the `nth` node of `set`, counting from 0 and wrapping around. `set` must not be empty.
 constexpr NodeId nth_of(NodeSet set, std::uint64_t nth) {
   for (nth %= count_of(set); nth > 0; --nth) set &= set - 1;
   return first_of(set);
@@ -47,8 +48,8 @@ inline constexpr NodeId kWhoLeads{1000};
 inline constexpr NodeId kWhoActed{1001};
 // Stands for one of the nodes that have written to their disks when a fault is injected.
 inline constexpr NodeId kWhoWrites{1002};
-// At the far end of a link: a node that has exchanged bytes with the near end by then, and the
-// whole role of such a node.
+// Placeholders for a fault's `peer`. kPartner is a node that has exchanged bytes with the fault's
+// `node` so far, and kPartnersRole is the whole role of such a node.
 inline constexpr NodeId kPartner{1003}, kPartnersRole{1004};
 
 // These stand for all nodes of a set, and for the leader among them. The set is in the low bits.
@@ -61,7 +62,7 @@ constexpr NodeId leader_among(NodeSet set) {
 constexpr bool means_group(NodeId id) { return id.value() >> kMaxNodes == 1; }
 constexpr bool means_leader(NodeId id) { return id == kWhoLeads || id.value() >> kMaxNodes == 2; }
 constexpr bool means_partner(NodeId id) { return id == kPartner || id == kPartnersRole; }
-// The nodes that an id can turn out to mean. None means any.
+// Returns the nodes to which `id` may resolve. NodeId() may resolve to any node.
 constexpr NodeSet candidates_for(NodeId id) {
   if (id.value() >> kMaxNodes != 0) return id.value() & first_nodes(kMaxNodes);
   return id.is_none() || id >= kWhoLeads ? kAllNodes : bit(id);

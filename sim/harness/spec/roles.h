@@ -1,4 +1,4 @@
-// The roles of a cluster, such as a database and its API, and the faults that each has agreed to.
+// The roles of a cluster, such as a database and its API, and the faults that each role accepts.
 #pragma once
 
 #include <algorithm>
@@ -21,7 +21,7 @@ struct Tour;  // sim/harness/fault/tour.h
 struct Offers {
   std::vector<std::string> actions = {};
   std::map<FaultKind, std::string_view> without = {};  // the refused faults, with the reasons
-  // A partition or a pause may also crash the next leader, in a scenario that draws no crashes.
+  // If true, a partition or pause may crash the next leader even if the scenario draws no crashes.
   bool has_unnamed_crashes = true;
   bool has_power_losses = true;         // false: each drawn crash is a kill
   bool has_files = false;               // if so, a drawn damage_disk also draws `how`
@@ -30,10 +30,10 @@ struct Offers {
   std::int64_t slowness_percent = 100;  // the nodes' failover time, relative to the swarms'
   bool may_keep_cache =
       true;  // with `has_files`: a restart after a failed sync need not be a reboot
-  // These three come from NodeKind::fit(), and only a whole scenario has them.
+  // The next three fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
   std::int64_t most_value_bytes = INT64_MAX;
   std::vector<Site> sites = {};                         // sorted by name
-  std::shared_ptr<const std::vector<Tour>> tours = {};  // the tours that found the sites
+  std::shared_ptr<const std::vector<Tour>> tours = {};  // the runs that discovered `sites`
 
   bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
   bool has_fault(FaultKind kind) const {
@@ -44,11 +44,11 @@ struct Offers {
   friend bool operator==(const Offers&, const Offers&) = default;
 };
 
-// Nodes that do the same job. Leaders, majorities and budgets count within a role.
+// Nodes that do the same job. Each role has its own leader, majority and limit on lost nodes.
 struct Role {
   std::string name;
   NodeSet nodes = 0;                 // their ids are consecutive
-  NodeSet founders = 0;              // the others are spares
+  NodeSet founders = 0;              // the initial members; the other nodes are spares
   std::uint32_t may_lose = 0;        // how many nodes may be lost permanently
   std::uint32_t serves_without = 0;  // with more nodes lost or damaged, requests may fail
   bool has_leader = false;           // the role has a leader that the harness can see

@@ -83,7 +83,8 @@ struct DiskSpec {
 struct ClockSpec {
   Range drift_ppm{0, 0};
   std::int64_t skew_us = 1'000'000'000;
-  bool states_default_skew = false;  // programs have another default
+  // `skew_us` was explicitly set to the default above. Programs otherwise use a different default.
+  bool states_default_skew = false;
   Range call_us{1, 1};
   friend bool operator==(const ClockSpec&, const ClockSpec&) = default;
 };
@@ -114,8 +115,8 @@ struct Operation {
 };
 
 struct WorkloadSpec {
-  // `first_key` rotates the numbers below this. The swarms have as many keys, so a server that
-  // keeps its values in an array sees no number that it has no room for.
+  // `first_key` rotates the key numbers modulo this value. The swarms use this many keys, so
+  // rotation never overflows a server that stores its values in an array.
   static constexpr std::int64_t kRotatedKeys = 20;
 
   Range clients{1, 1};
@@ -187,7 +188,7 @@ enum class Moment {
   sending,
   receiving,
   receiving_bulk,
-  site,  // it has made the call that a fault with the key `site` has waited for
+  site,  // the node made the call that a fault's `site` names
 };
 
 // Returns whether a part of a message has arrived at that moment, and the rest has not.
@@ -196,8 +197,8 @@ constexpr bool is_within_message(Moment moment) {
          moment == Moment::receiving_bulk;
 }
 
-// Injects a fault right after `node` has done that to that LSN, within the same turn. A crash
-// discards the rest of the turn.
+// Injects a fault right after `node` performs `did` on `lsn`, while the node is still handling the
+// same event. A crash discards whatever else the node does for that event.
 struct After {
   std::string node;
   Moment did = Moment::append;
@@ -258,7 +259,7 @@ struct FaultEntry {
   friend bool operator==(const FaultEntry&, const FaultEntry&) = default;
 };
 
-// How a seed draws faults of one kind: whether at all, how many, for how long, how hard.
+// How a seed draws faults of one kind: their probability, number, duration and severity.
 struct RandomFault {
   FaultKind fault = FaultKind::crash;
   std::int64_t chance_percent = 0;
@@ -283,7 +284,7 @@ struct RandomFault {
   friend bool operator==(const RandomFault&, const RandomFault&) = default;
 };
 
-// A fixed sequence of faults that makes a cluster do one task of replication.
+// A fixed sequence of faults that exercises one replication task (sim/harness/fault/episodes.h).
 enum class Episode { none, catch_up, failover, new_member };
 
 struct RandomFaultsSpec {
@@ -331,7 +332,7 @@ struct Variation {
 };
 
 struct Scenario {
-  std::string file;  // where it was read; not a key
+  std::string file;  // the scenario's source; not a JSON key
   std::string about;
   bool elects = false;  // any node may lead; otherwise node 1 does
   std::uint64_t seed = 1;
@@ -352,7 +353,7 @@ struct Scenario {
   bool tests_recovery = false;
   std::int64_t salt = 0;
   std::int64_t shares = 0;
-  Offers offers;  // these two are its format's, and no keys
+  Offers offers;  // `offers` and `roles` come from the ScenarioFormat, not from JSON keys
   std::vector<Role> roles;
   std::vector<Variation> variations;
   friend bool operator==(const Scenario&, const Scenario&) = default;

@@ -1,4 +1,4 @@
-// The sites of programs: the calls that they make, told apart by their files and their stacks.
+// A site is a system call of a program, identified by the file that it uses and by its call stack.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@ namespace quorate::sim {
 // The error that the fault `fail_call` injects.
 enum class CallError : std::uint8_t { eio, enospc };
 
-// The calls at one site that a node has made in one tour, without a restart or a change of its role
-// in between. Only the first few calls count.
+// One node's calls at one site during one discovery run (Tour), with no restart or change of
+// `standing` in between. Only the first few calls count.
 struct SiteVisit {
   enum class Standing : std::uint32_t { starting, following, leading };
   static constexpr std::uint32_t kMostCalls = 16;
@@ -29,7 +29,7 @@ struct SiteVisit {
   friend bool operator==(const SiteVisit&, const SiteVisit&) = default;
 };
 
-// What some runs have shown about one site.
+// What the discovery runs (sim/harness/run/tours.h) found out about one site.
 struct Site {
   std::string name;                // "fsync index < make_table < answer"
   NodeSet nodes = 0;               // the nodes that have made the call
@@ -39,7 +39,7 @@ struct Site {
   bool is_sync = false, is_write = false;  // the call syncs, or writes, a file
   bool overwrites = false;  // it has replaced synced bytes on several pages, which can tear
   bool can_get_eio = false, can_get_enospc = false;
-  bool is_of_serving = false;          // otherwise only a node that is starting makes it
+  bool is_of_serving = false;          // false: the call is made only during start-up
   bool has_company = false;            // its node had several processes
   std::vector<SiteVisit> visits = {};  // by tour, and then by time
 

@@ -12,12 +12,12 @@ namespace quorate::sim {
 
 struct Topology {
   Range ClusterSpec::*size;  // the key that says how large the cluster is
-  std::string_view noun;     // what that key counts: they are named noun-1, noun-2, ...
+  std::string_view noun;     // what `size` counts; nodes are named noun-1, noun-2, ...
   NodeId leader;             // what the name "leader" means
-  Roles roles = {};          // if there are any, they name the nodes
+  Roles roles = {};          // if not empty, nodes are named after their roles
 
   constexpr bool has_fixed_leader() const { return leader != kWhoLeads; }
-  // The nodes that `size` does not count.
+  // Returns the number of nodes that `size` does not count: 1 for a fixed leader.
   constexpr std::uint32_t uncounted() const { return has_fixed_leader() ? 1 : 0; }
   constexpr std::uint32_t most_nodes(const ClusterSpec& cluster) const {
     return static_cast<std::uint32_t>((cluster.*size).max) + uncounted();
@@ -41,7 +41,7 @@ struct Topology {
     if (node == leader) return has_fixed_leader() ? "leader" : "the leader";
     return std::string(noun) + '-' + std::to_string(node.value() - uncounted());
   }
-  // None for an unknown name.
+  // Returns NodeId() if the name is unknown.
   NodeId node_named(std::string_view name) const {
     if (name == "leader") return roles.empty() ? leader : leader_among(asked_nodes(roles));
     if (name == "actor") return kWhoActed;
