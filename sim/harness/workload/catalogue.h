@@ -32,7 +32,7 @@ struct Entry {
 // Returns all workloads. The first is the default. A test may add its own.
 std::vector<Entry>& catalogue();
 
-// Throws BadInput, without a place, if there is no such workload.
+// Throws BadInput if there is no such workload. The message names no file or position.
 const Entry& entry_named(std::string_view name);
 // Throws BadInput if one of `promises` is neither in `entry` nor in `others`.
 void check_promises(const Entry& entry, const Promises& promises,

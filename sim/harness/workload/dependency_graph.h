@@ -17,7 +17,7 @@ struct Edge {
   std::uint32_t to = 0;
   Dependency kind = Dependency::onward;
   std::uint32_t key = 0;    // `key` and `place` serve only to explain a cycle
-  std::uint32_t place = 0;  // the edge is about the version with this many values
+  std::uint32_t place = 0;  // the length of the list version that the edge concerns
 };
 
 using Path = std::vector<Edge>;  // from transaction to transaction, without the junctions
@@ -43,7 +43,7 @@ class DependencyGraph {
   void add(const Edge& edge);  // ignores an edge from a node to itself
   void remove_last_edge();
 
-  // Finds the strongly connected components for that class, in linear time, and renews the budget.
+  // Finds the strongly connected components for `wanted`, in linear time. Resets the step budget.
   void find_components(CycleClass wanted);
   // Returns the component of `transaction`. Two transactions are on a common closed walk if their
   // components are equal and not kNone.
@@ -53,7 +53,7 @@ class DependencyGraph {
   // The shortest cycle of the class that is found within the budget. It is empty only if there is
   // none, except for `single`: no linear test is known for that, and `nonadjacent` covers it.
   Path shortest_cycle(CycleClass wanted);
-  // A `nonadjacent` cycle, if the last edge, a ww, has closed one within a component.
+  // Returns the `nonadjacent` cycle that the last added edge, a ww, closes in a component, if any.
   Path cycle_of_last_edge() { return search(2 * edges_.back().to, CycleClass::nonadjacent, kNone); }
 
  private:

@@ -48,7 +48,7 @@ struct Finding {
   std::string missed_value = {};  // the written value that a read should have found
   bool is_undecided = false;      // nothing was found, but a search was given up
   bool is_loss = false;           // `missed_value` is gone, and not only missed by one read
-  std::string former_name = {};   // `name` in released files, if it is another
+  std::string former_name = {};   // the `name` that older failure files use, if different
 
   bool is_violation() const { return !check.empty(); }
 };

@@ -11,7 +11,7 @@
 
 namespace quorate::sim::workload {
 
-// Each forbids all that those before it forbid, so of several promised levels the greatest counts.
+// Each level forbids all that the earlier ones do. The strongest promised level applies.
 enum class Isolation {
   read_committed,
   snapshot_isolation,

@@ -12,7 +12,7 @@ namespace quorate::sim::workload {
 
 class KeptWrites final : public Registers {
  public:
-  // With `is_linearizable` only every other write has its own key, and the rest is as in Registers.
+  // With `is_linearizable`, every second write gets its own key. The others behave as in Registers.
   explicit KeptWrites(bool is_linearizable) : is_linearizable_(is_linearizable) {}
 
   void prepare(const Choice& choice, const Demand& demand) override;

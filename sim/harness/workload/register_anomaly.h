@@ -1,4 +1,4 @@
-// The common name of what is wrong with a history of registers, where the history shows it.
+// Classifies a non-linearizable register history as a stale read, a lost write and so on.
 //
 // A read that misses a write is a stale read. It gets a graver name only if there is evidence,
 // since the run may end before anything shows whether the write is lost permanently.
@@ -40,7 +40,7 @@ struct RegisterAnomaly {
   linear::OpId found = linear::kNone;  // the write whose value `read` has found
   // A write or read with another value, which had ended before `read` began.
   linear::OpId newer = linear::kNone;
-  bool was_stale_read = false;  // released files call this lost write a stale read
+  bool was_stale_read = false;  // older failure files call this lost write a stale read
 };
 
 // Classifies a `contradiction` that linear::Judge has found. Returns nothing if no kind fits, the

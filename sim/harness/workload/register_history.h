@@ -39,7 +39,7 @@ class RegisterHistory {
     return history_.operations[request.number].key;
   }
   const TextNumbers& keys() const { return keys_; }
-  // Whether the read found what only its own client has written, and only after the read began.
+  // Returns whether `read` returned a value written only by its own client, after the read began.
   bool found_own_later(const Request& read) const;
   bool has_updates() const { return has_updates_; }
   Finding check() const;

@@ -26,10 +26,10 @@ struct Request {
   // The words of a request of a workload other than registers. `value` is then the whole line, and
   // `op` is set or get.
   std::vector<std::string> words = {};
-  bool is_asked_once = false;  // a refusal is a result, like that of a transaction that aborts
+  bool is_asked_once = false;  // a refusal is a final result, as when a transaction aborts
   bool is_final = false;       // one of the reads that end a run
   bool is_probe = false;       // a write that tests whether the node `pinned` accepts writes
-  ClientId session = {};       // none: the client has none
+  ClientId session = {};       // none: the client uses no session
   std::uint64_t sequence = 0;  // a write's number within its session
 
   std::uint32_t number = 0;  // counts the requests that have begun, from 0
@@ -38,7 +38,7 @@ struct Request {
   NodeId pinned = {};        // the only node that may be asked; none: any
   bool has_begun = false;    // see ClientListener::began
   bool stays = false;        // its client keeps to one node, even one that is cut off
-  bool is_excused = false;   // it may fail: it was too long, met overload, or its client hung up
+  bool is_excused = false;   // may fail: it was too long, hit an overload, or its client hung up
   Time began_at = {};
   std::uint32_t tries = 0;
 
@@ -49,7 +49,7 @@ struct Request {
   std::uint64_t ends_at = 0;  // the offset in the connection's stream at which it ends
 
   const Operation* listed = nullptr;  // the scenario's operation; null for a drawn request
-  bool is_added = false;              // for the sake of a check, and not a part of the workload
+  bool is_added = false;              // added by a check; not part of the workload
 
   void set_line(std::string line, bool writes);
   std::optional<std::string_view> expected() const {
@@ -80,7 +80,7 @@ struct Answer {
   std::string text() const {
     return has_count() ? std::to_string(reply->integer) : std::string(reply->text);
   }
-  // What follows `ok` in a client's line.
+  // Returns the text that follows `ok` in a client program's answer.
   std::string line() const {
     return reply->kind == RespKind::simple && reply->text == "OK" ? "" : text();
   }
@@ -94,7 +94,7 @@ std::string text_of(const Request& request);
 // Returns the request as a client program gets it: "write k0 c1.3".
 std::string line_of(const Request& request);
 
-// Whether the reply is an error, or of the kind that such a request gets.
+// Returns whether `reply` is an error or has the right type for `request`.
 bool fits(const RespReply& reply, const Request& request);
 // Classifies a reply. Never returns Outcome::lost.
 Outcome outcome_of(const RespReply& reply);

@@ -1,4 +1,4 @@
-// A whole workload of a test's own: a set that only grows. Tests run it on replicas and programs.
+// A complete custom workload for tests: a grow-only set. Tests run it on replicas and programs.
 //
 //   add 7   ok
 //   list    ok 3 7

@@ -1,4 +1,4 @@
-// Histories of text for tests, one operation after the other.
+// Builds sequential histories of text requests, for tests.
 #pragma once
 
 #include "sim/harness/workload/history.h"
@@ -10,7 +10,7 @@ struct TextStep {
   std::string answer;   // or "fail", or "unknown"
 };
 
-// Operation n is of process n, and stands in line n + 1.
+// Operation n belongs to process n, and is on line n + 1.
 inline History history_of_steps(const std::vector<TextStep>& steps) {
   History history;
   for (const auto& [request, answer] : steps) {

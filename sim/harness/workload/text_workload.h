@@ -26,12 +26,13 @@ class TextWorkload : public Workload {
   // Returns "" if `answer` is well-formed for `request`, and otherwise the end of the sentence
   // "expected ...". The functions below see only well-formed answers.
   virtual std::string expected(std::string_view request, std::string_view answer) const = 0;
-  // A request that is not final has succeeded.
+  // Called when a request succeeds, unless it is a final request.
   virtual void learn(const Operation& /*operation*/) {}
 
   // ---- the end of a run
 
-  // Reads that show all that the system holds. They are asked one at a time, perhaps of each node.
+  // Returns reads that cover all of the system's data. They are sent one at a time, possibly to
+  // every node.
   virtual std::vector<std::string> final_requests(const History& /*history*/) const { return {}; }
   // Returns what to ask after the final request `last` has succeeded, or "" if its data has been
   // read completely. Returning the same request means that the answer lacks a confirmed write;

@@ -20,18 +20,18 @@ class Transactions final : public TextWorkload {
   void learn(const Operation& operation) override;
   std::vector<std::string> final_requests(const History& history) const override;
   std::string follow_up(const History& history, const Operation& last) const override;
-  // Requires that txn::parse_request() takes every request, whatever its fate.
+  // Requires that txn::parse_request() accepts every request, including failed and unanswered ones.
   Finding check(const History& history, bool is_whole) const override;
   std::vector<Promise> promises() const override;
   bool tests(const Promise& promise, const Request& request, const Answer& answer) const override;
 
  private:
-  // Each is the smallest transaction that shows some anomaly, except the last.
+  // Each style except kMixed is the smallest transaction that can show a particular anomaly.
   enum Style { kBlindWrite, kUpdate, kSkew, kMixed, kStyles };
   struct Shape {
     Style style = kMixed;
     std::uint64_t mixed_percent = 0;    // the share of writers that use kMixed instead of `style`
-    std::uint64_t readers_percent = 0;  // the share of transactions that only read, and many keys
+    std::uint64_t readers_percent = 0;  // the share of read-only transactions, which read many keys
     std::uint64_t most_steps = 0;       // the most steps of a kMixed transaction
     std::uint64_t most_appends = 0;     // after this many appends, a new key takes a key's slot
   };

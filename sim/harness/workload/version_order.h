@@ -40,7 +40,7 @@ struct Key {
     const bool is_own = index < appends.size() && appends[index].transaction == transaction;
     return is_own ? &appends[index] : nullptr;
   }
-  // The reader's own appends to this key that are nearest to the read, or null.
+  // These return the reader's own nearest append to this key before or after `read`, or null.
   const Append* before(const Read& read) const {
     return append_of(read.transaction, read.next_append - 1);
   }

@@ -1,7 +1,8 @@
 // A workload: what clients ask, the reads that end a run, and the checker of the answers.
 //
-// It knows no node, network or kernel. Clients only carry its requests. One object serves one run
-// after the other. A new workload derives from TextWorkload, and gets a row in catalogue.cc.
+// A workload knows nothing of nodes, networks or kernels; the clients deliver its requests. One
+// object is reused across runs. A new workload derives from TextWorkload, and gets a row in
+// catalogue.cc.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +17,7 @@
 
 namespace quorate::sim::workload {
 
-// What a scenario and a seed ask for, and what the nodes can take.
+// A run's workload settings, as drawn from the scenario, and the requests that the nodes support.
 struct Demand {
   const WorkloadSpec* spec = nullptr;  // must outlive the run
   std::uint32_t clients = 1;
@@ -27,7 +28,7 @@ struct Demand {
   bool has_del = true;
   bool has_cas = true;
   bool compares_replicas = false;       // the final reads must give the same on every node
-  bool keeps_values_short = false;      // a value has `value_bytes`, even if its name needs more
+  bool keeps_values_short = false;      // values stay at `value_bytes`, even if their ids need more
   const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };
 
@@ -43,7 +44,7 @@ enum class Sequel : std::uint8_t {
   again,  // the answer lacks a confirmed write
 };
 
-// What the checker of a workload checks, as the evidence of a sweep names it.
+// A property that a workload checks, with the words for it in a sweep's summary of evidence.
 struct Promise {
   std::string_view name;
   const char* unit = "answer";
@@ -64,7 +65,7 @@ class Workload {
   virtual bool reads_on_demand() const { return false; }
   // Fills in the `nth` request of `request.client`. The caller has set `request.pinned`.
   virtual void ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) = 0;
-  // Empty if an answer with Outcome::ok has the right form. Otherwise what is expected.
+  // Returns "" if a successful answer is well-formed, and otherwise describes the expected form.
   virtual std::string misfit(const Request& /*request*/, const Answer& /*answer*/) const {
     return {};
   }
@@ -76,10 +77,10 @@ class Workload {
   virtual void clear() = 0;  // called before prepare()
   virtual void began(const Request& request) = 0;
   virtual void ended(const Request& request, const Answer& answer, Time at) = 0;
-  // A hint at the order of the requests: the command that was carried out as the index-th.
+  // Reports that a node applied `command` at `index`, as a hint at the order of the requests.
   virtual void carried_out(std::uint64_t /*index*/, std::string_view /*command*/) {}
   virtual void went_down(NodeId /*node*/) {}
-  // Reads that together show all that the system holds.
+  // Returns the reads that end a run. Together they cover all of the system's data.
   virtual std::vector<Request> final_reads() const { return {}; }
   // Called after ended() of a final read. If it returns Sequel::more, it sets `read` to the next.
   virtual Sequel sequel(Request& /*read*/, const Answer& /*answer*/) const { return Sequel::none; }
