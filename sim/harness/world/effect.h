@@ -40,7 +40,7 @@ struct WipeDisk {
   NodeId node;
 };
 
-// Damages a file, often at one of `values`. Requires that the node has no processes.
+// Damages a file, often where one of `values` is stored. Requires that the node has no processes.
 struct DamageFile {
   NodeId node;
   Damage how = Damage::bit;
@@ -81,7 +81,7 @@ struct DisturbClient {
 
 // ---- processes and clocks
 
-// A pause begins. World::paused_until() has its end.
+// A pause begins. It lasts until World::paused_until().
 struct Pause {
   NodeId node;
 };
@@ -107,7 +107,7 @@ struct KillProcess {
   std::uint64_t noise = 0;
 };
 
-// ---- calls that the node has yet to make; the fault says which
+// ---- future calls of the node, which `fault` selects
 
 // The fault `stall` or `preemption`.
 struct HoldThreads {

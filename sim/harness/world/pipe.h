@@ -27,7 +27,8 @@ namespace quorate::sim {
 using Party = std::uint32_t;
 inline constexpr Party kFirstClient = kMaxNodes + 1;
 constexpr bool is_client(Party party) { return party >= kFirstClient; }
-// The party as the `whom` of a draw. Digests depend on clients having the numbers from 8.
+// Returns the party's key (`whom`) for random draws. Clients must be numbered from 8, or run
+// digests would change.
 constexpr std::uint32_t whom_of(Party party) {
   if (party <= kMaxPeers) return party;
   return is_client(party) ? party - kFirstClient + kMaxPeers + 1 : party + 1000;
@@ -65,7 +66,7 @@ class Arrivals {
  private:
   [[gnu::noinline]] void make_room();
 
-  std::vector<Arrival> places_;  // those from first_ to end_ are under way
+  std::vector<Arrival> places_;  // the pending arrivals are [first_, end_)
   std::uint32_t first_ = 0;
   std::uint32_t end_ = 0;
 };
@@ -77,11 +78,11 @@ struct Stream {
   Arrivals arrivals;
   Time last_at;               // the time of the last scheduled arrival; nothing overtakes it
   Time heard_at;              // the time of the last actual arrival, or else of the dial
-  Time held_until;            // an event at that time stands for the arrivals that were held up
+  Time held_until;            // the time of the event that delivers all delayed arrivals
   bool ends = false;          // the writer has closed: the last arrival is the end
   bool ended = false;         // the reader gets no more than what has arrived
   bool writer_waits = false;  // the writer was told that there is no room
-  Bytes tap;                  // for Tap::sent(): a frame that is not written whole yet
+  Bytes tap;                  // for Tap::sent(): a partly written frame
 
   void clear();
   std::uint64_t read() const { return written - bytes.size(); }  // offset up to which it was read
@@ -124,16 +125,16 @@ struct Pipe {
 
 struct Link {
   std::uint64_t whom = 0;      // identifies the link in random draws
-  std::uint64_t messages = 0;  // writes so far: each draws its own fate
+  std::uint64_t messages = 0;  // the number of writes so far; each gets its own random draws
   Time blocked_until;          // the end of a partition
   Time slow_until;
   std::int64_t slow_us = 0;
-  Time lossy_until;  // for nodes that are given whole messages
+  Time lossy_until;  // the end of a `drop` fault, which affects only whole messages
   // Since this time, every message has arrived within longest_hop(), partitions aside: nothing was
   // delayed, held, forged, cut off or stuck in a backlog.
   Time late_until;
   Time full_at;              // when a socket was last full
-  Time shortened_until;      // the socket took a part of a write, and no more until then
+  Time shortened_until;      // after a short write, the socket is full until this time
   std::int64_t hold_us = 0;  // the next message is delayed by this time
   std::uint32_t dials = 0;   // counts the dials between the two parties, either way
 };

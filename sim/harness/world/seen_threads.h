@@ -32,11 +32,11 @@ struct SeenThread {
   bool has_ended = false;
   // The thread's stack at its calls, in order. A thread that has not begun has its creator's stack.
   std::vector<CodeStack> stacks = {};
-  Duration slept = {};  // its longest sleep or timeout that has run out
+  Duration slept = {};  // the thread's longest sleep or timeout that expired
   CodeStack stack_of_sleep = {};
 };
 
-// One of the last kMostNamed holds that a fault lists.
+// A thread that a fault suspended. Only a fault's last kMostNamed listed holds are recorded.
 struct HeldThread {
   static constexpr std::size_t kMostNamed = 3;
 

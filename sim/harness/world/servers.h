@@ -1,4 +1,4 @@
-// The servers of a world: how they are made, and the faults that only their kind can carry out.
+// The interface through which a World creates servers, and injects faults specific to their kind.
 #pragma once
 
 #include <quorate/server.h>
@@ -22,7 +22,7 @@ class Servers {
   virtual HeldServer make(const ServerSettings& settings) = 0;
   virtual Tap& tap() = 0;
 
-  // The node's process ends, for any reason.
+  // Called when the node's process ends, for any reason.
   virtual void stops(NodeId /*node*/) {}
   // Applies a fault's effect. Servers that use only the world's disks, links and clocks ignore it.
   virtual void apply(const Effect& /*effect*/) {}
@@ -32,7 +32,7 @@ class Servers {
   // it, unless `bytes` is Triggers::newest().
   virtual Copy holds(const World& world, NodeId node, std::string_view bytes) const;
 
-  // For a kind with kActions: delivers `action`, as a turn of the node, which is up and not paused.
+  // For a kind with kActions: delivers `action` to the node, which is up and not paused.
   virtual void act(NodeId /*node*/, Server& server, Env& env, const Action& action) {
     server.on_action(env, action);
   }

@@ -1,7 +1,7 @@
-// Reads what the servers of a world do, for the digest and for the faults that wait for a moment.
+// Observes the servers' activity, for the run's digest and for faults that wait for a Moment.
 //
 // The base class knows no format: each write to a peer counts as one message, any of whose bytes
-// may be damaged. A kind of node that can read its frames and records derives its own.
+// may be damaged. A kind of node that can parse its frames and records defines a subclass.
 #pragma once
 
 #include <quorate/server.h>
@@ -23,9 +23,10 @@ class Tap {
 
   virtual ~Tap() = default;
 
-  // Server::start() has returned; end_turn() follows.
+  // Called after Server::start() returns, and before end_turn().
   virtual void started(World& world, NodeId node);
-  // Tells the observer of the turn. The result is ignored if the turn was cut short.
+  // Called at the end of a turn, in which the node handled one event, to report it to `observer`.
+  // The result is ignored after cut_short().
   virtual TurnEnd end_turn(World& world, NodeId node, Server& server, Observer& observer);
   // With WorldSettings::gathers, the calls between these two are one turn.
   virtual void begin_gathering(Server& /*server*/, Env& /*env*/) {}
@@ -33,12 +34,12 @@ class Tap {
   // A fault was injected during the node's turn, so the rest of that turn has no effect.
   virtual void cut_short(const World& /*world*/, NodeId /*node*/) {}
 
-  // These bytes have just been added to the stream, and their arrival is not scheduled yet.
+  // Called after `bytes` are appended to the stream, and before their arrival is scheduled.
   virtual void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes);
   // Called for bytes that were written to a connection whose other end is gone.
   virtual void sent_in_vain(World& /*world*/, NodeId /*from*/, NodeId /*to*/,
                             const Stream& /*stream*/, ByteSpan /*bytes*/) {}
-  // A part of an answer has left on that socket.
+  // Called when the node writes part of an answer to the socket `client`.
   virtual void answered(World& world, NodeId node, SocketId client);
   // Called only while a fault waits for a moment. `did` is Moment::append or Moment::sync.
   virtual void stored(World& world, NodeId node, Moment did, ByteSpan bytes);

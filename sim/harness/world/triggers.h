@@ -1,7 +1,7 @@
 // Faults that wait for something a node does: an append, a sync, a frame that goes by.
 //
-// Each trigger has an id, `what`, which its owner chooses. It appears in fired() when the trigger
-// fires.
+// The caller gives each trigger an id, `what`, which appears in fired() when the trigger fires. A
+// node's turn is everything that it does in response to one event.
 #pragma once
 
 #include <cstdint>
@@ -20,12 +20,13 @@ namespace quorate::sim {
 
 // Fires right after `node` has done `did`.
 struct ArmedMoment {
-  NodeId node;  // or a group_of() several; none: any
+  NodeId node;  // one node, or a group_of() nodes; none: any node
   Moment did = Moment::append;
   Lsn lsn;  // none: the next one, whatever its LSN
   std::uint32_t what = 0;
-  bool dooms = false;                // the rest of the node's turn has no effect
-  std::optional<Moment> since = {};  // must happen first; then only the node that did it counts
+  bool dooms = false;  // the rest of the node's turn has no effect
+  // If set, this moment must occur first, and only the node at which it occurred can fire.
+  std::optional<Moment> since = {};
   std::int64_t nth = 1;
 };
 
@@ -83,24 +84,24 @@ class Triggers {
   // Reports that `node` has done `did` to the records `first` to `last`. Returns whether the rest
   // of its turn is to have no effect.
   [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first = {}, Lsn last = {});
-  // A node has applied a write of that value, or a client has heard of its success.
+  // Called when a node applies a write of `value`, or a client learns that the write succeeded.
   void confirm(std::string_view value) {
     if (watches_.empty() || value.empty()) return;
     if (confirmed_.empty()) fired_.push_back(watches_.front().what);
     confirmed_.emplace_back(value);
   }
-  // The value that the state machine holds last, and which every later snapshot must therefore
-  // have; empty: it is not known. It is confirmed again whenever a node drops a part of its file.
+  // Sets the state machine's latest value, which every later snapshot must contain; empty if it is
+  // unknown. confirm() is called for it again whenever a node drops a part of its file.
   void set_newest(std::string_view value) { newest_ = value; }
   const std::string& newest() const { return newest_; }
   // Returns the values for which a watch has fired. The caller clears the list.
   std::vector<std::string>& confirmed() { return confirmed_; }
-  // A message has been written, and its arrival is not scheduled yet. Holds up the link if a hold
-  // waits for an LSN that the message `carries`.
+  // Called after a message is written and before its arrival is scheduled. Delays the link if an
+  // ArmedHold waits for an LSN for which `carries` returns true.
   [[gnu::cold, gnu::noinline]] void hold(NodeId from, NodeId to, Link& link,
                                          const std::function<bool(Lsn)>& carries);
-  // May flip a bit of the message at `offset` of the stream, and returns whether it has. `target`
-  // says which of its bytes a corruption aims at; none if the range is empty.
+  // May flip a bit of the message at `offset` in the stream, and returns whether it did. `target`
+  // returns the bytes of the message that a corruption may hit, or an empty range for none.
   [[gnu::cold, gnu::noinline]] bool corrupt(
       NodeId from, NodeId to, Stream& stream, std::uint64_t offset,
       const std::function<ByteRange(const ArmedCorruption&)>& target);

@@ -6,8 +6,8 @@
 
 namespace quorate::sim {
 
-// During a change of members the reports differ. Those of the leader and of its voters count, or
-// all if no leader reports.
+// The nodes' reports differ during a membership change. Only those from the leader and its voters
+// count. If no leader reports, all reports count.
 struct Voters {
   NodeSet among;  // the nodes of one role, or all
   NodeSet of_leader = 0;
