@@ -1,9 +1,10 @@
 // The swarms that come with quorate: one set of files for replicas and for programs.
 //
-// The files have keys of both. Each kind gets them trimmed to the keys, faults and events that it
-// has. A file or a variation may list what it `needs`: faults, actions, the events that only some
-// kinds show, `loose_messages`, or words of a kind's own. Without those, or without any of its
-// faults, it has no point: a variation is left out, and a swarm is no part of the default sweep.
+// The files contain keys for both kinds of node, and are trimmed to the keys, faults and events
+// that a kind supports. A file or a variation may list what it `needs`: faults, actions, events
+// that only some kinds report, `loose_messages`, or words that a kind defines. If a need is unmet,
+// or none of its faults is supported, a variation is dropped, and a swarm is left out of the
+// default sweep.
 #pragma once
 
 #include <functional>
@@ -25,14 +26,14 @@ struct Swarm {
   bool is_default = true;
 };
 
-// A sweep of replicas has thousands of runs, so the union swarm reaches every theme. A sweep of
-// programs has only hundreds, so each theme gets its own runs, with the variations of shapes.json.
-// The themes have different shares on one node and in a cluster.
+// A sweep of replicas makes thousands of runs, so one swarm that combines all faults is enough. A
+// sweep of programs makes only hundreds, so each specialised swarm gets its own runs, with the
+// variations of shapes.json. Their shares of the runs differ between one node and a cluster.
 enum class Sweep : std::uint8_t { of_cheap_runs, of_one_node, of_cluster };
 
-// `uses`: whether these nodes have a key such as "workload.keys", a fault, an action, or another
-// word of `needs`. If `uses` is empty, every key of the format counts as supported. `adapt` may
-// change each swarm.
+// Returns the swarms, trimmed for `format`. `uses` returns whether the nodes support a key such as
+// "workload.keys", a fault, an action, or another entry of `needs`. If `uses` is empty, every key
+// of the format counts as supported. `adapt` may change each swarm.
 std::vector<Swarm> trimmed_swarms(
     const ScenarioFormat& format, Sweep sweep,
     const std::function<bool(std::string_view)>& uses = {},
