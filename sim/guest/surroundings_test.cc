@@ -319,4 +319,11 @@ TEST_CASE("surroundings: memory that is left after an orderly exit is a leak") {
         "allocated in on_request");
 }
 
+TEST_CASE("surroundings: a size from a damaged record gets no memory, as from malloc") {
+  const volatile std::size_t size = SIZE_MAX;  // or the compiler would refuse it
+  CHECK(Memory::allocate(size) == nullptr);
+  CHECK(Memory::allocate_zeroed(2, size) == nullptr);
+  CHECK(Memory::reallocate(nullptr, size) == nullptr);
+}
+
 }  // namespace surroundings_test

@@ -50,6 +50,7 @@ class Memory {
   }
 
   static void* allocate(std::size_t size) {
+    if (size > kLargestBlock) return nullptr;
     auto* const block = static_cast<Block*>(std::malloc(sizeof(Block) + size));
     if (block == nullptr) return nullptr;
     Block* const first = current_ == nullptr ? nullptr : &current_->blocks_;
@@ -62,7 +63,7 @@ class Memory {
     return block + 1;
   }
   static void* allocate_zeroed(std::size_t count, std::size_t size) {
-    if (size != 0 && count > static_cast<std::size_t>(-1) / 2 / size) return nullptr;
+    if (size != 0 && count > kLargestBlock / size) return nullptr;
     void* const memory = allocate(count * size);
     return memory == nullptr ? nullptr : std::memset(memory, 0, count * size);
   }
@@ -84,6 +85,8 @@ class Memory {
     std::size_t size;
     const char* call;
   };
+  static constexpr std::size_t kLargestBlock = static_cast<std::size_t>(-1) / 2 - sizeof(Block);
+
   static Block* block_of(void* memory) { return static_cast<Block*>(memory) - 1; }
   static void release(Block* block) {
     if (block->before != nullptr) block->before->next = block->next;
