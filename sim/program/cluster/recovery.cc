@@ -79,9 +79,8 @@ bool Recovery::take(Party machine, const Exit& exit) {
   lives_.set_runs_ready(NodeId(machine), false);
   Readiness& own = readiness_[machine];
   own.has_succeeded = own.has_succeeded || exit.status == 0;
-  // Retry soon: the first `ready` runs before the node listens, and the node's life may be short.
   if (exit.status != 0) own.failure = run_.output.failure_of(machine, exit, "");
-  // A life may be short, and its first try comes before it can answer.
+  // Retry soon: the first `ready` runs before the node listens, and the node's life may be short.
   constexpr Duration kShortestPause = milliseconds(20);
   const Duration age = run_.world.now() - run_.status.started_at(NodeId(machine));
   own.tries_at =
