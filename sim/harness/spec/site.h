@@ -54,9 +54,9 @@ struct Site {
 
 // For sim/support/workers/packing.h.
 void members(auto& each, Site& of) {
-  each(of.name, of.nodes, of.most_calls, of.most_chances, of.has_effect, of.is_sync, of.is_write,
-       of.overwrites, of.can_get_eio, of.can_get_enospc, of.is_of_serving, of.has_company,
-       of.visits);
+  each.all_of(of, of.name, of.nodes, of.most_calls, of.most_chances, of.has_effect, of.is_sync,
+              of.is_write, of.overwrites, of.can_get_eio, of.can_get_enospc, of.is_of_serving,
+              of.has_company, of.visits);
 }
 
 }  // namespace quorate::sim

@@ -26,7 +26,7 @@ struct CacheEntry {
   std::string answer;
 };
 
-void members(Packing& each, CacheEntry& of) { each(of.paths, of.state, of.answer); }
+void members(Packing& each, CacheEntry& of) { each.all_of(of, of.paths, of.state, of.answer); }
 
 template <class... Values>
 void add_packed(Digest& digest, const Values&... values) {

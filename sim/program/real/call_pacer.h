@@ -18,7 +18,9 @@ struct Miss {
   std::uint32_t made = 0, wanted = 0;
   std::optional<CallClass> instead = {};  // the first call beyond the simulated ones
 };
-void members(auto& each, Miss& of) { each(of.node, of.awaited, of.made, of.wanted, of.instead); }
+void members(auto& each, Miss& of) {
+  each.all_of(of, of.node, of.awaited, of.made, of.wanted, of.instead);
+}
 
 // The calls that a node made between Anchor::since and the anchor's fault.
 struct Arrival {
@@ -30,14 +32,14 @@ struct Arrival {
 
   bool has_overrun() const { return nearest > 0 && nearest < calls.size(); }
 };
-void members(auto& each, Arrival& of) { each(of.anchor, of.node, of.calls, of.nearest); }
+void members(auto& each, Arrival& of) { each.all_of(of, of.anchor, of.node, of.calls, of.nearest); }
 
 // How closely a real run followed its plan.
 struct Course {
   std::vector<Arrival> arrivals;
   std::optional<Miss> miss;  // the first anchor that was missed
 };
-void members(auto& each, Course& of) { each(of.arrivals, of.miss); }
+void members(auto& each, Course& of) { each.all_of(of, of.arrivals, of.miss); }
 
 // Called for each call on a file. `error` is the injected errno, or 0.
 using CallListener = std::function<void(Party node, const CallClass& call, int error)>;

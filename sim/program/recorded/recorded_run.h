@@ -205,12 +205,12 @@ class RunRecorder {
 };
 
 // For sim/support/workers/packing.h.
-void members(auto& each, CallClass& of) { each(of.number, of.object, of.pattern); }
+void members(auto& each, CallClass& of) { each.all_of(of, of.number, of.object, of.pattern); }
 void members(auto& each, FileDamage& of) {
-  each(of.path, of.offset, of.bytes, of.amount, of.words);
+  each.all_of(of, of.path, of.offset, of.bytes, of.amount, of.words);
 }
 void members(auto& each, HarmedFile& of) {
-  each(of.path, of.kept_pages, of.grown_to, of.appended_pages);
+  each.all_of(of, of.path, of.kept_pages, of.grown_to, of.appended_pages);
 }
 void members(auto& each, RecordedRun::Try& of) {
   each(of.client, of.request, of.words, of.began, of.ended, of.end, of.turns, of.asked.op,
@@ -218,16 +218,18 @@ void members(auto& each, RecordedRun::Try& of) {
        of.asked.is_final, of.asked.number, of.asked.node, of.answer, of.value, of.calls_before);
 }
 void members(auto& each, RecordedRun::Call& of) {
-  each(of.at, of.node, of.what, of.result, of.file, of.thread, of.serial);
+  each.all_of(of, of.at, of.node, of.what, of.result, of.file, of.thread, of.serial);
 }
-void members(auto& each, RecordedRun::End& of) { each(of.at, of.status, of.is_of_child, of.words); }
+void members(auto& each, RecordedRun::End& of) {
+  each.all_of(of, of.at, of.status, of.is_of_child, of.words, of.has_hidden_words);
+}
 void members(auto& each, RecordedRun::Command& of) {
   each(of.machine, of.id, of.command.path, of.command.words, of.command.environment, of.began,
        of.calls_before, of.exit);
 }
 void members(auto& each, RecordedRun::Life& of) {
-  each(of.node, of.began, of.ended, of.calls_before, of.is_from_warm_up, of.ending, of.exit,
-       of.log);
+  each.all_of(of, of.node, of.began, of.ended, of.calls_before, of.is_from_warm_up, of.ending,
+              of.exit, of.log);
 }
 void members(auto& each, RecordedRun::FailedCall& of) {
   each(static_cast<RecordedRun::Call&>(of), of.error);
@@ -236,11 +238,12 @@ void members(auto& each, RecordedRun::HeldCall& of) {
   each(of.at, of.node, of.what, of.since, of.nth, of.lasts, of.is_whole);
 }
 void members(auto& each, RecordedRun::Change& of) {
-  each(of.kind, of.at, of.machine, of.harmed, of.damage, of.until, of.process, of.calls_before);
+  each.all_of(of, of.kind, of.at, of.machine, of.harmed, of.damage, of.until, of.process,
+              of.calls_before);
 }
 void members(auto& each, RecordedRun& of) {
-  each(of.first_leaders, of.tries, of.calls, of.opens, of.refusals, of.failed_calls, of.holds,
-       of.changes, of.commands, of.lives, of.alarms, of.has_idled);
+  each.all_of(of, of.first_leaders, of.tries, of.calls, of.opens, of.refusals, of.failed_calls,
+              of.holds, of.changes, of.commands, of.lives, of.alarms, of.has_idled);
 }
 
 }  // namespace quorate::sim::program

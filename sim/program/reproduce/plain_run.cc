@@ -22,7 +22,7 @@ struct Simulated {
   RunResult result;
   RecordedRun recorded;
 };
-void members(auto& each, Simulated& of) { each(of.result, of.recorded); }
+void members(auto& each, Simulated& of) { each.all_of(of, of.result, of.recorded); }
 
 Simulated simulate(const ProgramKind& kind, const Scenario& scenario) {
   const auto job = [&](std::uint64_t) {

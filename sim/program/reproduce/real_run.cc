@@ -11,7 +11,9 @@
 
 namespace quorate::sim::program {
 
-void members(auto& each, RealRun& of) { each(of.result, of.course, of.logs); }
+void members(auto& each, RealRun& of) {
+  each.all_of(of, of.result, of.course, of.logs, of.has_started);
+}
 
 namespace {
 
