@@ -213,6 +213,8 @@ bool NodeLives::is_ok_exit(NodeId node, const Exit& exit) const {
 
 Circumstances NodeLives::circumstances_of(Party machine, const Exit& exit) const {
   Circumstances now = run_.status.circumstances(machine);
+  // A fault that waited for an event may have restarted the time limit since the last check.
+  now.is_overdue = now.is_overdue && run_.world.now() >= run_.checker.evidence().must_succeed_from;
   now.may_need_more = now.may_need_more || run_.facts.has_just_refused_option(machine);
   if (owner_of(exit) == Owner::node) now.is_ok_exit = is_ok_exit(NodeId(machine), exit);
   return now;

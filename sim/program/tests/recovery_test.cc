@@ -202,6 +202,17 @@ TEST_CASE_FIXTURE(Recovery, "recovery: each node may fail once under `finally`, 
                 out, err);
 }
 
+TEST_CASE_FIXTURE(Recovery, "recovery: a fault during a repeated `finally` restarts the limit") {
+  write("life", R"(echo >>n; case $(wc -l <n) in
+      [1-5]) exit 1;; 6) sleep 6; exit 1;; 7) sleep 14; sync n; sleep 0.1; exit 1;; esac
+      sleep 999)");
+  const std::string system =
+      R"({"nodes": 1, "run": "sh ./life", "restarts": true, "finally": "sleep 7"})";
+  CHECK((replay(system, "") == 1 && says("node-1 keeps ending")));
+  CHECK(replay(system, R"({"fault": "pause", "node": "node-1", "for_ms": 1,
+                           "after": {"node": "node-1", "did": "sync"}})") == 0);
+}
+
 TEST_CASE_FIXTURE(Recovery, "recovery: long lives do not hide that each ends with an error") {
   CHECK(replay(node_that("sleep 6; exit 1", R"("restarts": true, "finally": "true")"),
                kCrash + std::string(
