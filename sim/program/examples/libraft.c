@@ -214,15 +214,17 @@ static void record_bootstrap(void) {
   check(fsync(open(".", O_RDONLY)) == 0, "bootstrapped", "can't be synced");
 }
 
-// A segment is truncated by writing a shorter copy and removing the original. After a crash between
-// the two, raft_start() finds both and fails.
+// A segment is truncated by writing a shorter copy, and then removing the original and all later
+// segments. After a crash in between, raft_start() finds both and fails. The original is removed
+// last here, so that the next start can finish the job after a further crash.
 static void finish_truncation(void) {
   struct dirent** files;
   const int count = scandir(".", &files, NULL, alphasort);
   unsigned long first, last, first_before = 0;
   for (int i = 0; i < count; ++i) {
     if (sscanf(files[i]->d_name, "%lu-%lu", &first, &last) != 2) continue;
-    if (first == first_before) unlink(files[i]->d_name);
+    for (int later = count - 1; first == first_before && later >= i; --later)
+      if (sscanf(files[later]->d_name, "%*u-%lu", &last) == 1) unlink(files[later]->d_name);
     first_before = first;
   }
 }
