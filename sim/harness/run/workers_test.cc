@@ -12,6 +12,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <iostream>
+#include <mutex>
 #include <stdexcept>
 #include <vector>
 
@@ -140,6 +141,21 @@ TEST_CASE("workers: a run that waits for the real world, ends after a while") {
   REQUIRE(outcome);
   REQUIRE(outcome->death);
   CHECK(outcome->death->cause == Death::Cause::asleep);
+}
+
+TEST_CASE("workers: a lone thread's deadlock is ended long before the limit") {
+  const WorkerSettings settings;
+  const std::optional<JobResult> outcome = in_worker(
+      [] {
+        std::mutex once;
+        once.lock();
+        once.lock();
+        return std::string();
+      },
+      settings);
+  REQUIRE((outcome && outcome->death));
+  CHECK(outcome->death->cause == Death::Cause::asleep);
+  CHECK(outcome->death->after_ms < settings.asleep_ms);
 }
 
 TEST_CASE("workers: a death that earlier runs have caused, is told apart") {

@@ -1,9 +1,11 @@
 #include "sim/support/workers/worker.h"
 
 #include <fcntl.h>
+#include <linux/futex.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -13,6 +15,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <fstream>
 #include <iostream>
 #include <stdexcept>
 #include <system_error>
@@ -77,6 +80,7 @@ void flush_output() {
 struct Usage {
   std::int64_t cpu_ms = 0;
   bool is_asleep = false;
+  long threads = 0;
 };
 
 std::optional<Usage> usage_of(pid_t process) {
@@ -87,12 +91,23 @@ std::optional<Usage> usage_of(pid_t process) {
   const char* behind_name = std::strrchr(text.data(), ')');
   char state = 0;
   unsigned long user = 0, system = 0;
+  long threads = 0;
   if (behind_name == nullptr ||
-      std::sscanf(behind_name, ") %c %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %lu %lu", &state,
-                  &user, &system) != 3)
+      std::sscanf(behind_name,
+                  ") %c %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %lu %lu %*s %*s %*s %*s %ld",
+                  &state, &user, &system, &threads) != 4)
     return {};
   const auto ticks = static_cast<std::int64_t>(user + system);
-  return Usage{ticks * 1000 / ::sysconf(_SC_CLK_TCK), state == 'S' || state == 'D'};
+  return Usage{ticks * 1000 / ::sysconf(_SC_CLK_TCK), state == 'S' || state == 'D', threads};
+}
+
+// Returns whether the main thread waits, without a timeout, for a lock or condition that only
+// another thread of that process could release.
+bool waits_for_own_thread(pid_t process) {
+  std::ifstream call("/proc/" + std::to_string(process) + "/syscall");
+  std::uint64_t number = 0, address = 0, operation = 0, value = 0, timeout = 0;
+  return call >> number >> std::hex >> address >> operation >> value >> timeout &&
+         number == SYS_futex && (operation & FUTEX_PRIVATE_FLAG) != 0 && timeout == 0;
 }
 
 }  // namespace
@@ -277,7 +292,7 @@ void Worker::bury(std::vector<JobResult>& outcomes) {
   death.last_words = last_words(death, outcome.output);
   if (death.place.refused != nullptr) death.cause = Death::Cause::refused;
   if (ended_for_) death.cause = *ended_for_;
-  death.after_ms = death.cause == Death::Cause::asleep ? settings_.asleep_ms : settings_.cpu_ms;
+  death.after_ms = death.cause == Death::Cause::asleep ? asleep_limit_ms_ : settings_.cpu_ms;
   if (death.cause == Death::Cause::slow) death.after_ms *= WorkerSettings::kSlowRun;
   outcome.death = std::move(death);
   outcome.died_after_others = slot_->begun > 1 && !settings_.is_trusted && !is_killed;
@@ -288,7 +303,7 @@ void Worker::look(std::int64_t since_ms) {
   if (process_ <= 0 || !slot_->is_running) return;
   if (ended_for_) {
     constexpr std::int64_t kTimeToAbortMs = 5'000;  // the code may have blocked that signal
-    if ((asleep_ms_ += since_ms) > settings_.asleep_ms + kTimeToAbortMs) ::kill(process_, SIGKILL);
+    if ((asleep_ms_ += since_ms) > kTimeToAbortMs) ::kill(process_, SIGKILL);
     return;
   }
   // Without /proc there is only the time on the wall.
@@ -308,11 +323,17 @@ void Worker::look(std::int64_t since_ms) {
       usage.cpu_ms - cpu_before_ms_ >= WorkerSettings::kSlowRun * settings_.cpu_ms)
     end(Death::Cause::slow);
   if (usage.cpu_ms - cpu_at_progress_ms_ >= settings_.cpu_ms) end(Death::Cause::endless);
-  if (asleep_ms_ >= settings_.asleep_ms) end(Death::Cause::asleep);
+  // A certain deadlock need not cost the whole limit, which each failing run would pay.
+  constexpr std::int64_t kDeadlockMs = 50;
+  const bool is_deadlocked = settings_.asleep_ms != INT64_MAX && usage.is_asleep &&
+                             usage.threads == 1 && waits_for_own_thread(process_);
+  asleep_limit_ms_ = is_deadlocked ? kDeadlockMs : settings_.asleep_ms;
+  if (asleep_ms_ >= asleep_limit_ms_) end(Death::Cause::asleep);
 }
 
 void Worker::end(Death::Cause cause) {
   ended_for_ = cause;
+  asleep_ms_ = 0;
   // The stack of a loop would depend on the moment, but that of a wait does not.
   ::kill(process_, cause == Death::Cause::asleep && settings_.records_stacks ? SIGABRT : SIGKILL);
 }

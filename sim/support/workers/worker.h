@@ -83,7 +83,7 @@ class Worker {
   std::int64_t cpu_before_ms_ = 0;
   std::pair<std::int64_t, std::uint64_t> progress_;  // virtual time and slices
   std::int64_t cpu_at_progress_ms_ = 0;              // the CPU time when `progress_` last changed
-  std::int64_t asleep_ms_ = 0;
+  std::int64_t asleep_ms_ = 0, asleep_limit_ms_ = 0;
   std::optional<Death::Cause> ended_for_;
 };
 

@@ -46,7 +46,7 @@ struct WorkerSettings {
   std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // sanitized code is slower
   // If true, no run counts as slow. Use it for runs that already have a limit on their work.
   bool may_be_slow = false;
-  // How long a run may sleep in system calls, as measured by sampling.
+  // How long a run may sleep in system calls, as measured by sampling. INT64_MAX: for ever.
   std::int64_t asleep_ms = 3'000;
   // For code that is not expected to die or to print. Its output is ignored, and the first death is
   // reported at once and ends all jobs. Its outcomes travel in batches, which saves a third of the
