@@ -53,7 +53,13 @@ Screen clue_lines(const ShortStory& story, std::size_t columns) {
   lines.wrap("  ", symbols_advice(story.stack));
   for (const std::vector<Clue>* const threads : {&story.holds, &story.waits})
     for (const Clue& thread : *threads) {
-      if (lines.size() >= kEnoughLines) break;
+      if (lines.size() >= kEnoughLines) {
+        // Any of the threads that wait for a lock may be the one that also holds it.
+        if (story.finding.signature.waits_for_lock && !thread.stack.empty() &&
+            lines.size() < kEnoughWithCycle)
+          lines.row("  another waits in ", thread.stack.front());
+        continue;
+      }
       lines.wrap("  ", thread.words);
       for (std::size_t i = 0; i < std::min(thread.stack.size(), kFramesOfThread); ++i)
         lines.row("    ", thread.stack[i]);

@@ -46,6 +46,23 @@ TEST_CASE_FIXTURE(Hang, "hangs: Go, even if it catches signals and logs to a fil
   CHECK(says("node-1: a goroutine of a waits for a lock (and 3 like it, also on node-2)"));
 }
 
+TEST_CASE_FIXTURE(Hang,
+                  "hangs: the screen names each function that waits for a lock" * Needs{"go"}) {
+  write("a.go", R"(package main
+      import ("sync"; "time")
+      var guard sync.Mutex
+      func a() { guard.Lock() }
+      func b() { guard.Lock() }
+      func c() { guard.Lock() }
+      func d() { guard.Lock() }
+      func main() { guard.Lock(); go a(); go b(); go c(); go d(); time.Sleep(time.Hour) })");
+  REQUIRE_MESSAGE(run("GOCACHE=$PWD/cache go build a.go") == 0, err);
+  const json places = places_of("./a");
+  CHECK(places.size() >= 4);
+  run("$Q replay s.json system.json");
+  for (const json& place : places) CHECK(says(place.get<std::string>()));
+}
+
 TEST_CASE_FIXTURE(Hang, "hangs: gdb has the symbols of a PIE in Go" * Needs{"go"} * Needs{"gdb"}) {
   write("a.go", kGo);
   REQUIRE_MESSAGE(run("GOCACHE=$PWD/cache go build -buildmode=pie a.go") == 0, err);
