@@ -230,6 +230,13 @@ TEST_CASE("reports: a search that the time has cut short shows no fix") {
   kept.nearby_runs = 9;
   CHECK(state_of(kept, sweep) == KeptState::changed);
   CHECK(text_has(sweep, "9 runs near it pass; then the time was up"));
+
+  // Unless the sweep itself would have met the failure many times.
+  Rate& rate = kept.rates[rate_name(sweep.scenarios.front())] = {.failed = 1, .runs = 35};
+  sweep.scenarios.front().runs = 28;
+  CHECK(state_of(kept, sweep) == KeptState::changed);
+  rate.failed = 19;
+  CHECK(state_of(kept, sweep) == KeptState::mended);
 }
 
 TEST_CASE("reports: no text turns a line around") {

@@ -108,7 +108,13 @@ KeptState state_of(const KeptFailure& kept, const SweepResult& sweep) {
     return kept.was_mended ? KeptState::failing_again : KeptState::still_failing;
   if (!kept.is_played) return KeptState::not_played;
   if (kept.was_mended) return KeptState::still_mended;
-  return kept.is_rare || kept.is_cut_short ? KeptState::changed : KeptState::mended;
+  if (kept.is_rare) return KeptState::changed;
+  if (!kept.is_cut_short) return KeptState::mended;
+  // The sweep's own runs show the fix if the recorded rates would be a jump from them.
+  const Rates now = rates_of(nullptr, sweep);
+  return sweep.violations == 0 && jump_between(now, named_as_in(now, kept.rates))
+             ? KeptState::mended
+             : KeptState::changed;
 }
 
 std::string_view to_text(KeptState state) {

@@ -46,10 +46,10 @@ std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (failure_of(kept, sweep) != nullptr)
     return "no longer the same run; the sweep found the failure again";
   const std::string pass = counted(kept.nearby_runs, "run") + " near it pass";
+  if (state_of(kept, sweep) != KeptState::changed) return "its own run and " + pass;
   if (kept.is_cut_short)
     return "its own run and " + pass +
            "; then the time was up. A sweep with --seeds searches them all";
-  if (state_of(kept, sweep) != KeptState::changed) return "its own run and " + pass;
   return "no longer the same run; " + pass +
          ", but the failure was too rare for that to show a fix";
 }
