@@ -3,6 +3,9 @@
 #include <doctest/doctest.h>
 
 #include <filesystem>
+#include <fstream>
+
+#include "sim/support/system/temp_folder.h"
 
 namespace quorate::sim::failure_signature_test {
 
@@ -39,6 +42,17 @@ TEST_CASE("a line of code is the place, however the compiler named its file") {
   CHECK(place("raft/log.go:17: an assertion fails: it grows") == "raft/log.go:17");
   CHECK(place("it has said: log.go:17") == "it has said: *");
   CHECK(place("127.0.1.1:80 refuses") == "* refuses");
+}
+
+TEST_CASE("a file of Go has the same name with -trimpath") {
+  const std::filesystem::path here = std::filesystem::current_path();
+  const TempFolder project("module");
+  std::filesystem::current_path(project.path());
+  std::ofstream("go.mod") << "// A store.\r\nmodule example.org/kv\r\n";
+  std::ofstream("log.go") << "package kv\n";
+  CHECK(place("example.org/kv/log.go:17: it grows") == "log.go:17");
+  CHECK(place("example.org/other/log.go:17: it grows") == "example.org/other/log.go:17");
+  std::filesystem::current_path(here);
 }
 
 TEST_CASE("the place of an expectation is its scenario") {

@@ -1,11 +1,13 @@
 #include "sim/harness/search/repository_path.h"
 
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <utility>
 #include <vector>
 
 #include "sim/support/system/tool.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim {
 
@@ -34,13 +36,25 @@ std::optional<std::string> only_tracked_file(const std::string& name) {
   return paths.substr(0, paths.size() - 1);
 }
 
+// Returns `file` without the name of the Go module in `folder`, which -trimpath puts before it.
+std::string within_module(const std::filesystem::path& folder, const std::string& file) {
+  std::ifstream declarations(folder / "go.mod");
+  for (std::string line; std::getline(declarations, line);)
+    if (const std::string name = between(line, "module ", "//") + '/';
+        line.starts_with("module ") && file.starts_with(name))
+      return file.substr(name.size());
+  return file;
+}
+
 std::optional<std::string> find_in_repository(const std::string& file,
                                               const std::filesystem::path& here) {
   std::error_code none;
   const std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe", none);
   for (const std::filesystem::path& start : {here, program.parent_path()}) {
     for (const std::filesystem::path& folder : folders_around(start)) {
-      const std::filesystem::path found = std::filesystem::canonical(folder / file, none);
+      std::filesystem::path found = std::filesystem::canonical(folder / file, none);
+      if (found.empty())
+        found = std::filesystem::canonical(folder / within_module(folder, file), none);
       if (!std::filesystem::is_regular_file(found, none)) continue;
       const std::filesystem::path root =
           repository_around(here).value_or(repository_around(found.parent_path()).value_or(here));
