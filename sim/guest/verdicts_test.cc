@@ -134,6 +134,8 @@ TEST_CASE("verdicts: a sweep names the node, the message and the byte that nobod
   CHECK(programs.habit("sends_unset_byte") == 1);
   CHECK(programs.says("byte 4 of the message from node-2 to node-"));
   CHECK(programs.says("which begins \"tick...\""));
+  CHECK(programs.habit("sends_unset_byte", "sweep --json") == 1);
+  CHECK(programs.says("data from a real file"));
   CHECK(programs.habit("stores_unset_byte") == 1);
   CHECK(programs.says("byte 4 of the record that node-1 stores at 0.000 ms"));
   CHECK(programs.habit("sends_unset_byte", "shrink small --seed 0 >smaller.json") == 0);

@@ -43,8 +43,8 @@ Parting differing_byte(const RunEvent& one, const RunEvent& other, const Scenari
               (at == 0 ? ""
                        : ", which begins " +
                              quoted_bytes(bytes.substr(0, std::min(at, kExcerpt)), false) + ",") +
-              " is not the same. It may be memory that nobody has set, the padding of a struct, or "
-              "an address",
+              " is not the same. It may be uninitialised memory, the padding of a struct, an "
+              "address, or data from a real file",
           one.at};
 }
 
