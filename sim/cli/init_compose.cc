@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <set>
 #include <sstream>
 
@@ -13,6 +14,7 @@
 #include "sim/program/system/compose.h"
 #include "sim/program/system/compose_secrets.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
@@ -50,6 +52,13 @@ std::string override_for(const fs::path& file) {
     if (std::error_code none; fs::exists(file.parent_path() / name, none))
       return file.parent_path() / name;
   return {};
+}
+
+// Returns whether `docker compose up` would read the files of the variable COMPOSE_FILE.
+bool has_list_of_files(const fs::path& dotenv) {
+  static const sim::LinePattern setting(R"(^[^#]*\bCOMPOSE_FILE\s*=)", REG_EXTENDED | REG_NEWLINE);
+  return std::getenv("COMPOSE_FILE") != nullptr ||
+         setting.is_in(sim::program::host::contents_of(dotenv));
 }
 
 // Only compose knows all of its format: short forms, `extends`, profiles and variables.
@@ -137,6 +146,9 @@ int init_from_compose(const std::string& compose_file, const std::string& out,
   };
   say("Wrote " + out + ", from " + compose_file +
       (project.override_file.empty() ? "" : " and " + project.override_file) + '.');
+  if (project.written && has_list_of_files(dotenv))
+    say("COMPOSE_FILE is set, but was ignored. To use its files, run `docker compose config "
+        "--format json >compose.json`, and name that file.");
   if (!names.empty())
     say("These values came from your shell or a file such as .env, so they are in " +
         std::string(kSecretsFolder) + ", which git ignores: " + joined(names) +

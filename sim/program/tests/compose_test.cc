@@ -144,8 +144,10 @@ TEST_CASE_FIXTURE(Compose, "compose: an override file counts, and outside values
   run("cd .quorate-secrets; stat -c %a .; cat .gitignore PW");
   CHECK(out == "700\n*\nhush$1\n");
 
+  write(".env", "# For development.\r\nCOMPOSE_FILE=compose.yaml:dev.yaml\r\n");
   REQUIRE(run("PATH=$PWD $Q init --out open.json --not-secret PW,SH,TYPO compose.yaml") == 0);
   CHECK(says("has the name \"TYPO\""));
+  CHECK(says("COMPOSE_FILE is set, but was ignored"));
   const Json open = Json::parse(text_of("open.json"));
   CHECK(open["secrets"] == Json{{"FILE", ".quorate-secrets/FILE"}});
   CHECK(open["roles"]["a"]["env"]["URL"] == "p://hush$1@h:80");
