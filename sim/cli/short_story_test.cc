@@ -51,6 +51,22 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
   CHECK(has(shell.err, "can't be rebuilt"));
 }
 
+TEST_CASE("short story: its rows do not depend on whether the nodes' names have digits") {
+  Shell shell;
+  const auto times_with = [&shell](const std::string& suffix) {
+    REQUIRE(shell.run("cp '" QUORATE_SOURCE_ROOT
+                      "/scenarios/book_saturn_leads_with_b1.json' a.json && sed -Ei "
+                      "'s/Neptune|Saturn|Jupiter/&" +
+                      suffix +
+                      "/g' a.json && $Q replay a.json --mistake votes_for_older_log --json") == 1);
+    const json result = json::parse(shell.out);
+    json times;
+    for (const json& row : result.at("short_story").at("rows")) times.push_back(row.at("at_us"));
+    return times;
+  };
+  CHECK(times_with("") == times_with("1"));
+}
+
 TEST_CASE("short story: the screens of the store's mistakes have their decisive rows") {
   struct Sample {
     std::string arguments;

@@ -7,7 +7,7 @@
 
 namespace quorate::sim {
 
-std::vector<std::string> conditions_of(const Plan& plan) {
+std::vector<std::string> conditions_of(const Plan& plan, bool may_use_udp) {
   // Nearly every swarm draws settings below these limits, so those would be on every screen.
   constexpr std::int64_t kSlowUs = 2'000, kDriftPpm = 1'000;
   constexpr std::size_t kLargeBytes = 500;
@@ -32,7 +32,7 @@ std::vector<std::string> conditions_of(const Plan& plan) {
   add(clock.call_us.max > ClockSpec().call_us.max,
       "system calls of up to " + std::to_string(clock.call_us.max) + " us");
   const bool is_of_udp = network.lost_percent > 0;  // only programs have that key
-  add(is_of_udp, "unreliable UDP");
+  add(is_of_udp && may_use_udp, "unreliable UDP");
   add(!is_of_udp && network.late_percent > 0, "reordered messages");
   add(!is_of_udp && network.twice_percent > 0, "duplicated messages");
   // Without a fault, even the usual splitting of messages is a likely cause.
@@ -48,7 +48,8 @@ std::vector<std::string> conditions_of(const Plan& plan) {
 std::string clock_scale_of(const Scenario& scenario) {
   const auto [shorter, longer] = std::minmax(scenario.node_time_scale_ms, scenario.time_scale_ms);
   if (shorter == 0 || longer < 2 * shorter) return {};
-  return "clocks that run " + std::to_string((longer + shorter / 2) / shorter) + " times as " +
+  const std::int64_t factor = (longer + shorter / 2) / shorter;
+  return "clocks that run " + (factor == 2 ? "twice" : std::to_string(factor) + " times") + " as " +
          (longer == scenario.node_time_scale_ms ? "fast" : "slowly");
 }
 

@@ -1,6 +1,7 @@
 #include "sim/harness/explain/distinct_lines.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "sim/support/endings/groups.h"
 #include "sim/support/text/words.h"
@@ -12,9 +13,20 @@ std::string DistinctLines::Line::count_text() const {
   return " (" + reports::grouped(count) + (event.number == first ? " times)" : " such lines)");
 }
 
+std::string DistinctLines::shape_of(std::string line) const {
+  const auto is_letter = [&line](std::size_t at) {
+    return at < line.size() && std::isalpha(static_cast<unsigned char>(line[at])) != 0;
+  };
+  for (const std::string& name : names_)
+    for (std::size_t at = 0; !name.empty() && (at = line.find(name, at)) != line.npos; ++at)
+      if (!(at > 0 && is_letter(at - 1)) && !is_letter(at + name.size()))
+        line.replace(at, name.size(), "0");
+  return endings::without_numbers(line);
+}
+
 void DistinctLines::add(const RunEvent& event) {
   constexpr std::size_t kMostLines = 8'000;
-  Line& line = lines_[{event.party, event.peer, endings::without_numbers(event.words())}];
+  Line& line = lines_[{event.party, event.peer, shape_of(event.words())}];
   if (line.count++ == 0) line.first = event.number;
   if (line.event.words() != event.words()) line.event = event;
   line.last = event.number;

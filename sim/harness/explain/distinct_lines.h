@@ -8,11 +8,12 @@
 #include <vector>
 
 #include "sim/harness/run/run_event.h"
+#include "sim/harness/spec/scenario.h"
 
 namespace quorate::sim {
 
-// Lines from one node or client count as equal if they differ only in their numbers. To bound
-// memory, the oldest lines are dropped when there are too many.
+// Lines from one node or client count as equal if they differ only in numbers and in names of
+// nodes. To bound memory, the oldest lines are dropped when there are too many.
 class DistinctLines {
  public:
   struct Line {
@@ -25,11 +26,16 @@ class DistinctLines {
     std::string count_text() const;
   };
 
+  explicit DistinctLines(const Scenario& scenario) : names_(scenario.cluster.names) {}
+
+  // Returns a text that is the same for all lines that count as equal.
+  std::string shape_of(std::string line) const;
   void add(const RunEvent& event);
   // Returns the lines by their last occurrence, the latest first. add() invalidates them.
   std::vector<const Line*> latest_first() const;
 
  private:
+  std::vector<std::string> names_;  // those that the scenario gives its nodes
   std::map<std::tuple<Party, Party, std::string>, Line> lines_;  // by party, peer and words
 };
 

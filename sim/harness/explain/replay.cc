@@ -83,7 +83,7 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
         (run.violated()->cause_of_loss.empty() ? recorded : run).violated()->cause_of_loss;
     Plan plan;
     draw_plan(scenario, result.seed, plan);
-    story.conditions = conditions_of(plan);
+    story.conditions = conditions_of(plan, recorded.failure_details.has_lossy_datagrams);
     if (std::string scale = clock_scale_of(scenario); !scale.empty())
       story.conditions.push_back(std::move(scale));
     result.short_story = std::move(story);

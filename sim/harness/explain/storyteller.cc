@@ -9,7 +9,6 @@
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/explain/story_row.h"
 #include "sim/harness/run/trace.h"
-#include "sim/support/endings/groups.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim {
@@ -234,7 +233,7 @@ Storyteller::Rows Storyteller::requests() const {
   std::set<std::string> told;
   for (const auto& [node, refusal] : refusals_)
     if ((node == 0 || standings_.is_up(node)) &&
-        told.insert(endings::without_numbers(refusal.event.words())).second)
+        told.insert(lines_.shape_of(refusal.event.words())).second)
       rows.push_back(refusal);
   return rows;
 }
@@ -245,8 +244,7 @@ Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks)
   Rows rows;
   std::map<std::pair<Party, std::string>, int> times;
   for (const Row& row : sightings_)
-    if (++times[{row.event.party, endings::without_numbers(row.event.text)}] <= 2)
-      rows.push_back(row);
+    if (++times[{row.event.party, lines_.shape_of(row.event.text)}] <= 2) rows.push_back(row);
   for (const reports::Clue& step : on_disks)
     if (step.event != 0 && step.at_us)
       rows.push_back({{.at = Time(*step.at_us),
@@ -288,7 +286,7 @@ Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
   std::set<std::string> told;
   for (const DistinctLines::Line* const line : lines)
     if (is_wanted(*line) && may_matter(*line) &&
-        told.insert(endings::without_numbers(line->event.words())).second)
+        told.insert(lines_.shape_of(line->event.words())).second)
       rows.push_back({line->event, line->event.is_logged || is_stall_ ? line->count_text() : ""});
   return rows;
 }

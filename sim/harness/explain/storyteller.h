@@ -84,7 +84,7 @@ class Storyteller {
   bool follows_id_, is_crash_, is_stall_, is_over_ = false;
   ValueSightings value_;
   NodeStandings standings_;
-  DistinctLines lines_;
+  DistinctLines lines_{scenario_};
   std::deque<RunEvent> recent_;
   Rows faults_, damage_, disputed_, steps_of_answer_, leads_, sightings_;
   std::map<std::uint32_t, RunEvent> unanswered_;  // the last try of each open disputed request

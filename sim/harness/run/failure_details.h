@@ -22,7 +22,8 @@ struct FailureDetails {
   NodeSet have_value = 0, had_value = 0;
   // Full stacks, including idle threads; only for a FailureMatch.
   std::vector<CodeStack> all_stacks = {};
-  bool is_deadlock = false;  // none of `waits` can end
+  bool is_deadlock = false;          // none of `waits` can end
+  bool has_lossy_datagrams = false;  // nodes have sent datagrams that the network may lose
 };
 
 }  // namespace quorate::sim

@@ -85,7 +85,7 @@ void members(Packing& each, Hold& of) {
 void members(Packing& each, MadeHold& of) { each.all_of(of, of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {
   each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus, of.have_value, of.had_value,
-              of.all_stacks, of.is_deadlock);
+              of.all_stacks, of.is_deadlock, of.has_lossy_datagrams);
 }
 
 void members(Packing& each, Coverage& of) {

@@ -81,6 +81,7 @@ std::vector<Duration> RunLinks::datagram_delays(Party from, Party to) {
   }
   if (!contains(lossy_, NodeId(from)) || !contains(lossy_, NodeId(to)) || run_.events.is_ending())
     return delays;
+  has_lossy_datagrams_ = true;
   const auto later = [&](const char* how) {
     const Duration by = microseconds(1 + drawn(failover_.us() >> drawn(kLatenessLevels)));
     if (trace_.is_traced)

@@ -30,6 +30,8 @@ class RunLinks final : public LinkModel {
   std::size_t tear(Party from, Party to, std::size_t size, std::size_t in_flight) override;
   std::size_t takes(Party from, Party to, std::size_t size, std::size_t queued) override;
   bool transmit(Party from, Party to, std::string& bytes) override;
+  // See FailureDetails::has_lossy_datagrams.
+  bool has_lossy_datagrams() const { return has_lossy_datagrams_; }
 
  private:
   struct Disturbance {
@@ -52,6 +54,7 @@ class RunLinks final : public LinkModel {
   std::map<Party, Party> homes_;
   std::map<Party, std::vector<Disturbance>> disturbances_;  // the faults that have not begun yet
   std::map<Party, Time> cut_off_until_;                     // by the world's time
+  bool has_lossy_datagrams_ = false;
 };
 
 }  // namespace quorate::sim::program

@@ -19,6 +19,7 @@ class SimulatedMachines final : public Machines {
   Kernel& kernel() { return run_.kernel_now(); }
   const KernelRun& run() const { return run_; }
   const RunTrace& trace() const { return trace_; }
+  const RunLinks& links() const { return links_; }
   const RunDisks& disks() const { return disks_; }
   const RunObserver& observer() const { return observer_; }
 
