@@ -14,7 +14,7 @@ std::string run_line(std::vector<std::string> words, const std::filesystem::path
                      const std::filesystem::path& from = ".");
 
 // Returns the lines for commands that are pasted from a README. Each may have a prompt, several
-// lines or a final &.
+// lines, nohup, redirected output or a final &.
 std::vector<std::string> pasted_run_lines(const std::vector<std::string>& commands,
                                           const std::filesystem::path& folder);
 

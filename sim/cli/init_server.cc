@@ -46,9 +46,9 @@ std::string words_on_unclear_status(const Survey& found) {
     return text + R"(. If that never stands for another error, give the client "missing": [)" +
            status + "].";
   return text + ", but so does a read of a written key at " + found.node_with_unclear_status +
-         R"(. With that status in "missing", such errors would be reported as stale reads. )"
-         "Before a sweep, let the server answer 404 for a key without a value, or write a client "
-         "that tells the two apart.";
+         R"(. Give the client "missing": [)" + status +
+         R"(], and in "missing_body" some words that only the first answer has. It was: )" +
+         sim::reading::in_quotes(found.unclear_body) + '.';
 }
 
 // What the user should check in the file.
@@ -93,7 +93,7 @@ class SystemDraft {
     if (!found.client.is_null()) {
       keys_.push_back({"client", found.client});
       say("A write was confirmed, and read back.");
-      if (found.unclear_status != 0) say(words_on_unclear_status(found));
+      if (found.unclear_status != 0) to_do_ = words_on_unclear_status(found) + " Then:";
     } else if (port.protocol == "HTTP") {
       add_blank_requests(port);
       for (const Survey::Port& other : std::span(found.ports).subspan(1))

@@ -64,9 +64,9 @@ int run_lone(const RunRequest& given) {
     complain("the command has asked for what the simulator lacks: " +
              reports::printable(sim::reading::joined(
                  sim::reading::Words(result.missing.begin(), result.missing.end()))));
-  if (result.status != 0)
-    for (const std::string& hint : sim::program::hints_on_program(given.subject.words))
-      complain(reports::printable(hint));
+  const sim::program::ProgramHints hints = sim::program::hints_on_program(given.subject.words);
+  for (const std::string& hint : {hints.on_version, hints.on_build})
+    if (result.status != 0 && !hint.empty()) complain(reports::printable(hint));
   if (WIFEXITED(result.status)) return WEXITSTATUS(result.status);
   const int signal = WTERMSIG(result.status);
   if (signal != SIGPIPE)

@@ -156,22 +156,23 @@ fs::path program_called(const std::string& name, const Place& at) {
   return host::resolved(found);
 }
 
-std::vector<std::string> hints_on_program(std::vector<std::string> words) {
+ProgramHints hints_on_program(std::vector<std::string> words) {
   TextsByName variables;
   words = without_assignments(std::move(words), variables);
   const std::string& name = words.front();
-  std::vector<std::string> hints;
+  ProgramHints hints;
   const ProgramOnPath found = find_on(name.find('/') == name.npos ? users_path() : "", name);
   if (!found.skipped_shim.empty())
-    hints.push_back(shown(name, 200) + " is " + found.path + " here, since " + found.skipped_shim +
-                    " is only a version manager's script. For the version and the packages that "
-                    "your shell uses, give that program's whole path.");
+    hints.on_version = shown(name, 200) + " is " + found.path + " here, since " +
+                       found.skipped_shim +
+                       " is only a version manager's script. For the version and the packages that "
+                       "your shell uses, give that program's whole path.";
   const std::string tool = fs::path(name).filename();
   if (words.size() > 1 && words[1] == "run" &&
       std::ranges::count(Words{"go", "cargo", "dotnet", "gradle", "gradlew"}, tool) > 0)
-    hints.push_back('`' + tool +
-                    " run` would build the program inside the simulator. Build it first, and give "
-                    "the command that starts the result.");
+    hints.on_build = '`' + tool +
+                     " run` would build the program inside the simulator. Build it first, and give "
+                     "the command that starts the result.";
   return hints;
 }
 

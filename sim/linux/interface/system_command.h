@@ -38,9 +38,13 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
 // Returns the path of the program `name` on the user's PATH, without links. Throws ScenarioError.
 std::filesystem::path program_called(const std::string& name, const reading::Place& at);
 
-// Returns sentences on why the program that `words` start may fail here, though it works in a
-// shell.
-std::vector<std::string> hints_on_program(std::vector<std::string> words);
+// Reasons why a command may fail here, though it works in a shell. Each is empty if it does not
+// apply.
+struct ProgramHints {
+  std::string on_version;  // a shell would run another version of the program
+  std::string on_build;    // the command builds the program first
+};
+ProgramHints hints_on_program(std::vector<std::string> words);
 
 // ---- the parts of find_command()
 

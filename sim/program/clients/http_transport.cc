@@ -74,6 +74,7 @@ class HttpTransport final : public ClientTransport {
         journal_(machines.journal()),
         client_(client),
         confirmed_body_(system_.http_client().statuses.confirmed_body),
+        missing_body_(system_.http_client().statuses.missing_body),
         connection_(machines, client) {}
 
   void ask(const Request& request) override {
@@ -96,8 +97,7 @@ class HttpTransport final : public ClientTransport {
     if (!is_whole || !connection_.has_sent()) return connection_.give_up("the answer is cut off");
     connection_.consume(channel.received().size());
     connection_.close();
-    if (!request_->is_write() && is_among(system_.http_client().statuses.missing))
-      return with_literal({});
+    if (!request_->is_write() && means_no_value()) return with_literal({});
     const std::optional<HttpRequest> next =
         response_.redirect_of(http_, request_->is_write(), system_.roles);
     if (!next) return with_literal(system_.has_jobs() ? as_list_of_jobs(meaning()) : meaning());
@@ -133,6 +133,16 @@ class HttpTransport final : public ClientTransport {
     return std::ranges::count(statuses, response_.status) > 0;
   }
 
+  std::string trimmed_body() const {
+    return response_.body.substr(0, response_.body.find_last_not_of("\r\n") + 1);
+  }
+
+  bool means_no_value() const {
+    const HttpMeanings& meanings = system_.http_client().statuses;
+    return is_among(meanings.missing) &&
+           (meanings.missing_body.empty() || missing_body_.is_in(trimmed_body()));
+  }
+
   // Requires a status that confirms the write.
   Reply meaning_of_write(const std::string& body) const {
     if (system_.http_client().statuses.confirmed_body.empty())
@@ -142,7 +152,7 @@ class HttpTransport final : public ClientTransport {
   }
 
   Reply meaning() const {
-    const std::string body = response_.body.substr(0, response_.body.find_last_not_of("\r\n") + 1);
+    const std::string body = trimmed_body();
     const bool is_write = request_->is_write(), is_2xx = response_.status / 100 == 2;
     if (is_among(system_.http_client().statuses.confirmed) ? is_write || is_2xx
                                                            : is_2xx && !response_.is_ambiguous()) {
@@ -162,7 +172,7 @@ class HttpTransport final : public ClientTransport {
   const System& system_;
   Journal& journal_;
   const Party client_;
-  const LinePattern confirmed_body_;
+  const LinePattern confirmed_body_, missing_body_;
   Connection connection_;
   const Request* request_ = nullptr;
   HttpRequest http_;

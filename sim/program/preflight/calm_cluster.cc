@@ -11,7 +11,7 @@ namespace quorate::sim::program {
 namespace {
 
 std::string with_hints(std::string problem, const System& system) {
-  for (const std::string& hint : system.hints)
+  for (const std::string& hint : hints_for(system, problem))
     problem += (problem.ends_with('\n') ? "\n" : "\n\n") + hint;
   return problem;
 }

@@ -1,6 +1,7 @@
 #include "sim/program/preflight/survey.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -10,7 +11,9 @@
 #include "sim/program/clients/http_response.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/preflight/calm_cluster.h"
+#include "sim/program/preflight/node_errors.h"
 #include "sim/program/preflight/node_keys.h"
+#include "sim/support/endings/log_lines.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
@@ -135,13 +138,8 @@ class Surveyor {
       refuse_exits();
       if (ms < 0)
         throw BadInput(cluster.explained(
-            kFirstClient,
-            "no write is confirmed within a simulated minute; " +
-                (last_answer_.empty()
-                     ? "there is no answer"
-                     : "the last answer is: " +
-                           shown(bare_.all_secrets.values.hidden_in(last_answer_), 200)) +
-                hint_on_ports()));
+            kFirstClient, "no write is confirmed within a simulated minute. The last answers:" +
+                              last_answers() + hint_on_ports() + first_errors()));
       found_.ready_ms += ms;
       watch_writes(bare_);
     });
@@ -223,6 +221,24 @@ class Surveyor {
     });
   }
 
+  // Returns a line for each node, since a follower's refusal would hide that the leader is silent.
+  std::string last_answers() const {
+    std::string lines;
+    for (const auto& [node, answer] : last_answers_)
+      lines +=
+          "\n  " + (bare_.aims_clients() ? bare_.name_of(node) + ": " : "") +
+          (answer.empty() ? "no answer" : shown(bare_.all_secrets.values.hidden_in(answer), 200));
+    return lines;
+  }
+
+  std::string first_errors() const {
+    NodeErrors errors;
+    for (const auto& [node, line] : cluster_->lines)
+      errors.add(node, line, endings::is_alarming(line) ? line : "");
+    const std::string text = errors.text(bare_);
+    return text.empty() ? "" : "\n\n" + text.substr(0, text.find_last_not_of('\n') + 1);
+  }
+
   // Names the ports of the first asked node, if it has others than the one that the client asks.
   std::string hint_on_ports() const {
     const Party node = first_of(bare_.asked_role().founders).value();
@@ -264,7 +280,9 @@ class Surveyor {
 
   // A server may end at a request in a protocol that it does not know.
   void revive() {
-    if (cluster_->revive()) cluster_->wait(milliseconds(found_.ready_ms) + kSettling);
+    if (!cluster_->revive()) return;
+    has_revived_ = true;
+    cluster_->wait(milliseconds(found_.ready_ms) + kSettling);
   }
   std::string ask(const Endpoint& server, const std::string& request,
                   const std::function<bool(std::string_view)>& is_whole) {
@@ -301,20 +319,21 @@ class Surveyor {
   }
   bool confirms_write(const System& system, Party id) {
     const System::Node& node = system.nodes[id - 1];
+    std::string& answer = last_answers_[id];
     value_ = 'v' + std::to_string(++writes_);
     if (system.has_client_program()) {
       revive();
-      last_answer_ = cluster_->ask_client(id, "write k1 " + value_);
-      return last_answer_.starts_with("ok");
+      answer = cluster_->ask_client(id, "write k1 " + value_);
+      return answer.starts_with("ok");
     }
     if (system.speaks_resp()) {
-      last_answer_ = ask_resp(node.server, {"SET", "k1", value_});
-      return last_answer_.starts_with('+');
+      answer = ask_resp(node.server, {"SET", "k1", value_});
+      return answer.starts_with('+');
     }
     last_write_ = ask_http(node.http_write, true);
     const std::string body =
         last_write_.body.substr(0, last_write_.body.find_last_not_of("\r\n") + 1);
-    last_answer_ = trimmed(last_write_.status_line + ' ' + body);
+    answer = trimmed(last_write_.status_line + ' ' + body);
     const std::string& wanted = system.http_client().statuses.confirmed_body;
     return (last_write_.status / 100 == 2 || last_write_.is_ambiguous()) &&
            (wanted.empty() || LinePattern(wanted).is_in(body));
@@ -340,17 +359,17 @@ class Surveyor {
   void add_statuses(const System& system, const System::Node& reader, JsonObject& client) {
     if (last_write_.is_ambiguous())
       client.push_back({"confirmed", std::vector{last_write_.status}});
-    const int status = ask_http(reader.http_read, false, "k2").status;
+    const HttpResponse absent = ask_http(reader.http_read, false, "k2");
+    const int status = absent.status;
     if (status < 400 || status == 404) return;
     cluster_->wait(kSettling);  // until the write has reached each replica
     std::string& doubter = found_.node_with_unclear_status;
     for (Party node = 1; node <= system.nodes.size() && doubter.empty(); ++node)
       if (ask_http(system.nodes[node - 1].http_read).status == status)
         doubter = system.name_of(node);
-    if (status < 500 && doubter.empty())
-      client.push_back({"missing", std::vector{status}});
-    else
-      found_.unclear_status = status;
+    if (status < 500 && doubter.empty()) return client.push_back({"missing", std::vector{status}});
+    found_.unclear_status = status;
+    found_.unclear_body = trimmed(absent.body.substr(0, absent.body.find('\n')));
   }
 
   void try_clients(Survey::Port& port) {
@@ -425,9 +444,12 @@ class Surveyor {
                                                                   : buffered;
     // Each node is killed in turn, so one of the kills hits the leader.
     for (const NodeId node : EachOf{system.asked_role().founders}) {
+      revive();
+      has_revived_ = false;
       const std::size_t earlier_lines = cluster_->lines.size();
       cluster_->kill(node.value());
-      const std::int64_t ms = ms_until_write(system);
+      std::int64_t ms = ms_until_write(system);
+      if (has_revived_ && ms > 0) ms = 0;  // another node has exited, so that was no failover
       if (ms > found_.failover_ms)
         found_.failover_lines = telling_lines(std::span(cluster_->lines).subspan(earlier_lines));
       found_.failover_ms = ms < 0 ? ms : std::max(ms, found_.failover_ms);
@@ -444,14 +466,15 @@ class Surveyor {
   const std::string& folder_;
   const System bare_;  // for make(), that of bare_system()
   const bool is_for_one_host_;
-  Survey::Port port_;        // the port at which clients are tried
-  std::string last_answer_;  // to a write
+  Survey::Port port_;                          // the port at which clients are tried
+  std::map<Party, std::string> last_answers_;  // to a write, by the node that was asked
   CalmCluster* cluster_ = nullptr;
   Time started_at_;  // of the cluster at which clients are tried
   Survey found_;
   std::string value_;  // of the last write
   HttpResponse last_write_;
   int writes_ = 0;
+  bool has_revived_ = false;
 };
 
 }  // namespace

@@ -31,6 +31,7 @@ struct Survey {
   reading::JsonValue client;  // a built-in client whose write was read back; null: none fits
   // The HTTP status for a read of a missing key, if `client` can't interpret it; otherwise 0.
   int unclear_status = 0;
+  std::string unclear_body;              // the body that came with that status
   std::string node_with_unclear_status;  // a node that returns that status for a written key, too
   // The time until a write was confirmed; without a client, until a node listened.
   std::int64_t ready_ms = 0;

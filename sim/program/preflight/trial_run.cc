@@ -118,7 +118,8 @@ class TrialRun {
     for (const std::string& remark : remarks_) text += "\n\n" + remark + '.';
     if (system_.has_test() && !is_answered_ && has_begun_ && !has_node_failed_)
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";
-    for (const std::string& hint : system_.hints) text += "\n\n" + hint;
+    for (const std::string& hint : hints_for(system_, problem + errors_.text(system_)))
+      text += "\n\n" + hint;
     if (is_confirmed_ && !has_node_failed_ && remarks_.empty() && !system_.hint_on_reads.empty())
       text += "\n\n" + system_.hint_on_reads;
     return text;

@@ -33,7 +33,7 @@ struct HttpRequest {
 // What the HTTP status codes of a system mean.
 struct HttpMeanings {
   std::vector<std::int64_t> missing{404}, refused, confirmed;
-  std::string confirmed_body;  // a regular expression; empty: any body will do
+  std::string confirmed_body, missing_body;  // regular expressions; empty: any body will do
 };
 
 // The placeholder path that `quorate init` writes into a request for the user to fill in.

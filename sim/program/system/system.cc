@@ -7,6 +7,7 @@
 
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
 
@@ -52,6 +53,14 @@ System System::resized(std::int64_t count, std::int64_t with_spares,
   for (std::size_t nth = 0; nth < roles.size(); ++nth) other.roles[nth].offers = roles[nth].offers;
   other.fsync_keeps_name = fsync_keeps_name;
   return other;
+}
+
+std::set<std::string> hints_for(const System& system, const std::string& report) {
+  std::set<std::string> hints = system.hints;
+  if (contains_any(report, {"ModuleNotFoundError", "ImportError", "SyntaxError", "LoadError",
+                            "Cannot find module", "UnsupportedClassVersionError"}))
+    hints.insert(system.hints_on_versions.begin(), system.hints_on_versions.end());
+  return hints;
 }
 
 }  // namespace quorate::sim::program

@@ -169,9 +169,10 @@ struct System {
   // The nodes start before time 0: the system has roles, an image, a warm-up, `init`, `ready` or
   // `start_apart_ms`.
   bool starts_early = false;
-  std::set<std::string> warnings;  // for the file's author, a sentence each
-  std::set<std::string> hints;     // shown only if the system does not work
-  std::string hint_on_reads;       // a hint that is shown only once a write has been confirmed
+  std::set<std::string> warnings;           // for the file's author, a sentence each
+  std::set<std::string> hints;              // shown only if the system does not work
+  std::set<std::string> hints_on_versions;  // see hints_for()
+  std::string hint_on_reads;  // a hint that is shown only once a write has been confirmed
 
   // Returns this system with the given numbers of founders and spares, and with `values` for
   // `choose`. A name that `values` lacks gets its first value.
@@ -251,5 +252,9 @@ void leave_out(const std::vector<std::string>& names, const reading::Place& at, 
 inline bool has_lossy_udp(const Role& role) {
   return role.offers.has_fault(FaultKind::drop) && role.offers.has_fault(FaultKind::partition);
 }
+
+// Returns the hints to show after `report`, which says why the system does not work. Those on
+// versions are included only if it quotes an error that another version of a runtime explains.
+std::set<std::string> hints_for(const System& system, const std::string& report);
 
 }  // namespace quorate::sim::program

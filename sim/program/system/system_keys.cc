@@ -334,6 +334,9 @@ const Fields<HttpMeanings>& http_client_keys() {
           R"(Sent with each request, such as `{"Authorization": "Bearer test"}`.)"),
       field("missing", &HttpMeanings::missing, statuses(200, 599),
             "The statuses of a read that mean that the key has no value."),
+      field("missing_body", &HttpMeanings::missing_body, a_text(),
+            "A regular expression, such as `not found`. A status in `missing` then counts only if "
+            "the body contains it."),
       field("refused", &HttpMeanings::refused, statuses(300, 599),
             "The statuses that mean that the request did not happen, and never will."),
       field("confirmed", &HttpMeanings::confirmed, statuses(200, 399),

@@ -241,7 +241,9 @@ class SystemReader {
                           at);
     const std::vector<std::string> words = words_of(line, id, at, false);
     SystemCommand command = find_command(words, variables, files, folder_, at);
-    for (const std::string& hint : hints_on_program(words)) system_.hints.insert(hint);
+    const ProgramHints hints = hints_on_program(words);
+    if (!hints.on_build.empty()) system_.hints.insert(hints.on_build);
+    if (!hints.on_version.empty()) system_.hints_on_versions.insert(hints.on_version);
     if (command.path.starts_with('/')) add_folders_of(command.path, system_.folders);
     for (std::string& word : std::span(command.words).subspan(1)) {
       if (files.contains((fs::path("/data") / word).lexically_normal())) continue;
@@ -494,10 +496,10 @@ class SystemReader {
     for (const std::int64_t status : statuses.refused)
       if (std::ranges::count(statuses.confirmed, status) > 0)
         at.key("refused").complain(std::to_string(status) + R"( is also in "confirmed")");
-    if (const std::string problem = LinePattern(statuses.confirmed_body).problem();
-        !problem.empty())
-      at.key("confirmed_body")
-          .complain("this is not a POSIX extended regular expression: " + problem);
+    for (const auto& [key, pattern] : {std::pair{"confirmed_body", statuses.confirmed_body},
+                                       {"missing_body", statuses.missing_body}})
+      if (const std::string problem = LinePattern(pattern).problem(); !problem.empty())
+        at.key(key).complain("this is not a POSIX extended regular expression: " + problem);
     if (system_.has_jobs()) statuses.confirmed.push_back(202);
     if (system_.has_jobs() && find(*client.object(), "missing") == nullptr)
       statuses.missing.clear();

@@ -49,10 +49,11 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a client that keeps drawing the wrong no
 }
 
 TEST_CASE_FIXTURE(OneHost, "first runs: the story of a stale read names the nodes, aimed or not") {
-  write("s.json", R"({"workload": {"clients": 3, "writes": 9, "reads_percent": 50}})");
+  write("s.json", R"({"workload": {"clients": 3, "writes": 9, "reads_percent": 50},
+      "network": {"lost_percent": 5}})");
   for (const Json& keys : {Json::object(), kAimed}) {
     CHECK(sweep("stale", keys, "s.json --seeds 20") == 1);
-    CHECK(says("(asked node-1)"));
+    CHECK((says("(asked node-1)") && lacks("UDP")));
     CHECK_FALSE((lacks("(asked node-2)") && lacks("(asked node-3)")));
   }
 }
@@ -172,6 +173,42 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile becomes one command, with its
   run("$Q replay calm --client ./node --trace -- "
       "sh -c 'echo {id}:{others(+):n{id}} {\\others:a}; sleep 99'");
   CHECK(says("2:n1+n3 {others:a}"));
+}
+
+TEST_CASE_FIXTURE(OneHost, "first runs: pasted commands find the code of their own folder") {
+  REQUIRE(run("mkdir kv && touch kv/main.py kv/Main.class") == 0);
+  for (const char* const name : {"python3", "java"})
+    write(name, "#!/bin/sh\nexec ${0%/*}/primary 1 7001\n");
+  for (const auto& [pasted, line] :
+       {std::pair{"./python3 -m kv.main", "PYTHONPATH={here} ./python3 -m kv.main"},
+        {"./python3 -m http.server", "./python3 -m http.server"},
+        {"./java -ea kv.Main", "CLASSPATH={here} ./java -ea kv.Main"},
+        {"./java -cp .:lib/*:/opt/a kv.Main", "./java -cp {here}:{here}/lib/*:/opt/a kv.Main"},
+        {"nohup ./primary 1 7001 > 1.log 2>&1 &", "./primary 1 7001"},
+        {"./primary 1 7001 \"a > b\" &>>1.log", "./primary 1 7001 'a > b'"}}) {
+    REQUIRE_MESSAGE(run("chmod +x python3 java; rm -f system.json; $Q init --node '" +
+                        std::string(pasted) + "'") == 0,
+                    err);
+    CHECK(Json::parse(text_of("system.json"))["run"] == line);
+  }
+}
+
+TEST_CASE_FIXTURE(OneHost, "first runs: --measure takes no node's own exit for a failover") {
+  Json keys = kAimed;
+  keys["run"] = "./primary 1 700{id} joins";
+  keys["node-3"] = {
+      {"run", "sh -c 'test -e once && exec sleep 999; touch once; sleep 12; exit 1'"}};
+  sweep("", keys);
+  REQUIRE_MESSAGE(run("$Q init --measure system.json") == 0, err);
+  CHECK_MESSAGE(Json::parse(text_of("system.json")).value("failover_ms", 0) < 1000, out);
+}
+
+TEST_CASE_FIXTURE(OneHost, "first runs: --measure gives each node's answer if no write works") {
+  Json keys = kAimed;
+  keys["node-1"] = {{"run", "sh -c 'echo ERROR: no log; sleep 999'"}};
+  sweep("", keys);
+  CHECK(run("$Q init --measure system.json") == 2);
+  CHECK((says("node-1: no answer") && says("node-3: unknown") && says("node-1  ERROR: no log")));
 }
 
 }  // namespace quorate::sim::program::first_runs_test

@@ -105,6 +105,24 @@ TEST_CASE("http: init takes no status for `missing` that may stand for an error"
   CHECK(programs.says(R"(give the client "missing": [500])"));
 }
 
+TEST_CASE("http: `missing_body` tells a key without a value from an error with the same status") {
+  Programs programs;
+  make_nodes(programs, R"(if (id > 1 || (!is_put && !*value)) {
+      reply("500 Error"), dprintf(client, id > 1 ? "not leader\n" : "not found\n"); continue; })");
+  programs.write("s.json", R"({"workload": {"clients": 4, "keys": 1, "writes": 20,
+      "reads_percent": 50}})");
+  REQUIRE(programs.run_filtered("rm system.json; $Q init -- ./node {id} {address}",
+                                "tr -s ' \\n' ' '") == 0);
+  CHECK(programs.says(R"(It was: "not found")"));
+  const auto sweep_with = [&programs](const std::string& keys) {
+    return programs.run(R"(sed 's/"write":/"missing": [500], )" + keys +
+                        " &/' system.json >t.json; $Q sweep s.json t.json --seeds 9 --no-shrink");
+  };
+  CHECK(sweep_with("") == 1);
+  CHECK_MESSAGE(sweep_with(R"("missing_body": "not found$",)") == 0, programs.out, programs.err);
+  CHECK((sweep_with(R"("missing_body": "(",)") == 2 && programs.says("/client/missing_body")));
+}
+
 TEST_CASE("http: if all writes get a status that confirms nothing, the first line has the remedy") {
   Programs programs;
   for (const std::string status : {"202", "302"}) {

@@ -159,8 +159,10 @@ TEST_CASE("init: a server that ends, or that no client can reach, gets its last 
 
 TEST_CASE("init: a skipped shim and a tool that builds first are named when the command fails") {
   Programs programs;
-  REQUIRE(programs.run("mkdir shims tools && cp /bin/false tools/go && cp /bin/true shims/go") ==
-          0);
+  programs.write("go", "#!/bin/sh\n[ $1 = run ] && echo SyntaxError >&2; exit 1\n");
+  REQUIRE(programs.run("mkdir shims tools && install go tools && cp /bin/true shims/go") == 0);
+  CHECK(programs.run("PATH=$PWD/shims:$PWD/tools:$PATH $Q init -- go silently") == 2);
+  CHECK(programs.err.find("version manager") == std::string::npos);
   for (const std::string command :
        {"init -- go run .", "init --node 'go run . a' --node 'go run . b c'", "run -- go run ."}) {
     CHECK(programs.run("PATH=$PWD/shims:$PWD/tools:$PATH $Q " + command) != 0);

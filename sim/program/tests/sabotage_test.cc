@@ -91,7 +91,7 @@ const std::vector<Column> kColumns{
     {R"("warm_up_ms": 100)"},
     {R"("nodes": 2, "start_apart_ms": 100)"},
     {R"("server": "{address}:7000", "client": "resp://{server}")"},
-    {R"("client": {"confirmed_body": "value",
+    {R"("client": {"confirmed_body": "value", "missing_body": ".*",
                    "write": "PUT http://{address:1}:7000/json/{key}/{value}"})"},
     {R"("recover_within_ms": 2000)"},
     {R"("client": null, "test": ["true {shared}", "./saboteur test {address:1} {id}"])"},
