@@ -410,7 +410,8 @@ TEST_CASE("README.md installs each library that the build looks for, the optiona
     for (char& letter : library)
       letter = letter == '_' ? '-' : static_cast<char>(std::tolower(letter));
     CAPTURE(library);
-    CHECK((library == "threads" || packages.find(library) != std::string::npos));
+    const bool is_in_libc = library == "threads" || library == "dl";
+    CHECK((is_in_libc || packages.find(library) != std::string::npos));
   }
   CHECK(count >= 6);
 }

@@ -214,6 +214,7 @@ TEST_CASE_FIXTURE(Team, "team: another assert() on the line of a known one is ne
   mark_known();
   // Up to grouping 3 the place had only the line.
   must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 5/"grouping": 3/' kept/*)");
+  must(R"(sed -i 's/"message": "/&a.c:3: /' kept/*)");  // and the message began with it
   must("sed -i '1s/^/\\n/' a.c");
   compile("a", "a.c");
   CHECK(sweep_day() == "");
