@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "reports/model/sweep_result.h"
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/check/final_reads.h"
