@@ -30,11 +30,11 @@ class Doubt {
   TailLoss loss() const { return loss_; }
   bool lasts() const { return loss_ != TailLoss::none; }
   bool is_certain() const { return loss_ == TailLoss::certain; }
+  // Whether the node's loss is unknown, and neither its own log nor any hello has shown a record.
+  bool may_be_first_start() const { return loss_ == TailLoss::unknown && !has_seen_records_; }
   // Whether a crash or the cluster's first start explains what the node has found. Only then may
   // it go on without the peers that could prove otherwise.
-  bool is_explicable() const {
-    return loss_ <= TailLoss::possible || (loss_ == TailLoss::unknown && !has_seen_records_);
-  }
+  bool is_explicable() const { return loss_ <= TailLoss::possible || may_be_first_start(); }
   // With elections: whether the node is in doubt, and lacks the hello of some peer.
   bool awaits_hellos() const { return unheard_ != 0 && elects_; }
   // Whether `doubt_timeout` has passed since the node heard from a quorum.

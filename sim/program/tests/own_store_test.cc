@@ -20,6 +20,18 @@ TEST_CASE("own store: a fixed leader survives damaged disks" * doctest::test_sui
   sweep("quorate_fixed.json", "damaged_disks --seeds 30");
 }
 
+TEST_CASE("own store: two new members that meet late survive the loss of the third" *
+          doctest::test_suite("smoke") * kNotSanitized) {
+  Programs programs;
+  programs.copy_example("quorate_elected.json");
+  programs.write("late.json", R"({"recover_within_ms": 10000, "faults": [
+      {"fault": "partition", "at_ms": 0, "node": "node-2", "peer": "node-3", "for_ms": 1500},
+      {"fault": "crash", "at_ms": 1000, "node": "node-1"}]})");
+  const std::string replay = "$Q replay late.json --system quorate_elected.json";
+  CHECK_MESSAGE(programs.run("PATH=$(dirname $Q):$PATH " + replay) == 0, programs.out,
+                programs.err);
+}
+
 TEST_CASE("own store: both profiles survive damaged disks, and pass each other swarm" *
           kNotSanitized) {
   for (const char* system : {"quorate_fixed.json", "quorate_elected.json"}) {
