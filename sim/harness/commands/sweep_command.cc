@@ -302,6 +302,14 @@ void announce_shrinking(const sim::SweepOptions& options, const reports::SweepRe
              " s, and then searched near for at most as long (half of --for each)");
 }
 
+// Adds the commands that the verdict suggests: a longer sweep, and one that shows a missed mistake.
+void add_next_commands(const UnderTest& tested, const SweepRequest& request,
+                       const sim::SweepOptions& options, reports::SweepResult& result) {
+  result.longer_sweep = longer_sweep(tested.kind, request, options.plan, result);
+  if (tested.mistaken && result.violations == 0 && !result.interrupted)
+    result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
+}
+
 // What is known decides how far the shards' runs have gone, so it can't be changed afterwards.
 void check_same_known_failures(const reports::SweepResult& merged, const std::string& folder,
                                const sim::FailureFiles& files) {
@@ -420,9 +428,7 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
   add_time(result, kept_us + sim::wall_us() - swept_us);
   end_progress();
-  result.longer_sweep = longer_sweep(tested.kind, request, options.plan, result);
-  if (tested.mistaken && result.violations == 0 && !result.interrupted)
-    result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
+  add_next_commands(tested, request, options, result);
   const bool has_pages =
       sweeper.is_spoiled() || write_pages(request.report.pages, tested.kind, result, is_reticent);
   const bool is_written = histories.write(result) && has_pages;
