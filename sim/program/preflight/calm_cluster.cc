@@ -36,6 +36,8 @@ void CalmCluster::with(const System& system, const std::function<void(CalmCluste
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
       CalmCluster cluster(bed);
+      for (const EarlyLine& line : bed.early_lines())
+        cluster.printed(line.machine, line.command, line.process, line.text);
       cluster.kernel_.attach({.observer = &cluster});
       cluster.kernel_.counting_loops = loops;
       cluster.kernel_.add_machine(kFirstClient, {});

@@ -206,9 +206,12 @@ TEST_CASE_FIXTURE(OneHost, "first runs: --measure takes no node's own exit for a
 TEST_CASE_FIXTURE(OneHost, "first runs: --measure gives each node's answer if no write works") {
   Json keys = kAimed;
   keys["node-1"] = {{"run", "sh -c 'echo ERROR: no log; sleep 999'"}};
-  sweep("", keys);
-  CHECK(run("$Q init --measure system.json") == 2);
-  CHECK((says("node-1: no answer") && says("node-3: unknown") && says("node-1  ERROR: no log")));
+  for (const Json& apart_ms : {Json(), Json(100)}) {
+    keys["start_apart_ms"] = apart_ms;
+    sweep("", keys);
+    CHECK(run("$Q init --measure system.json") == 2);
+    CHECK((says("node-1: no answer") && says("node-3: unknown") && says("node-1  ERROR: no log")));
+  }
 }
 
 }  // namespace quorate::sim::program::first_runs_test
