@@ -97,7 +97,7 @@ std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
   for (const std::string& gap : sweep.not_looked_at) items.push_back(gap.substr(0, gap.find(": ")));
   for (const Probe& probe : sweep.probes) unreached += probe.count == 0;
   if (unreached > 0)
-    items.push_back(grouped(unreached) + " of " + counted(sweep.probes.size(), "rare situation"));
+    items.push_back(grouped(unreached) + " of " + counted(sweep.probes.size(), "probe"));
   return items;
 }
 

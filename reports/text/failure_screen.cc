@@ -42,8 +42,7 @@ std::vector<std::string> own_frame_lines(const sim::endings::Finding& finding) {
 
 // Returns where the run has crashed, hangs or races, or the transactions that have no order.
 Screen clue_lines(const ShortStory& story, std::size_t columns) {
-  constexpr std::size_t kMostFrames = 4, kFramesOfThread = 2, kEnoughLines = 5,
-                        kEnoughWithCycle = 12;
+  constexpr std::size_t kMostFrames = 4, kFramesOfThread = 2, kEnoughLines = 5, kMostClueLines = 12;
   Screen lines(columns);
   // The innermost frames are often those of a library, and would take all the room.
   const std::vector<std::string> own = own_frame_lines(story.finding);
@@ -56,7 +55,7 @@ Screen clue_lines(const ShortStory& story, std::size_t columns) {
       if (lines.size() >= kEnoughLines) {
         // Any of the threads that wait for a lock may be the one that also holds it.
         if (story.finding.signature.waits_for_lock && !thread.stack.empty() &&
-            lines.size() < kEnoughWithCycle)
+            lines.size() < kMostClueLines)
           lines.row("  another waits in ", thread.stack.front());
         continue;
       }
@@ -64,7 +63,7 @@ Screen clue_lines(const ShortStory& story, std::size_t columns) {
       for (std::size_t i = 0; i < std::min(thread.stack.size(), kFramesOfThread); ++i)
         lines.row("    ", thread.stack[i]);
     }
-  for (std::size_t i = 0; i < story.cycle.size() && lines.size() < kEnoughWithCycle; ++i) {
+  for (std::size_t i = 0; i < story.cycle.size() && lines.size() < kMostClueLines; ++i) {
     const CycleStep& step = story.cycle[i];
     lines.wrap("  " + step.name + ": ", step.words);
     lines.wrap("      before " + story.cycle[(i + 1) % story.cycle.size()].name + ", as ",

@@ -43,8 +43,8 @@ std::string words_on_unclear_status(const Survey& found) {
   const std::string status = std::to_string(found.unclear_status);
   const std::string text = "A read of a key without a value gets the status " + status;
   if (found.node_with_unclear_status.empty())
-    return text + R"(. If that never stands for another error, give the client "missing": [)" +
-           status + "].";
+    return text + R"(. If no other error has that status, give the client "missing": [)" + status +
+           "].";
   return text + ", but so does a read of a written key at " + found.node_with_unclear_status +
          R"(. Give the client "missing": [)" + status +
          R"(], and in "missing_body" some words that only the first answer has. It was: )" +
@@ -59,7 +59,7 @@ std::vector<std::string> assumptions_of(const Survey& found) {
       all.emplace_back(R"(The status in "confirmed" is taken to mean that a write has happened.)");
     if (find(*http, "missing") != nullptr)
       all.emplace_back(R"(The status in "missing" is taken to mean that a key has no value, so )"
-                       "it must not stand for other errors, too.");
+                       "no other error may have that status.");
   }
   if (found.storage == Survey::Storage::memory)
     all.emplace_back(

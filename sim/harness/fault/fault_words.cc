@@ -84,7 +84,8 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   if (blank == "direction") {
     if (!fault.named_sides.empty()) return between_text(fault.named_sides, topology);
     if (fault.direction == Direction::from_peer) return "from " + peer + " to " + node;
-    return "from " + node + " to " + peer + (fault.direction == Direction::both ? " or back" : "");
+    if (fault.direction == Direction::both) return "between " + node + " and " + peer;
+    return "from " + node + " to " + peer;
   }
   if (blank == "action")
     return std::string(fault.action) + (fault.peer.is_none() ? "" : " " + peer);

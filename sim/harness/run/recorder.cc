@@ -399,7 +399,7 @@ void Recorder::carry(std::uint64_t ticket, bool has_come, bool is_queued) {
   Message message = std::move(under_way_.extract(ticket).mapped());
   RunEvent end = new_event(has_come ? Type::receive : Type::loss, message.to,
                            (!has_come                  ? "never gets from "
-                            : is_queued                ? "has in its backlog, from "
+                            : is_queued                ? "has yet to accept, from "
                             : message.words.is_damaged ? "receives, damaged, from "
                                                        : "receives from ") +
                                name_of(message.from, scenario_) + ": " +
