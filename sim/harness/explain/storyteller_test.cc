@@ -14,7 +14,7 @@ using Salience = RunEvent::Salience;
 struct Run {
   Run() {
     scenario.elects = scenario.offers.has_files = true;
-    for (const Party node : {1, 2, 3}) add(up, node);
+    for (const Party node : {1U, 2U, 3U}) add(up, node);
   }
 
   RunEvent& add(RunEvent::Type type, Party party, const std::string& text = {}) {
