@@ -439,6 +439,9 @@ void Wal::read_snapshot(Bytes& to) const {
 }
 
 ByteSpan Wal::bytes_of(const StoredSnapshot::Chunk& chunk) const {
+  // Recovery passes over a snapshot twice. If another process drops it from the file in between,
+  // the log ends before chunks that the first pass has found.
+  if (chunk.offset >= end() && mirror_.file() != nullptr) mirror_.file()->fail(chunk.offset);
   return as_bytes(read_record(mirror_.records(chunk.offset, 1)).value);
 }
 

@@ -8,6 +8,7 @@
 // and told as "base | records | snapshot", such as "2 | c d | 4".
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -423,6 +424,45 @@ TEST_CASE("wal snapshot: a cut into what it stands for, is a broken invariant") 
   Wal wal = log_of("a b c s3/2 drop");
   CHECK_THROWS_AS(wal.cut(Lsn(2), Lsn()), InvariantBroken);
   CHECK(tell(write(wal, "<3 d")) == "2 | c d | 3");
+}
+
+// A file whose first `dropped` bytes turn into zeros after `reads` reads, as when its running
+// member drops them.
+struct ShrinkingFile final : StoredLog {
+  struct Changed {};
+
+  void cover(ByteCount, ByteCount) override {}
+  ByteSpan from(ByteCount offset) override {
+    if (reads-- == 0) std::fill_n(bytes.begin(), dropped, Byte());
+    return ByteSpan(bytes).subspan(offset.value());
+  }
+  [[noreturn]] void fail(ByteCount) const override { throw Changed(); }
+
+  Bytes bytes;
+  std::size_t dropped = 0;
+  int reads = 0;
+};
+
+TEST_CASE("wal snapshot: one that is dropped during a reading is read whole, or the file fails") {
+  const Wal written = log_of("a b c d s4/2 e f s6/6 g");
+  int failures = 0;
+  for (std::size_t kept = 0; kept < written.end().value(); kept += 23)
+    for (int reads = 0; reads < 60; ++reads) {
+      ShrinkingFile file;
+      append_bytes(file.bytes, written.bytes(ByteCount(), written.end()));
+      file.dropped = file.bytes.size() - kept;
+      file.reads = reads;
+      try {
+        WalRecovery found;
+        const Wal wal = Wal::outline(LogMirror(file, ByteCount(1), written.end()), found);
+        Bytes state;
+        wal.read_snapshot(state);
+        if (!state.empty()) CHECK(as_text(state) == state_at(wal.snapshot().lsn.value()));
+      } catch (const ShrinkingFile::Changed&) {
+        ++failures;
+      }
+    }
+  CHECK(failures > 0);
 }
 
 }  // namespace wal_snapshot_test
