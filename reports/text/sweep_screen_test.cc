@@ -36,7 +36,7 @@ SweepResult passing() {
   sweep.scenarios = {{"calm", "", 20, 0, 1, 1, {}}, {"dense", "", 20, 0, 2, 1, {}}};
   sweep.evidence = {{"linearizable", {"answer", 5022, 3100, "", true, 40}}};
   sweep.observations[{Observation::Kind::excused_end, "after SIGTERM", "bye"}] = 6;
-  sweep.not_looked_at = {"long timers: only one seed in 16 ends with 90 s of quiet"};
+  sweep.not_looked_at = {"late timers: only one seed in 16 ends with 90 s of quiet"};
   return sweep;
 }
 

@@ -467,7 +467,7 @@ void OwnChecks::add_coverage(Coverage& to) const {
         "that the system serves again: even an error counts as an answer to `test`; add a "
         "`finally` that must succeed");
   if (idled_until_ == Time())
-    to.not_looked_at.emplace_back("long timers: only one seed in 16 ends with 90 s of quiet");
+    to.not_looked_at.emplace_back("late timers: only one seed in 16 ends with 90 s of quiet");
   if (system_.has_client()) return;  // then its answers are the evidence for these
   const auto add = [&](const char* promise, std::uint64_t checks, Time from,
                        const std::string& fault) {

@@ -52,7 +52,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   virtual Machines& make_machines(MachineEvents& events) = 0;
   // Returns false if time passes at its real speed.
   virtual bool is_waiting_free() const { return true; }
-  // Returns whether the run may end with a quiet period, in which long timers fire.
+  // Returns whether the run may end with a quiet period, in which late timers fire.
   virtual bool may_idle() const { return true; }
 
   const System& system() const { return machines_->system(); }
