@@ -73,7 +73,7 @@ std::string refusal_text(VoteRefusal refusal) {
     case VoteRefusal::older_log: return "the candidate's log is less up to date";
     case VoteRefusal::voted: return "it has already voted for another node";
     case VoteRefusal::leader_lives: return "it has just heard from a leader";
-    case VoteRefusal::restoring: return "it is still recovering its own log";
+    case VoteRefusal::restoring: return "it is not yet sure that its own log is complete";
   }
   return "?";
 }
