@@ -5,6 +5,7 @@
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/reproduce/shell_text.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -117,6 +118,11 @@ constexpr const char* kAskByHttp = R"sh(  : >body
   else answer=$(@READ@); fi
   answer+=" $(cat body)")sh";
 
+// An answer that begins with "error" no longer matches the pattern of a success.
+constexpr const char* kCheckOfBody = R"sh(
+  local wanted=@PATTERN@ text=${answer#* }
+  [[ @APPLIES@ && ! ${text%$'\r'} =~ $wanted ]] && answer="error $answer")sh";
+
 using Fillings = std::map<std::string, std::string, std::less<>>;
 
 // In one pass, so that no program's text is taken for a name.
@@ -155,11 +161,27 @@ std::string curl_for(const ShellText& shell, const HttpRequest& request) {
   return line + ' ' + word_with_request(shell, "http://" + request.authority + request.target);
 }
 
+// Returns the lines of `ask` that apply `confirmed_body` and `missing_body`.
+std::string body_checks(const HttpMeanings& meanings) {
+  const auto check = [](const std::string& condition, const std::string& pattern) {
+    const std::string quoted = ShellText::literal(LinePattern::to_posix(pattern));
+    return pattern.empty() ? ""
+                           : filled_in(kCheckOfBody, {{"APPLIES", condition}, {"PATTERN", quoted}});
+  };
+  std::string missing;
+  for (const std::int64_t status : meanings.missing)
+    if (status / 100 != 2)  // with such a status, any other body is a value
+      missing += (missing.empty() ? "" : "|") + std::to_string(status);
+  return check("$1 == write", meanings.confirmed_body) +
+         check("$1 == read && ${answer%% *} == @(" + missing + ')', meanings.missing_body);
+}
+
 std::string ask_text(const System& system, const ShellText& shell) {
   const System::Node& node = system.nodes.front();
   if (system.speaks_http())
     return filled_in(kAskByHttp, {{"WRITE", curl_for(shell, node.http_write)},
-                                  {"READ", curl_for(shell, node.http_read)}});
+                                  {"READ", curl_for(shell, node.http_read)}}) +
+           body_checks(system.http_client().statuses);
   if (system.speaks_resp())
     return filled_in(
         kAskByResp, {{"SERVER", to_text(node.server.ip) + '/' + std::to_string(node.server.port)}});

@@ -128,6 +128,9 @@ class StepWriter {
   // Of a refusal only the first word counts, and of HTTP only the status and the value.
   std::string answer_pattern(const Try& one) const {
     const std::string first_word = one.answer.substr(0, one.answer.find(' '));
+    // `ask` puts "error" before an answer that lacks `confirmed_body` or `missing_body`.
+    if (one.end != TryEnd::succeeded && system_.speaks_http())
+      return "'?(error )'" + shell_.pattern(first_word) + "'*'";
     if (one.end != TryEnd::succeeded || (system_.speaks_http() && one.asked.is_write()) ||
         (system_.speaks_http() && !first_word.starts_with('2')))
       return shell_.pattern(first_word) + "'*'";

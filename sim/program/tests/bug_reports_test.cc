@@ -104,6 +104,28 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a kill replaces a power loss where i
   CHECK((run("HERE=nowhere bash bug.repro.sh") == 2 && says("server.py")));
 }
 
+TEST_CASE_FIXTURE(BugReports, "bug reports: a script judges bodies as the system file says") {
+  const bool has_clients = has_system_tools({"curl", "python3"});
+  if (!can_run_scripts() || !has_clients) return;
+  const auto answer_with = [this](const std::string& to_write, const std::string& to_read) {
+    write("server.py", kLogServer);
+    run("sed -i 's/(200)/(200, \"" + to_write + "\")/; s/(404)/(404, \"" + to_read +
+        "\")/' server.py");
+  };
+  write("system.json", R"({"nodes": 1, "run": "/usr/bin/python3 ./server.py", "warm_up_ms": 100,
+      "promises": "keeps_writes", "recover_within_ms": 1000, "client": {
+      "write": "PUT http://{address}:8080/{key} {value}", "confirmed_body": "^stored \\d$",
+      "read": "GET http://{address}:8080/{key}", "missing_body": "no key|isn't `here`"}})");
+  write_scenario(kPowerLoss);
+  answer_with("stored 1", "no key");
+  report();
+  CHECK(script_shows_it());
+  answer_with("not stored", "no key");
+  CHECK(run("bash bug.repro.sh") == 0);
+  answer_with("stored 1", "no route");
+  CHECK(run("bash bug.repro.sh") == 2);
+}
+
 TEST_CASE_FIXTURE(BugReports, "bug reports: the read between a kill and a power loss is a step") {
   if (!can_run_scripts() || !can_mount_images()) return;
   make_store();

@@ -163,6 +163,10 @@ std::vector<std::optional<std::string_view>> LinePattern::groups_in(const std::s
   return groups;
 }
 
+std::string LinePattern::to_posix(std::string_view pattern) {
+  return PosixPattern(pattern, /*needs_match=*/false).text;
+}
+
 std::size_t LinePattern::count_groups(std::string_view pattern) {
   return PosixPattern(pattern, /*needs_match=*/false).groups;
 }

@@ -41,6 +41,8 @@ class LinePattern {
   // Empty if there is no match. Requires kWithMatch.
   std::vector<std::optional<std::string_view>> groups_in(const std::string& line) const;
 
+  // Returns a valid pattern in plain POSIX extended syntax, for other programs to search with.
+  static std::string to_posix(std::string_view pattern);
   // Returns how many groups are opened in a pattern, or in its beginning. (?:...) counts, too.
   static std::size_t count_groups(std::string_view pattern);
   // Returns whether the beginning of a pattern leaves a set of characters open, as "a[bc" does.
