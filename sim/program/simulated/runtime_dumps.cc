@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/harness/world/cannot_run.h"
+#include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/functions.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/unwinder.h"
