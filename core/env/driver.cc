@@ -45,26 +45,28 @@ Driver::Driver(const NodeConfig& config, const Rules& rules, std::vector<std::st
 
 void Driver::start(Env& env) {
   Result<Bytes> file = env.disk.read();
-  if (!file && rules_->stops_after_failed_read()) return halt(env);
+  if (!file && !rules_->planted(Bug::takes_unreadable_for_empty)) return halt(env);
   start_from(env, LogMirror(env.disk.begin(), file ? std::move(file).value() : Bytes()));
 }
 
 void Driver::start_from(Env& env, LogMirror file) {
   begin_turn(env);
   WalRecovery found;
-  const ByteCount durable = rules_->expects_lost_pages() ? env.disk.known_durable() : Wal::kAll;
+  const ByteCount durable =
+      rules_->planted(Bug::takes_lost_page_for_damage) ? Wal::kAll : env.disk.known_durable();
   Wal wal = Wal::recover_from(std::move(file), found, durable, rules_->covered_cuts(),
-                              rules_->skips_damaged_record());
+                              !rules_->planted(Bug::finds_records_in_values));
   if (found.unknown_at || !ReplicatedLog::can_read(wal, config_.max_sessions)) {
     effects_.note(found.unknown_at ? Unknown::own_record : Unknown::own_snapshot, NodeId(),
                   wal.snapshot().lsn, found.unknown_at.value_or(ByteCount()));
     return halt(env);
   }
   if (mark_) judge_tail(found, wal.end() + found.torn_bytes);
-  if (found.torn() && rules_->cuts_torn_tail() && !env.disk.cut(wal.end())) return halt(env);
+  if (found.torn() && !rules_->planted(Bug::keeps_torn_tail) && !env.disk.cut(wal.end()))
+    return halt(env);
   written_ = wal.end();
   found_.emplace(std::move(wal), found);
-  if (!rules_->syncs_at_start()) durable_ = written_;
+  if (rules_->planted(Bug::trusts_page_cache)) durable_ = written_;
   if (durable_ == written_ && !found.torn()) return start_node(env);
   syncing_ = true;
   sync_covers_ = written_;
@@ -148,12 +150,9 @@ void Driver::writable(Env& env, SocketId socket) {
   begin_turn(env);
   syncing_ = false;
   if (!succeeded) {
-    if (!node_ || rules_->stops_after_failed_sync()) {
-      if (node_) node_->step(now_, SyncFailed{}, effects_);
-      return halt(env);
-    }
-    told_ = true;
-    return end_turn(env);  // a mistake: tries again as if the bytes were still there to be synced
+    if (node_ && rules_->planted(Bug::retries_failed_sync)) return woken(env);
+    if (node_) node_->step(now_, SyncFailed{}, effects_);
+    return halt(env);
   }
   durable_ = std::max(durable_, rules_->durable_after_sync(sync_covers_, written_));
   if (!node_) return start_node(env);
@@ -277,7 +276,7 @@ void Driver::turn_away(Env& env, const Connection& connection, NodeId sender) {
 }
 
 bool Driver::is_welcome(const Connection& connection, NodeId from, const Hello& hello) {
-  if (node_->is_foreign(hello) && rules_->checks_cluster()) {
+  if (node_->is_foreign(hello) && !rules_->planted(Bug::trusts_any_cluster)) {
     effects_.note(FactKind::foreign_cluster, from, Lsn(), hello.cluster, node_->hello().cluster);
     return false;
   }
@@ -300,8 +299,8 @@ void Driver::take_frames(Env& env, Connection& connection) {
       effects_.note(Unknown::message, connection.peer);
       return drop(env, connection);
     }
-    if (scan.status == FrameStatus::damaged ||
-        (scan.size > record_format::kMaxValue && !rules_->takes_longest_frame())) {
+    if (scan.status == FrameStatus::damaged || (scan.size > record_format::kMaxValue &&
+                                                rules_->planted(Bug::frame_limit_is_value_limit))) {
       damaged_frame(env, connection);
       continue;
     }
@@ -358,7 +357,7 @@ void Driver::hear_peer(Env& env, Connection& connection) {
       // One that has said all may wait for answers still, or for its turn to ask: then it is looked
       // at again.
       connection.held = is_over && (connection.unanswered > 0 || connection.waits) &&
-                        rules_->answers_after_half_close();
+                        !rules_->planted(Bug::closes_at_half_close);
       connection.ends = is_over && !connection.held && !connection.out.empty();
       if (connection.ends)
         mark(connection);
@@ -369,7 +368,8 @@ void Driver::hear_peer(Env& env, Connection& connection) {
     connection.in.added(got.value().bytes);
     had_all = got.value().is_all;
     const bool is_before_end = !had_all && got.value().bytes < room.size();
-    if (is_before_end && !rules_->reads_up_to_the_end()) return drop(env, connection);
+    if (is_before_end && rules_->planted(Bug::drops_what_comes_with_the_end))
+      return drop(env, connection);
     take_what_came(connection);
     most_buffered_ = std::max(most_buffered_, connection.in.size());
   }
@@ -377,10 +377,8 @@ void Driver::hear_peer(Env& env, Connection& connection) {
 
 void Driver::damaged_frame(Env& env, Connection& connection) {
   effects_.note(FactKind::frame_damaged, connection.peer, Lsn());
-  if (rules_->closes_on_damaged_head())
-    drop(env, connection);
-  else
-    connection.in.consume(1);  // a mistake: looks for the next frame inside the broken one
+  if (rules_->planted(Bug::reads_on_after_damaged_head)) return connection.in.consume(1);
+  drop(env, connection);
 }
 
 // What was to go out on a connection that is over must not go out on the next one.
@@ -422,7 +420,8 @@ bool Driver::take_requests(Connection& connection) {
       take_request(connection, command, scan.consumed);
       connection.in.consume(scan.consumed);
       connection.taken += scan.consumed;
-      if (!connection.in.empty() && !rules_->keeps_requests_behind()) connection.in.clear();
+      if (!connection.in.empty() && rules_->planted(Bug::drops_requests_behind))
+        connection.in.clear();
       continue;
     }
     if (connection.unanswered > 0) return true;
@@ -445,7 +444,7 @@ bool Driver::must_wait(const Connection& connection, const Command& command) con
   if (node_->is_crowded(command.key.size() + command.value.size())) return true;
   const bool is_behind_read = connection.reads && config_.elects();
   return (command.request == OperationKind::get || is_behind_read) &&
-         rules_->reads_wait_for_writes();
+         !rules_->planted(Bug::reads_ahead_of_writes) && !rules_->planted(Bug::answers_when_ready);
 }
 
 // In this turn, and the answer is about to leave.
@@ -511,7 +510,8 @@ void Driver::take_request(Connection& connection, const Command& command, std::s
 void Driver::append(Env& env) {
   const Wal& wal = node_->log().wal();
   const Status appended = env.disk.append(wal.bytes(written_, wal.end()));
-  if (!appended && (appended.error() == ErrorKind::disk_full || rules_->stops_after_failed_write()))
+  if (!appended &&
+      (appended.error() == ErrorKind::disk_full || !rules_->planted(Bug::ignores_failed_write)))
     return append_refused(appended.error());
   written_ = wal.end();
   facts_on_disk_ = effects_.facts.size();
@@ -557,7 +557,7 @@ void Driver::answer(Connection& connection, ByteSpan bytes) {
 void Driver::reply(const Reply& reply) {
   const SocketId socket(reply.client.value());
   Connection* connection = connections_.find(socket);
-  if (connection == nullptr && !rules_->drops_orphaned_answer())
+  if (connection == nullptr && rules_->planted(Bug::answers_the_next_client))
     connection = &connections_.at_slot(slot_of(socket));
   if (connection == nullptr || connection->kind != ConnectionKind::client) return;
   ByteSpan text = as_bytes(kRespOk);
@@ -567,7 +567,7 @@ void Driver::reply(const Reply& reply) {
     text = scratch_;
   }
   if (reply.sequence != connection->requests - connection->unanswered + 1 &&
-      rules_->answers_in_order()) {
+      !rules_->planted(Bug::answers_when_ready)) {
     QUORATE_CHECK(reply.sequence > connection->requests - connection->unanswered,
                   "a request is answered once");
     effects_.note(FactKind::answer_kept, NodeId(), Lsn(), reply.sequence, reply.client.value());
@@ -599,10 +599,7 @@ void Driver::flush(Env& env, Connection& connection) {
       if (connection.out.size() > kMaxBuffered) return drop(env, connection);  // it never reads
       return;
     }
-    if (!rules_->keeps_unsent_bytes()) {
-      connection.out.clear();
-      return;
-    }
+    if (rules_->planted(Bug::drops_unsent_bytes)) return connection.out.clear();
     connection.out.consume(sent.value());
   }
   if (connection.ends) {

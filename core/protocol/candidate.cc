@@ -10,7 +10,7 @@ namespace quorate {
 void Candidate::stand(NodeState& node, Time now, Effects& out) {
   *this = {};
   node.deadlines.set(DeadlineName::election, now + draw_election_timeout(node));
-  if (!node.rules->asks_before_standing()) return take_generation(node, now, out);
+  if (node.planted(Bug::stands_unasked)) return take_generation(node, now, out);
   proposed_ = node.log.generation().next();
   has_asked_ = true;
   out.note(FactKind::stood, NodeId(), node.log.durable(), proposed_.value(), 1);
@@ -26,11 +26,11 @@ void Candidate::take_generation(NodeState& node, Time now, Effects& out) {
   node.log.enter(proposed_, node.config.id);
   out.note(FactKind::generation_entered, NodeId(), node.log.last(), proposed_.value());
   out.note(FactKind::stood, NodeId(), node.log.durable(), proposed_.value(), 0);
-  if (!node.rules->waits_for_durable_vote()) synced(node, now, out);
+  if (node.planted(Bug::votes_before_durable)) synced(node, now, out);
 }
 
 void Candidate::synced(NodeState& node, Time now, Effects& out) {
-  const bool may_ask = node.log.generation_is_durable() || !node.rules->waits_for_durable_vote();
+  const bool may_ask = node.log.generation_is_durable() || node.planted(Bug::votes_before_durable);
   if (is_pre_ || has_asked_ || !may_ask) return;
   has_asked_ = true;
   const Lsn durable = node.log.durable();
@@ -74,7 +74,7 @@ bool Candidate::count(NodeState& node, NodeId voter, Ballot ballot, Effects& out
 void Candidate::voted(NodeState& node, Time now, NodeId voter, const Vote& vote, Effects& out) {
   const bool is_ours = vote.proposed == proposed_ && vote.is_pre == is_pre_ && has_asked_;
   if (vote.ballot() == Ballot::refused || !is_ours || has_won_) return;
-  if ((tally_.granted & Links::bit(voter)) != 0 && !node.rules->counts_repeated_vote()) return;
+  if ((tally_.granted & Links::bit(voter)) != 0 && !node.planted(Bug::counts_vote_twice)) return;
   const Generation of_last = vote.log_generation();
   if (std::tie(best_.generation, best_.last) < std::tie(of_last, vote.last_lsn))
     best_ = {voter, vote.last_lsn, of_last};

@@ -37,7 +37,7 @@ bool Voter::asked(NodeState& node, Time now, NodeId candidate, const VoteRequest
     return false;
   }
   if (!request.is_pre && wal.voted_for().is_none()) node.log.vote(candidate);
-  if (request.is_pre || node.log.generation_is_durable() || !node.rules->waits_for_durable_vote())
+  if (request.is_pre || node.log.generation_is_durable() || node.planted(Bug::votes_before_durable))
     give(node, now, candidate, request.proposed, request.is_pre, out);
   else
     owe(candidate, request.proposed);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/protocol/election.h"
+#include "core/protocol/wrongly.h"
 
 namespace quorate {
 
@@ -15,7 +16,7 @@ Hello Follower::hello(const NodeState& node) {
 
 void Follower::start(NodeState& node, Effects& out) {
   const Wal& wal = node.log.wal();
-  damaged_ = !wal.restore_until().is_none() && node.rules->restores_after_damage();
+  damaged_ = !wal.restore_until().is_none() && !node.planted(Bug::takes_damage_for_the_end);
   if (damaged_) {
     out.note(FactKind::restore_begun, NodeId(), wal.last_lsn(), wal.restore_until().value());
     node.vouches_from = wal.restore_until();
@@ -111,7 +112,7 @@ void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const S
   // What an older generation left behind the leader's start is not in the leader's log.
   const Lsn start = ship.generation_start;
   if (all_taken && !damaged_ && node.log.last() > start && !node.config.elects() &&
-      node.rules->cuts_older_tail() &&
+      !node.planted(Bug::keeps_older_tail) &&
       node.log.wal().generation_at(start.next()) < node.log.generation())
     cut(node, start, out);
   if (node.config.elects()) learn_mark(node, ship.high_water_mark, out);
@@ -146,8 +147,9 @@ void Follower::mismatch(NodeState& node, Time now, NodeId leader, const Ship& sh
   // own log.
   const Lsn hint =
       there ? wal.last_of_generation(ship.prev_generation, ship.prev_lsn) : wal.last_lsn();
-  const Lsn keep = node.rules->keeps_at_mismatch(wal.last_lsn(), node.high_water_mark);
-  if (there && keep < wal.last_lsn()) cut(node, keep, out);
+  if (node.planted(Bug::cuts_to_its_mark_at_mismatch) && there &&
+      node.high_water_mark < wal.last_lsn())
+    cut(node, node.high_water_mark, out);
   awaits_reship_ = true;
   send_ack(node, now, leader, hint, AckStatus::mismatch, out);
 }
@@ -198,18 +200,15 @@ bool Follower::has(NodeState& node, NodeId leader, const RecordView& record, Eff
   const Wal& wal = node.log.wal();
   const bool conflicts =
       record.lsn > wal.base() && wal.generation_at(record.lsn) != record.generation;
-  if (conflicts ? node.rules->cuts_conflict()
-                : record.lsn > node.high_water_mark && node.rules->cuts_at_repeated()) {
+  if (conflicts ? !node.planted(Bug::keeps_conflicting)
+                : record.lsn > node.high_water_mark && node.planted(Bug::cuts_at_repeated_record)) {
     // What we may not vouch for yet is remembered over the cut: the damage may have hidden an
     // earlier one, so that even what looked sound before it is not the leader's.
     cut(node, record.lsn.prev(), out);
     return false;
   }
   out.note(FactKind::ship_repeated, leader, record.lsn);
-  if (node.rules->applies_repeated()) {
-    node.log.apply_again(record);
-    out.note(FactKind::applied, NodeId(), record.lsn);
-  }
+  if (node.planted(Bug::applies_repeated)) wrongly::apply_again(node, record, out);
   verify(node, record.lsn, out);
   return true;
 }
@@ -304,7 +303,7 @@ void Follower::apply_backlog(NodeState& node, Effects& out) {
 
 void Follower::apply(NodeState& node, Lsn limit, Effects& out) {
   while (node.log.applied() < limit) {
-    const Applied applied = node.log.apply_next(node.rules->followers_keep_sessions());
+    const Applied applied = node.log.apply_next(!node.planted(Bug::leader_alone_keeps_sessions));
     out.note(FactKind::applied, NodeId(), node.log.applied());
     if (applied.verdict != OnceVerdict::applies)
       out.note(FactKind::had_no_effect, NodeId(), node.log.applied(),

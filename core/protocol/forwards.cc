@@ -77,7 +77,7 @@ void Forwards::answered(const NodeState& node, NodeId leader, const Forwarded& a
     if (!request.is_read) return lose(request, out);  // no sound leader says this
     return end(request, {ReplyKind::damaged, 0}, out);
   }
-  if (scan.record.value.empty() && !node.rules->relays_empty_value())
+  if (scan.record.value.empty() && node.planted(Bug::relays_empty_value_as_missing))
     return end(request, {ReplyKind::nil, 0}, out);
   end(request, {ReplyKind::value, 0}, out);
   out.replies.back().value_at = out.values.size();

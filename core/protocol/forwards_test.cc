@@ -352,7 +352,7 @@ TEST_CASE("forwards: a follower that is elected itself, has ended what it had pa
 namespace {
 
 struct KeepsSilent : Rules {
-  bool answers_at_step_down() const override { return false; }
+  KeepsSilent() : Rules(Bug::leaves_them_waiting) {}
 };
 
 }  // namespace

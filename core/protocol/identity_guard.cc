@@ -16,7 +16,7 @@ std::uint64_t cluster_number_with(const NodeState& node, ClusterIdentity identit
 }  // namespace
 
 bool is_foreign(const NodeState& node, std::uint64_t cluster) {
-  if (!node.rules->checks_identity()) cluster = without_origin(cluster);
+  if (node.planted(Bug::trusts_foreign_log)) cluster = without_origin(cluster);
   if (!is_one_cluster(cluster, node.cluster_in_hello())) return true;
   if (!node.config.has_identity() || (cluster & kFoundedEmpty) == 0) return false;
   // The peer's cluster had no data before its founding record, so an older folder is not from it.
@@ -54,7 +54,8 @@ void IdentityGuard::connected(NodeState& node, Time now, NodeId peer, Effects& o
 
 bool IdentityGuard::admits(const NodeState& node, const PeerSaid& event, Effects& out) {
   const auto* const heartbeat = std::get_if<Heartbeat>(&event.message.body);
-  if (heartbeat != nullptr && !heartbeat->identity().is_none() && node.rules->checks_identity())
+  if (heartbeat != nullptr && !heartbeat->identity().is_none() &&
+      !node.planted(Bug::trusts_foreign_log))
     announced_[event.peer.value() - 1] = heartbeat->identity();
   return !hang_up_if_foreign(node, event.peer, out);
 }

@@ -55,8 +55,9 @@ void Leadership::ask(NodeState& node, Time now, NodeId peer, Effects& out) {
 }
 
 std::size_t Leadership::confirmed_reads(const NodeState& node) const {
-  if (!node.rules->confirms_reads()) return reads_.size();
-  if (node.high_water_mark < node.log.last() && !node.rules->reads_while_writing()) return 0;
+  if (node.planted(Bug::reads_unconfirmed)) return reads_.size();
+  if (node.high_water_mark < node.log.last() && node.planted(Bug::reads_wait_for_later_writes))
+    return 0;
   const int needed = node.rules->confirmations_needed(node.config.followers() + 1);
   const auto first_open = std::ranges::partition_point(reads_, [&](const Read& read) {
     int confirming = 1;  // this node

@@ -52,7 +52,8 @@ class Leadership {
   void turn_ended(NodeState& node, Time now, Effects& out);
   // A follower that connects has missed the rounds that reads are waiting for.
   void connected(NodeState& node, Time now, NodeId follower, Effects& out) {
-    if (!reads_.empty() && node.rules->confirms_on_connect()) ask(node, now, follower, out);
+    if (!reads_.empty() && !node.planted(Bug::confirms_late_after_reconnect))
+      ask(node, now, follower, out);
   }
   // Those that wait, in the order of their coming, and how many of them may be answered now.
   const std::vector<Read>& reads() const { return reads_; }

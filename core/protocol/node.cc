@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/log/record_format.h"
 #include "core/protocol/cluster_number.h"
+#include "core/protocol/wrongly.h"
 
 namespace quorate {
 
@@ -250,11 +251,7 @@ void Node::start_elected(Time now, Effects& out) {
     enter(now, beyond_damage_, out);
   }
   auto& follower = std::get<Follower>(role_);
-  const Lsn mark = state_.high_water_mark;
-  if (state_.log.last() > mark && !state_.rules->keeps_beyond_mark_at_start()) {
-    out.note(FactKind::log_cut, NodeId(), mark, state_.log.last().value());
-    state_.log.cut(mark, Lsn(), true);
-  }
+  if (state_.planted(Bug::cuts_to_its_mark_at_start)) wrongly::cut_to_mark(state_, out);
   follower.start(state_, out);
   follower.await_leader(state_, now);
   for (std::uint32_t n = 1; n < state_.config.id.value(); ++n)
@@ -308,7 +305,7 @@ void Node::enter(Time now, Generation generation, Effects& out) {
 bool Node::is_current(Time now, NodeId peer, Generation generation, Effects& out) {
   const Generation ours = state_.log.generation();
   if (generation > ours) enter(now, generation, out);
-  if (generation >= ours || !state_.rules->refuses_older_generation()) return true;
+  if (generation >= ours || state_.planted(Bug::believes_older_generation)) return true;
   out.note(FactKind::stale_refused, peer, Lsn(), generation.value(), ours.value());
   state_.send(peer, Heartbeat{}, now, out);  // whose head tells it our generation
   return false;
@@ -384,7 +381,7 @@ void Node::take_vote_request(Time now, NodeId candidate, const VoteRequest& requ
   if (follower == nullptr) return;
   if (state_.rules->waits_anew_after_request(has_voted)) follower->await_leader(state_, now);
   if (!request.is_pre || candidate == follower->leader()) return;
-  if (follower->has_stalled_leader(state_, now) && state_.rules->leaves_stalled_leader()) {
+  if (follower->has_stalled_leader(state_, now) && !state_.planted(Bug::follows_stalled_leader)) {
     out.note(FactKind::leader_stalled, follower->leader(), state_.high_water_mark);
     enter(now, state_.log.generation().next(), out);  // the leader steps down when it learns of it
   }
@@ -435,7 +432,7 @@ void Node::hand_back(Time now, std::size_t first, Effects& out) {
     if (!is_peers(reply.client)) continue;
     const NodeId peer = peer_of(reply.client);
     const bool has_reconnected = reply.client != peer_client(peer, state_.links.nth(peer));
-    if (has_reconnected && !state_.rules->answers_after_reconnect()) continue;
+    if (has_reconnected && !state_.planted(Bug::answers_an_earlier_life)) continue;
     const std::size_t payload = out.payloads.size();
     if (reply.kind == ReplyKind::value) {
       const std::string_view value =

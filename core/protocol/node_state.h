@@ -46,6 +46,8 @@ struct NodeState {
   bool started_damaged = false;
   bool seeks_origin = false;  // a fixed leader without a log, until it has found or begun one
 
+  bool planted(Bug bug) const { return rules->planted(bug); }
+
   // Has its log begun, so that it stays with its origin?
   bool has_origin() const { return config.is_leader() ? !seeks_origin : log.has_begun(); }
   std::uint64_t cluster_in_hello() const {
@@ -56,12 +58,14 @@ struct NodeState {
     return doubt.is_certain() || !log.wal().restore_until().is_none();
   }
   // Whether it may have forgotten a newer generation, and so must not back a leader.
-  bool awaits_hellos() const { return doubt.awaits_hellos() && rules->waits_for_all_hellos(); }
+  bool awaits_hellos() const {
+    return doubt.awaits_hellos() && !planted(Bug::backs_leader_with_lost_tail);
+  }
 
   // Takes back all after `keep`, as ReplicatedLog::cut, and notes it.
   void cut(Lsn keep, Lsn restore_until, Effects& out) {
     const Lsn before = log.last();
-    const bool rebuilt = log.cut(keep, restore_until, rules->rebuilds_after_cut());
+    const bool rebuilt = log.cut(keep, restore_until, !planted(Bug::keeps_state_after_cut));
     out.note(FactKind::log_cut, NodeId(), keep, before.value());
     if (rebuilt) state_rebuilt(keep, out);
   }

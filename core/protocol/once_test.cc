@@ -185,13 +185,13 @@ TEST_CASE("once: in the profile ack_quorum, a record holds the connection and it
 namespace {
 
 struct ForgetsAtApply : Rules {
-  bool judges_at_apply() const override { return false; }
+  ForgetsAtApply() : Rules(Bug::judges_at_append) {}
 };
 struct LeaderAloneKeeps : Rules {
-  bool followers_keep_sessions() const override { return false; }
+  LeaderAloneKeeps() : Rules(Bug::leader_alone_keeps_sessions) {}
 };
 struct AnswersTooEarly : Rules {
-  bool answers_uncommitted_repeat() const override { return true; }
+  AnswersTooEarly() : Rules(Bug::answers_uncommitted_repeat) {}
 };
 
 }  // namespace

@@ -30,7 +30,7 @@ std::optional<QuorumWait> PendingWrites::expire_first(const Rules& rules, Lsn hi
   const QuorumWait wait = waits_[at];
   const Time deadline = rules.wait_deadline(wait.began, timeout, woken_last);
   if (wait.state(high_water_mark, now, deadline) != WaitState::timed_out &&
-      (wait.client != timed_out || rules.times_out_alone()))
+      (wait.client != timed_out || !rules.planted(Bug::times_out_those_behind)))
     return {};
   out.reply({wait.client, wait.sequence, rules.answer_at_deadline(), 0, 0, 0});
   if (at == first_)

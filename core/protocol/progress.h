@@ -39,6 +39,12 @@ struct Progress {
   bool restoring = false;       // it said that it lost records to damage
   Time retry_at = Time::never();
   std::uint32_t repeats = 0;  // acks of exactly `match` beyond the first
+
+  // Takes effect at the end of the turn.
+  void ship_again_from(Lsn lsn) {
+    next = lsn;
+    asked = false;
+  }
 };
 
 }  // namespace quorate

@@ -70,7 +70,7 @@ bool Restore::given(NodeState& node, Time now, const PeerSaid& event, const Give
   const Lsn before = node.log.last();
   if (!std::exchange(agreed_, true) && (is_damaged() || give.prev_lsn < before)) {
     node.log.cut(give.prev_lsn, is_damaged() ? give.last_lsn : Lsn(),
-                 node.rules->rebuilds_after_cut());
+                 !node.planted(Bug::keeps_state_after_cut));
     out.note(FactKind::log_cut, NodeId(), give.prev_lsn, before.value());
   }
   ByteSpan records = event.records;

@@ -119,21 +119,11 @@ TEST_CASE("rules: a sync, makes durable what it began with and not what came sin
   CHECK((sound_rules().durable_after_sync(ByteCount(5), ByteCount(9)) == ByteCount(5)));
 }
 
-TEST_CASE("rules: every yes or no, is the sound one by default") {
+TEST_CASE("rules: the sound ones time out honestly, and check each CRC") {
   const Rules& sound = sound_rules();
-  CHECK((sound.keeps_after_timeout() && sound.answer_at_deadline() == ReplyKind::timeout));
-  CHECK((sound.cuts_conflict() && sound.cuts_older_tail() && sound.rebuilds_after_cut()));
-  CHECK((sound.takes_new_generation() && sound.waits_for_durable_generation()));
-  CHECK((sound.waits_for_quorum_at_start() && sound.restores_after_damage()));
-  CHECK((sound.cuts_torn_tail() && sound.stops_after_failed_sync()));
-  CHECK((sound.closes_on_damaged_head() && sound.keeps_unsent_bytes()));
-  CHECK((sound.checks_record() == CrcCheck::yes && sound.reships_after_crc_failure()));
-  CHECK((sound.answers_in_order() && sound.reads_wait_for_writes() && sound.times_out_alone()));
-  CHECK((sound.keeps_requests_behind() && sound.counts_as_waited(Duration(7)) == Duration(7)));
-  CHECK_FALSE(sound.applies_repeated());
-  CHECK((sound.judges_at_apply() && sound.followers_keep_sessions()));
-  CHECK_FALSE(sound.answers_uncommitted_repeat());
-  CHECK(sound.answers_at_step_down());
+  CHECK(sound.answer_at_deadline() == ReplyKind::timeout);
+  CHECK(sound.checks_record() == CrcCheck::yes);
+  CHECK((sound.counts_as_waited(Duration(7)) == Duration(7)));
 }
 
 TEST_CASE("rules: a vote, is given or refused for the first reason of these") {
@@ -199,11 +189,4 @@ TEST_CASE("rules: a follower's mark and what it applies, are limited by what it 
   CHECK((sound_rules().follower_mark(Lsn(5), Lsn(7), Lsn(9)) == Lsn(5)));
   CHECK((sound_rules().follower_applies(Lsn(7), Lsn(5), Lsn(9)) == Lsn(5)));
   CHECK((sound_rules().follower_applies(Lsn(5), Lsn(7), Lsn(9)) == Lsn(5)));
-}
-
-TEST_CASE("rules: every yes or no about leaders that are elected, is the sound one by default") {
-  const Rules& sound = sound_rules();
-  CHECK((sound.waits_for_durable_vote() && sound.refuses_older_generation()));
-  CHECK((sound.asks_before_standing() && sound.steps_down_without_majority()));
-  CHECK((sound.adopts_best_log() && sound.confirms_reads()));
 }

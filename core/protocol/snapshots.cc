@@ -60,7 +60,7 @@ void drop_head(NodeState& node, Effects& out) {
 void snapshot_taken(NodeState& node, Lsn base, Effects& out) {
   const SnapshotId& id = node.log.wal().snapshot();
   out.note(FactKind::snapshot_taken, NodeId(), id.lsn, id.size, base.value());
-  if (!node.rules->keeps_log_until_durable()) drop_head(node, out);
+  if (node.planted(Bug::drops_log_before_snapshot_is_durable)) drop_head(node, out);
 }
 
 // A step waits until the chunks before it are durable, so no write waits for a long sync.
@@ -227,7 +227,7 @@ SnapshotIntake::Came SnapshotIntake::install(NodeState& node, Time now, NodeId g
   const Lsn before = node.log.last();
   const Generation own = id_.lsn <= before ? wal.generation_at(id_.lsn) : Generation();
   const InstallCase replaced{id_, own, node.vouches_from, wal.voted_for()};
-  const bool waits = node.rules->waits_for_durable_snapshot();
+  const bool waits = !node.planted(Bug::acks_snapshot_before_sync);
   if (!node.log.install_partial(node.rules->after_install(replaced), !waits)) {
     if (id_ == node.log.unknown_snapshot()) {
       out.note(Unknown::snapshot, giver, id_.lsn);

@@ -11,8 +11,9 @@ namespace quorate {
   const Once write{record.client, record.sequence};
   if (rules_ == nullptr || write.is_none() || !asks_sessions) return {take_effect(record), {}};
   Sessions::Session* const session = sessions_.find(write.client);
-  const OnceVerdict verdict =
-      rules_->judges_at_apply() ? sessions_.judge(*rules_, write, session) : OnceVerdict::applies;
+  const OnceVerdict verdict = rules_->planted(Bug::judges_at_append)
+                                  ? OnceVerdict::applies
+                                  : sessions_.judge(*rules_, write, session);
   switch (verdict) {
     case OnceVerdict::applies: {
       const WriteResult result = take_effect(record);
@@ -41,7 +42,7 @@ WriteResult StateMachine::increment(std::string_view key, std::string_view amoun
   if (!before || !by) return {ReplyKind::not_an_integer, 0};
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, *by, &sum) &&
-      (rules_ == nullptr || rules_->refuses_overflow()))
+      (rules_ == nullptr || !rules_->planted(Bug::increment_wraps)))
     return {ReplyKind::overflow, 0};
   kv_.set(key, std::to_string(sum));
   return {ReplyKind::count, static_cast<std::uint64_t>(sum)};
@@ -57,7 +58,7 @@ WriteResult StateMachine::append(std::string_view key, std::string_view suffix) 
 
 const Sessions& StateMachine::saved_sessions() const {
   static const Sessions none;
-  return rules_ == nullptr || rules_->snapshots_sessions() ? sessions_ : none;
+  return rules_ != nullptr && rules_->planted(Bug::snapshot_forgets_sessions) ? none : sessions_;
 }
 
 void StateMachine::encode(Bytes& to) const { encode_state(kv_, saved_sessions(), to); }

@@ -225,7 +225,7 @@ TEST_CASE("eventually_converges: states, are what the leader's log adds up to") 
 // The follower applies what its leader then loses, and never takes it back from its state.
 TEST_CASE("eventually_converges: a state that keeps what its log has lost, is seen") {
   struct KeepsState final : Rules {
-    bool rebuilds_after_cut() const override { return false; }
+    KeepsState() : Rules(Bug::keeps_state_after_cut) {}
   };
   const KeepsState wrong;
   for (const Rules* rules : {&sound_rules(), static_cast<const Rules*>(&wrong)}) {

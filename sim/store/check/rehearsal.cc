@@ -27,7 +27,8 @@ void Rehearsal::damage(ByteCount begin, ByteCount end, std::uint64_t drawn) {
 
 Wal Rehearsal::recover(const Rules& rules, WalRecovery& found) {
   return Wal::recover_from(LogMirror(*this, begin_, begin_ + ByteCount(bytes_.size())), found,
-                           Wal::kAll, rules.covered_cuts(), rules.skips_damaged_record());
+                           Wal::kAll, rules.covered_cuts(),
+                           !rules.planted(Bug::finds_records_in_values));
 }
 
 void Rehearsal::cover(ByteCount /*begin*/, ByteCount end) { covered_to_ = end; }

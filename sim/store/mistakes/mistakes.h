@@ -1,8 +1,8 @@
-// What if one decision were wrong? The protocol's known mistakes, each as one overridden rule.
+// The store's known mistakes. Each gets one thing wrong, as some real system once did.
 //
-// A mistake is a subclass of Rules (core/protocol/rules.h) that gets one decision wrong, as some
-// real system once did. They exist to judge the harness: a check that no mistake trips proves
-// nothing, and a mistake that no check catches is a gap. Production never builds one.
+// A mistake overrides a decision of Rules (core/protocol/rules.h), or plants a Bug (bug.h).
+// Mistakes test the harness: a check that no mistake trips proves nothing, and a mistake that no
+// check catches is a gap. A real node never has one.
 #pragma once
 
 #include <span>
@@ -14,7 +14,7 @@ namespace quorate::sim {
 
 // Rules that get one decision wrong.
 struct WrongRules {
-  std::string_view rule;  // the function of Rules that they override
+  std::string_view rule;  // the name of the broken rule: for an override, its function
   const Rules* rules = nullptr;
 };
 

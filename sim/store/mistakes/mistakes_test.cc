@@ -7,7 +7,6 @@
 #include <set>
 #include <sstream>
 #include <string>
-#include <typeindex>
 #include <typeinfo>
 #include <utility>
 #include <vector>
@@ -44,6 +43,12 @@ std::vector<std::string> rules_of(const Mistake& mistake) {
   return names;
 }
 
+Bug bug_of(const Mistake& mistake) {
+  int bug = 0;
+  while (!mistake.rules->planted(static_cast<Bug>(bug))) ++bug;
+  return static_cast<Bug>(bug);
+}
+
 }  // namespace
 
 TEST_CASE("mistakes: there are enough of them, and each can be found by its name") {
@@ -74,13 +79,14 @@ TEST_CASE("mistakes: each, says what it does in a clause and who has made it") {
   }
 }
 
-TEST_CASE("mistakes: each, is of decisions that rules.h has") {
+TEST_CASE("mistakes: each plants a Bug, or overrides decisions that rules.h has") {
   REQUIRE(decisions().size() > 20);
   REQUIRE(decisions().count("acks_needed") == 1);
   for (const Mistake& mistake : mistakes()) {
     CHECK_FALSE(rules_of(mistake).empty());
     for (const std::string& rule : rules_of(mistake))
-      CHECK_MESSAGE(decisions().count(rule) == 1, mistake.name, ": ", rule);
+      CHECK_MESSAGE(decisions().contains(rule) == (bug_of(mistake) == Bug::none), mistake.name,
+                    ": ", rule);
   }
 }
 
@@ -93,14 +99,21 @@ TEST_CASE("mistakes: every decision of rules.h, is got wrong by one of them") {
     CHECK_MESSAGE(wrong.count(decision) == 1, decision);
 }
 
+TEST_CASE("mistakes: every Bug is planted by one of them, and none in a real node") {
+  std::set<Bug> planted;
+  for (const Mistake& mistake : mistakes()) planted.insert(bug_of(mistake));
+  CHECK(planted.size() == static_cast<std::size_t>(Bug::count));
+  CHECK(sound_rules().planted(Bug::none));
+}
+
 TEST_CASE("mistakes: each, has rules of its own in its profile, which are not the sound ones") {
   const Rules& sound = sound_rules();
-  std::set<std::pair<Profile, std::type_index>> seen;
+  std::set<std::pair<Profile, const Rules*>> seen;
   for (const Mistake& mistake : mistakes()) {
     REQUIRE(mistake.rules != nullptr);
     const Rules& rules = *mistake.rules;
-    CHECK_MESSAGE((typeid(rules) != typeid(sound)), mistake.name);
-    CHECK_MESSAGE(seen.emplace(mistake.profile, typeid(rules)).second, mistake.name);
+    CHECK_MESSAGE((typeid(rules) != typeid(sound) || bug_of(mistake) != Bug::none), mistake.name);
+    CHECK_MESSAGE(seen.emplace(mistake.profile, &rules).second, mistake.name);
   }
 }
 

@@ -1,5 +1,5 @@
-// Helpers for the tables of mistakes (planted bugs). A mistake is a subclass of Rules that
-// overrides a decision. This file defines the subclasses that several tables share.
+// Helpers for the tables of mistakes (planted bugs). A mistake sets the flag of a Bug, or is a
+// subclass of Rules that overrides a decision. This file has the subclasses that tables share.
 #pragma once
 
 #include <algorithm>
@@ -16,6 +16,13 @@ inline constexpr Profile kElected = Profile::replicated_log;
 template <class Wrong>
 WrongRules wrong(std::string_view rule) {
   static const Wrong rules;
+  return {rule, &rules};
+}
+
+// Returns the correct Rules, with `kBug` planted.
+template <Bug kBug>
+WrongRules plant(std::string_view rule) {
+  static const Rules rules(kBug);
   return {rule, &rules};
 }
 
@@ -63,14 +70,8 @@ struct OkBeforeQuorum final : Rules {
 struct AppliesBeforeQuorum final : Rules {
   Lsn leader_applies(Lsn, Lsn last) const override { return last; }
 };
-struct KeepsConflicting final : Rules {
-  bool cuts_conflict() const override { return false; }
-};
 struct AcksUnverified final : Rules {
   Lsn may_ack(Lsn, Lsn durable, Lsn) const override { return durable; }
-};
-struct ServesAtOnce final : Rules {
-  bool waits_for_quorum_at_start() const override { return false; }
 };
 // Starts as if nothing were lost when it finds the loss `kIgnored`.
 template <TailLoss kIgnored>
@@ -80,9 +81,6 @@ struct IgnoresLoss final : Rules {
   }
 };
 
-struct TakesDamageForTheEnd final : Rules {
-  bool restores_after_damage() const override { return false; }
-};
 struct SyncCoversLater final : Rules {
   ByteCount durable_after_sync(ByteCount, ByteCount now) const override { return now; }
 };
