@@ -256,7 +256,7 @@ void write_reply(const Reply& reply, ByteSpan values, std::span<const std::strin
     case ReplyKind::deposed:
       return encode_error(
           to,
-          "DEPOSED who led leads no longer, or isn't reached; the fate of this write is "
+          "DEPOSED the leader has stepped down, or is unreachable; the fate of this write is "
           "unknown");
     case ReplyKind::busy:
       return encode_error(to, "TRYAGAIN too many writes wait for their quorum; nothing was done");

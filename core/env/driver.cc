@@ -33,13 +33,12 @@ bool is_undone(const Fact& fact, Lsn refused) {
 
 }  // namespace
 
-Driver::Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses,
-               std::optional<SyncMark> mark)
-    : config_(config),
+Driver::Driver(const Start& start, const Rules& rules, std::vector<std::string> addresses)
+    : config_(start.config),
       rules_(&rules),
       addresses_(std::move(addresses)),
-      mark_(mark),
-      loss_(mark ? mark->loss : TailLoss::none) {}
+      mark_(start.mark),
+      loss_(mark_.loss) {}
 
 // ---- start
 
@@ -61,7 +60,7 @@ void Driver::start_from(Env& env, LogMirror file) {
                   wal.snapshot().lsn, found.unknown_at.value_or(ByteCount()));
     return halt(env);
   }
-  if (mark_) judge_tail(found, wal.end() + found.torn_bytes);
+  judge_tail(found, wal.end() + found.torn_bytes);
   if (found.torn() && !rules_->planted(Bug::keeps_torn_tail) && !env.disk.cut(wal.end()))
     return halt(env);
   written_ = wal.end();
@@ -74,7 +73,7 @@ void Driver::start_from(Env& env, LogMirror file) {
 }
 
 void Driver::judge_tail(const WalRecovery& found, ByteCount file_end) {
-  loss_ = mark_->judge(found.intact_end, file_end);
+  loss_ = mark_.judge(found.intact_end, file_end);
   // Damage before the tail may have hidden a generation, too.
   if (found.corrupt()) loss_ = std::max(loss_, TailLoss::possible);
   // The whole folder may be an older copy. A fixed leader has to wait for a quorum anyway, so it

@@ -26,6 +26,7 @@
 #include "core/base/push.h"
 #include "core/env/client_protocol.h"
 #include "core/env/connections.h"
+#include "core/env/start.h"
 #include "core/protocol/node.h"
 
 namespace quorate {
@@ -51,10 +52,8 @@ class Driver final : public Server {
   static constexpr std::size_t kMaxAnswers = std::size_t{1} << 20;
 
   // `rules` must outlive the driver and its copies. Who must ask another node is told where that
-  // one's clients find it: node n is at addresses[n - 1], where that is known. Without a `mark`
-  // the caller vouches that the log has lost no tail, as at the first start of a simulated cluster.
-  Driver(const NodeConfig& config, const Rules& rules, std::vector<std::string> addresses = {},
-         std::optional<SyncMark> mark = {});
+  // one's clients find it: node n is at addresses[n - 1], where that is known.
+  Driver(const Start& start, const Rules& rules, std::vector<std::string> addresses = {});
 
   // Reads the log, and starts the node as soon as what it found is durable: bytes that a crashed
   // process had not synced may be in the file and still be lost. If the log has something that a
@@ -191,7 +190,7 @@ class Driver final : public Server {
   std::size_t most_buffered_ = 0;
   bool gathering_ = false;  // between begin() and end()
   std::vector<std::string> addresses_;
-  std::optional<SyncMark> mark_;
+  SyncMark mark_;
   TailLoss loss_;  // until the node has started
 };
 

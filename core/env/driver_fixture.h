@@ -70,9 +70,15 @@ struct Played final : Clock, Sockets, Disk {
   bool knows_what_was_all = false;
 };
 
+// The start of a node that trusts its log, so that a test need not play its peers first.
+inline Start without_doubt(NodeConfig config) {
+  config.doubt_timeout = Duration();
+  return {config, SyncMark()};
+}
+
 struct DriverStage {
   explicit DriverStage(const NodeConfig& config, std::vector<std::string> addresses = {})
-      : driver(config, sound_rules(), std::move(addresses)) {}
+      : driver(without_doubt(config), sound_rules(), std::move(addresses)) {}
 
   void hears(SocketId socket, const Message& message, ByteSpan records = {}) {
     Bytes frame;

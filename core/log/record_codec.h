@@ -1,7 +1,7 @@
 // What does this record say, and is it whole?
 //
-// scan_record() believes nothing before it is checked: first that the length can be one, then the
-// CRC, then that the inner lengths fit. It never reads past the bytes it was given.
+// scan_record() believes nothing before it is checked: first that the length can be one, then that
+// the inner lengths fit, then the CRC. It never reads past the bytes it was given.
 #pragma once
 
 #include <cstdint>

@@ -83,6 +83,20 @@ class Cluster : public MemberCluster {
   }
 };
 
+TEST_CASE("damaged folder: a late member does not advise emptying the folder of a peer with data") {
+  MemberCluster cluster;
+  cluster.config().node.profile = Profile::replicated_log;
+  cluster.config().node.doubt_timeout = milliseconds(10);
+  cluster.start(1);
+  cluster.start(2);
+  REQUIRE(cluster.decides(2, FactKind::synced, NodeId(), Lsn(1)));
+  cluster.stop(1);
+  std::string advice;
+  Member late(cluster.config(3), {{}, [&advice](const std::string& notice) { advice = notice; }});
+  while (advice.find("Start all other members") == std::string::npos) late.turn();
+  CHECK(advice.find("new cluster") == std::string::npos);
+}
+
 TEST_CASE("damaged folder: a fixed leader serves nothing until it has its log back") {
   Cluster cluster(Profile::ack_quorum);
   cluster.write_keys();

@@ -4,8 +4,6 @@
 
 #include "core/log/record_format.h"
 #include "core/posix/log_file.h"
-#include "core/posix/member_file.h"
-#include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
 #include "core/posix/small_file.h"
 #include "core/protocol/cluster_number.h"
@@ -36,6 +34,8 @@ void require_log(const std::string& path) {
   throw PosixError("the file " + path + " is no log: there is no record in its " +
                    std::to_string(log.bytes.size()) + " bytes. It is left as it is");
 }
+
+bool is_claimed(const std::string& folder) { return is_there(folder + "/member"); }
 
 Claim read_claim(const std::string& folder) {
   const std::string path = folder + "/member";
@@ -80,30 +80,10 @@ void require_own(const std::string& folder, const Claim& claim, const NodeConfig
                      ": check --id, and `data` in the cluster file");
 }
 
-// Another than before, and not 0.
-std::uint64_t drawn_origin(std::uint64_t before) {
-  const auto process = static_cast<std::uint64_t>(::getpid());
-  std::uint64_t origin = 0;
-  while (origin == 0 || origin == before)
-    origin = origin_of((static_cast<std::uint64_t>(moment().us()) ^ (process << 32)) *
-                       0x9E3779B97F4A7C15U);
-  return origin;
-}
-
 }  // namespace
 
 void note_member(const std::string& folder, NodeId id, std::uint64_t cluster) {
   if (!write_member_file(folder, id, cluster)) ::unlink((folder + "/member").c_str());
-}
-
-void require_own_folder(const std::string& folder, const NodeConfig& node) {
-  if (is_claimed(folder)) require_own(folder, read_claim(folder), node);
-}
-
-bool is_claimed(const std::string& folder) { return is_there(folder + "/member"); }
-
-bool expects_mark(const std::string& folder) {
-  return is_claimed(folder) && read_claim(folder).has_crc;
 }
 
 void require_kept_log(const std::string& folder) {
@@ -113,22 +93,20 @@ void require_kept_log(const std::string& folder) {
                    "member with --rejoin, so that it recovers the log from the others");
 }
 
-std::uint64_t claim_folder(const std::string& folder, const NodeConfig& node) {
-  // Whatever origin there was, its log is gone.
-  const bool begins = node.is_leader() && head_of(folder + "/log", 1).empty();
-  std::uint64_t origin = 0;
-  if (is_claimed(folder)) {
-    const Claim claim = read_claim(folder);
-    require_own(folder, claim, node);
-    if (!claim.has_crc) write_member_file(folder, claim.id, claim.cluster);
-    if (!begins) return claim.cluster;
-    origin = origin_of(claim.cluster);
-  } else {
-    require_log(folder + "/log");
-  }
-  const std::uint64_t cluster = node.cluster | (begins ? drawn_origin(origin) << kOriginAt : 0);
-  note_member(folder, node.id, cluster);
-  return cluster;
+std::optional<Claim> find_claim(const std::string& folder, const NodeConfig& node) {
+  if (!is_claimed(folder)) return {};
+  const Claim claim = read_claim(folder);
+  require_own(folder, claim, node);
+  return claim;
+}
+
+void claim_folder(const std::string& folder, const std::optional<Claim>& found,
+                  const NodeConfig& node) {
+  if (!found) require_log(folder + "/log");
+  if (!found || found->cluster != node.cluster)
+    note_member(folder, node.id, node.cluster);
+  else if (!found->has_crc)
+    write_member_file(folder, node.id, node.cluster);
 }
 
 }  // namespace quorate

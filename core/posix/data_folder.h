@@ -5,31 +5,29 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
+#include "core/posix/member_file.h"
 #include "core/protocol/config.h"
 
 namespace quorate {
 
-// Returns the cluster number, with the log's origin. Throws PosixError, and has changed nothing
-// then, if
+// Returns the file `member`, or nothing if no member has ever started in the folder. Throws
+// PosixError if
 // - the folder is another member's, or its log began under other rules than the cluster has now:
 //   what was on a quorum then may be on none now;
-// - the file `member` is damaged, or says something else than the above;
-// - there is no `member`, and the file `log` is none. A crash tears a log's first record, but
-//   leaves a head of it, or zeros: whatever else has no record in it is somebody's file, which
-//   recovery would cut to nothing.
-// Requires that the caller has the folder locked, and that node.cluster is a cluster number.
-std::uint64_t claim_folder(const std::string& folder, const NodeConfig& node);
+// - the file is damaged, or a newer release has written it.
+// Requires that node.cluster is a cluster number without an origin. Changes nothing, so call it
+// before the folder is opened, too.
+std::optional<Claim> find_claim(const std::string& folder, const NodeConfig& node);
 
-// Makes claim_folder()'s checks of the file `member`, and needs no lock. Call it before the folder
-// is opened, so that another member's folder stays as it is.
-void require_own_folder(const std::string& folder, const NodeConfig& node);
-
-// Whether a member has ever started in the folder.
-bool is_claimed(const std::string& folder);
-// Whether that was one of a release which always keeps the file `durable`.
-bool expects_mark(const std::string& folder);
+// Stores the id and the cluster number of `node`, unless they were `found`. Throws PosixError if
+// there is no `member`, and the file `log` is not a log. A crash tears a log's first record, but
+// leaves a head of it, or zeros: whatever else has no record in it is somebody's file, which
+// recovery would cut to nothing. Requires that the caller has the folder locked.
+void claim_folder(const std::string& folder, const std::optional<Claim>& found,
+                  const NodeConfig& node);
 
 // Throws PosixError if the folder had a log that is gone: `member` is written only when there is
 // one. Who began anew would have forgotten what it had acknowledged, and for whom it had voted. To

@@ -32,10 +32,16 @@ class Folder : public TempFolder {
     text << std::ifstream(path() + "/" + name, std::ios::binary).rdbuf();
     return text.str();
   }
+  std::uint64_t claim(NodeConfig config) const {
+    const std::optional<Claim> found = find_claim(path(), config);
+    if (found) config.cluster = found->cluster;
+    claim_folder(path(), found, config);
+    return config.cluster;
+  }
   // Empty: it is ours.
   std::string refuses(const NodeConfig& config) const {
     try {
-      claim_folder(path(), config);
+      claim(config);
       return "";
     } catch (const PosixError& error) {
       const std::string what = error.what();
@@ -59,23 +65,12 @@ TEST_CASE("data folder: one that nobody had, is its first member's for good") {
   CHECK(folder.refuses(node(2)) == "");
 }
 
-TEST_CASE("data folder: a leader's log begins, and has another origin each time it does") {
-  const Folder folder;
-  const std::uint64_t first = claim_folder(folder.path(), node(1));
-  CHECK((origin_of(first) != 0 && without_origin(first) == node(1).cluster));
-  folder.write("log", record("v"));
-  CHECK(claim_folder(folder.path(), node(1)) == first);
-  folder.write("log", "");
-  const std::uint64_t second = claim_folder(folder.path(), node(1));
-  CHECK((origin_of(second) != 0 && second != first));
-}
-
 TEST_CASE("data folder: a follower's log, has the origin that was noted, and none before") {
   const Folder folder;
-  CHECK(claim_folder(folder.path(), node(2)) == node(2).cluster);
+  CHECK(folder.claim(node(2)) == node(2).cluster);
   const std::uint64_t noted = node(2).cluster + (std::uint64_t{7} << kOriginAt);
   note_member(folder.path(), NodeId(2), noted);
-  CHECK(claim_folder(folder.path(), node(2)) == noted);
+  CHECK(folder.claim(node(2)) == noted);
 }
 
 TEST_CASE("data folder: a draft that a crash has left, is replaced") {
@@ -88,7 +83,7 @@ TEST_CASE("data folder: a draft that a crash has left, is replaced") {
 
 TEST_CASE("data folder: a file `member` with any bit flipped, or cut short, is called damaged") {
   const Folder folder;
-  claim_folder(folder.path(), node(1));
+  folder.claim(node(1));
   const std::string intact = folder.read("member");
   for (std::size_t bit = 0; bit < 8 * intact.size(); ++bit) {
     std::string flipped = intact;
@@ -113,7 +108,7 @@ TEST_CASE("data folder: a file `member` without a CRC gets one, and keeps its or
   const std::uint64_t cluster = node(2).cluster + (std::uint64_t{7} << kOriginAt);
   const std::string words = "node 2 cluster " + std::to_string(cluster);
   folder.write("member", words + "\n");
-  CHECK(claim_folder(folder.path(), node(2)) == cluster);
+  CHECK(folder.claim(node(2)) == cluster);
   CHECK(folder.read("member").starts_with(words + " crc "));
 }
 
@@ -133,13 +128,11 @@ TEST_CASE("data folder: a file that can't be read, is not taken for none") {
   CHECK(folder.refuses(node(2)).starts_with("/member: Too many levels of symbolic links"));
 }
 
-TEST_CASE("data folder: a leader's log that can't be read, has not begun anew") {
+TEST_CASE("data folder: a log that can't be read is not claimed") {
   const Folder folder;
-  claim_folder(folder.path(), node(1));
-  const std::string member = folder.read("member");
   std::filesystem::create_directory(folder.path() + "/log");  // opens, and fails when it is read
   CHECK(folder.refuses(node(1)) == "/log: Is a directory (EISDIR)");
-  CHECK(folder.read("member") == member);
+  CHECK(folder.read("member") == "");
 }
 
 TEST_CASE("data folder: a file that is no log, is refused and stays as it is") {

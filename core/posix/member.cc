@@ -1,7 +1,6 @@
 #include "core/posix/member.h"
 
 #include <sys/random.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -33,7 +32,7 @@ void check(const MemberConfig& config) {
     throw PosixError("a cluster of " + std::to_string(node.members) + " needs as many addresses, " +
                      "here are " + std::to_string(config.places.size()));
   if (config.folder.empty()) throw PosixError("a member needs a data folder");
-  require_own_folder(config.folder, node);
+  find_claim(config.folder, node);  // throws before another member's folder is touched
   if (!config.rejoins) require_kept_log(config.folder);
 }
 
@@ -70,46 +69,30 @@ PollLoopSettings settings_of(const MemberConfig& config, const MemberEars& ears)
 }
 
 // Clock and process id would not do: machines that boot from one image may share both.
-std::uint64_t draw_identity_seed() {
-  std::uint64_t seed = 0;
-  while (seed == 0)
-    if (::getrandom(&seed, sizeof(seed), 0) < 0 && errno != EINTR) throw_errno("getrandom");
-  return seed;
+std::uint64_t random_number() {
+  std::uint64_t number = 0;
+  while (::getrandom(&number, sizeof(number), 0) < 0)
+    if (errno != EINTR) throw_errno("getrandom");
+  return number;
 }
 
-// With a number that members share only if they agree, and a seed that no two nodes share, nor two
-// lives of one: else they would stand for election at the same moments, again and again.
 MemberConfig completed(MemberConfig config) {
   config.node.cluster = cluster_number(config.node);
-  if (!config.node.elects()) return config;
-  if (config.node.identity_seed == 0) config.node.identity_seed = draw_identity_seed();
-  if (config.node.election_seed != 0) return config;
-  const std::int64_t now = moment().us();
-  const auto process = static_cast<std::uint64_t>(::getpid());
-  config.node.election_seed = (process << 40) ^ (std::uint64_t{config.node.id.value()} << 56) ^
-                              static_cast<std::uint64_t>(now);
+  config.node.release = QUORATE_VERSION;
   return config;
 }
 
-// Stores what the folder shows before the claim and the recovery remove those traces.
-SyncMark mark_at_start(const MemberConfig& config, FileDisk& disk) {
-  SyncMark mark = disk.found_mark().value_or(SyncMark());
-  if (!disk.found_mark() && config.synced && expects_mark(config.folder))
-    mark.loss = TailLoss::unknown;
-  mark.loss = mark.judge(disk.size(), disk.size());
-  if (disk.size().is_none() && config.rejoins) mark.loss = TailLoss::certain;
-  if (disk.size().is_none() && !is_claimed(config.folder))
-    mark.loss = std::max(mark.loss, TailLoss::unknown);
-  disk.note_loss(mark.loss);
-  return mark;
-}
-
-// Once its folder is locked.
-NodeConfig claimed(const MemberConfig& config) {
-  NodeConfig node = config.node;
-  node.release = QUORATE_VERSION;
-  node.cluster = claim_folder(config.folder, node);
-  return node;
+// `disk` has the folder locked.
+Start start_in_folder(const MemberConfig& config, FileDisk& disk) {
+  const std::optional<Claim> claim = find_claim(config.folder, config.node);
+  FoundFolder found{.log_bytes = disk.size(), .mark = disk.found_mark(), .rejoins = config.rejoins};
+  if (claim) found.cluster = claim->cluster;
+  // Every release that writes the CRC also keeps the file `durable`.
+  found.had_mark = claim && claim->has_crc && config.synced;
+  const Start start = plan_start(config.node, found, random_number());
+  disk.note_loss(start.mark.loss);
+  claim_folder(config.folder, claim, start.config);
+  return start;
 }
 
 std::vector<std::string> addresses_of(const MemberConfig& config) {
@@ -124,8 +107,8 @@ Member::Member(const MemberConfig& config, MemberEars ears)
     : config_(completed(config)),
       ears_(std::move(ears)),
       loop_(settings_of(config_, ears_)),
-      mark_(mark_at_start(config_, loop_.disk())),
-      driver_(claimed(config_), sound_rules(), addresses_of(config_), mark_),
+      start_(start_in_folder(config_, loop_.disk())),
+      driver_(start_, sound_rules(), addresses_of(config_)),
       cluster_(driver_.cluster()) {
   Env env = loop_.env();
   if (std::optional<LogMirror> mapped = loop_.disk().map())
@@ -189,6 +172,7 @@ void Member::report() {
   }
   loop_.disk().note_loss(driver_.tail_loss());
   for (const Fact& fact : driver_.facts()) {
+    has_seen_data_ |= fact.kind == FactKind::peer_connected && !fact.lsn.is_none();
     if (const std::string notice = notice_of(fact); !notice.empty() && ears_.notice)
       ears_.notice(notice);
     if (ears_.fact) ears_.fact(fact);
@@ -200,19 +184,21 @@ std::string Member::notice_of(const Fact& fact) const {
   if (fact.kind == FactKind::damage_found)
     return "the log " + file("log") + " is damaged: " + narrate(fact) +
            ". Start all other members to repair it";
-  if (fact.kind == FactKind::started && mark_ == SyncMark{ByteCount(), TailLoss::unknown} &&
+  if (fact.kind == FactKind::started && start_.mark == SyncMark{ByteCount(), TailLoss::unknown} &&
       !fact.lsn.is_none())
     return "the file " + file("durable") + " is damaged or missing, and is written again";
   const bool is_lost =
       fact.kind == FactKind::doubt_begun && static_cast<TailLoss>(fact.a) == TailLoss::certain;
   if (!is_lost && fact.kind != FactKind::doubt_lasts) return {};
-  const char* const state = is_lost && !mark_.offset.is_none()
+  const char* const state = is_lost && !start_.mark.offset.is_none()
                                 ? " is damaged: its end was synced, and is broken or gone"
                                 : " may lack confirmed writes";
-  const char* const if_new = driver_.node()->log().has_begun()
-                                 ? ""
-                                 : ". To begin a new cluster instead, stop all members, move their "
-                                   "folders away, and start them without --rejoin";
+  const bool may_be_new =
+      driver_.node()->doubt().is_certain() && !has_seen_data_ && !driver_.node()->log().has_begun();
+  const char* const if_new =
+      may_be_new ? ". To begin a new cluster instead, if no member has data, stop all members, "
+                   "move their folders away, and start them without --rejoin"
+                 : "";
   return "the log " + file("log") + state +
          ". Start all other members to repair it. If their data is lost, too, see \"Repairing a "
          "member\" in the manual's store/cluster.md" + if_new;

@@ -91,9 +91,10 @@ class Member {
   MemberConfig config_;
   MemberEars ears_;
   PollLoop loop_;
-  SyncMark mark_;  // at the start
+  Start start_;
   Driver driver_;
   std::uint64_t cluster_ = 0;          // as the folder has it
+  bool has_seen_data_ = false;         // a peer's hello has shown records
   std::unique_ptr<StandIn> stand_in_;  // none where nothing is synced
 };
 

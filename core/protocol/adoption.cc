@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/protocol/well_formed.h"
+
 namespace quorate {
 
 void Adoption::ask(NodeState& node, Time now, Effects& out) {
@@ -32,7 +34,7 @@ bool Adoption::given(NodeState& node, Time now, const PeerSaid& event, const Giv
     }
     if (scan.status != RecordStatus::whole || !is_data(scan.record.op)) break;
     if (scan.record.lsn > node.log.last().next()) break;
-    take(node, scan.record, records.first(scan.size), out);
+    if (!take(node, scan.record, records.first(scan.size), out)) return false;
     agreed_ = scan.record.lsn;
     records = records.subspan(scan.size);
   }
@@ -59,14 +61,17 @@ bool Adoption::offered(NodeState& node, Time now, const PeerSaid& event, const C
   return has(node, now, std::max(agreed_, chunk.id.lsn), true, out);
 }
 
-void Adoption::take(NodeState& node, const RecordView& record, ByteSpan encoded, Effects& out) {
-  if (record.lsn <= node.log.wal().base()) return;
+bool Adoption::take(NodeState& node, const RecordView& record, ByteSpan encoded, Effects& out) {
+  if (record.lsn <= node.log.wal().base()) return true;
   if (record.lsn <= node.log.last()) {
-    if (node.log.wal().generation_at(record.lsn) == record.generation) return;
+    if (node.log.wal().generation_at(record.lsn) == record.generation) return true;
+    if (!node.may_replace_after(record.lsn.prev(), best_.node, out)) return false;
     node.cut(record.lsn.prev(), Lsn(), out);
   }
+  if (!continues(node.log.wal(), record, node.log.generation())) return false;
   node.log.append_shipped(record, encoded);
   out.note(FactKind::appended, NodeId(), record.lsn, record.generation.value());
+  return true;
 }
 
 }  // namespace quorate

@@ -34,7 +34,8 @@ class Adoption {
   // All up to there is here. Returns whether that is all.
   bool has(NodeState& node, Time now, Lsn lsn, bool asks_on, Effects& out);
   void ask_after(NodeState& node, Time now, Lsn prev, Effects& out);
-  void take(NodeState& node, const RecordView& record, ByteSpan encoded, Effects& out);
+  // Returns false for a record that no correct voter could have given.
+  bool take(NodeState& node, const RecordView& record, ByteSpan encoded, Effects& out);
 
   BestLog best_;
   SnapshotIntake intake_;

@@ -70,16 +70,18 @@ struct NodeConfig {
   // table is a part of the replicated state.
   std::size_t max_sessions = 1024;
   std::uint64_t election_seed = 0;  // from which "up to as long again" is drawn
-  // If this node founds the cluster, the identity is drawn from this number (founding.h). With zero
-  // the node acts like a release without identities.
+  // If this node founds the cluster, the identity is drawn from this number (founding.h).
   std::uint64_t identity_seed = 0;
+
+  // See QUORATE_INVARIANT. Only the simulator disables this, and only under a mistake: its own
+  // checks must find that without help.
+  bool asserts_invariants = true;
 
   // What HELLO tells clients. A real member gives its own. A simulated one keeps this, as the
   // digest covers that answer and must not change with a release.
   std::string_view release = "0.1.0";
 
   bool elects() const { return profile == Profile::replicated_log; }
-  bool has_identity() const { return identity_seed != 0 && elects(); }
   int majority() const { return static_cast<int>(members) / 2 + 1; }
   int followers() const { return static_cast<int>(members) - 1; }
 

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "core/base/crc32.h"
+#include "core/protocol/founding.h"
 #include "core/protocol/node_fixture.h"
 
 namespace quorate {
@@ -240,7 +241,7 @@ class Seat : public Stage {
     for (Lsn lsn = wal.base().next(); lsn <= wal.last_lsn(); lsn = lsn.next()) {
       const RecordView record = wal.record(lsn);
       text += (text.empty() ? "" : " ") +
-              (record.op == Op::noop ? "+" : std::string(record.value)) + "@" +
+              (is_first_entry(record) ? "+" : std::string(record.value)) + "@" +
               std::to_string(record.generation.value());
     }
     return text;

@@ -46,6 +46,10 @@ bool Voter::asked(NodeState& node, Time now, NodeId candidate, const VoteRequest
 
 void Voter::give(NodeState& node, Time now, NodeId candidate, Generation proposed, bool is_pre,
                  Effects& out) {
+  if (!is_pre) {
+    QUORATE_INVARIANT(node, node.log.wal().voted_for() == candidate, "one vote in a generation");
+    QUORATE_INVARIANT(node, node.log.generation_is_durable(), "no vote precedes its sync");
+  }
   const Lsn durable = node.log.durable();
   out.note(FactKind::vote_given, candidate, durable, proposed.value(), is_pre ? 1 : 0);
   const Generation of_last = node.log.wal().generation_at(durable);

@@ -216,6 +216,9 @@ std::string narrate(const Fact& fact, Profile profile) {
     case FactKind::place_taken:
       return "rejected a second " + peer +
              " that lacks this cluster's data: check its --id, and `peers` in its cluster file";
+    case FactKind::commit_disputed:
+      return "rejected " + peer + ", whose log lacks the committed record " + lsn +
+             ": stop this member, and save its folder";
     case FactKind::identity_settled:
       return "belongs to the cluster " + identity_text(ClusterIdentity(fact.a));
     case FactKind::peer_silent:

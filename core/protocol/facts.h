@@ -82,6 +82,7 @@ enum class FactKind : std::uint8_t {
   doubt_ended,         // a: DoubtEnd, b: TailLoss
   identity_settled,    // a: ClusterIdentity
   place_taken,         // peer: who it says it is; that member is connected already
+  commit_disputed,     // peer, lsn: a committed record that it would replace
   kind_count,          // not a fact: how many there are
 };
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/protocol/election.h"
+#include "core/protocol/well_formed.h"
 #include "core/protocol/wrongly.h"
 
 namespace quorate {
@@ -112,7 +113,7 @@ void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const S
   // What an older generation left behind the leader's start is not in the leader's log.
   const Lsn start = ship.generation_start;
   if (all_taken && !damaged_ && node.log.last() > start && !node.config.elects() &&
-      !node.planted(Bug::keeps_older_tail) &&
+      start >= node.high_water_mark && !node.planted(Bug::keeps_older_tail) &&
       node.log.wal().generation_at(start.next()) < node.log.generation())
     cut(node, start, out);
   if (node.config.elects()) learn_mark(node, ship.high_water_mark, out);
@@ -184,8 +185,7 @@ bool Follower::take(NodeState& node, NodeId leader, const RecordView& record, By
                     Effects& out) {
   if (record.lsn <= node.log.last() && is_data(record.op) && has(node, leader, record, out))
     return true;
-  if (!is_data(record.op) || record.lsn != node.log.last().next() ||
-      record.generation < node.log.wal().last_generation()) {
+  if (!continues(node.log.wal(), record, node.log.generation())) {
     // A sound frame of our leader never says this.
     out.hang_up(leader);
     return false;
@@ -204,7 +204,7 @@ bool Follower::has(NodeState& node, NodeId leader, const RecordView& record, Eff
                 : record.lsn > node.high_water_mark && node.planted(Bug::cuts_at_repeated_record)) {
     // What we may not vouch for yet is remembered over the cut: the damage may have hidden an
     // earlier one, so that even what looked sound before it is not the leader's.
-    cut(node, record.lsn.prev(), out);
+    if (node.may_replace_after(record.lsn.prev(), leader, out)) cut(node, record.lsn.prev(), out);
     return false;
   }
   out.note(FactKind::ship_repeated, leader, record.lsn);
@@ -272,6 +272,8 @@ void Follower::acknowledge(NodeState& node, Time now, Effects& out) {
   const Lsn lsn = may_ack(node);
   const bool answers = ack_owed_ && lsn >= verified_;
   if (lsn <= acked_ && !answers) return;
+  QUORATE_INVARIANT(node, lsn <= node.log.durable(), "no ack precedes its sync");
+  QUORATE_INVARIANT(node, lsn <= verified_, "only the leader's records are acknowledged");
   acked_ = lsn;
   if (answers) ack_owed_ = false;
   send_ack(node, now, leader_, lsn, AckStatus::success, out);

@@ -57,8 +57,7 @@ Founding find_founding(const ReplicatedLog& log) {
 }
 
 Lsn append_first_entry(ReplicatedLog& log, ClusterIdentity proposed) {
-  if (proposed.is_none() || !find_founding(log).identity.is_none())
-    return log.append(ClientId(), 0, Op::noop, {}, {});
+  if (!find_founding(log).identity.is_none()) return log.append(ClientId(), 0, Op::noop, {}, {});
   return log.append(ClientId(), 0, Op::set, kIdentityKey, identity_text(proposed));
 }
 

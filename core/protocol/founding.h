@@ -53,7 +53,7 @@ struct Founding {
 Founding find_founding(const ReplicatedLog& log);
 
 // Appends a leader's first entry, and returns its LSN. That is a noop if the log has a founding
-// record already, or if `proposed` is none.
+// record already.
 Lsn append_first_entry(ReplicatedLog& log, ClusterIdentity proposed);
 
 }  // namespace quorate

@@ -19,7 +19,7 @@ namespace quorate {
 // applies with a fixed leader.
 bool is_foreign(const NodeState& node, std::uint64_t cluster);
 
-// All functions but settled() and is_open() require NodeConfig::has_identity().
+// All functions but settled() and is_open() require NodeConfig::elects().
 class IdentityGuard {
  public:
   // None until the identity is settled.

@@ -76,11 +76,8 @@ void Leader::take_office(NodeState& node, Time now, Effects& out) {
   adoption_.reset();
   node.deadlines.clear(DeadlineName::election);
   generation_start_ = node.log.last();
-  const ClusterIdentity proposed =
-      node.config.has_identity()
-          ? draw_identity(node.config.identity_seed + node.log.generation().value(),
-                          node.log.last().is_none())
-          : ClusterIdentity();
+  const ClusterIdentity proposed = draw_identity(
+      node.config.identity_seed + node.log.generation().value(), node.log.last().is_none());
   const Lsn first = append_first_entry(node.log, proposed);
   out.note(FactKind::appended, NodeId(), first, node.log.generation().value());
   announce(node, now, out);
@@ -178,6 +175,8 @@ void Leader::serve_if_ready(const NodeState& node, Effects& out) {
   const bool is_accepted = !needs_acceptance_ || acks >= WritePath::acks_needed(node);
   const bool has_quorum = is_accepted && node.high_water_mark >= first_awaited(node);
   if (!has_quorum && !node.planted(Bug::serves_at_once)) return;
+  QUORATE_INVARIANT(node, node.log.applied() >= generation_start_,
+                    "a leader serves only when it has applied the log that it began with");
   writes_.open();
   out.note(FactKind::serving, NodeId(), generation_start_);
 }

@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/log/record_format.h"
 #include "core/protocol/cluster_number.h"
+#include "core/protocol/well_formed.h"
 #include "core/protocol/wrongly.h"
 
 namespace quorate {
@@ -34,6 +35,21 @@ Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecov
   state_.doubt = Doubt(config, loss, state_.log.has_begun());
   state_.seeks_origin = config.is_leader() && state_.doubt.lasts() && !state_.log.has_begun();
   if (config.is_leader()) role_.emplace<Leader>(config);
+}
+
+void Node::assert_invariants() {
+  const ReplicatedLog& log = state_.log;
+  const Lsn mark = state_.high_water_mark;
+  QUORATE_INVARIANT(state_, log.durable() <= log.last(), "what is durable is in the log");
+  QUORATE_INVARIANT(state_, mark <= log.last(), "what is committed is in the log");
+  if (state_.config.elects() || leads())
+    QUORATE_INVARIANT(state_, log.applied() <= mark, "only committed records are applied");
+  else  // The follower of a fixed leader serves no reads, and never learns the mark.
+    QUORATE_INVARIANT(state_, log.applied() <= log.durable(), "only durable records are applied");
+  QUORATE_INVARIANT(state_, mark >= least_mark_, "the high-water mark never falls");
+  QUORATE_INVARIANT(state_, log.generation() >= least_generation_, "the generation never falls");
+  least_mark_ = mark;
+  least_generation_ = log.generation();
 }
 
 bool Node::is_serving() const {
@@ -71,9 +87,10 @@ void Node::start(Time now, Effects& out) {
 }
 
 void Node::on(Time now, const PeerConnected& event, Effects& out) {
+  if (!is_well_formed(event.generation)) return out.hang_up(event.peer);
   state_.links.connected(event.peer, now, state_.deadlines);
   forwards_.gone(event.peer, out);  // by the connection before
-  if (!state_.config.has_identity()) learn_origin(event, out);
+  if (!state_.config.elects()) learn_origin(event, out);
   out.note(FactKind::peer_connected, event.peer, event.hello.last_lsn,
            event.hello.last_generation.value());
   if (state_.config.elects()) greet(now, event, out);
@@ -112,6 +129,7 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
 }
 
 [[gnu::flatten]] void Node::on(Time now, const PeerSaid& event, Effects& out) {
+  if (!is_well_formed(event.message, state_.config.elects())) return out.hang_up(event.peer);
   state_.links.heard(event.peer, now);
   if (state_.config.elects()) return hear(now, event, out);
   if (!state_.config.is_leader() && event.message.from != event.peer) {
@@ -174,6 +192,8 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
     become_follower(now, out);  // without room for its generation, or its vote, it can't stand
   else
     std::get<Follower>(role_).append_refused(state_, now, state_.log.generation() < before, out);
+  least_mark_ = state_.high_water_mark;
+  least_generation_ = state_.log.generation();
 }
 
 void Node::on(Time now, const RoomChecked& event, Effects& out) {
@@ -243,7 +263,7 @@ void Node::take_step(Time now, Effects& out) {
 // ---- generations and roles (profile replicated_log)
 
 void Node::start_elected(Time now, Effects& out) {
-  if (state_.config.has_identity()) identity_.start(state_, now, out);
+  identity_.start(state_, now, out);
   // Damage may have hidden generations that this node has voted in: it goes beyond all of them.
   if (state_.log.wal().is_damaged()) {
     const std::uint64_t hidden = found_.damaged_bytes.value() / record_format::kFixed;
@@ -274,6 +294,9 @@ void Node::change_role(Time now, Effects& out) {
   }
   const auto* candidate = std::get_if<Candidate>(&role_);
   if (candidate == nullptr || !candidate->has_won()) return;
+  QUORATE_INVARIANT(state_, state_.log.generation_is_durable(), "a leader's generation is durable");
+  QUORATE_INVARIANT(state_, state_.log.wal().voted_for() == state_.config.id,
+                    "a leader has voted for itself");
   const BestLog best = candidate->best();
   out.note(FactKind::elected, NodeId(), state_.log.last(), state_.log.generation().value());
   state_.deadlines.clear(DeadlineName::election);
@@ -314,7 +337,7 @@ bool Node::is_current(Time now, NodeId peer, Generation generation, Effects& out
 void Node::greet(Time now, const PeerConnected& event, Effects& out) {
   // Who was dialed answers the hello with its own.
   if (event.peer > state_.config.id) state_.send(event.peer, hello(), now, out);
-  if (state_.config.has_identity()) identity_.connected(state_, now, event.peer, out);
+  identity_.connected(state_, now, event.peer, out);
   if (event.generation > state_.log.generation()) enter(now, event.generation, out);
 }
 
@@ -337,7 +360,7 @@ void Node::hear(Time now, const PeerSaid& event, Effects& out) {
     out.hang_up(event.peer);
     return;
   }
-  if (state_.config.has_identity() && !identity_.admits(state_, event, out)) return;
+  if (!identity_.admits(state_, event, out)) return;
   const bool is_ours = event.message.generation == state_.log.generation();
   if (!is_ours && !is_current(now, event.peer, event.message.generation, out)) return;
   if (identity_.is_open()) drop_failed_founding(now, event.peer, out);

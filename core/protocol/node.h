@@ -48,6 +48,7 @@ class Node {
       leader->turn_ended(state_, now, out);
       if (state_.config.elects() && out.replies.size() > replies) hand_back(now, replies, out);
     }
+    assert_invariants();
     state_.woken_last = now;
   }
 
@@ -91,6 +92,8 @@ class Node {
   void on(Time now, const RoomChecked& event, Effects& out);
   void on(Time now, const DeadlinePassed& event, Effects& out);
   void on(Time now, const ClientRequest& event, Effects& out);
+  // Runs at the end of each turn, before any of the turn's effects is performed.
+  void assert_invariants();
   void learn_origin(const PeerConnected& event, Effects& out);
   [[gnu::cold]] void doubt_deadline(Time now, Effects& out);
   [[gnu::cold]] void take_step(Time now, Effects& out);
@@ -144,6 +147,9 @@ class Node {
   Voter voter_;
   Forwards forwards_;
   IdentityGuard identity_;
+  // As of the last turn. Only a refused append takes them back, before anything has been sent.
+  Generation least_generation_;
+  Lsn least_mark_;
 };
 
 }  // namespace quorate

@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/protocol/cluster_number.h"
 #include "core/protocol/config.h"
 #include "core/protocol/deadlines.h"
@@ -14,6 +15,11 @@
 #include "core/protocol/links.h"
 #include "core/protocol/replicated_log.h"
 #include "core/protocol/rules.h"
+
+// Asserts an invariant of the protocol, in real nodes too: a node that has broken one must stop
+// before it tells anybody. No input may trip one, so a peer's claim is validated before it is used.
+#define QUORATE_INVARIANT(node, condition, sentence) \
+  QUORATE_CHECK((condition) || !(node).config.asserts_invariants, sentence)
 
 namespace quorate {
 
@@ -62,8 +68,17 @@ struct NodeState {
     return doubt.awaits_hellos() && !planted(Bug::backs_leader_with_lost_tail);
   }
 
+  // Returns whether `peer` may replace the records after `keep`. No correct peer disputes a
+  // committed record, so this node hangs up on one that does, and keeps its copy.
+  bool may_replace_after(Lsn keep, NodeId peer, Effects& out) const {
+    if (keep >= high_water_mark) return true;
+    out.note(FactKind::commit_disputed, peer, keep.next());
+    out.hang_up(peer);
+    return false;
+  }
   // Takes back all after `keep`, as ReplicatedLog::cut, and notes it.
   void cut(Lsn keep, Lsn restore_until, Effects& out) {
+    QUORATE_INVARIANT(*this, keep >= high_water_mark, "nothing committed is truncated");
     const Lsn before = log.last();
     const bool rebuilt = log.cut(keep, restore_until, !planted(Bug::keeps_state_after_cut));
     out.note(FactKind::log_cut, NodeId(), keep, before.value());

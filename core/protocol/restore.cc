@@ -5,17 +5,22 @@
 #include <utility>
 
 #include "core/log/record_format.h"
+#include "core/protocol/well_formed.h"
 
 namespace quorate {
+
+int Restore::awaited_in_doubt(int followers, int acks) {
+  // The most followers that can be in a damaged minority together with this leader.
+  const int also_damaged = std::max(followers / 2 - 1, 0);
+  return followers - acks + 1 + also_damaged;
+}
 
 bool Restore::has_heard_enough(const NodeState& node, int heard, int sound, int acks) const {
   const int witnesses = node.config.followers() - acks + 1;
   if (sound < witnesses && (is_damaged() || !node.doubt.is_explicable())) return false;
   if (!node.doubt.lasts()) return true;
   if (heard < acks) return false;  // it could not serve anyway
-  // The most followers that can be in a damaged minority together with this leader.
-  const int also_damaged = std::max(node.config.followers() / 2 - 1, 0);
-  return heard >= witnesses + also_damaged || node.doubt.has_timed_out();
+  return heard >= awaited_in_doubt(node.config.followers(), acks) || node.doubt.has_timed_out();
 }
 
 bool Restore::is_ahead(const Progress& follower, const Wal& wal) const {
@@ -80,8 +85,8 @@ bool Restore::given(NodeState& node, Time now, const PeerSaid& event, const Give
       out.note(Unknown::record, event.peer);
       return false;
     }
-    if (scan.status != RecordStatus::whole || !is_data(scan.record.op) ||
-        scan.record.lsn != node.log.last().next())
+    if (scan.status != RecordStatus::whole ||
+        !continues(wal, scan.record, event.message.generation))
       break;
     node.log.append_shipped(scan.record, records.first(scan.size));
     records = records.subspan(scan.size);

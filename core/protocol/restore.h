@@ -22,6 +22,9 @@ namespace quorate {
 
 class Restore {
  public:
+  // Returns for how many followers a leader in doubt waits, until `doubt_timeout` has passed.
+  static int awaited_in_doubt(int followers, int acks);
+
   // `damaged_bytes` bounds what the damage may have hidden; none: only the tail is in doubt.
   explicit Restore(ByteCount damaged_bytes) : damaged_bytes_(damaged_bytes) {}
 

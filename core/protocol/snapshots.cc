@@ -164,6 +164,7 @@ SnapshotIntake::Came SnapshotIntake::take(NodeState& node, Time now, const PeerS
     under_way_ = false;
     return Came::not_needed;
   }
+  if (there && !same && !node.may_replace_after(lsn.prev(), event.peer, out)) return Came::goes_on;
   if (chunk.id == node.log.unknown_snapshot()) {
     out.note(Unknown::snapshot, event.peer, lsn);
     return Came::goes_on;

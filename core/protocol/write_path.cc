@@ -17,6 +17,7 @@ WritePath::WritePath(const NodeConfig& config) : self_(config.id) {
 // ---- 1. append
 
 void WritePath::append(NodeState& node, Time now, const ClientRequest& write, Effects& out) {
+  QUORATE_INVARIANT(node, is_open_, "only a leader that serves takes writes");
   const Op op = op_of(write.kind);
   Bytes cas;
   std::string_view value = write.value;
@@ -54,6 +55,9 @@ void WritePath::ship_frame(NodeState& node, Time now, Lsn generation_start, Prog
                            Effects& out) {
   const Wal& wal = node.log.wal();
   const Lsn first = follower.next;
+  QUORATE_INVARIANT(node, node.log.generation_is_durable(),
+                    "a generation is durable before its use");
+  QUORATE_INVARIANT(node, first <= wal.last_lsn().next(), "shipping resumes within the log");
   const bool empty = first > wal.last_lsn();
   const Lsn last = empty ? first.prev() : wal.run_from(first, node.config.ship_bytes);
   const auto records = static_cast<std::uint32_t>(last.value() + 1 - first.value());
@@ -177,9 +181,17 @@ void WritePath::commit(NodeState& node, Effects& out) {
   const bool may_rise = acks_for(node, node.high_water_mark.next()) >= acks;
   const Lsn mark = may_rise ? on_quorum(node, acks) : node.high_water_mark;
   if (mark > node.high_water_mark) {
+    const int holders = acks_for(node, mark);
+    QUORATE_INVARIANT(node, holders >= acks, "a quorum has acknowledged what is committed");
+    if (node.config.elects())
+      QUORATE_INVARIANT(node, node.log.wal().generation_at(mark) == node.log.generation(),
+                        "only a record of the leader's generation is committed by its acks");
+    else
+      QUORATE_INVARIANT(node, mark <= node.log.durable(),
+                        "a fixed leader has synced what it commits");
     node.high_water_mark = mark;
-    out.note(FactKind::quorum_reached, NodeId(), mark,
-             static_cast<std::uint64_t>(acks_for(node, mark)), static_cast<std::uint64_t>(acks));
+    out.note(FactKind::quorum_reached, NodeId(), mark, static_cast<std::uint64_t>(holders),
+             static_cast<std::uint64_t>(acks));
   }
   const Lsn limit = may_apply(node);
   if (node.log.applied() >= limit) return;
@@ -238,6 +250,8 @@ void WritePath::expire(NodeState& node, Time now, Effects& out) {
   while (const auto wait =
              pending_.expire_first(*node.rules, node.high_water_mark, now,
                                    node.config.write_timeout, node.woken_last, timed_out, out)) {
+    QUORATE_INVARIANT(node, wait->lsn > node.high_water_mark,
+                      "a committed write does not time out");
     timed_out = wait->client;
     out.note(FactKind::wait_timed_out, NodeId(), wait->lsn,
              static_cast<std::uint64_t>(acks_for(node, wait->lsn)),

@@ -272,6 +272,7 @@ struct RealReplayResult {
   // where the worlds part, which they may; where it does not, `broken` says what.
   std::vector<std::string> owed;
   std::string broken;
+  bool is_only_unexpected = false;  // `broken` is just the scenario's own expectation
   std::string waited_for;          // what the real world did not do in time; empty: nothing
   std::uint64_t plays = 0;         // of the real world
   std::int64_t late_us = 0;        // how late this machine was at the most

@@ -20,6 +20,11 @@ Verdict verdict_on(const RealReplayResult& replay) {
     return {"the runs differ, but every guarantee is kept", Paint::good};
   if (replay.outcome == "broken" && replay.plays == 0)
     return {"THE SIMULATED RUN VIOLATES A CHECK", Paint::bad};
+  if (replay.is_only_unexpected)
+    return {replay.parting
+                ? "AN EXPECTATION IS NOT MET; the runs differ, but every guarantee is kept"
+                : "AN EXPECTATION IS NOT MET; the real and the simulated run agree",
+            Paint::bad};
   if (replay.outcome == "broken") return {"A GUARANTEE IS BROKEN", Paint::bad};
   return {"can't be run with real processes: nothing was compared", Paint::plain};
 }

@@ -1,5 +1,5 @@
 // quorate check FILE [--promise WORD]... [--initial VALUE] [--memory-mib N] [--all-keys]
-// quorate check FOLDER [--details]
+// quorate check FOLDER... [--details]
 #include <filesystem>
 #include <utility>
 
@@ -24,7 +24,7 @@ namespace {
 constexpr std::string_view kNoInitial{"\0", 1};  // no argument can be this
 
 struct CheckArguments {
-  std::string file;
+  std::vector<std::string> files;
   std::vector<std::string> promises;
   std::string initial{kNoInitial};
   std::uint64_t memory_mib = 512;
@@ -49,16 +49,16 @@ auto progress_of_check(std::uint64_t keys) {
   };
 }
 
-int run_folder_check(const CheckArguments& options) {
+int run_folder_check(const std::string& path, const CheckArguments& options) {
   if (!options.promises.empty() || options.initial != kNoInitial || options.all_keys ||
       !options.page.empty() || options.memory_mib != CheckArguments().memory_mib)
-    throw BadInput(options.file + ": a data folder takes only --details and --json; the other " +
+    throw BadInput(path + ": a data folder takes only --details and --json; the other " +
                    "options are for histories");
-  exit_on_read_error("quorate: " + reports::printable(options.file) +
+  exit_on_read_error("quorate: " + reports::printable(path) +
                          "/log can't be read: its disk has failed, or the file was just truncated",
                      kBadInput);
   try {
-    const FolderCheck check = check_folder(options.file);
+    const FolderCheck check = check_folder(path);
     const bool is_written = print_folder_report(
         check, {options.json, options.details, text_columns(STDOUT_FILENO)}, print);
     if (check.verdict() == FolderVerdict::damaged) return kViolated;
@@ -68,14 +68,11 @@ int run_folder_check(const CheckArguments& options) {
   }
 }
 
-int run_check(const CheckArguments& options) {
-  if (std::error_code error;
-      options.file != "-" && std::filesystem::is_directory(options.file, error))
-    return run_folder_check(options);
+int run_history_check(const std::string& path, const CheckArguments& options) {
   std::optional<std::string> initial;
   if (options.initial != kNoInitial) initial = typed_value(options.initial, "--initial");
-  std::optional<OutFile> page = page_file(options.page, {options.file});
-  const HistoryFile file = read_history_file(options.file, initial);
+  std::optional<OutFile> page = page_file(options.page, {path});
+  const HistoryFile file = read_history_file(path, initial);
   if (initial && file.workload != "registers")
     throw BadInput("--initial: only registers have one; lists and logs begin empty");
   const reports::CheckResult result =
@@ -90,14 +87,38 @@ int run_check(const CheckArguments& options) {
   return exit_code(result.is_decided() ? kFine : kUndecided, is_written);
 }
 
+int run_check(const CheckArguments& options) {
+  namespace fs = std::filesystem;
+  for (const std::string& path : options.files) {
+    std::error_code error;
+    if (path != "-" && fs::is_directory(path, error)) continue;
+    const fs::path file(path), folder = file.has_parent_path() ? file.parent_path() : ".";
+    const bool is_of_member =
+        file.filename() == "log" || file.filename() == "durable" || file.filename() == "member";
+    if (is_of_member && fs::exists(folder / "member", error))
+      throw BadInput(path + " is a file of a data folder; check the whole folder, " +
+                     folder.string());
+    if (options.files.size() == 1) return run_history_check(path, options);
+    throw BadInput(path + " is not a data folder; histories are checked one at a time");
+  }
+  if (options.json && options.files.size() > 1) throw BadInput("--json takes one folder at a time");
+  int worst = kFine;
+  for (const std::string& path : options.files) {
+    if (&path != &options.files.front()) print("\n");
+    const int code = run_folder_check(path, options);
+    if (worst == kFine || code == kViolated) worst = code;
+  }
+  return worst;
+}
+
 }  // namespace
 
 void add_check(Program& program) {
   Command& command = program.add("check", "Check a recorded history, or a member's data folder");
   auto& options = command.calls<CheckArguments>(run_check);
   command
-      .add("FILE", &options.file,
-           "the history (JSON, EDN, Jepsen's text; gzip), - for standard input, or a data folder "
+      .add("FILE", &options.files,
+           "the history (JSON, EDN, Jepsen's text; gzip), - for standard input, or data folders "
            "of `quorate node`")
       .required();
   command

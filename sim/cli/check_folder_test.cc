@@ -74,6 +74,16 @@ class Snapshotter : public MemberCluster {
   }
 };
 
+TEST_CASE_FIXTURE(DataFolder,
+                  "check: several folders get the worst verdict, and a file names its folder") {
+  CHECK(run("cp -r d e && $Q check d e") == 0);
+  overwrite(120, "x");
+  CHECK(run("$Q check d e") == 1);
+  CHECK(run("$Q check e d") == 1);
+  CHECK(run("$Q check d/log") == 2);
+  CHECK(err.ends_with("check the whole folder, d\n"));
+}
+
 TEST_CASE_FIXTURE(DataFolder, "check folder: it says whose folder it is, and what it holds") {
   CHECK(check() == "0");
   CHECK(json["member"]["name"] == "follower-1");

@@ -84,7 +84,8 @@ std::string last_lines(const reports::DemoResult& result) {
            ", which was never confirmed, is in no log";
   else
     end += std::to_string(result.writes.size()) + " records committed with quorum";
-  return end + "\n\nsame run in the simulator: " + reports::shown_command(result.simulated) + "\n";
+  return end + "\n\na similar run in the simulator: " + reports::shown_command(result.simulated) +
+         "\n";
 }
 
 int run_demo(const DemoArguments& options) {

@@ -75,8 +75,8 @@ std::string quorum(int lsn, int q) {
 }
 std::string ending(const std::string& committed, const std::string& scenario) {
   return committed +
-         " records committed with quorum\n\nsame run in the simulator: quorate replay " + scenario +
-         " --trace\n";
+         " records committed with quorum\n\na similar run in the simulator: quorate replay " +
+         scenario + " --trace\n";
 }
 
 // "client: gets "..." after 503 ms" in that line.

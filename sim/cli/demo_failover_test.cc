@@ -109,7 +109,7 @@ TEST_CASE("demo: a failover as text, begins with what it shows and ends with wha
       "Three nodes, each in its own process, elect their leader; quorum 2 of 3 nodes: "));
   CHECK(run.out().find(" confirmed writes are in every log\n") != std::string::npos);
   CHECK(run.out().ends_with(
-      "\n\nsame run in the simulator: quorate replay failover_amid_a_write --trace\n"));
+      "\n\na similar run in the simulator: quorate replay failover_amid_a_write --trace\n"));
   CHECK(folder.nothing_is_left());
 }
 

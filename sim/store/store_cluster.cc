@@ -44,7 +44,8 @@ std::string standing_of(const Node& node) {
                                      : "follower") +
          " in generation " + std::to_string(log.generation().value()) + ", log up to " +
          lsn_text(log.last()) + ", durable " + lsn_text(log.durable()) +
-         (knows_mark ? ", committed " + lsn_text(node.high_water_mark()) : "");
+         (knows_mark ? ", committed " + lsn_text(node.high_water_mark()) : "") +
+         (node.doubt().awaits_hellos() ? "; in doubt, waits to hear from all members" : "");
 }
 
 }  // namespace
@@ -66,12 +67,19 @@ Checker& StoreCluster::begin(const RunContext& run) {
     SimDisk& disk = run.world->disk(node);
     disk.append(file);
     disk.durable = disk.size();
+    servers_.folder(node).sync_mark({disk.durable});
   }
   return checker_;
 }
 
 void StoreCluster::equip(ClientsSettings& clients) {
   equip_for_store(clients, run_.scenario->elects);
+  if (!run_.scenario->elects)
+    clients.is_forming = [this] {
+      const Node* const leader = running_node(*run_.world, kLeader);
+      return run_.world->is_up(kLeader) && !servers_.has_restarted(kLeader) &&
+             (leader == nullptr || !leader->is_serving());
+    };
   stranger_.begin(*run_.world, servers_, milliseconds(run_.scenario->workload.visit_every_ms));
 }
 
@@ -79,9 +87,17 @@ void StoreCluster::happened(const Happening& happening) {
   if (const VisitReport* report = stranger_.happened(happening)) checker_.visited(*report);
 }
 
+// A zero that was drawn from a range is no oversight.
+std::string StoreCluster::skipped_wait() const {
+  return store_keys(*run_.scenario).doubt_timeout_ms.max == 0 ? servers_.skipped_waits().remark()
+                                                              : "";
+}
+
 void StoreCluster::add_coverage(Coverage& to) const {
   const std::span<const std::uint64_t> counts = checker_.probes().counts();
   to.probe_counts.assign(counts.begin(), counts.end());
+  if (std::string wait = skipped_wait(); !wait.empty())
+    to.observations[{Observation::Kind::remark, std::move(wait)}] = 1;
   // Such a run passes if its requests are over before the cluster has to serve.
   const AnswerCounts& answers = checker_.evidence().answers;
   const Scenario& scenario = *run_.scenario;

@@ -32,9 +32,9 @@ Field<ClusterSpec> own(std::string_view key, Member StoreKeys::*member, const Sh
 Field<ClusterSpec> doubt_timeout_key() {
   return own(
       "doubt_timeout_ms", &StoreKeys::doubt_timeout_ms, range(0, kLongestMs),
-      {"after a restart, how long a node waits for the nodes beyond a quorum before it trusts "
-       "the end of its log; 0: it asks nobody unless it finds evidence of a loss; "
-       "`recover_within_ms` must allow for it; the default of a real node is 5000",
+      {"after a crash or at its first start, how long a node waits for the nodes beyond a quorum "
+       "before it trusts its log; 0: after a crash it asks nobody, unless it finds evidence of a "
+       "loss; the default of a real node is 5000",
        kAnyLeader});
 }
 
@@ -47,12 +47,10 @@ Field<ClusterSpec> hides_damage_key() {
        kAnyLeader});
 }
 
-// Off by default, since scenario files pin the digests of runs without an identity.
 Field<ClusterSpec> has_identity_key() {
-  return own("has_identity", &StoreKeys::has_identity, of_kind(ShapeKind::flag),
-             {"whether the first leader gives the cluster an identity, as in every real cluster; "
-              "`foreign_folder` needs it",
-              kElectedLeader});
+  return unused_field<ClusterSpec, bool>(
+      "has_identity", of_kind(ShapeKind::flag),
+      {"has no effect: every cluster has an identity", kElectedLeader | kOwnKeys});
 }
 
 Fields<ClusterSpec> cluster_keys() {
@@ -200,7 +198,7 @@ class StoreFormat final : public ScenarioFormat {
  public:
   StoreFormat()
       : ScenarioFormat(kRecords | kFullClients | kRawSockets | kListedProbes | kDamage |
-                           kCoarseDamage | kCommonClients,
+                           kCoarseDamage | kCommonClients | kCleanStop,
                        false, {{profile_key()}, cluster_keys()}) {}
 
   std::string refusal(Features missing) const override {

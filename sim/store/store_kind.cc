@@ -14,6 +14,7 @@
 #include "sim/store/short_timeouts.h"
 #include "sim/store/store_cluster.h"
 #include "sim/store/store_format.h"
+#include "sim/store/store_runner.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim {
@@ -28,7 +29,7 @@ constexpr std::string_view kFirstScenarios[] = {"five_records",
                                                 "rejoin_after_five_missed_records",
                                                 "crc_failure_reship",
                                                 "ack_just_after_the_deadline",
-                                                "leader_loses_unsynced_tail",
+                                                "leader_fetches_unsynced_tail",
                                                 "book_saturn_leads_with_b1",
                                                 "book_jupiter_adopts_b1",
                                                 "general_swarm",
@@ -132,7 +133,6 @@ std::vector<ScenarioChange> StoreKind::simplifications() const {
           back_to_default(&StoreKeys::election_timeout_ms),
           back_to_default(&StoreKeys::peer_silence_ms),
           back_to_default(&StoreKeys::ship_bytes),
-          back_to_default(&StoreKeys::has_identity),
           [](Scenario& of) {  // Hidden damage without the wait would be a failure of its own.
             store_keys(of).hides_damage = false;
             store_keys(of).doubt_timeout_ms = StoreKeys().doubt_timeout_ms;
@@ -154,7 +154,13 @@ std::string StoreKind::advice_on(const Scenario& scenario, std::uint64_t seed,
   Plan plan;
   const std::string advice = advice_on_timeouts(
       draw_plan(scenario, seed, plan), is_outage ? Delays::permanent : Delays::with_faults);
-  if (advice.empty()) return {};
+  if (advice.empty()) {
+    if (is_outage) return {};
+    // The expectation may be right for a real node.
+    StoreRunner runner;
+    runner.run(scenario, seed, *rules_);
+    return runner.cluster().skipped_wait();
+  }
   // The timeouts are not to blame if the sound store gets along with them.
   const RunResult sound = Runner(StoreKind()).run(scenario, seed);
   const bool has_suffered = is_outage || has_overdue_request(scenario, sound.answers);

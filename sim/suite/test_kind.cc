@@ -100,7 +100,7 @@ const Test& TestKind::test_of(const Scenario& scenario) const {
 // ---- their scenarios
 
 const ScenarioFormat& TestKind::format() const {
-  static const ScenarioFormat kFormat(kProcesses | kUsersCode, true, test_keys());
+  static const ScenarioFormat kFormat(kProcesses | kCleanStop | kUsersCode, true, test_keys());
   return kFormat;
 }
 

@@ -105,11 +105,20 @@ ScenarioFormat::Keys test_keys() {
   using namespace reading;
   constexpr std::size_t kLongestKeptName = 4000;
   return {
-      {inside<Scenario>(field("test", &TestKeys::test, text(1, kLongestKeptName)), test_keys_of),
-       inside<Scenario>(field("speed", &TestKeys::speed, text(1, 16)), test_keys_of),
-       inside<Scenario>(field("variables", &TestKeys::variables, text(1, 16)), test_keys_of),
-       inside<Scenario>(field("date", &TestKeys::date, text(1, 16)), test_keys_of),
-       inside<Scenario>(field("preemptible", &TestKeys::is_preemptible, of_kind(ShapeKind::flag)),
+      {inside<Scenario>(
+           field("test", &TestKeys::test, text(1, kLongestKeptName), "the name of the test"),
+           test_keys_of),
+       inside<Scenario>(field("speed", &TestKeys::speed, text(1, 16),
+                              "the speed of the machine; without this key the seed draws it"),
+                        test_keys_of),
+       inside<Scenario>(field("variables", &TestKeys::variables, text(1, 16),
+                              "a fingerprint of the variables that the failed run had"),
+                        test_keys_of),
+       inside<Scenario>(
+           field("date", &TestKeys::date, text(1, 16), "the simulated date of the failed run"),
+           test_keys_of),
+       inside<Scenario>(field("preemptible", &TestKeys::is_preemptible, of_kind(ShapeKind::flag),
+                              "whether a seed may draw a speed at which computing takes time"),
                         test_keys_of)}};
 }
 

@@ -43,6 +43,7 @@ class Checker : public Observer, public ClientListener {
       common_.damaged_from = std::min(common_.damaged_from, common_.now());
   }
   void down_for_good(NodeSet gone) {
+    common_.down_for_good = gone;
     common_.lost_from = gone == 0 ? Time::never() : std::min(common_.lost_from, common_.now());
   }
   // Whether writes must succeed again although the nodes of `gone` never come back.

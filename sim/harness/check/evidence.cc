@@ -27,10 +27,6 @@ void Evidence::count(const Request& request, Outcome outcome) {
   }
   if (outcome != Outcome::ok || !request.is_write()) return;
   written_at = std::max(written_at, request.began_at);
-  if (request.is_added) return;
-  const std::int64_t took_us = (now() - request.began_at).us();
-  least_write_us = std::min(least_write_us, took_us);
-  most_write_us = std::max(most_write_us, took_us);
 }
 
 }  // namespace quorate::sim

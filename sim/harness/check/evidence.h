@@ -6,7 +6,6 @@
 #include <bit>
 #include <cstdint>
 #include <functional>
-#include <limits>
 #include <string>
 #include <vector>
 
@@ -29,9 +28,6 @@ struct ClientTotals {
   AnswerCounts answers, added_answers;
   Time answered_at;     // when the last request ended
   Time written_at{-1};  // the start time of the newest successful write
-  // How long the workload's successful writes took, as their clients saw it.
-  std::int64_t least_write_us = std::numeric_limits<std::int64_t>::max();
-  std::int64_t most_write_us = 0;
   // Requests that begin from this time on must succeed (clause L2).
   Time must_succeed_from = Time::never();
   Duration recover_within;  // the faults end this long before `must_succeed_from`
@@ -39,8 +35,7 @@ struct ClientTotals {
   Time first_settling = Time::never();
   // The times of the first fault, the first damaged disk, and the first permanent loss of a node.
   Time faults_from = Time::never(), damaged_from = Time::never(), lost_from = Time::never();
-
-  bool has_workload_written() const { return least_write_us <= most_write_us; }
+  NodeSet down_for_good = 0;
 };
 
 struct Evidence : ClientTotals {

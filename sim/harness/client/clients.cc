@@ -13,6 +13,7 @@ namespace {
 constexpr Duration kAfterRefusal = milliseconds(15);  // the rest of a client that never retries
 constexpr Duration kAfterAbort = microseconds(100);   // doubled for each failure in a row
 constexpr Duration kLongestWait = milliseconds(50);   // for an election, to test the old leader
+constexpr Duration kLookAgain = microseconds(200);  // at a new cluster, plus 1 % of the wait so far
 
 // The number that ends the text; 0: there is none.
 std::uint64_t last_number(std::string_view text) {
@@ -219,7 +220,7 @@ void Clients::open(Client& client) {
   request.is_open = true;
   request.stays = client.stays;
   request.has_begun = request.is_excused = request.is_sent = request.may_have_happened = false;
-  request.is_unknown_to_node = false;
+  request.is_unknown_to_node = request.has_waited_in_vain = false;
   request.began_at = client.tried_at = world_->now();
   request.gives_up_at = world_->now() + client.timeout + settings_.manners.patience;
   watch(client);
@@ -243,9 +244,28 @@ void Clients::ask(Client& client) {
   client.pipe = world_->client_dial(kFirstClient + client.number, client.node);
 }
 
+// A real client waits for a server that is loading, too. The wait is part of the request's time. If
+// the timeout passes first, the request is sent all the same, so that the trace shows the refusal.
+bool Clients::waits_for_new_cluster(Client& client) {
+  if (has_written_ || !settings_.is_forming || client.line.empty() || !settings_.is_forming())
+    return false;
+  for (Place* request : client.line)
+    if (!request->has_begun) announce(*request);
+  const Duration waited = world_->now() - client.line.back()->began_at;
+  for (Place* request : client.line) {
+    request->has_waited_in_vain = waited >= client.timeout;
+    request->gives_up_at = world_->now() + client.timeout + settings_.manners.patience;
+  }
+  if (waited >= client.timeout) return false;
+  client.link = Link::pausing_connected;
+  wake(client, std::min(microseconds(waited.us() / 100) + kLookAgain,
+                        Duration(client.timeout.us() - waited.us())));
+  return true;
+}
+
 // All that has not been sent on this connection, in one write.
 void Clients::send(Client& client) {
-  if (client.is_leaving || client.is_shutting) return;
+  if (client.is_leaving || client.is_shutting || waits_for_new_cluster(client)) return;
   const bool waits_for_room = !client.out.empty();
   for (Place* request : client.line) {
     if (std::exchange(request->is_sent, true)) continue;
@@ -364,6 +384,8 @@ bool Clients::gives_up(const Client& client, const Place& refused) const {
 
 void Clients::hear(Client& client, Place& request, const RespReply& reply, NodeId by) {
   Answer answer{outcome_of(reply, request), reply, by};
+  if (request.has_waited_in_vain && answer.outcome == Outcome::error)
+    answer.outcome = Outcome::timeout;
   request.is_sent = false;
   if (answer.outcome == Outcome::timeout)
     request.may_have_happened = request.is_unknown_to_node = true;
@@ -486,9 +508,18 @@ Duration Clients::try_lasts(const Client& client) const {
   return client.timeout;
 }
 
+// A dial and a request take a round trip each.
+Duration Clients::silence_lasts() const {
+  const Duration hop = longest_hop(world_->settings().network.delay);
+  return settings_.write_timeout + microseconds(4 * hop.us()) +
+         settings_.manners.leaves_silent_after;
+}
+
 Time Clients::next_deadline(const Client& client) const {
   Time first = Time::never();
   for (const Place* request : client.line) first = std::min(first, request->gives_up_at);
+  if (settings_.manners.leaves_silent_after > Duration())
+    return std::min(first, client.tried_at + silence_lasts());
   if (!settings_.manners.times_tries) return first;
   return std::min(first, client.tried_at + try_lasts(client));
 }
@@ -506,6 +537,9 @@ void Clients::check_timeout(Client& client) {
     client.tried_at = carrier->paused_until(client.number);
     client.line[0]->gives_up_at = client.tried_at + client.timeout;
   }
+  // A request for one node has nowhere else to go.
+  if (settings_.manners.leaves_silent_after > Duration() && !client.line[0]->pinned.is_none())
+    client.tried_at = world_->now();
   if (world_->now() < next_deadline(client)) return watch(client);
   if (settings_.manners.doubles_timeout && client.tried_at >= faults_over_at_ &&
       world_->now() >= client.tried_at + client.timeout)

@@ -64,6 +64,7 @@ class Clients {
     bool is_sent = false;  // on the present connection, and not answered there
     bool may_have_happened = false;
     bool is_unknown_to_node = false;  // its last try was answered with TIMEOUT
+    bool has_waited_in_vain = false;  // for a new cluster to serve
     Time gives_up_at;
   };
   // The part of a client's state that is reset for each run.
@@ -129,6 +130,7 @@ class Clients {
   void open(Client& client);
   void announce(Request& request);
   void ask(Client& client);
+  bool waits_for_new_cluster(Client& client);
   void send(Client& client);
   void flush(Client& client);
 
@@ -142,6 +144,7 @@ class Clients {
   void limit_overdue_writes();
   Duration rest_after(Client& client, const Request& request, Outcome outcome) const;
 
+  Duration silence_lasts() const;
   Duration try_lasts(const Client& client) const;
   Time next_deadline(const Client& client) const;
   void watch(Client& client);

@@ -34,6 +34,9 @@ struct Manners {
   bool awaits_start = false;
   // The client abandons a try after the write timeout. For nodes that never time out a request.
   bool times_tries = false;
+  // For nodes that do time out requests: if one is still silent this long after its timeout should
+  // have arrived, the client tries another. Zero: it waits for as long as its patience lasts.
+  Duration leaves_silent_after = {};
   bool has_hasty = false;  // some clients time out after a quarter of the write timeout
   // After the end of the faults, each try that times out doubles the timeout. For slow nodes.
   bool doubles_timeout = false;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <span>
 
 #include "sim/harness/client/manners.h"
@@ -24,6 +25,9 @@ struct ClientsSettings : workload::Demand {
   std::uint32_t pipeline = 1;
   Duration write_timeout;
   std::uint32_t overdue_writes = 0;  // as in the scenario
+  // Returns whether a new cluster is up, but does not serve yet. Clients that never retry then hold
+  // their requests back, for at most `write_timeout`. May be empty.
+  std::function<bool()> is_forming;
 };
 
 class Script {

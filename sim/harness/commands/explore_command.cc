@@ -33,8 +33,8 @@ std::vector<sim::FaultKind> kinds_of(const std::vector<sim::FaultKind>& all,
   // A replica may rely on messages that come once and in order, unless it is asked not to.
   // The faults of processes would double the runs of programs, which are costly.
   for (const sim::FaultKind kind : all)
-    if (only.empty() && (sim::row_of(kind).features &
-                         (sim::kLooseMessages | sim::kDatagrams | sim::kProcesses)) == 0)
+    if (only.empty() && (sim::row_of(kind).features & (sim::kLooseMessages | sim::kDatagrams |
+                                                       sim::kProcesses | sim::kCleanStop)) == 0)
       kinds.push_back(kind);
   return kinds;
 }

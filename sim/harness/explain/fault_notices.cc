@@ -148,7 +148,7 @@ class FaultAdvisor {
       case no_identity:
         return {"no_identity",
                 "beside a foreign folder, each other node must have its cluster's identity on disk",
-                R"(Set "has_identity": true, wait for a write, and damage no other node.)"};
+                "Wait for a write, and damage no other node."};
       case over_budget:
         return {"over_budget", "it would have left no majority of intact nodes",
                 "Damage fewer nodes, or enlarge the cluster."};

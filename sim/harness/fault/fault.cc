@@ -469,7 +469,7 @@ void Faults::take_effect(World& world, PlannedFault& fault, Observer& observer) 
       break;
     case FaultKind::strand: strand(world, fault, observer); break;
     case FaultKind::stop:
-    case FaultKind::upgrade: stop(world, fault); break;
+    case FaultKind::upgrade: stop(world, fault, observer); break;
     case FaultKind::preemption:
     case FaultKind::stall:
       lasts_until(until + fault.by);
@@ -664,9 +664,12 @@ void Faults::crash(World& world, std::uint32_t index, Observer& observer) {
 }
 
 // The node halts when it has ended.
-void Faults::stop(World& world, const PlannedFault& fault) {
+void Faults::stop(World& world, const PlannedFault& fault, Observer& observer) {
   if (world.is_up(fault.node)) stops_[fault.node] = fault.index;
   world.servers().apply(effects::Terminate{fault.node, fault.kind == FaultKind::upgrade});
+  if (world.is_up(fault.node) && of_format_ != nullptr &&
+      of_format_->stop_at_once(world, fault.node, observer))
+    halted(world, fault.node, observer);
 }
 
 bool Faults::pay_for(const World& world, const PlannedFault& damage) {

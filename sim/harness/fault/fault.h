@@ -109,6 +109,10 @@ class FormatFaults {
   virtual NoEffect obstacle_to(const World& /*world*/, const PlannedFault& /*fault*/) const {
     return NoEffect::none;
   }
+  // For `stop`: does what the node does on SIGTERM, if that takes no time. Returns whether it has.
+  virtual bool stop_at_once(World& /*world*/, NodeId /*node*/, Observer& /*observer*/) {
+    return false;
+  }
   // `index` is its place in the plan. A fault that shows at a start strikes just before that.
   virtual void strike(World& world, const PlannedFault& fault, std::uint32_t index,
                       Observer& observer) = 0;
@@ -212,7 +216,7 @@ class Faults {
   // Gives the node a time for its restart, if the cluster can't do without it.
   void keep_budget(const World& world, NodeId node, std::optional<Duration>& restart_after);
   void crash(World& world, std::uint32_t index, Observer& observer);
-  void stop(World& world, const PlannedFault& fault);
+  void stop(World& world, const PlannedFault& fault, Observer& observer);
   // False: the budget forbids that damage.
   bool pay_for(const World& world, const PlannedFault& damage);
   const PlannedFault* failed_sync(World& world, NodeId node) const;

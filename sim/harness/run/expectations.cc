@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "reports/model/warning.h"
+#include "sim/harness/run/retired_digests.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -23,6 +24,10 @@ std::string expects_but(const char* what, const Range& range) {
          (range.min == range.max ? "" : " to " + std::to_string(range.max)) + ", but ";
 }
 
+bool is_retired(const std::optional<std::string>& digest) {
+  return digest && kRetiredDigests.find(*digest) != std::string_view::npos;
+}
+
 }  // namespace
 
 void Expectations::began(const Request& request) {
@@ -33,7 +38,11 @@ void Expectations::began(const Request& request) {
 }
 
 void Expectations::ended(const Request& request, const Answer& answer) {
-  if (!request.is_added && answer.outcome == Outcome::lost && !answer.reply) ++given_up_;
+  if (request.is_added) return;
+  const Time now = checker_.evidence().now();
+  ended_.push_back({request.has_begun ? std::optional(request.number) : std::nullopt,
+                    answer.outcome, request.is_write(),
+                    answer.outcome == Outcome::lost && !answer.reply, now, now - request.began_at});
 }
 
 void Expectations::check(std::uint64_t seed) {
@@ -41,7 +50,7 @@ void Expectations::check(std::uint64_t seed) {
   check_write_times();
   check_leader();
   const std::optional<std::string>& digest = scenario_.expect.digest;
-  if (!digest) return;
+  if (!digest || is_retired(digest)) return;
   // A mistake changes what happens: that alone is not what should give it away.
   has_skipped_digest_ = seed != scenario_.seed || kind_.without_mistake() != nullptr;
   if (!has_skipped_digest_) check_digest(*digest);
@@ -52,6 +61,10 @@ void Expectations::add_coverage(Coverage& to) const {
     warn(to.observations, reports::WarningName::counts_added_requests,
          scenario_.file + ": `expect` fits only if the requests that checks have added count; " +
              corrections_);
+  if (is_retired(scenario_.expect.digest))
+    to.observations[{Observation::Kind::remark,
+                     "`expect.digest` is of release 0.1.0, whose runs differ, and was not "
+                     "compared: remove it"}] = 1;
   if (has_skipped_digest_)
     to.not_looked_at.push_back("`expect.digest`: it applies only to seed " +
                                std::to_string(scenario_.seed) + ", without a mistake");
@@ -67,33 +80,59 @@ Expectations::Totals Expectations::totals_so_far() const {
           std::move(coverage.probe_counts)};
 }
 
+// Returns the request after which the number of those that count could no longer be as wanted.
+template <class Predicate>
+const Expectations::Ended* Expectations::culprit_of(const Range& wanted, Predicate counts) const {
+  Range possible{0, std::ssize(ended_)};
+  for (const Ended& request : ended_)
+    if (counts(request) ? ++possible.min > wanted.max : --possible.max < wanted.min)
+      return &request;
+  return nullptr;
+}
+
 std::vector<Expectations::Miss> Expectations::misses_of(const Totals& totals) const {
   std::vector<Miss> misses;
-  const auto compare = [&misses](const char* key, const char* what,
-                                 const std::optional<Range>& range, std::uint64_t value) {
-    if (!range || is_in_range(*range, static_cast<std::int64_t>(value))) return;
-    misses.push_back({kExpectAnswers, expects_but(what, *range) + "it was " + std::to_string(value),
-                      "write " + reading::in_quotes(key) + ": " + std::to_string(value)});
+  const auto is_missed = [&misses](const char* key, const char* what,
+                                   const std::optional<Range>& range, std::uint64_t value,
+                                   std::int64_t most) {
+    if (!range || is_in_range(*range, static_cast<std::int64_t>(value))) return false;
+    misses.push_back(
+        {kExpectAnswers, expects_but(what, *range) + "it was " + std::to_string(value)});
+    if (range->min > most)
+      misses.back().correction = "write " + reading::in_quotes(key) + ": " + std::to_string(value);
+    return true;
+  };
+  const auto compare = [&](const char* key, const char* what, const std::optional<Range>& range,
+                           std::uint64_t value, auto counts) {
+    if (is_missed(key, what, range, value, std::ssize(ended_)))
+      misses.back().culprit = culprit_of(*range, counts);
+  };
+  const auto ends_as = [](Outcome outcome) {
+    return [outcome](const Ended& one) { return one.outcome == outcome; };
   };
   const ExpectSpec& wanted = scenario_.expect;
   const AnswerCounts& got = totals.answers;
-  compare("ok", "requests answered OK", wanted.ok, got.ok);
+  compare("ok", "requests answered OK", wanted.ok, got.ok, ends_as(Outcome::ok));
   // Without a fixed leader, a request that runs out of time mostly ends as lost, since its client
   // is the one that gives up. "timeout": 0 by itself must not pass a run that has only those.
   if (scenario_.elects && !wanted.lost && got.ok == 0)
-    compare("timeout", "requests timed out or given up", wanted.timeout, got.timeout + given_up_);
+    compare("timeout", "requests timed out or given up", wanted.timeout,
+            got.timeout +
+                static_cast<std::uint64_t>(std::ranges::count_if(ended_, &Ended::is_given_up)),
+            [](const Ended& one) { return one.outcome == Outcome::timeout || one.is_given_up; });
   else
-    compare("timeout", "requests timed out", wanted.timeout, got.timeout);
-  compare("error", "requests refused", wanted.error, got.error);
-  compare("lost", "requests lost", wanted.lost, got.lost);
-  compare("last_lsn", "the leader's last LSN", wanted.last_lsn, totals.last_lsn);
+    compare("timeout", "requests timed out", wanted.timeout, got.timeout,
+            ends_as(Outcome::timeout));
+  compare("error", "requests refused", wanted.error, got.error, ends_as(Outcome::error));
+  compare("lost", "requests lost", wanted.lost, got.lost, ends_as(Outcome::lost));
+  is_missed("last_lsn", "the leader's last LSN", wanted.last_lsn, totals.last_lsn,
+            std::ranges::count_if(ended_, &Ended::is_write));
   const std::span<const std::string_view> probes = kind_.traits().counted_probes;
   for (const std::string& probe : wanted.reached) {
     const auto nth = static_cast<std::size_t>(std::ranges::find(probes, probe) - probes.begin());
     if (totals.probe_counts.at(nth) == 0)
-      misses.push_back({"expect_reached",
-                        "the scenario expects " + probe + ", which never happened",
-                        "leave out " + probe});
+      misses.push_back(
+          {"expect_reached", "the scenario expects " + probe + ", which never happened"});
   }
   return misses;
 }
@@ -108,8 +147,11 @@ void Expectations::check_totals() {
                    "the scenario expects how requests end, but the workload has made none");
   const std::vector<Miss> misses = misses_of(own);
   if (misses.empty()) return;
-  // Up to 0.6.0 the added requests counted, and files that rely on that keep passing.
-  if (!misses_of(with_added).empty()) return violate(misses[0].check, misses[0].sentence);
+  // Files for releases up to 0.6.0 count the added requests. Such a file keeps passing if it can
+  // mean nothing else, as with 41 of 40 writes.
+  const auto is_reachable = [](const Miss& miss) { return miss.correction.empty(); };
+  if (std::ranges::any_of(misses, is_reachable) || !misses_of(with_added).empty())
+    return violate(misses[0].check, misses[0].sentence, misses[0].culprit);
   for (const Miss& miss : misses)
     corrections_ += (corrections_.empty() ? "" : ", and ") + miss.correction;
 }
@@ -117,15 +159,17 @@ void Expectations::check_totals() {
 void Expectations::check_write_times() {
   const std::optional<Range>& range = scenario_.expect.write_ms;
   if (!range) return;
-  const Evidence& evidence = checker_.evidence();
-  if (!evidence.has_workload_written())
+  std::vector<Ended> writes = ended_;
+  std::erase_if(writes,
+                [](const Ended& one) { return !one.is_write || one.outcome != Outcome::ok; });
+  if (writes.empty())
     return violate(kExpectAnswers,
                    expects_but("milliseconds of a write", *range) + "no write succeeded");
-  for (const auto& [what, us] :
-       {std::pair{"milliseconds of the fastest write", evidence.least_write_us},
-        {"milliseconds of the slowest write", evidence.most_write_us}})
-    if (!is_in_range(*range, us / 1000))
-      violate(kExpectAnswers, expects_but(what, *range) + "it was " + std::to_string(us / 1000));
+  const auto [fastest, slowest] = std::ranges::minmax(writes, {}, &Ended::took);
+  for (const auto& [what, write] : {std::pair{"milliseconds of the fastest write", fastest},
+                                    {"milliseconds of the slowest write", slowest}})
+    if (const std::int64_t ms = write.took.us() / 1000; !is_in_range(*range, ms))
+      violate(kExpectAnswers, expects_but(what, *range) + "it was " + std::to_string(ms), &write);
 }
 
 // Each role has its own leader.
@@ -150,11 +194,16 @@ void Expectations::check_digest(const std::string& wanted) {
   const World& world = *checker_.evidence().world;
   const std::string digest = reports::hex16(world.digest());
   if (digest != wanted && reports::hex16(world.schedule_digest()) != wanted)
-    violate("expect_digest", "the digest is " + digest + ", the scenario expects " + wanted);
+    violate("expect_digest", "the digest is " + digest + ", the scenario expects " + wanted +
+                                 "; another release of quorate may give a seed another run");
 }
 
-void Expectations::violate(const char* name, std::string sentence) {
-  checker_.verdict().violate(name, "", std::move(sentence), checker_.evidence().now());
+// The story of the failure ends with its culprit.
+void Expectations::violate(const char* name, std::string sentence, const Ended* culprit) {
+  Violated violated{name, "", std::move(sentence),
+                    culprit != nullptr ? culprit->at : checker_.evidence().now()};
+  if (culprit != nullptr && culprit->number) violated.requests = {*culprit->number};
+  checker_.verdict().violate(std::move(violated));
 }
 
 }  // namespace quorate::sim

@@ -36,26 +36,38 @@ class Expectations final : public ClientListener {
     std::uint64_t last_lsn = 0;
     std::vector<std::uint64_t> probe_counts;
   };
+  // A request of the workload.
+  struct Ended {
+    std::optional<std::uint32_t> number;  // none: it was never sent
+    Outcome outcome = Outcome::ok;
+    bool is_write = false;
+    bool is_given_up = false;  // lost, without a reply
+    Time at;
+    Duration took;
+  };
   struct Miss {
     const char* check;
     std::string sentence;
-    std::string correction;  // advice on how to correct the file
+    const Ended* culprit = nullptr;
+    std::string correction = {};  // only for a count that the workload could never reach
   };
 
   Totals totals_so_far() const;
   std::vector<Miss> misses_of(const Totals& totals) const;
+  template <class Predicate>
+  const Ended* culprit_of(const Range& wanted, Predicate counts) const;
   void check_totals();
   void check_write_times();
   void check_leader();
   void check_digest(const std::string& wanted);
-  void violate(const char* name, std::string sentence);
+  void violate(const char* name, std::string sentence, const Ended* culprit = nullptr);
 
   const NodeKind& kind_;
   const Scenario& scenario_;
   const Cluster& cluster_;
   Checker& checker_;
   std::optional<Totals> before_added_requests_;
-  std::uint64_t given_up_ = 0;  // the workload's requests that were given up without a reply
+  std::vector<Ended> ended_;
   std::string corrections_;     // advice for an `expect` that holds only with the added requests
   bool has_skipped_digest_ = false;
 };

@@ -36,18 +36,20 @@ std::string answer_words(const ExpectedAnswer& answer) {
 }  // namespace
 
 void ExpectedAnswers::ended(const Request& request, const Answer& answer) {
-  if (request.listed == nullptr || !mismatch_.empty()) return;
+  if (request.listed == nullptr || mismatch_) return;
   const ExpectedAnswer got = as_expectation(request, answer);
   if (meets(got, request.listed->expected)) return;
-  mismatch_ = "/workload/operations/" + std::to_string(request.listed - operations_.data()) + ", " +
-              std::string(verb_of(request)) + ' ' + reading::in_quotes(request.key) +
-              ": the scenario expects " + answer_words(request.listed->expected) +
-              ", but the answer was " + answer_words(got);
-  mismatch_at_ = world_.now();
+  const std::string sentence =
+      "/workload/operations/" + std::to_string(request.listed - operations_.data()) + ", " +
+      std::string(verb_of(request)) + ' ' + reading::in_quotes(request.key) +
+      ": the scenario expects " + answer_words(request.listed->expected) + ", but the answer was " +
+      answer_words(got);
+  mismatch_ = {"expect_answers", "", sentence, world_.now()};
+  if (request.has_begun) mismatch_->requests = {request.number};
 }
 
 void ExpectedAnswers::report(Verdict& verdict) const {
-  if (!mismatch_.empty()) verdict.violate("expect_answers", "", mismatch_, mismatch_at_);
+  if (mismatch_) verdict.violate(*mismatch_);
 }
 
 }  // namespace quorate::sim

@@ -1,8 +1,8 @@
 // Compares the answers to a scenario's `operations` with their `expect` and `returns`.
 #pragma once
 
+#include <optional>
 #include <span>
-#include <string>
 
 #include "sim/harness/check/verdict.h"
 #include "sim/harness/workload/request.h"
@@ -24,8 +24,7 @@ class ExpectedAnswers final : public ClientListener {
  private:
   const World& world_;
   std::span<const Operation> operations_;
-  std::string mismatch_;
-  Time mismatch_at_;
+  std::optional<Violated> mismatch_;
 };
 
 }  // namespace quorate::sim

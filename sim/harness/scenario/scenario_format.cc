@@ -24,7 +24,7 @@ std::string ScenarioFormat::refusal(Features missing) const {
       {kNamedFiles, "these nodes have no files with names"},
       {kProcesses, "this is simulated only for ordinary programs"},
       {kRawSockets | kDamage | kCoarseDamage | kCalledCode | kWallClock | kWatchedDisks |
-           kUsersCode,
+           kUsersCode | kCleanStop,
        "this is not simulated for these nodes"},
       {kLooseMessages | kDatagrams, "these nodes speak TCP, which keeps the order of messages"},
       {kListedProbes, "the probes of these nodes are not known in advance; use sweep --need-probe"},

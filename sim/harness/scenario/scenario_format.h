@@ -15,7 +15,7 @@ inline constexpr Features kLinkedCodeFeatures = kLooseMessages | kDamage | kComm
                                                 kWatchedDisks | kUsersCode | kDatagrams;
 inline constexpr Features kProgramFeatures = kNamedFiles | kProcesses | kDamage | kCoarseDamage |
                                              kWallClock | kActions | kWatchedDisks | kUsersCode |
-                                             kDatagrams;
+                                             kDatagrams | kCleanStop;
 
 class ScenarioFormat {
  public:

@@ -45,6 +45,8 @@ inline constexpr Features kUsersCode = 1U << 18;
 inline constexpr Features kDatagrams = 1U << 19;
 // A disk can also lose a whole block, the tail of a file, or all of its contents.
 inline constexpr Features kCoarseDamage = 1U << 20;
+// A node can be asked to end in good order, with SIGTERM.
+inline constexpr Features kCleanStop = 1U << 24;
 
 constexpr bool has_all(Features offered, Features needed) { return (needed & ~offered) == 0; }
 

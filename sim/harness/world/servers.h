@@ -18,6 +18,8 @@ class Servers {
 
   virtual ~Servers() = default;
 
+  // Called before make(), for servers whose start depends on their disk.
+  virtual void will_start(const World& /*world*/, NodeId /*node*/) {}
   // Creates the server for a new process of the node `settings.id`.
   virtual HeldServer make(const ServerSettings& settings) = 0;
   virtual Tap& tap() = 0;

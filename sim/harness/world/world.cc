@@ -52,6 +52,7 @@ void World::start(NodeId id, Observer& observer) {
   node.doomed = node.halted = false;
   node.timer_at = node.timer_for = Time::never();
   node.sockets.clear();
+  servers_->will_start(*this, id);
   node.server = servers_->make({.id = id,
                                 .members = node_count(),
                                 .seed = choice_.draw(Purpose::server_seed, id.value(), node.life),

@@ -29,7 +29,13 @@ class AlwaysHearsSoundPeers : public Diagnostic {
     unexplained_[hung_up.node] |= bit(hung_up.peer) & ~forged_;
   }
   void on(const event::Decided<FactKind::peer_silent>& fact) { explain(fact.node, fact.peer); }
-  void on(const event::Decided<FactKind::peer_connected>& fact) { explain(fact.node, fact.peer); }
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    explain(fact.node, fact.peer);
+    // A fixed leader without a log learns its origin, and has the earlier followers reconnect.
+    if (evidence().is(kFixedLeader) && fact.node == kLeader && log(kLeader).last().is_none() &&
+        contains(evidence().bit_flipped, kLeader))
+      explain(fact.node, NodeId());
+  }
   void on(const event::Decided<FactKind::stale_refused>& fact) { explain(fact.node, fact.peer); }
   void on(const event::Decided<FactKind::disk_refused>& fact) { explain(fact.node, NodeId()); }
   // A fixed leader may hang up when it overtakes a generation that damage has left on a follower.

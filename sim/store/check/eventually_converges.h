@@ -16,7 +16,8 @@ class EventuallyConverges : public Diagnostic {
 
   void on(const event::Settling& settling) const {
     if (first_lag(settling.gone).what == nullptr) return;
-    if (now() <= settling.since + settling.within)
+    if (now() <=
+        settling.since + settling.within + evidence().delay_by_doubt(settling.gone, settling.since))
       settling.next = event::Settling::Next::wait;
     else if (!evidence().may_refuse_for_ever(settling.gone))
       violate("the cluster has not recovered within {} ms {}: it is waiting for {}",
@@ -29,10 +30,11 @@ class EventuallyConverges : public Diagnostic {
       return violate("there are no more events, but the cluster is waiting for {}",
                      waits_for(ended.gone));
     if (!evidence().quorum_is_possible(ended.gone)) return;
+    const NodeSet absent = ended.gone | evidence().stuck_in_doubt(ended.gone);
     const DiskLog& leader = log(evidence().leader());
     const StateMachine& expected = ledger().state_at(leader.last(), leader);
     for (const NodeId node : evidence().nodes) {
-      if (contains(ended.gone, node)) continue;
+      if (contains(absent, node)) continue;
       const ReplicatedLog& has = running_on(node)->log();
       if (has.sessions().size() != expected.sessions().size())
         violate("the sessions of {} differ from what the leader's log yields up to {}", node,
@@ -89,8 +91,9 @@ class EventuallyConverges : public Diagnostic {
     if (!has_quorum && health().doubts_tail(leader)) return {};
     if (running_on(leader) == nullptr || !health().is_whole(leader))
       if (const Lag lag = lag_of(leader, leader, false); lag.what != nullptr) return lag;
+    const NodeSet absent = gone | evidence().stuck_in_doubt(gone);
     for (const NodeId node : evidence().nodes) {
-      if (node == leader || contains(gone, node)) continue;
+      if (node == leader || contains(absent, node)) continue;
       if (const Lag lag = lag_of(node, leader, true); lag.what != nullptr) return lag;
     }
     if (has_quorum && !running_on(leader)->is_serving()) return {"{} to serve clients", leader};

@@ -554,13 +554,12 @@ TEST_CASE("checks: begun again, have forgotten the run before") {
   CHECK(trial.checker.probes().count(sometimes("write_ok")) == 0);
 }
 
-TEST_CASE("checks: answers and times of writes, are counted as clients saw them") {
+TEST_CASE("checks: answers are counted as clients saw them") {
   Trial trial;
   trial.ask(1).all_hold(1).at(milliseconds(3)).tell("+OK").end(Outcome::ok);
   trial.ask(2).all_hold(2).at(milliseconds(8)).tell("+OK").end(Outcome::ok);
   trial.get().tell("$2\r\nv2", 1).end(Outcome::ok, 1);
   CHECK((trial.evidence().answers.ok == 3 && trial.evidence().answers.lost == 0));
-  CHECK((trial.evidence().least_write_us == 3000 && trial.evidence().most_write_us == 5000));
 }
 
 TEST_CASE("checks: an ack of a damaged log, violates always_ack_is_durable even below the damage") {

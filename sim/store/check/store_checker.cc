@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "core/protocol/cluster_number.h"
 #include "sim/harness/check/check_list.h"
 #include "sim/store/check/store_checks.h"
 
@@ -299,7 +300,8 @@ void StoreChecker::sent(const Request& request) {
 
 // Without a session a record names its request by the leader's socket and its number there.
 void StoreChecker::request_logged(const DiskLog::Added& added) {
-  const RecordView record = read_record(added.bytes);
+  RecordView record = read_record(added.bytes);
+  record.sequence = without_origin(record.sequence);
   for (ClientLine& line : evidence_.lines) {
     if (line.socket.value() != record.client.value()) continue;
     Exchange& exchange = line.exchange(record.sequence);

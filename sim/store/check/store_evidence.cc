@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "sim/store/check/health.h"
+
 namespace quorate::sim {
 
 void StoreEvidence::begin(const World& of, const StoreServers& of_store, std::uint32_t clients,
@@ -43,20 +45,45 @@ NodeSet StoreEvidence::still_damaged() const {
   return broken & damaged;
 }
 
+NodeSet StoreEvidence::stuck_in_doubt(NodeSet gone) const {
+  // No run sits out a longer timeout: the heartbeats would use up its events.
+  constexpr Duration kLongestAwaited = milliseconds(60'000);
+  if (gone == 0) return 0;
+  const bool has_records =
+      std::ranges::any_of(nodes, [this](NodeId node) { return !logs[node].last().is_none(); });
+  NodeSet stuck = 0;
+  for (const NodeId node : EachOf{world->nodes() & ~gone}) {
+    const TailLoss loss = servers->folder(node).mark().loss;
+    const bool is_late = is(kElectedLeader) && loss == TailLoss::unknown && has_records;
+    if (is_late || (loss != TailLoss::none && config().doubt_timeout > kLongestAwaited))
+      stuck |= bit(node);
+  }
+  return stuck;
+}
+
+Duration StoreEvidence::delay_by_doubt(NodeSet gone, Time since) const {
+  if (gone == 0) return {};
+  Time ended = since;
+  for (const NodeId node : EachOf{world->nodes() & ~gone & ~stuck_in_doubt(gone)})
+    ended = std::max(ended, std::min(now(), health->trusts_tail_since(node)));
+  return std::min(ended - since, health->on_any_clock(config().doubt_timeout));
+}
+
 // A damaged node neither votes nor acknowledges. A fixed leader that is damaged needs a witness of
 // every quorum that there was. With elections, a node without its tail needs all its peers.
 bool StoreEvidence::may_refuse_for_ever(NodeSet gone) const {
-  if (gone != 0 && servers->hides_damage()) return true;  // each restart waits for those
+  const NodeSet stuck = stuck_in_doubt(gone);
+  if (stuck != 0 && !quorum_is_possible(gone | stuck)) return true;
   if (bit_flipped == 0) return false;
   NodeSet tailless = 0;
-  for (const NodeId node : nodes)
-    if (logs[node].has_lost_tail() || servers->mark(node).loss > TailLoss::possible)
+  for (const NodeId node : EachOf{bit_flipped})
+    if (logs[node].has_lost_tail() || servers->folder(node).mark().loss > TailLoss::possible)
       tailless |= bit(node);
   if (tailless != 0 && gone != 0 && is(kElectedLeader)) return true;
   const NodeSet broken = still_damaged() | tailless;
   if (broken == 0) return false;
   if (damages_overlap && still_damaged() != 0) return true;
-  if (is(kElectedLeader)) return !quorum_is_possible(gone | broken);
+  if (is(kElectedLeader)) return !quorum_is_possible(gone | stuck | broken);
   return contains(broken, kLeader) && std::popcount(gone | broken) >= quorum;
 }
 

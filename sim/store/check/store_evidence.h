@@ -62,10 +62,15 @@ struct StoreEvidence : Evidence, RunTotals {
   Lsn committed() const;
   Lsn last_lsn() const;  // the end of the leader's log, or committed() if there is no leader
 
-  // Returns whether the damage exceeds the fault budget (B3 in sim/docs/store/guarantees.md), given
-  // that the nodes of `gone` never come back.
+  // Returns whether damage or doubt exceeds the fault budget (B2b and B3 in
+  // sim/docs/store/guarantees.md), given that the nodes of `gone` never come back.
   bool may_refuse_for_ever(NodeSet gone) const;
   NodeSet still_damaged() const;
+  // Returns the nodes that count as down, because their doubt waits for one of `gone` (B2b).
+  NodeSet stuck_in_doubt(NodeSet gone) const;
+  // Returns by how much nodes in doubt may delay a recovery that began at `since`, while they wait
+  // `doubt_timeout_ms` for the nodes of `gone` (L1).
+  Duration delay_by_doubt(NodeSet gone, Time since) const;
 
   // ---- where the leader is fixed
   int followers_holding(Lsn lsn, std::uint64_t chain) const {

@@ -9,6 +9,14 @@
 
 namespace quorate::sim {
 
+namespace {
+
+Start after_clean_stop(const NodeConfig& config, ByteCount log_bytes) {
+  return plan_start(config, {log_bytes, SyncMark{log_bytes}, config.cluster}, /*random=*/1);
+}
+
+}  // namespace
+
 ClusterIdentity durable_identity(const SimDisk& disk, const NodeConfig& config) {
   WalRecovery found;
   Wal wal = recover_durable(disk, found);
@@ -43,7 +51,7 @@ Bytes foreign_log(ClusterIdentity ours, std::uint64_t noise) {
 }
 
 ForeignMember::ForeignMember(const NodeConfig& config, const Rules& rules, ForeignFolder folder)
-    : driver_(config, rules), lasts_(folder.lasts) {
+    : driver_(after_clean_stop(config, ByteCount(folder.log.size())), rules), lasts_(folder.lasts) {
   disk_.file = std::move(folder.log);
 }
 

@@ -37,19 +37,22 @@ bool LogDamage::inject(World& world, const PlannedFault& fault, std::uint32_t in
                        Observer& observer) {
   const bool is_hidden = servers_.hides_damage();
   SimDisk& disk = world.disk(fault.node);
-  SyncMark mark = servers_.mark(fault.node);
+  SimFolder& folder = servers_.folder(fault.node);
   if (fault.kind == FaultKind::wipe_disk) {
     disk.cut(ByteCount(spared_bytes(servers_)));
-    mark = {ByteCount(), is_hidden ? TailLoss::unknown : TailLoss::certain};
+    if (disk.size().is_none())
+      folder.wipe(/*rejoins=*/!is_hidden);
+    else  // The spared bytes would not look like an empty folder.
+      folder.sync_mark({ByteCount(), is_hidden ? TailLoss::unknown : TailLoss::certain});
   } else {
     const ByteCount marked = is_hidden ? ByteCount() : intact_end(disk);
     if (!damage(disk, fault, index, world.choice())) return false;
-    mark.offset = std::max(mark.offset, marked);
+    folder.sync_mark(
+        {is_hidden ? marked : std::max(folder.mark().offset, marked), folder.mark().loss});
     if (fault.how == Damage::zeros) disk.known_durable = std::max(disk.known_durable, marked);
   }
   // The node may truncate its file now, and a file system commits the earlier hole before that.
   if (fault.how != Damage::bit) disk.stays_dropped = disk.dropped;
-  servers_.set_mark(fault.node, mark);
   // The node will truncate a broken tail, and write other bytes there.
   std::erase_if(changes_, [&, end = intact_end(disk)](const Change& change) {
     return change.node == fault.node && change.byte >= end.value();

@@ -56,6 +56,23 @@ NoEffect StoreFaults::obstacle_to(const World& world, const PlannedFault& fault)
   return is_alone ? NoEffect::no_link : NoEffect::none;
 }
 
+// As in Member::turn(), the node takes no further turn, but syncs its log and then its mark.
+bool StoreFaults::stop_at_once(World& world, NodeId node, Observer& observer) {
+  if (servers_.is_foreign(node)) return true;
+  SimDisk& disk = world.disk(node);
+  if (!disk.unsynced().is_none()) {
+    disk.begin_sync();
+    if (!disk.end_sync()) {
+      world.note({FaultKind::fail_sync, node.value()});
+      return true;
+    }
+    observer.durable(node, disk.durable);
+  }
+  SimFolder& folder = servers_.folder(node);
+  folder.sync_mark({disk.durable, folder.mark().loss});
+  return true;
+}
+
 void StoreFaults::strike(World& world, const PlannedFault& fault, std::uint32_t index,
                          Observer& observer) {
   if (fault.kind == FaultKind::damage_disk || fault.kind == FaultKind::wipe_disk) {

@@ -1,4 +1,5 @@
-// The faults that know the store's formats: a forged ack, damage to a log, and a foreign folder.
+// The faults that know the store's formats: a forged ack, damage to a log, a foreign folder, and
+// a clean stop.
 #pragma once
 
 #include <vector>
@@ -24,6 +25,7 @@ class StoreFaults final : public FormatFaults {
   NoEffect obstacle_to(const World& world, const PlannedFault& fault) const override;
   std::optional<ArmedMoment> moment_for(const PlannedFault& fault) const override;
   void add_moments(const World& world, NodeId node, std::vector<After>& to) const override;
+  bool stop_at_once(World& world, NodeId node, Observer& observer) override;
   void strike(World& world, const PlannedFault& fault, std::uint32_t index,
               Observer& observer) override;
 

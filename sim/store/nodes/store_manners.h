@@ -11,9 +11,11 @@ extern const ValueFormat kStoreValues;
 // For the profile ack_quorum.
 inline constexpr Manners kPlainManners{
     .only_node = NodeId(1), .patience = milliseconds(2000), .pause = milliseconds(10)};
-// For the profile replicated_log.
-inline constexpr Manners kSessionManners{
-    .retry = Retry::with_session, .longest_pause = milliseconds(160), .has_readers = true};
+// For the profile replicated_log. The wait for a silent node must exceed the longest pause.
+inline constexpr Manners kSessionManners{.retry = Retry::with_session,
+                                         .longest_pause = milliseconds(160),
+                                         .leaves_silent_after = milliseconds(200),
+                                         .has_readers = true};
 
 inline const Manners& manners_of(bool elects) { return elects ? kSessionManners : kPlainManners; }
 

@@ -7,6 +7,7 @@
 
 #include "core/log/record_codec.h"
 #include "core/log/record_format.h"
+#include "core/protocol/cluster_number.h"
 
 namespace quorate::sim {
 
@@ -78,9 +79,12 @@ void StoreServers::reset(const StoreSettings& settings, const Rules& rules, Stor
   rules_ = &rules;
   observer_ = &observer;
   common_ = settings.node;
+  common_.cluster = cluster_number(common_);
+  common_.asserts_invariants = &rules == &sound_rules();
   base_ = settings.base;
   hides_damage_ = settings.hides_damage;
-  marked_ = foreign_ = 0;
+  skipped_waits_ = {};
+  foreign_ = 0;
   next_folders_.clear();
   nodes_.assign(world.nodes, {common_});
   const Choice choice(world.seed);
@@ -94,6 +98,10 @@ void StoreServers::reset(const StoreSettings& settings, const Rules& rules, Stor
   said_.clear();
 }
 
+void StoreServers::will_start(const World& world, NodeId node) {
+  nodes_[node.value() - 1].log_bytes = world.disk(node).size();
+}
+
 HeldServer StoreServers::make(const ServerSettings& settings) {
   Member& member = nodes_[settings.id.value() - 1];
   foreign_ &= ~bit(settings.id);
@@ -101,22 +109,15 @@ HeldServer StoreServers::make(const ServerSettings& settings) {
     foreign_ |= bit(settings.id);
     return std::make_unique<ForeignMember>(member.config, *rules_, std::move(folder.mapped()));
   }
-  std::optional<SyncMark> mark;
-  if (std::exchange(member.has_started, true))
-    mark = member.mark;
-  else if (hides_damage_)  // then a first start looks like one with an emptied folder
-    mark = {ByteCount(), TailLoss::unknown};
-  return std::make_unique<Driver>(member.config, *rules_, std::vector<std::string>(), mark);
+  const Start start = member.folder.open(member.config, member.log_bytes, settings.seed);
+  ++member.starts;
+  skipped_waits_.started(start);
+  return std::make_unique<Driver>(start, *rules_);
 }
 
-void StoreServers::set_mark(NodeId node, const SyncMark& mark) {
-  nodes_[node.value() - 1].mark = mark;
-  marked_ = mark == SyncMark() ? marked_ & ~bit(node) : marked_ | bit(node);
-}
-
-// The node starts when its log has been synced, which outdates the offset.
-void StoreServers::update_mark(NodeId node, const Driver& driver) {
-  set_mark(node, {driver.node() == nullptr ? mark(node).offset : ByteCount(), driver.tail_loss()});
+void StoreServers::apply(const Effect& effect) {
+  if (const auto* const off = std::get_if<effects::PowerOff>(&effect))
+    folder(off->node).lose_power();
 }
 
 // ---- turns
@@ -144,7 +145,12 @@ Tap::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
   for (const Fact& fact : facts)
     world.digest_decision((static_cast<std::uint64_t>(fact.kind) << 56) ^ (fact.lsn.value() << 24) ^
                           (std::uint64_t{fact.peer.value()} << 16) ^ fact.a);
-  if (contains(marked_, node)) update_mark(node, driver);
+  if (SimFolder& files = folder(node); !is_cut_short) {
+    const bool has_synced = driver.node() != nullptr;  // the node starts after a sync of its log
+    files.update(driver.cluster(), driver.tail_loss(),
+                 has_synced ? world.disk(node).durable : files.mark().offset);
+  }
+  if (skipped_waits_.watches(node)) skipped_waits_.decided(world, config(node), facts);
   observer_->decided(node, facts);
   if (world.triggers().has_moments()) fire_moments(world.triggers(), node, facts);
   return {driver.halted(), driver.next_deadline()};

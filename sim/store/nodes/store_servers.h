@@ -13,6 +13,8 @@
 #include "core/env/driver.h"
 #include "sim/harness/world/world.h"
 #include "sim/store/nodes/foreign_member.h"
+#include "sim/store/nodes/sim_folder.h"
+#include "sim/store/nodes/skipped_waits.h"
 #include "sim/store/nodes/store_settings.h"
 #include "sim/store/nodes/wire_tap.h"
 
@@ -67,11 +69,10 @@ class StoreServers final : public Servers, public Tap {
   const NodeConfig& config(NodeId node) const { return nodes_[node.value() - 1].config; }
   Lsn base() const { return base_; }
   bool hides_damage() const { return hides_damage_; }
-  // Returns the sync mark that the node finds when it restarts. By default it is the oldest
-  // possible. A mark that a fault has set stays until the node no longer suspects that it has lost
-  // the end of its log (core/protocol/doubt.h).
-  const SyncMark& mark(NodeId node) const { return nodes_[node.value() - 1].mark; }
-  void set_mark(NodeId node, const SyncMark& mark);
+  const SimFolder& folder(NodeId node) const { return nodes_[node.value() - 1].folder; }
+  SimFolder& folder(NodeId node) { return nodes_[node.value() - 1].folder; }
+  bool has_restarted(NodeId node) const { return nodes_[node.value() - 1].starts > 1; }
+  const SkippedWaits& skipped_waits() const { return skipped_waits_; }
   const Acks& acks(NodeId from, NodeId to) const {
     return nodes_[from.value() - 1].acks[to.value() - 1];
   }
@@ -84,6 +85,8 @@ class StoreServers final : public Servers, public Tap {
   // one that has not read its log yet.
   bool is_foreign(NodeId node) const { return contains(foreign_, node); }
 
+  void will_start(const World& world, NodeId node) override;
+  void apply(const Effect& effect) override;
   HeldServer make(const ServerSettings& settings) override;
   Tap& tap() override { return *this; }
   void started(World& /*world*/, NodeId /*node*/) override {}  // FactKind::started reports this
@@ -102,8 +105,9 @@ class StoreServers final : public Servers, public Tap {
     NodeConfig config;
     std::size_t facts_done = 0;             // the number of facts when a fault interrupted its turn
     std::array<Acks, kMaxPeers> acks = {};  // by receiver - 1
-    SyncMark mark = {};
-    bool has_started = false;
+    SimFolder folder = {};
+    ByteCount log_bytes = {};  // at the last start
+    std::uint32_t starts = 0;
   };
   // A message or answer that a node sent in its current turn. These are recorded only while a fault
   // waits to be triggered by a node's action (a Moment).
@@ -127,7 +131,6 @@ class StoreServers final : public Servers, public Tap {
   [[gnu::cold, gnu::noinline]] void moment_of(World& world, NodeId from, NodeId to,
                                               const TappedFrame& frame);
   [[gnu::cold, gnu::noinline]] void forget_undone(const Facts& facts, std::size_t done);
-  [[gnu::cold, gnu::noinline]] void update_mark(NodeId node, const Driver& driver);
   bool is_done(const Fact& fact) const;
 
   const Rules* rules_ = nullptr;
@@ -135,7 +138,7 @@ class StoreServers final : public Servers, public Tap {
   NodeConfig common_;
   Lsn base_;
   bool hides_damage_ = false;
-  NodeSet marked_ = 0;  // the nodes whose mark is not the default
+  SkippedWaits skipped_waits_;
   NodeSet foreign_ = 0;
   std::map<NodeId, ForeignFolder> next_folders_;
   std::vector<Member> nodes_;

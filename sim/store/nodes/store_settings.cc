@@ -37,7 +37,6 @@ StoreSettings draw_store_settings(const Scenario& scenario, std::uint32_t nodes,
   }
   drawn.gathers = choice.percent(keys.gathers_percent, Purpose::plan_gathers, 0, 0);
   node.election_seed = choice.draw(Purpose::election_seed, 0, 0);
-  if (keys.has_identity) node.identity_seed = choice.draw(Purpose::election_seed, 1, 0) | 1;
   node.quorum = keys.quorum;
   node.write_timeout = milliseconds(scenario.cluster.write_timeout_ms);
   node.heartbeat = milliseconds(keys.heartbeat_ms);

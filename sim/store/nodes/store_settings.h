@@ -29,7 +29,6 @@ struct StoreKeys {
   Range first_lsn{1, 1};
   Range doubt_timeout_ms{0, 0};
   bool hides_damage = false;
-  bool has_identity = false;
   friend bool operator==(const StoreKeys&, const StoreKeys&) = default;
 };
 

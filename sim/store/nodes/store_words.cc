@@ -147,6 +147,8 @@ std::string gets_words(const Request& request, const Answer& answer, Duration to
       return (is_read || answer.reply->kind == RespKind::error ? "gets an answer" : "gets OK") +
              after + ": " + finds(request.op, name, answer);
     case Outcome::timeout:
+      if (answer.reply && answer.reply->text.starts_with("LOADING"))
+        return "times out" + after + ": the leader still waits for its first quorum (LOADING)";
       return "gets a timeout" + after +
              (is_read ? ": " + name + " was not read"
                       : ": whether " + name + " has changed is unknown");

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "reports/model/sweep_result.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/world/node_names.h"
 #include "sim/store/nodes/store_manners.h"
@@ -24,6 +25,7 @@ class CourseRecorder final : public ClientListener {
     course_.node = runner_.cluster().settings().node;
     decisions_ = Decisions(course_.node.profile, runner_.cluster().settings().base);
     course_.client_patience = course_.node.write_timeout + manners_of(scenario_.elects).patience;
+    course_.longest_try = course_.node.write_timeout + kSessionManners.leaves_silent_after;
     course_.faults = runner_.plan().faults;
     for (std::uint32_t n = 0; n < course_.node.members; ++n)
       course_.election_timeouts.push_back(milliseconds(runner_.world().choice().in(
@@ -43,7 +45,10 @@ class CourseRecorder final : public ClientListener {
     RunResult result = runner_.result();
     course_.observations = std::move(result.coverage.observations);
     course_.violated = result.has_failed() ? std::optional(*result.violated()) : std::nullopt;
-    if (course_.violated) return std::move(course_);
+    if (course_.violated && !reports::is_expectation(course_.violated->check))
+      return std::move(course_);
+    course_.must_recover =
+        runner_.cluster().checker().can_recover(runner_.evidence().down_for_good);
     for (std::uint32_t n = 1; n <= nodes_.size(); ++n) {
       const SimDisk& disk = runner_.world().disk(NodeId(n));
       WalRecovery found;

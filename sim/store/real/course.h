@@ -46,6 +46,7 @@ struct UnsyncedEnd {
 struct Course {
   NodeConfig node;
   Duration client_patience;  // with one request
+  Duration longest_try;      // at one silent node
   // By node (replicated_log): what the seed has drawn; and when it stands, where that is not drawn.
   std::vector<Duration> election_timeouts;
   std::vector<Duration> stands_after;
@@ -59,7 +60,8 @@ struct Course {
   std::vector<UnsyncedEnd> unsynced_ends;
   // A client read a key while another one's write to it was under way: it may have been either way.
   bool reads_race = false;
-  std::optional<Violated> violated;    // the simulated world breaks a check: no course
+  bool must_recover = true;  // the faults are within the budget, so that the logs become equal
+  std::optional<Violated> violated;    // unless that is an expectation, there is no course
   reports::Observations observations;  // of the simulated run
 };
 

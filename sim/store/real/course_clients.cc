@@ -50,6 +50,9 @@ void CourseClients::advance(Client& client) {
   try {
     if (client.is_sent) {
       if (const auto answer = client.connection->try_receive()) return receive(client, *answer);
+      if (client.has_session() && client.request.pinned.is_none() &&
+          now >= client.tries_at + settings_.longest_try)
+        return retry(client);
     }
     if (!client.is_sent && client.tries_at <= std::min(now, client.gives_up_at))
       return send(client);

@@ -31,6 +31,7 @@ class CourseClients {
     std::vector<std::string> addresses;  // by node; the nodes need not be listening yet
     Duration timeout;                    // the timeout of one request, including its retries
     const std::atomic<bool>* interrupted = nullptr;
+    Duration longest_try = timeout;  // after which a client with a session leaves a silent node
   };
   // Gets the outcome of each request, as a string formatted by decided.h.
   using Listener = std::function<void(const sim::CourseRequest& request, const std::string& words)>;

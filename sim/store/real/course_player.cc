@@ -31,7 +31,8 @@ class CoursePlayer {
         decisions_(course.node.profile),
         cluster_(settings_of(course, options)),
         faults_(cluster_, course.faults),
-        clients_({cluster_.serving_addresses(), course.client_patience, options.interrupted},
+        clients_({cluster_.serving_addresses(), course.client_patience, options.interrupted,
+                  course.longest_try},
                  [this](const sim::CourseRequest& request, const std::string& words) {
                    decisions_.answered(since_zero(moment()), request.client + 1, request.number,
                                        request.op, request.key, words);
@@ -45,6 +46,7 @@ class CoursePlayer {
     begin();
     zero_ = moment();
     for (const sim::Step& step : course_.steps) {
+      if (precedes_start(step)) continue;
       Time due = zero_ + Duration(step.at.us()) + behind_;
       while (moment() < due) hear(due);
       wait_for(step);
@@ -67,14 +69,31 @@ class CoursePlayer {
   }
 
  private:
-  // A scenario of nodes that elect begins before there is a leader, and each counts from its start.
+  static bool precedes_start(const sim::Step& step) {
+    return step.at == Time() && step.does == sim::Step::Does::strike;
+  }
+
+  // As in the simulator, a fault at 0 ms comes before any two nodes have met. So a node that it
+  // takes down or pauses starts alone, before the others.
   void begin() {
-    if (!cluster_.elects()) {
-      cluster_.start_all();
-      return faults_.begin();
+    std::vector<NodeId> rest = cluster_.nodes();
+    for (const sim::Step& step : course_.steps) {
+      if (!precedes_start(step)) continue;
+      const sim::PlannedFault& fault = course_.faults[step.which];
+      const NodeId node = fault.node == sim::kWhoLeads && !rest.empty() ? rest.back() : fault.node;
+      if (sim::row_of(fault.kind).is_real_signal && std::erase(rest, node) > 0) start({node});
+      take(step);
     }
-    for (const NodeId node : cluster_.nodes()) cluster_.start(node);
-    for (const NodeId node : cluster_.nodes())
+    start(rest);
+    if (cluster_.elects()) return;
+    if (std::ranges::none_of(course_.steps, precedes_start))
+      cluster_.await("all had joined the leader", [this] { return cluster_.is_complete(); });
+    faults_.begin();
+  }
+
+  void start(const std::vector<NodeId>& nodes) {
+    for (const NodeId node : nodes) cluster_.start(node);
+    for (const NodeId node : nodes)
       cluster_.await(cluster_.name_of(node) + " had started",
                      [&] { return cluster_.has_started(node); });
   }
@@ -118,14 +137,23 @@ class CoursePlayer {
     }
   }
 
+  // Returns a node that must have every confirmed write. Without a recovery, it may be down.
+  NodeId most_up_to_date() const {
+    if (course_.must_recover) return cluster_.running().front();
+    return std::ranges::max(cluster_.nodes(), {}, [this](NodeId node) {
+      const Wal log = cluster_.log(node);
+      return std::pair(log.last_generation(), log.last_lsn());
+    });
+  }
+
   // Requires that all faults are over.
   void check_guarantees() {
     std::string& broken = played_.broken;
     const Time until = moment() + timeout_ + course_.recover_within;
-    while (!(broken = differing_logs(cluster_, cluster_.running())).empty() && moment() < until)
+    while (course_.must_recover &&
+           !(broken = differing_logs(cluster_, cluster_.running())).empty() && moment() < until)
       cluster_.poll_for(kLook);
-    for (const NodeId node : cluster_.running())
-      if (broken.empty()) broken = lost_write(cluster_.log(node), clients_.done());
+    if (broken.empty()) broken = lost_write(cluster_.log(most_up_to_date()), clients_.done());
     if (broken.empty()) broken = contradiction_in(clients_.history());
   }
 

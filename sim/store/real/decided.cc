@@ -182,7 +182,7 @@ std::string words_of(RespKind kind, std::string_view text, std::int64_t integer)
 std::string words_of(const Request& request, const Answer& answer) {
   if (!request.session.is_none() && answer.outcome != Outcome::ok)
     return answer.outcome == Outcome::error ? kRefused : kUnknown;
-  if (!answer.reply) return request.has_begun ? kLost : kNeverSent;
+  if (!answer.reply) return kLost;
   if (request.is_update() && answer.outcome == Outcome::ok) return result_of(*answer.reply);
   return words_of(answer.reply->kind, answer.reply->text, answer.reply->integer);
 }

@@ -103,8 +103,9 @@ std::string words_of(const Request& request, const Answer& answer);
 inline constexpr const char* kInSnapshot = "a snapshot stands for it";
 inline constexpr const char* kUnknown = "nothing: what became of it is unknown";
 inline constexpr const char* kRefused = "an error: nothing has happened";
-inline constexpr const char* kLost = "nothing: the connection was over";
-inline constexpr const char* kNeverSent = "nothing: the leader took no connection";
+// Whether the request was sent makes no difference: a killed process closes its connections, while
+// a machine without power leaves them open.
+inline constexpr const char* kLost = "nothing: the leader did not reply";
 
 // The first, in the order of the simulated world (what is in the real one alone comes in its own),
 // of what the two did not decide alike. None: they agree.

@@ -59,8 +59,9 @@ void FaultInjector::find_leader(PlannedFault& fault) const {
   if (fault.node != sim::kWhoLeads && fault.peer != sim::kWhoLeads) return;
   const std::uint32_t members = cluster_.nodes().back().value();
   NodeId found = cluster_.leader();
-  for (std::uint32_t n = members; n > 0; --n)
-    if (found.is_none() || !cluster_.runs(found)) found = NodeId(n);
+  if (const std::vector<NodeId> running = cluster_.running();
+      found.is_none() || !cluster_.runs(found))
+    found = running.empty() ? NodeId(members) : running.back();
   if (fault.node == sim::kWhoLeads) fault.node = found;
   if (fault.peer == sim::kWhoLeads) fault.peer = found;
   if (fault.peer == fault.node) fault.peer = NodeId(fault.node.value() % members + 1);
@@ -71,6 +72,7 @@ void FaultInjector::inject(std::size_t index, Time now) {
   find_leader(fault);
   switch (fault.kind) {
     case FaultKind::delay:
+    case FaultKind::black_hole:
     case FaultKind::partition: set_link(index, true); break;
     case FaultKind::hold:
       for (const Way& way : ways_of(fault)) way.relay.hold_next(way.direction, fault.by, fault.lsn);
@@ -83,8 +85,13 @@ void FaultInjector::inject(std::size_t index, Time now) {
         way.relay.corrupt_next(fault.part, fault.lsn, static_cast<int>(fault.count), way.direction);
       break;
     case FaultKind::crash:
+    case FaultKind::stop:
       has_crashed_[index] = cluster_.runs(fault.node);
-      if (has_crashed_[index]) cluster_.kill(fault.node);
+      if (!has_crashed_[index]) break;
+      if (fault.kind == FaultKind::crash)
+        cluster_.kill(fault.node);
+      else
+        cluster_.stop(fault.node);
       pauses_.erase(fault.node);
       break;
     case FaultKind::pause:
@@ -102,6 +109,7 @@ void FaultInjector::end(std::size_t index) {
   const PlannedFault& fault = faults_[index];
   switch (fault.kind) {
     case FaultKind::delay:
+    case FaultKind::black_hole:
     case FaultKind::partition: set_link(index, false); break;
     case FaultKind::pause:
       if (pauses_[fault.node].erase(index) > 0 && pauses_[fault.node].empty())
@@ -114,16 +122,17 @@ void FaultInjector::end(std::size_t index) {
   }
 }
 
-// Begins or ends a delay or a partition.
+// Begins or ends a delay, a partition or a black hole.
 void FaultInjector::set_link(std::size_t index, bool on) {
   const PlannedFault& fault = faults_[index];
-  const bool blocks = fault.kind == FaultKind::partition;
+  const bool blocks = fault.kind != FaultKind::delay;
   for (const Way& way : ways_of(fault, blocks ? fault.direction : Direction::to_peer)) {
-    std::set<std::size_t>& in_force = in_force_[{way.from, way.to, fault.kind}];
+    std::set<std::size_t>& in_force =
+        in_force_[{way.from, way.to, blocks ? FaultKind::partition : fault.kind}];
     if (on)
       in_force.insert(index);
-    else
-      in_force.erase(index);
+    else if (in_force.erase(index) > 0 && fault.kind == FaultKind::black_hole)
+      way.relay.cut();
     Duration longest;
     for (const std::size_t one : in_force) longest = std::max(longest, faults_[one].by);
     if (blocks)

@@ -59,7 +59,7 @@ class FaultInjector {
   // each node.
   std::map<std::tuple<NodeId, NodeId, sim::FaultKind>, std::set<std::size_t>> in_force_;
   std::map<NodeId, std::set<std::size_t>> pauses_;
-  std::vector<bool> has_crashed_;     // by fault: crashes that took a node down
+  std::vector<bool> has_crashed_;     // by fault: crashes and stops that took a node down
   std::vector<std::size_t> damages_;  // the `damage_disk` faults that wait for their node's restart
   std::vector<WakeUp> wake_ups_;
 };

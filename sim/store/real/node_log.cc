@@ -26,6 +26,7 @@ bool is_change_of_state(FactKind kind) {
     case FactKind::foreign_cluster:
     case FactKind::misplaced:
     case FactKind::place_taken:
+    case FactKind::commit_disputed:
     case FactKind::identity_settled:
     case FactKind::unknown_format:
     case FactKind::log_cut:
@@ -48,6 +49,7 @@ bool is_change_of_state(FactKind kind) {
 
 bool NodeLog::is_said(const Fact& fact) {
   if (fact.kind == FactKind::unknown_format) return !newer_peers_.insert(fact.peer).second;
+  if (fact.kind == FactKind::commit_disputed) return !disputing_peers_.insert(fact.peer).second;
   if (fact.kind == FactKind::peer_connected) turned_away_.erase(fact.peer);
   if (fact.kind != FactKind::foreign_cluster && fact.kind != FactKind::misplaced &&
       fact.kind != FactKind::place_taken)

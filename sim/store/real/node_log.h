@@ -61,6 +61,7 @@ class NodeLog {
   Lsn refused_;                       // found no room; none: there is room
   std::set<NodeId> full_peers_;
   std::set<NodeId> newer_peers_;  // have sent what this release can't read
+  std::set<NodeId> disputing_peers_;
   std::map<NodeId, std::pair<FactKind, std::uint64_t>> turned_away_;  // and why
   std::map<NodeId, Link> links_;
   bool is_unsteady_ = false;  // one of them

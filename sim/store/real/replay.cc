@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/model/sweep_result.h"
 #include "reports/model/warning.h"
 #include "sim/harness/world/node_names.h"
 #include "sim/store/nodes/store_settings.h"
@@ -65,6 +66,36 @@ void play(const sim::Course& course, const PlayOptions& options,
   result.broken = played.broken;
 }
 
+void compare_with_real(const sim::Scenario& scenario, const sim::Course& course,
+                       const PlayOptions& options, reports::RealReplayResult& result) {
+  result.cluster = course.cluster;
+  result.notes = warning_lines(course.observations);
+  if (is_not_for_real(scenario, course, result)) {
+    result.outcome = "not_for_real";
+    return;
+  }
+  count(course, result);
+  if (course.node.elects())
+    result.owed = {"all nodes that run hold the same log, byte for byte (L1)",
+                   "each write that was told OK is in it (S1)",
+                   "what the clients were told is linearizable (S15)"};
+  if (course.node.elects() && !course.must_recover) {
+    result.owed.erase(result.owed.begin());
+    result.owed.front() = "each write that was told OK is in the most up-to-date log (S1)";
+  }
+  for (;;) {
+    play(course, options, result);
+    // What is owed doesn't rest on speed.
+    if (!result.broken.empty() || !result.parting || result.plays == kMostPlays ||
+        result.late_us < kTooLate.us())
+      return;
+    result.notes.push_back(
+        "Attempt " + std::to_string(result.plays) + " does not count: this machine was " +
+        std::to_string(result.late_us / 1000) + " ms late (" + result.parting->about + ": " +
+        result.parting->simulated + "; for real: " + result.parting->real + ").");
+  }
+}
+
 }  // namespace
 
 reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::uint64_t seed,
@@ -76,36 +107,17 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   result.simulated =
       sim::command_for(sim::StoreKind(), "replay", scenario.file, seed).with({"--trace"}).line();
   const sim::Course course = sim::course_of(scenario, seed);
-  if (course.violated) {
-    result.outcome = "broken";
-    const std::string advice = sim::StoreKind().advice_on(scenario, seed, *course.violated);
-    result.broken = course.violated->sentence + (advice.empty() ? "" : "; " + advice) + " (check " +
-                    course.violated->check +
-                    ", in the simulator; nothing was run with real processes)";
-    return result;
-  }
-  result.cluster = course.cluster;
-  result.notes = warning_lines(course.observations);
-  if (is_not_for_real(scenario, course, result)) {
-    result.outcome = "not_for_real";
-    return result;
-  }
-  count(course, result);
-  if (course.node.elects())
-    result.owed = {"all nodes that run hold the same log, byte for byte (L1)",
-                   "each write that was told OK is in it (S1)",
-                   "what the clients were told is linearizable (S15)"};
-  for (;;) {
-    play(course, options, result);
-    // What is owed doesn't rest on speed.
-    if (!result.broken.empty() || !result.parting || result.plays == kMostPlays ||
-        result.late_us < kTooLate.us())
-      return result;
-    result.notes.push_back(
-        "Attempt " + std::to_string(result.plays) + " does not count: this machine was " +
-        std::to_string(result.late_us / 1000) + " ms late (" + result.parting->about + ": " +
-        result.parting->simulated + "; for real: " + result.parting->real + ").");
-  }
+  // With an unmet expectation, the user wants to know whether real processes do the same.
+  if (!course.violated || reports::is_expectation(course.violated->check))
+    compare_with_real(scenario, course, options, result);
+  if (!course.violated || result.outcome == "differs" || result.outcome == "broken") return result;
+  const std::string advice = sim::StoreKind().advice_on(scenario, seed, *course.violated);
+  result.outcome = "broken";
+  result.is_only_unexpected = result.plays > 0;
+  result.broken = course.violated->sentence + (advice.empty() ? "" : "; " + advice) + " (check " +
+                  course.violated->check + ", in the simulator" +
+                  (result.plays > 0 ? ")" : "; nothing was run with real processes)");
+  return result;
 }
 
 }  // namespace quorate::cli

@@ -41,7 +41,7 @@ std::string outcome(const std::string& keys, const std::string& expect) {
 
 TEST_CASE("expectations: only the workload's requests count") {
   const std::string right = R"("ok": 5, "timeout": 0, "error": 0, "lost": 0, "last_lsn": 5,
-      "write_ms": {"min": 500, "max": 1100}, "leader": "leader",
+      "write_ms": {"min": 500, "max": 1600}, "leader": "leader",
       "reached": ["sometimes_write_ok"])";
   CHECK(outcome(kSlowWrites, right) == "passed");
   const RunResult run = run_expecting(kSlowWrites, right);
@@ -64,8 +64,21 @@ TEST_CASE("expectations: a file that counts the added write passes, and is told 
   CHECK(outcome(kSlowWrites, R"("ok": 6)") == R"(write "ok": 5)");
   CHECK(outcome(kSlowWrites, R"("ok": 6, "last_lsn": 6)") ==
         R"(write "ok": 5, and write "last_lsn": 5)");
-  CHECK(outcome(kLateAcks, R"("reached": ["sometimes_write_ok"])") ==
-        "leave out sometimes_write_ok");
+}
+
+TEST_CASE("expectations: the added write does not make up for one that has failed") {
+  CHECK(outcome(kLateAcks, R"("ok": 1)") == "expect_answers");
+  CHECK(outcome(kLateAcks, R"("last_lsn": 1)") == "expect_answers");
+  CHECK(outcome(kLateAcks, R"("reached": ["sometimes_write_ok"])") == "expect_reached");
+}
+
+TEST_CASE("expectations: a failure names the request that has broken them") {
+  const auto culprit = [](const std::string& keys, const char* expect) {
+    return run_expecting(keys, expect).violated()->requests.at(0);
+  };
+  CHECK(culprit(kSlowWrites, R"("write_ms": {"min": 500, "max": 600})") == 0);
+  CHECK(culprit(kSlowWrites, R"("ok": 3)") == 3);
+  CHECK(culprit(kLateAcks, R"("ok": 4)") == 1);
 }
 
 TEST_CASE("expectations: the time of a write needs a successful write of the workload") {
@@ -98,6 +111,12 @@ TEST_CASE("expectations: a digest that was not compared is reported") {
   const RunResult run = run_expecting(R"("seed": 2)", R"("digest": "0123456789abcdef")");
   CHECK_FALSE(run.has_failed());
   CHECK(run.coverage.not_looked_at.size() == 1);
+}
+
+TEST_CASE("expectations: a digest from the first release's files passes, with a remark") {
+  const RunResult run = run_expecting(R"("seed": 1)", R"("digest": "02502d90fab2082b")");
+  CHECK_FALSE(run.has_failed());
+  CHECK(texts_of(run.coverage.observations, Observation::Kind::remark).size() == 1);
 }
 
 TEST_CASE("expectations: the leader at the end") {

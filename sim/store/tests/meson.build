@@ -1,9 +1,9 @@
 # sim/store/tests: tests of the harness that take the store as their subject.
 store_tests += {'sim/store/tests': [
   'asks_leader', 'classics', 'damaged', 'events', 'expectations', 'expected_answers', 'explore',
-  'fault_notices', 'go_on', 'keys_page', 'liveness', 'long_waits', 'lying_sync', 'node_names',
-  'overlaps', 'picture', 'pipelined_sessions', 'plan', 'rare_runs', 'run', 'scenario_errors',
-  'scenario_json', 'scenarios', 'schema', 'sessions', 'short_timeouts', 'shrink', 'sides',
-  'swarm_reach', 'sweep', 'variations', 'write_scenario']}
+  'fault_notices', 'go_on', 'liveness', 'long_waits', 'lying_sync', 'node_names',
+  'overlaps', 'picture', 'pipelined_sessions', 'plain_scenarios', 'plan', 'rare_runs',
+  'real_starts', 'run', 'scenario_errors', 'scenario_json', 'scenarios', 'sessions',
+  'short_timeouts', 'shrink', 'sides', 'swarm_reach', 'sweep', 'variations', 'write_scenario']}
 
 fuzzers += {'scenario': files('scenario_fuzz.cc')}

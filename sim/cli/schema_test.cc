@@ -1,10 +1,9 @@
 // Generates the JSON Schema of scenarios from the tables of keys.
 #include <doctest/doctest.h>
 
+#include "sim/cli/generated_fixture.h"
 #include "sim/harness/scenario/scenario_keys.h"
 #include "sim/store/check/probes.h"
-#include "sim/store/tests/generated_fixture.h"
-#include "sim/store/tests/store_fixture.h"
 
 namespace schema_test {
 namespace {
@@ -28,7 +27,7 @@ TEST_CASE("schema: the published schema is up to date") {
   check_generated("scenarios/schema/scenario.schema.json",
                   SchemaWriter(meaning_of, of_probe())
                       .with_time_units()
-                      .text(store_format().shape(), "A quorate scenario",
+                      .text(shape_of_all_scenarios(), "A quorate scenario",
                             "sim/harness/scenario/scenario_keys.cc"));
 }
 

@@ -4,10 +4,9 @@
 #include <list>
 #include <map>
 
+#include "sim/cli/generated_fixture.h"
 #include "sim/harness/check/black_box_checker.h"
 #include "sim/harness/scenario/scenario_keys.h"
-#include "sim/store/tests/generated_fixture.h"
-#include "sim/store/tests/store_fixture.h"
 
 namespace keys_page_test {
 namespace {
@@ -17,7 +16,7 @@ using namespace quorate::sim::reading;
 
 constexpr const char* kOpening = R"(# Scenario keys
 
-<!-- Generated from sim/harness/scenario and sim/store; hacking.md says how. Do not edit. -->
+<!-- Generated from the parsers' tables of keys; hacking.md says how. Do not edit. -->
 
 This page lists the keys of [a scenario](scenarios.md). Those of [the system
 file](programs.md#the-system-file) and of [the cluster file](store/cluster.md) are elsewhere.
@@ -95,8 +94,8 @@ std::string value_of(const Shape& shape, std::string_view key) {
     }
     case ShapeKind::either:
       return value_of(shape.variants[0], key) + " or " + value_of(shape.variants[1], key);
+    case ShapeKind::map: return "object";
     case ShapeKind::object:
-    case ShapeKind::map:
     case ShapeKind::any:
     case ShapeKind::variants: break;
   }
@@ -125,7 +124,7 @@ std::string line_of(const KeyShape& key, const Shape& object) {
 class PageWriter {
  public:
   std::string text() {
-    add(store_format().shape(), "The scenario");
+    add(shape_of_all_scenarios(), "The scenario");
     std::string page(kOpening);
     for (const Section& each : sections_) {
       page += "\n## " + std::string(each.title) + "\n\n";

@@ -1,0 +1,46 @@
+// Scenarios that nobody has chosen end with real processes as they do in the simulator.
+#include <doctest/doctest.h>
+
+#include "core/base/thorough_fixture.h"
+#include "sim/harness/commands/shell_fixture.h"
+#include "sim/store/tests/plain_scenario_fixture.h"
+
+namespace real_plain_scenarios_test {
+
+using namespace quorate;
+using Json = nlohmann::json;
+
+TEST_CASE_FIXTURE(Shell, "plain scenarios: real processes agree with the simulator") {
+  const std::uint64_t count = is_thorough() ? 200 : 4;
+  for (std::uint64_t seed = 0; seed < count; ++seed)
+    write(std::to_string(seed) + ".json", sim::PlainScenario(seed).right().dump());
+  // A run takes up to half a minute, and mostly sleeps.
+  run(R"(ls *.json | xargs -P 6 -n 1 sh -c '"$0" replay --real --json "$1" >"$1.out"' $Q)");
+  std::map<std::string, std::uint64_t> outcomes;
+  for (std::uint64_t seed = 0; seed < count; ++seed) {
+    run("cat " + std::to_string(seed) + ".json.out");
+    const std::string outcome = Json::parse(out)["outcome"];
+    ++outcomes[outcome];
+    CHECK_MESSAGE((outcome != "differs" && outcome != "broken"),
+                  sim::PlainScenario(seed).right().dump(), out);
+  }
+  CHECK(outcomes["not_for_real"] <= count / 4);
+}
+
+TEST_CASE_FIXTURE(Shell, "plain scenarios: a dead leader's silence is the same in both worlds") {
+  write("x.json", R"({"workload": {"operations": [{"at_ms": 100, "key": "x", "value": "1"},
+                                                  {"at_ms": 500, "op": "get", "key": "x"}]},
+                      "cluster": {"write_timeout_ms": 1000},
+                      "faults": [{"fault": "crash", "node": "leader", "at_ms": 400}]})");
+  CHECK_MESSAGE(run("$Q replay --real x.json") == 0, out);
+}
+
+TEST_CASE_FIXTURE(Shell, "plain scenarios: an unmet expectation is tried with real processes") {
+  write("x.json", R"({"workload": {"writes": 1}, "expect": {"ok": 1},
+                      "faults": [{"fault": "stop", "node": "follower-1"}]})");
+  CHECK(run("$Q replay --real --json x.json") == 1);
+  CHECK(Json::parse(out)["plays"] > 0);
+  CHECK(Json::parse(out)["parting"].is_null());
+}
+
+}  // namespace real_plain_scenarios_test

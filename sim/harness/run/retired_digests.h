@@ -1,0 +1,37 @@
+// The digests that the scenario files of release 0.1.0 expect.
+//
+// They are of nodes that were told that their cluster is new, so no run can have them. Users'
+// copies of those files must keep passing: such a digest is not compared, and the report says so.
+#pragma once
+
+#include <string_view>
+
+namespace quorate::sim {
+
+inline constexpr std::string_view kRetiredDigests =
+    "02502d90fab2082b 02e71fcca1979ecf 041d5549be043aca 075d4438e47158f8 0a64ec06cc9ef43e "
+    "0ab3387d029f2a4c 0bc2055849c18dee 0d900fdf5e66774a 0ef2d616af943907 188448abd34debac "
+    "18873c33e33f81df 190458044f65e6dc 1aaa2691542d94eb 1c86e835e6786e42 1f25e7d85d27c36d "
+    "1fed61b96aaa27dd 21f2bfc738df5a62 22e6d4261bcb0f61 23011ca608bb9d98 2632dda0112001e2 "
+    "2a88edf2704458e0 2b01a3a956deba6f 2ba617da363f3cc5 2f922c4504dd5cac 2f9b108cf0809b0a "
+    "311b88d17e2b78ae 3341fd39e3aedcdd 339efaeba0e160d0 33aeb83439027c7c 360c33fa07df7339 "
+    "368120e45402963c 389aced6e448ab02 3e8283caf6b0dcff 404029b41e188ec1 4293bc797fc5763b "
+    "436e0ba91bc36c67 45f0a2d698833675 4b5eeef3264f7103 4c6e942553bf23e6 4e10e09ef0ab41d5 "
+    "4edaecb83d526ae7 4f69f60efc9980c5 4fca4ec989e0c1f6 4ff5537129310642 50bf3b7d2f9f0f50 "
+    "525ee1a7019fd8c8 538c8c4a3d58b8f3 58a333ee43ff5ec8 5997700cb43dfbd5 5bc8cb54de226ed0 "
+    "5ecf5b725e10c552 6667b7f4099f8892 6a57f452b5d99b7f 6a9f974dfb9fd1f0 6c8b8b37c8a2efe2 "
+    "6e1237bbfc477471 6ec231f77e830fc7 75fbf3e4febe4fd1 764592914dd1e9f1 7aa8caa637768599 "
+    "7d7503c1609989b4 8047773e08262e12 80aadfc5fe8b9e19 8334e732dda2c997 843ca6018d5957e1 "
+    "8484144a323f0694 84f982681995ffd9 874810a4237d299d 8757f7bdb2662ca8 8bf3425706e4ac35 "
+    "8cc7c6cc7e7fa627 90ac8181972c4c6e 95456c1de74d9769 95697262894f27c2 95b738849ae80e6b "
+    "97a79011dafbebf0 9ccdb898b07f742c 9d2f906464787691 9dbac93fbdfa87c7 a8f2092a5e00f777 "
+    "ad6ec5e7524fbc24 ad8fb466923f03f7 aeac6953c0ea7e24 af657377ea591692 b6f16e00ea4a33d5 "
+    "b6f9852acff68912 b73692df1828c439 bd4f74fae845192c be1a15572dec2d1e c1b0f00112bea14a "
+    "c2b25e6a3f69842c c4e650cdbd28ea25 c8094794d351dc6e c90bb06d33245428 ca3b936f612b620f "
+    "cb7c2976c097a2ae cd0cdbad078f169d cfc5261f98432e10 d6d76fa29ed93855 d86f31f97cd861fe "
+    "dd37291f04c656e6 dd8df7ed788a2fb9 e68f086514ab52d3 e7a05ca14c09e433 e9039304e0375c88 "
+    "ecddf4e0e0087a7a efdb6101aa36c223 f1ae0b725ca9968d f2fb7182fc079e7e f3e355982aeb2e92 "
+    "f56f8ec6d33ee02e f5a8ded41fd2a841 f5d76ae11cde5514 f86780ddac145285 f9429225953cd6f2 "
+    "fa6bbdca189c8795 ffefbdbc92de244d ";
+
+}  // namespace quorate::sim
