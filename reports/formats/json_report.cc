@@ -516,6 +516,11 @@ void map_fault_pair(const JsonMapping& json, FaultPair& pair) {
   json["runs"].count(pair.runs);
 }
 
+void map_injected(const JsonMapping& json, FaultCounts& counts) {
+  for (std::size_t i = 0; i < counts.by_family.size(); ++i)
+    json[kFaultFamilies[i].key].count(counts.by_family[i]);
+}
+
 void map_requests(const JsonMapping& json, RequestCount& count) {
   json["verb"].text(count.verb);
   json["asked"].count(count.asked);
@@ -578,6 +583,8 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["needed_probes"].texts(sweep.needed_probes);
   if (json.has("drills", !sweep.drills.empty())) json["drills"].list(sweep.drills, map_drill);
   if (json.has("needs_drills", sweep.needs_drills)) json["needs_drills"].flag(sweep.needs_drills);
+  if (json.has("injected", sweep.injected.has_value()))
+    map_injected(json["injected"], sweep.injected ? *sweep.injected : sweep.injected.emplace());
   json["fault_pairs"].list(sweep.fault_pairs, map_fault_pair);
   json.derived("failure_rate_below", failure_rate_bound(sweep));
   map_failures(json, sweep);

@@ -209,6 +209,10 @@ Summary summarize(const SweepResult& sweep) {
   summary.objections = objections_to(sweep);
   for (Warning& warning : warnings_of(sweep))
     (warning.is_allowed ? summary.allowed : summary.warnings).push_back(std::move(warning));
+  // A run that dies or is given up does not report its faults.
+  const bool are_all_counted = sweep.violations == 0 && given_up_text(sweep).empty();
+  if (sweep.injected && (are_all_counted || *sweep.injected != FaultCounts()))
+    summary.injected = sweep.injected->text();
   summary.checked = what_was_checked(sweep);
   summary.tolerated = what_was_tolerated(sweep, summary.allowed);
   summary.aborts = excused_aborts(sweep.observations);

@@ -35,6 +35,7 @@ struct Summary {
   std::vector<Warning> allowed;
   std::vector<std::string> checked, tolerated, not_tested;  // a phrase for each item
   std::vector<std::string> aborts;                          // see excused_aborts()
+  std::string injected;  // "12 crashes, 1 delay", or "no faults"; empty if it is not known
   // The last line of the text is these two, joined by a colon.
   std::string word;        // "passed", "VIOLATED"
   std::string conclusion;  // "76 runs of 14 scenarios, no violation, 2 warnings"

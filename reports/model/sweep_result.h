@@ -19,6 +19,7 @@
 #include "reports/model/aimed_faults.h"
 #include "reports/model/drill.h"
 #include "reports/model/failure_rate.h"
+#include "reports/model/fault_counts.h"
 #include "reports/model/result.h"
 #include "reports/model/system_id.h"
 #include "sim/support/endings/source_line.h"
@@ -263,6 +264,7 @@ struct SweepResult {
   // Results of earlier releases have none of these.
   std::vector<JointFailures> joint_failures;  // sorted
   RunsWithFaults runs_with_faults;
+  std::optional<FaultCounts> injected;  // nothing if any part of the result has not counted them
   std::vector<Drill> drills;  // only shard 1 runs drills, and only if it found no failure
   bool needs_drills = false;  // the sweep passes only if every drill is noticed
   std::optional<std::vector<std::string>> known_files;  // sorted, without their folder

@@ -41,6 +41,7 @@ class SweepScreen {
   std::string without_failures() const {
     constexpr std::string_view kLongestLabel = "not tested  ";
     Screen rows(options_.screen_columns, kLongestLabel.size());
+    rows.wrap("injected", summary_.injected);
     rows.list("checked", summary_.checked);
     rows.list("tolerated", summary_.tolerated);
     add_aborts(rows);

@@ -67,6 +67,8 @@ class SweepText {
               listed("Calls that failed because the simulator lacks them",
                      observed(Kind::missing_call));
     text += objections_text(summary_, options_) + warnings_text(summary_, options_) + '\n';
+    if (!options_.details && summary_.has_passed_so_far() && !summary_.injected.empty())
+      text += "Injected: " + summary_.injected + ".\n";
     if (const std::optional<double> bound = failure_rate_bound(sweep_))
       text += "Each test that has passed fails in fewer than 1 of " +
               grouped(std::floor(1 / *bound), 0) + " such runs (95 % confidence).\n";
@@ -178,6 +180,7 @@ class SweepText {
   void add_coverage(Table& table) const {
     const std::size_t probes = sweep_.probes.size() + observed(Kind::assertion).size();
     if (probes > 0) table.row("probes", reached_of(probes, unreached_probes_.size()) + " reached");
+    if (!summary_.injected.empty()) table.row("injected", summary_.injected);
     if (!sweep_.fault_pairs.empty())
       table.row("faults", reached_of(sweep_.fault_pairs.size(), unmet_pairs_.size()) +
                               " pairs of kinds have struck in the same run");

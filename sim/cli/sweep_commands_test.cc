@@ -58,6 +58,24 @@ TEST_CASE("a mistake that shows in two ways has both in every report, each with 
   CHECK(seeds == sweep["violations"]);
 }
 
+TEST_CASE("a passing sweep says which faults it has injected, and so does a merge") {
+  Job job;
+  job.run(kSound);
+  CHECK(has(job.out, "injected    no faults\n"));
+  job.write("two.json", R"({"faults": [
+      {"fault": "crash", "at_ms": 1, "node": "follower-1", "restart_after_ms": 1},
+      {"fault": "corrupt", "at_ms": 1, "node": "leader", "peer": "follower-2"}]})");
+  job.run("for n in 1 2; do $Q sweep two.json --seeds 5 --shard $n/2 --results r; done");
+  CHECK(job.run("$Q merge r") == 0);
+  CHECK(has(job.out, "injected    5 crashes, 5 corruptions\n"));
+
+  json released = json::parse(job.text_of("r/shard-2-of-2.json"));
+  CHECK(released.erase("injected") == 1);
+  job.write("r/shard-2-of-2.json", released.dump());
+  CHECK(job.run("$Q merge r") == 0);
+  CHECK_FALSE(has(job.out, "injected"));
+}
+
 TEST_CASE("merged shards give the result and the kept failures of one sweep") {
   const auto timeless = [](json sweep) {
     for (const char* key : {"seconds", "shards"}) sweep.erase(key);

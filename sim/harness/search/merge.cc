@@ -139,6 +139,8 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
   sum.not_judged += part.not_judged;
   sum.runs_with_faults.finished += part.runs_with_faults.finished;
   sum.runs_with_faults.ended_by_failure += part.runs_with_faults.ended_by_failure;
+  if (!part.injected) sum.injected.reset();
+  if (sum.injected) sum.injected->add(*part.injected);
   sum.digest += part.digest;
   sum.seconds += part.seconds;
   if (part.unshown.shown_by.empty()) sum.unshown = {};

@@ -14,6 +14,7 @@
 #include "sim/harness/search/failure_file.h"
 #include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/failure_story.h"
+#include "sim/harness/search/fault_family.h"
 #include "sim/harness/search/repository_path.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/sums.h"
@@ -49,6 +50,7 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
   result_.version = QUORATE_VERSION;
   result_.grouping = FailureFile::kPresentGrouping;
   result_.mistake = kind.mistake();
+  result_.injected.emplace();
   for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});
   for (const Scenario& scenario : scenarios) {
     reports::SweptScenario& swept = result_.scenarios.emplace_back();
@@ -151,6 +153,9 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
 }
 
 void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
+  for (const FaultFate& fate : result.fault_fates)
+    if (fate.injection != FaultFate::Injection::never)
+      result_.injected->add(fault_family(fate.kind));
   Struck& struck = struck_[run.scenario];
   const std::size_t listed = scenarios_[run.scenario].faults.size();
   struck.listed.resize(listed);
