@@ -51,6 +51,23 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
   CHECK(has(shell.err, "can't be rebuilt"));
 }
 
+TEST_CASE("short story: a failed expectation is not shrunk, and no screen offers that") {
+  Shell shell;
+  SUBCASE("of a count") {
+    shell.write("a.json", R"({"workload": {"writes": 5}, "expect": {"ok": 2}})");
+  }
+  SUBCASE("of one answer") {
+    shell.write("a.json", R"({"faults": [{"fault": "crash", "at_ms": 1, "node": "leader"}],
+        "workload": {"operations": [{"at_ms": 20, "key": "a", "value": "1", "expect": "ok"}]}})");
+  }
+  for (const std::string command : {"replay", "replay --details", "sweep"}) {
+    CHECK(shell.run("$Q " + command + " a.json") == 1);
+    CHECK_FALSE(has(shell.out, " shrink "));
+  }
+  CHECK(shell.run("$Q shrink a.json") == 2);
+  CHECK((shell.out.empty() && has(shell.err, "only an expectation fails")));
+}
+
 TEST_CASE("short story: its rows do not depend on whether the nodes' names have digits") {
   Shell shell;
   const auto times_with = [&shell](const std::string& suffix) {

@@ -39,6 +39,10 @@ int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request) {
     const sim::RunResult run =
         sim::run_one(tested.kind, kept.scenario, seed, {.checks_repeats = false});
     if (!run.cannot_run().empty()) throw sim::CannotRun(run.cannot_run());
+    if (run.violated() && reports::is_expectation(run.violated()->check))
+      throw BadInput(request.run.file +
+                     ": only an expectation fails, and a smaller scenario would miss it for "
+                     "another reason, so it is not shrunk; `replay --trace` shows what happened");
     throw BadInput(request.run.file + ": with seed " + std::to_string(seed) +
                    " no check is violated, so there is nothing to shrink" +
                    (kept.caveat().empty() ? "" : ": it has " + kept.caveat()));

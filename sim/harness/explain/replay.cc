@@ -157,6 +157,8 @@ void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t s
   if (result.short_story)
     result.short_story->replay = command_for(kind, "replay", file, seed).line();
   result.explain = command_for(kind, "why", file, seed).with({"--page", "why.html"}).line();
+  if (!result.violations.empty() && reports::is_expectation(result.violations.front().check))
+    return;
   // What is shrunk must not be what is written.
   const bool is_taken = ('/' + file).ends_with("/smaller.json");
   result.shrink = command_for(kind, "shrink", file, seed).line() +

@@ -476,15 +476,10 @@ class Shrinker {
 
 std::optional<Shrunk> shrink(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ShrinkOptions& options) {
-  Scenario whole = pinned(kind, scenario, seed);
-  // The expectations describe the whole run, so they are kept only if no other check fails.
-  Scenario bare = whole;
+  Scenario bare = pinned(kind, scenario, seed);
   drop_expectations(bare);
   Shrinker shrinker(kind, options);
-  if (!shrinker.begin(bare)) {
-    whole.expect.digest.reset();
-    if (!shrinker.begin(whole)) return {};
-  }
+  if (!shrinker.begin(bare)) return {};
   Shrunk shrunk = shrinker.go();
   shrunk.scenario.about = about_found("Shrunk", kind, scenario, seed, shrunk.violated);
   return shrunk;

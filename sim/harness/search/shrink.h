@@ -21,8 +21,7 @@
 namespace quorate::sim {
 
 struct Shrunk {
-  // Breaks that check with its own seed, and says what it is. It expects nothing, unless that is
-  // what was broken.
+  // Breaks that check with its own seed, and says what it is. It expects nothing.
   Scenario scenario;
   Violated violated;
   std::string was;  // "5 nodes, 3 clients, 42 requests, 7 faults"
@@ -56,8 +55,9 @@ struct ShrinkOptions {
   bool keeps_group = false;
 };
 
-// Nothing, if no check is broken with that seed. Unless time or an interrupt ends the search, the
-// same arguments give the same result with any number of jobs.
+// Nothing, if no check is broken with that seed. Expectations do not count: they describe the whole
+// run, and a smaller one would miss them trivially. Unless time or an interrupt ends the search,
+// the same arguments give the same result with any number of jobs.
 std::optional<Shrunk> shrink(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ShrinkOptions& options = {});
 

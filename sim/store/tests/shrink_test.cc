@@ -159,31 +159,6 @@ TEST_CASE("shrink: a run in which nothing is broken, is left as it is") {
   CHECK_FALSE(shrink(StoreKind(sound_rules()), general_swarm(), 1));
 }
 
-TEST_CASE("shrink: what was expected and did not come, goes on being expected") {
-  Scenario scenario;
-  scenario.file = "six.json";
-  scenario.workload.writes = {5, 5};
-  scenario.workload.clients = {3, 3};
-  scenario.expect.ok = Range{6, 6};
-  const auto shrunk = shrink(StoreKind(sound_rules()), scenario, 1);
-  REQUIRE(shrunk);
-  CHECK(shrunk->violated.check == "expect_answers");
-  CHECK(shrunk->scenario.expect.ok == Range{6, 6});
-  CHECK(shrunk->violated.sentence.ends_with("the scenario expects 6, but it was 5"));
-  CHECK(shrunk->scenario.workload.clients == Range{1, 1});
-}
-
-TEST_CASE("shrink: what a mistake breaks, is not broken without it in the end either") {
-  const Scenario scenario = read_scenario_file(
-      std::string(QUORATE_SOURCE_ROOT) + "/scenarios/ack_just_after_the_deadline.json");
-  const Rules& rules = rules_with("ok_at_deadline");
-  const auto shrunk = shrink(StoreKind(rules), scenario, 1);
-  REQUIRE(shrunk);
-  StoreRunner runner;
-  CHECK(runner.run(shrunk->scenario, shrunk->scenario.seed, rules).violated());
-  CHECK_FALSE(runner.run(shrunk->scenario, shrunk->scenario.seed, sound_rules()).violated());
-}
-
 TEST_CASE("shrink: requests that are written down, are left out one by one") {
   Scenario scenario;
   for (std::int64_t n = 0; n < 20; ++n)

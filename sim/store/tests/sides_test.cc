@@ -1,7 +1,7 @@
 // Partitions with named sides, and faults without a time.
 #include <doctest/doctest.h>
 
-#include "sim/harness/search/shrink.h"
+#include "sim/harness/search/simpler.h"
 #include "sim/store/tests/store_fixture.h"
 
 namespace sides_test {
@@ -66,9 +66,15 @@ TEST_CASE("sides: shrinking takes nodes out of them") {
           "faults": [{"fault": "partition", "at_ms": 10, "for_ms": 900, "sides":
             [["leader", "follower-1"], ["follower-2", "follower-3", "follower-4"]]}]})",
       "x");
-  const std::optional<Shrunk> shrunk = shrink(StoreKind(), scenario, 1, {});
-  REQUIRE(shrunk);
-  CHECK(shrunk->scenario.faults.at(0).sides ==
+  Scenario smallest = pinned(StoreKind(), scenario, 1);
+  for (int followers = 4; followers > 1; --followers)
+    for (const Simplification& reduction : kReductions)
+      reduction.offer(StoreKind(), Scenario(smallest), [&](const Scenario& copy) {
+        if (copy.faults.empty()) return false;
+        smallest = copy;
+        return true;
+      });
+  CHECK(smallest.faults.at(0).sides ==
         std::vector<std::vector<std::string>>{{"leader"}, {"follower-1"}});
 }
 
