@@ -26,7 +26,7 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends g++ meson ninja-build pkgconf doctest-dev \
-            nlohmann-json3-dev libcli11-dev libdeflate-dev libarchive-dev nettle-dev
+            nlohmann-json3-dev libcli11-dev libdeflate-dev libarchive-dev nettle-dev libdw-dev
           meson setup build
           meson compile -C build quorate
           install -D build/sim/cli/quorate .quorate/quorate
@@ -46,7 +46,7 @@ jobs:
       - name: Prepare
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 libnettle8
+          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 libnettle8 libdw1
           sh -ec "$PREPARE"
       - name: Sweep
         env: {SHARD: "${{ matrix.shard }}/${{ strategy.job-total }}"}
@@ -75,7 +75,7 @@ jobs:
       - name: Prepare
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 libnettle8
+          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 libnettle8 libdw1
           sh -ec "$PREPARE"
       - name: Merge
         run: |
