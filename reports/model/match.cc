@@ -116,7 +116,13 @@ std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResu
   for (const SeenMessage& one : failure->messages) {
     // A file may list a line without the exit code that precedes it in the message.
     const std::string shape = shape_of(one.text);
-    if (!expected.contains(shape) && !expected.contains(sim::between(shape, "exit code : ")))
+    const auto is_expected = [&](const std::string& text) {
+      // A secret may be hidden in only one of them.
+      return sim::endings::compare({.message = text}, {.message = shape}) <=
+             sim::endings::Likeness::moved;
+    };
+    if (std::ranges::none_of(expected, is_expected) &&
+        !expected.contains(sim::between(shape, "exit code : ")))
       others.push_back(one.text);
   }
   return others;

@@ -11,6 +11,7 @@
 #include "reports/model/sweep_result.h"
 #include "sim/harness/world/choice.h"
 #include "sim/support/system/cache.h"
+#include "sim/support/text/secrets.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
@@ -104,22 +105,11 @@ std::string Invocation::fingerprint() const {
   return reports::hex16(mix(reports::fingerprint_of(all))).substr(0, 4);
 }
 
-std::string Invocation::without_values(std::string text) const {
-  constexpr std::size_t kShortest = 8;
-  // Each line of a value counts by itself, as a message may have only one of them.
-  std::multimap<std::size_t, std::pair<std::string, std::string>, std::greater<>> longest_first;
+std::string Invocation::without_values(std::string_view text) const {
+  Secrets secrets;
   for (const auto& [name, value] : variables)
-    for (const std::string& line : split_lines(value))
-      if (trimmed(line).size() >= kShortest &&
-          !starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"}))
-        longest_first.emplace(trimmed(line).size(),
-                              std::pair(std::string(trimmed(line)), '$' + name));
-  for (const auto& [size, replacement] : longest_first) {
-    const auto& [value, name] = replacement;
-    for (std::size_t at = 0; (at = text.find(value, at)) != text.npos; at += name.size())
-      text.replace(at, size, name);
-  }
-  return text;
+    if (!starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"})) secrets.add_variable(name, value);
+  return secrets.hidden_in(text);
 }
 
 }  // namespace quorate::sim::program

@@ -34,7 +34,7 @@ struct Invocation {
   std::string fingerprint() const;
   // Returns `text` with $NAME for each variable's value that is long enough to be recognised,
   // except for Cargo's variables about the package.
-  std::string without_values(std::string text) const;
+  std::string without_values(std::string_view text) const;
 
   Arguments words;
   std::string folder;

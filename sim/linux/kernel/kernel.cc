@@ -274,12 +274,14 @@ unsigned Kernel::due_events(Machine& machine, const Thread& asking, FileNumber f
 
 void Kernel::print(Machine& machine, const Process& process, Log& log,
                    std::string_view bytes) const {
-  constexpr std::size_t kLongestLine = 1000;  // the rest of a longer one is dropped
+  // A longer line ends with "...", by which the start of a secret that was cut is recognised.
+  constexpr std::size_t kLongestLine = 1000;
   std::string& line = log.unfinished_line;
   machine.bytes_printed += bytes.size();
   for (;;) {
     const std::size_t end = bytes.find('\n');
-    line += bytes.substr(0, std::min(end, kLongestLine - line.size()));
+    line += bytes.substr(0, std::min(end, kLongestLine + 1));
+    if (line.size() > kLongestLine) line.replace(kLongestLine, line.npos, "...");
     if (end == bytes.npos) return;
     ++machine.lines_printed;
     check_output_and_files(machine);

@@ -137,6 +137,26 @@ TEST_CASE_FIXTURE(ForeignText, "foreign text: a known failure stays known with a
   CHECK(only_failure().at("known") == true);
 }
 
+TEST_CASE_FIXTURE(ForeignText, "foreign text: a password may happen to be a word of a message") {
+  write("fail.sh", "echo 'cannot reach postgres'; exit 1");
+  write("pw", "postgres");
+  sweep_system();
+  run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
+  for (const char* const password : {"madeup-password", "postgres"}) {
+    write("pw", password);
+    sweep_system();
+    CHECK(only_failure().value("known", false));
+    CHECK_FALSE(mentions("known_covers_more"));
+  }
+}
+
+TEST_CASE_FIXTURE(ForeignText, "foreign text: a long line that is cut within a secret hides it") {
+  write("fail.sh", R"(printf '%990s%s\n' token= "$PW"; exit 1)");
+  CHECK(run("$Q replay s.json system.json --logs logs; cat logs/*") == 0);
+  CHECK(mentions("token={secret:PW}..."));
+  CHECK_FALSE(mentions("madeup"));
+}
+
 TEST_CASE_FIXTURE(ForeignText, "foreign text: an output that keeps secrets says so") {
   CHECK(run("$Q replay s.json system.json --files files --history history") == 1);
   CHECK(says("--files may have the values of these secrets: PW"));

@@ -24,21 +24,27 @@ Names words_of_pattern(const std::string& pattern) {
   return words;
 }
 
-// Returns whether `word` may be `hidden` with a value in place of its $NAME.
-bool may_reveal(const std::string& hidden, const std::string& word) {
-  const std::size_t first = hidden.find('$');
-  if (first == hidden.npos || contains_any(word, {"$"})) return false;
+// Returns the word with a bare $ for each $NAME and {secret:NAME}.
+std::string with_bare_placeholders(std::string word) {
   const auto is_in_name = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
-  const std::string before = hidden.substr(0, first);
-  const std::string after(
-      std::find_if_not(hidden.begin() + static_cast<std::ptrdiff_t>(hidden.rfind('$')) + 1,
-                       hidden.end(), is_in_name),
-      hidden.end());
+  for (std::size_t at = 0; (at = word.find('$', at)) != word.npos;)
+    for (++at; at < word.size() && is_in_name(word[at]);) word.erase(at, 1);
+  for (std::size_t at = 0; (at = word.find("{secret:")) != word.npos;)
+    word.replace(at, std::min(word.find('}', at), word.size()) + 1 - at, 1, '$');
+  return word;
+}
+
+// Returns whether `word` may be `pattern` with a value in place of its placeholder.
+bool may_reveal(const std::string& pattern, const std::string& word) {
+  const std::string hidden = with_bare_placeholders(pattern);
+  const std::size_t first = hidden.find('$');
+  if (first == hidden.npos || contains_any(word, {"$", "{secret:"})) return false;
+  const std::string before = hidden.substr(0, first), after = hidden.substr(hidden.rfind('$') + 1);
   return word == "*" || (word.starts_with(before) && word.ends_with(after) &&
                          word.size() > before.size() + after.size());
 }
 
-// A value is hidden only where its variable is set.
+// A value is hidden only while a variable or a secret has it.
 Likeness compare_patterns(const std::string& one, const std::string& other) {
   if (one == other) return Likeness::identical;
   const auto may_be_equal = [](const std::string& word, const std::string& other_word) {
@@ -47,6 +53,12 @@ Likeness compare_patterns(const std::string& one, const std::string& other) {
   return std::ranges::equal(words_of_pattern(one), words_of_pattern(other), may_be_equal)
              ? Likeness::moved
              : Likeness::related;
+}
+
+// In the name of a type, a $ is no placeholder: Java writes "Outer$Inner".
+Likeness compare_names(const std::string& one, const std::string& other) {
+  return one == other || contains_any(one + other, {"{secret:"}) ? compare_patterns(one, other)
+                                                                 : Likeness::related;
 }
 
 // Returns whether one of the names is the other with further parts in front.
@@ -123,10 +135,9 @@ bool is_place_in_source(const std::string& word) {
 Likeness compare(const Signature& one, const Signature& other) {
   if (one.check != other.check || one.cause_of_loss != other.cause_of_loss)
     return Likeness::different;
-  if (one.program != other.program || one.role != other.role || one.kind != other.kind ||
-      one.origin != other.origin)
-    return Likeness::related;
-  return std::max({compare_patterns(one.subtest, other.subtest),
+  if (one.program != other.program || one.role != other.role) return Likeness::related;
+  return std::max({compare_names(one.kind, other.kind), compare_names(one.origin, other.origin),
+                   compare_patterns(one.subtest, other.subtest),
                    compare_patterns(one.message, other.message),
                    compare_patterns(one.ending, other.ending), compare_files(one.file, other.file),
                    compare_lines(one, other), compare_functions(one.functions, other.functions),

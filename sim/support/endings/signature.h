@@ -18,8 +18,8 @@ struct Signature {
   std::string role = {};     // "db", "finally" or "ready on db"; under `quorate test`, the test
   std::string subtest = {};  // as the output names it
 
-  // How it failed. A *pattern* is text with * for each word that varies, and $NAME for the value of
-  // a variable.
+  // How it failed. A *pattern* is text with * for each word that varies, and $NAME or
+  // {secret:NAME} for a hidden value.
   std::string kind = {};           // "a lost write", "Segmentation fault", "KeyError", "deadlock"
   std::string message = {};        // a pattern
   std::string origin = {};         // the type of the first exception of a chain

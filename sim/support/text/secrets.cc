@@ -41,9 +41,21 @@ std::size_t length_of_fragment(std::string_view text, std::string_view secret) {
 
 void Secrets::add(const std::string& name, const std::string& value) {
   values_.emplace(name, value);
+  add_lines(value, placeholder_of(name), kShortestSecret);
+}
+
+void Secrets::add_variable(const std::string& name, const std::string& value) {
+  constexpr std::size_t kShortestValue = 8;
+  add_lines(value, '$' + name, kShortestValue);
+}
+
+// Each line counts by itself, as a message may have only one of them.
+void Secrets::add_lines(const std::string& value, const std::string& placeholder,
+                        std::size_t shortest) {
   for (std::string& line : split_lines(value)) {
+    if (trimmed(line).size() < shortest) continue;
     std::erase_if(line, is_quote_or_blank);
-    if (line.size() >= kShortestSecret) placeholders_.emplace(line, placeholder_of(name));
+    if (line.size() >= kShortestSecret) placeholders_.emplace(line, placeholder);
   }
 }
 
@@ -60,6 +72,7 @@ std::string Secrets::hide(std::string_view text, bool with_fragments) const {
     std::size_t longest = 1;
     std::string_view shown = text.substr(0, 1);
     for (const auto& [line, placeholder] : placeholders_) {
+      if (!with_fragments && text[0] != line[0] && text[0] != placeholder[0]) continue;
       const std::size_t length = std::max({text.starts_with(placeholder) ? placeholder.size() : 0,
                                            length_of_secret(text, line),
                                            with_fragments ? length_of_fragment(text, line) : 0});

@@ -1,4 +1,4 @@
-// Named values that no result may show, and their replacement by {secret:NAME}.
+// Named values that no result may show, and their replacement by {secret:NAME} or $NAME.
 #pragma once
 
 #include <map>
@@ -12,6 +12,9 @@ class Secrets {
  public:
   // A name may have several values.
   void add(const std::string& name, const std::string& value);
+  // Adds an environment variable, which may or may not be a secret. So only lines of eight bytes or
+  // more are hidden, as $NAME, and only by hidden_in().
+  void add_variable(const std::string& name, const std::string& value);
 
   bool empty() const { return values_.empty(); }
   std::set<std::string> names() const;
@@ -29,6 +32,7 @@ class Secrets {
   std::string revealed_in(std::string text) const;
 
  private:
+  void add_lines(const std::string& value, const std::string& placeholder, std::size_t shortest);
   std::string hide(std::string_view text, bool with_fragments) const;
 
   std::multimap<std::string, std::string> values_;   // by name
