@@ -256,6 +256,8 @@ void map_short_story(const JsonMapping& json, ShortStory& story) {
   if (json.has("holds", !story.holds.empty())) map_clues(json["holds"], story.holds);
   if (!json.has("shrunk_to", !story.shrunk_to.empty())) return;
   json["shrunk_to"].text(story.shrunk_to);
+  if (json.has("partly_shrunk", story.is_partly_shrunk))
+    json["partly_shrunk"].flag(story.is_partly_shrunk);
   json["scenario"].text(story.scenario);
   json["seed"].count(story.seed);
 }
@@ -285,6 +287,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   if (json.has("build_ids", !run.build_ids.empty())) json["build_ids"].texts(run.build_ids);
   json.derived("trace", JsonList());
   json["repro"].text(run.repro);
+  if (json.has("saved_repro", !run.saved_repro.empty())) json["saved_repro"].text(run.saved_repro);
   json["shrink"].text_or_null(run.shrink);
   json["history"].text_or_null(run.history);
   json.derived("shown_by", or_null(run.unshown.shown_by));
@@ -415,7 +418,8 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   json["shrunk"].text_or_null(failure.shrunk);
   if (json.has("shrunk_digest", !failure.shrunk.empty()))
     json["shrunk_digest"].digest(failure.shrunk_digest);
-  if (json.has("rare")) json["rare"].flag(failure.is_rare);
+  if (json.has("unshrunk", !failure.unshrunk.empty())) json["unshrunk"].text(failure.unshrunk);
+  json.derived("rare", false);  // up to 0.7.0, sweeps measured that
   if (json.has("symptoms", !failure.messages.empty()))
     json["symptoms"].list(failure.messages, map_message, sweep);
   if (json.has("sources", !failure.sources.empty())) {
@@ -447,6 +451,9 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("nearby_runs")) json["nearby_runs"].count(kept.nearby_runs);
   if (json.has("rare")) json["rare"].flag(kept.is_rare);
   if (json.has("shrunk")) json["shrunk"].text_or_null(kept.shrunk);
+  if (json.has("unshrunk", !kept.unshrunk.empty())) json["unshrunk"].text(kept.unshrunk);
+  if (json.has("missing_parts", kept.missing_parts > 0))
+    json["missing_parts"].count(kept.missing_parts);
   if (json.has("given_up", kept.is_given_up)) json["given_up"].flag(kept.is_given_up);
   if (json.has("reason", !kept.reason.empty())) json["reason"].text(kept.reason);
   if (json.has("known", kept.is_known)) json["known"].flag(kept.is_known);
@@ -556,6 +563,9 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["not_judged"].count(sweep.not_judged);
   json["digest"].digest(sweep.digest);
   json["seconds"].seconds(sweep.seconds);
+  if (json.has("limit_seconds", sweep.limit_seconds > 0))
+    json["limit_seconds"].seconds(sweep.limit_seconds);
+  if (json.has("command", !sweep.command.empty())) json["command"].text(sweep.command);
   const JsonMapping scenarios = json["scenarios"];
   scenarios.list(sweep.scenarios, map_swept, sweep);
   scenarios.require(!sweep.scenarios.empty(), "the list is empty");

@@ -1,4 +1,4 @@
-// The result of replaying a kept failure whose seed now gives a different run.
+// The result of replaying a kept failure, or a shrunk name, whose seed now gives a different run.
 #pragma once
 
 #include <cstdint>

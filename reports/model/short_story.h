@@ -48,6 +48,7 @@ struct ShortStory {
   std::string advice = {};
 
   std::vector<Node> nodes = {};
+  bool is_partly_shrunk = false;             // a limit or an interrupt has ended the shrink
   std::vector<std::string> conditions = {};  // the run's unusual settings: "syncs take up to 9 ms"
 };
 

@@ -139,13 +139,16 @@ std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
   for (const Failure& failure : sweep.failures) {
     std::uint64_t runs = 0;  // that could have shown it
     for (const auto& [scenario, rate] : rates_of(&failure, sweep)) runs += rate.runs;
+    const KeptFailure* const kept = kept_of(failure, sweep);
+    const std::optional<ReplayResult>& story =
+        is_told_by_file(failure, sweep) ? kept->story : failure.first;
     all.push_back({.check = failure.check,
-                   .cause = cause_of_failure(failure, failure.place, failure.first),
+                   .cause = cause_of_failure(failure, failure.place, story),
                    .rate = grouped(runs_of(failure)) + " of " + counted(runs, "run"),
                    .is_known = is_known(failure, sweep),
-                   .run = failure.first ? &*failure.first : nullptr,
+                   .run = story ? &*story : nullptr,
                    .failure = &failure,
-                   .kept = kept_of(failure, sweep),
+                   .kept = kept,
                    .is_tolerated = is_tolerated(failure)});
   }
   for (const KeptFailure& kept : sweep.kept)

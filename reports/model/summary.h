@@ -14,6 +14,9 @@
 
 namespace quorate::reports {
 
+// A report gives this many failures a screen each.
+inline constexpr std::size_t kMostStories = 5;
+
 // A failure that this sweep found, or a saved one that still fails. The pointers point into the
 // SweepResult.
 struct FailureSummary {

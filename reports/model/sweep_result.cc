@@ -71,6 +71,32 @@ bool is_whole(const SweepResult& sweep) {
          !sweep.stopped_early;
 }
 
+std::string longer_sweep(const SweepResult& sweep) {
+  // Rare bugs fail about one in a hundred runs of the swarm that suits them best.
+  constexpr std::uint64_t kEnoughRunsPerSwarm = 100;
+  // Finds grow with the logarithm of the time, so a slightly longer sweep would add little.
+  constexpr std::int64_t kTimesLonger = 4, kLeastMinutes = 30;
+  std::uint64_t swarms = 0, runs = 0;
+  for (const SweptScenario& scenario : sweep.scenarios) {
+    if (!scenario.is_swarm) continue;
+    ++swarms;
+    runs += scenario.runs;
+  }
+  if (sweep.command.empty() || !is_whole(sweep) || runs >= kEnoughRunsPerSwarm * swarms ||
+      sweep.last_seed >= UINT64_MAX - 1)
+    return {};
+  const std::int64_t minutes = std::llround(sweep.seconds) / 60 * kTimesLonger;
+  return sweep.command + " --for " + std::to_string(std::max(minutes, kLeastMinutes)) +
+         "m --first-seed " + std::to_string(sweep.last_seed + 1);
+}
+
+std::string overrun_text(const SweepResult& sweep) {
+  const double seconds =
+      (sweep.seconds - sweep.limit_seconds) / static_cast<double>(sweep.shards.included.size());
+  if (sweep.limit_seconds == 0 || seconds < 1) return {};
+  return wall_time(seconds) + " over --for, to finish the runs that had begun or must be made";
+}
+
 std::vector<Probe> all_probes(std::vector<Probe> probes, const Observations& observations) {
   for (const auto& [one, count] : observations)
     if (std::string name = probe_name(one); !name.empty())
@@ -108,7 +134,7 @@ KeptState state_of(const KeptFailure& kept, const SweepResult& sweep) {
     return kept.was_mended ? KeptState::failing_again : KeptState::still_failing;
   if (!kept.is_played) return KeptState::not_played;
   if (kept.was_mended) return KeptState::still_mended;
-  if (kept.is_rare) return KeptState::changed;
+  if (kept.is_rare || kept.missing_parts > 0) return KeptState::changed;
   if (!kept.is_cut_short) return KeptState::mended;
   // The sweep's own runs show the fix if the recorded rates would be a jump from them.
   const Rates now = rates_of(nullptr, sweep);
@@ -151,6 +177,11 @@ const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep) {
   for (const KeptFailure& kept : sweep.kept)
     if (failure.check == kept.check && failure.place == kept.place) return &kept;
   return nullptr;
+}
+
+bool is_told_by_file(const Failure& failure, const SweepResult& sweep) {
+  const KeptFailure* const kept = kept_of(failure, sweep);
+  return kept != nullptr && kept->fails_sweep() && !kept->shows_another;
 }
 
 std::uint64_t runs_of(const Failure& failure) { return runs_in(failure, {}); }

@@ -125,17 +125,17 @@ struct Failure {
   std::vector<BrokenSeeds> broken = {};    // in the order of the scenarios; never empty
   std::optional<ReplayResult> first = {};  // the story of broken.front().told_seed()
   QuickestRun quickest = {};
-  std::string shrunk = {};  // the quickest run as the text of a minimal scenario; may be empty
-  bool is_rare = false;     // hardly any run similar to `shrunk` fails; set by shrinking
+  std::string shrunk = {};    // the run of `first` as the text of a small scenario; may be empty
+  std::string unshrunk = {};  // the same run with all its faults written out; set with `shrunk`
   // The number of runs with a machine speed or a thread hold that tests need not tolerate.
   std::uint64_t extreme_runs = 0;
-  std::string message = {};  // the violation's sentence in the shrunk run, or else the quickest
+  std::string message = {};  // the violation's sentence in the shrunk run, or else in `first`
   std::uint64_t shrunk_digest = 0;
   // For `quorate test`: the failed test, which may have run together with others. Empty in results
   // up to 0.4.0.
   std::string test = {};
   std::vector<SeenMessage> messages = {};  // sorted; they differ in more than digits
-  // The signature of the quickest run. Missing in results up to 0.6.0.
+  // The signature of the run of `first`. Missing in results up to 0.6.0.
   std::optional<sim::endings::Signature> signature = {};
   // The distinct values of endings::lines_of() in its runs; only the first 50 in sorted order.
   std::set<std::set<std::string>> sources = {};
@@ -168,7 +168,7 @@ struct KeptFailure {
   // How many similar runs were searched for the failure because the file's own runs pass. If
   // `story` is set, the search ended at the first run that failed.
   std::uint64_t nearby_runs = 0;
-  bool is_rare = false;           // see Failure::is_rare
+  bool is_rare = false;           // see FailureFile
   std::string shrunk = {};        // a minimal failing scenario, if the file had none
   bool is_given_up = false;       // its own run has no verdict; `is_played` is then false
   std::string reason = {};        // why the run has no verdict; may be empty if it reached a limit
@@ -186,6 +186,8 @@ struct KeptFailure {
   std::optional<sim::endings::Signature> signature = {};  // from the file, or updated by a replay
   std::string released_place = {};                        // see FailureFile
   std::string other_place = {};  // with `shows_another`: the place of that other failure
+  std::string unshrunk = {};     // as in Failure, if `shrunk` comes from such a run
+  std::uint64_t missing_parts = 0;  // of a search of similar runs that shards divide
 
   bool is_accepted() const { return (is_known || !covered_by.empty()) && !shows_another; }
   bool fails_sweep() const { return story && !is_accepted(); }
@@ -270,8 +272,9 @@ struct SweepResult {
   std::optional<std::vector<std::string>> known_files;  // sorted, without their folder
   int grouping = 0;  // the version of the grouping rules; see FailureFile
   std::vector<std::string> allowed_warnings, denied_warnings;  // their names, or "all"
-  // If the swarms have had few runs, the command that goes on with further seeds. It is not stored.
-  std::string longer_sweep;
+  double limit_seconds = 0;  // --for, summed over the shards; 0: none
+  // For programs: the sweep's command, without the options that choose its seeds.
+  std::string command;
 };
 
 // A sweep gets the first of these verdicts that applies.
@@ -290,7 +293,7 @@ SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
 
 // How a kept failure has changed since the previous sweep. `changed` means that it passes now, but
-// that this does not show a fix, because the failure was too rare or the search too short.
+// that this does not show a fix, because the search of similar runs was too short for it.
 enum class KeptState {
   is_new,
   still_failing,
@@ -307,6 +310,10 @@ std::string_view words_for(KeptState state);
 // These two return the counterpart with the same check and place, or null.
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);
 const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
+
+// Returns whether the failure's file has a run that still shows it, and fails the sweep. Reports
+// then show that run.
+bool is_told_by_file(const Failure& failure, const SweepResult& sweep);
 
 std::uint64_t runs_of(const Failure& failure);
 
@@ -338,6 +345,13 @@ std::uint64_t ended_runs(const SweepResult& sweep, std::size_t scenario);
 
 // Returns whether the result includes all shards, and none was interrupted or stopped early.
 bool is_whole(const SweepResult& sweep);
+
+// If the swarms of programs have had few runs, returns the command that goes on with further seeds.
+// Otherwise returns an empty string.
+std::string longer_sweep(const SweepResult& sweep);
+
+// Returns a sentence if the sweep has taken noticeably longer than --for, and otherwise "".
+std::string overrun_text(const SweepResult& sweep);
 
 // Returns whether the check tests a scenario's `expect`.
 inline bool is_expectation(const std::string& check) { return check.starts_with("expect_"); }

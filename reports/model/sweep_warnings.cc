@@ -106,6 +106,27 @@ void add_known_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   }
 }
 
+void add_vanished_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
+  for (const KeptFailure& kept : sweep.kept)
+    if (state_of(kept, sweep) == KeptState::changed && is_whole(sweep))
+      to.push_back({WarningName::vanished_failure,
+                    "the failure of " + sim::without_folder(kept.file) +
+                        " no longer shows, but does not count as fixed",
+                    std::string(kept.is_cut_short ? "Raise --for, or replay that file. " : "") +
+                        R"(If the bug is fixed, set "mended": true in the file.)"});
+}
+
+void add_time_warning(const SweepResult& sweep, std::vector<Warning>& to) {
+  if (sweep.limit_seconds == 0 || is_of_tests(sweep) || !is_whole(sweep)) return;
+  std::vector<std::string> names;
+  for (const SweptScenario& scenario : sweep.scenarios)
+    if (scenario.runs == 0) names.push_back(scenario.file);
+  if (!names.empty())
+    to.push_back({WarningName::few_seeds,
+                  "the time ran out before " + counted(names.size(), "scenario") + " had a run",
+                  "Raise --for to run " + sim::join(names, ", ") + '.'});
+}
+
 void add_scenario_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   std::uint64_t reported = 0;  // runs that are not judged, and are reported in another way
   for (const SweptScenario& scenario : sweep.scenarios) {
@@ -170,6 +191,8 @@ std::vector<Warning> warnings_of(const SweepResult& sweep) {
   add_known_warnings(sweep, all);
   add_scenario_warnings(sweep, all);
   add_seed_warnings(sweep, all);
+  add_vanished_warnings(sweep, all);
+  add_time_warning(sweep, all);
   for (const Failure& failure : sweep.failures) {
     if (!is_tolerated(failure)) continue;
     std::string text = test_of(failure, sweep) + " fails after a long delay or at an extreme speed";

@@ -129,7 +129,8 @@ Screen last_lines_of(const Violation& violation, std::size_t most_lines, std::si
 
 std::string remark_on_shrinking(const ShortStory& story, std::uint64_t original_seed) {
   if (story.shrunk_to.empty()) return {};
-  return " (shrunk to " + printable(story.shrunk_to) +
+  return (story.is_partly_shrunk ? " (partly shrunk to " : " (shrunk to ") +
+         printable(story.shrunk_to) +
          (story.seed == original_seed ? "" : ", with seed " + std::to_string(story.seed)) + ')';
 }
 
@@ -165,7 +166,7 @@ void add_next_steps(const ReplayResult& run, Screen& to) {
             (others == 1 ? "" : grouped(others) + " more, such as: ") + run.violations[1].sentence);
   if (run.real) to.wrap("real", headline_of(*run.real));
   to.row("check", run.violations.front().check + " (--details prints the full report)");
-  to.verbatim("replay", shown_command(story.replay));
+  to.verbatim("replay", shown_command(run.saved_repro.empty() ? story.replay : run.saved_repro));
   to.verbatim("shrink", shown_command(run.shrink));
   to.verbatim("page", run.page);
   if (!run.history.empty())

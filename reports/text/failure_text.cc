@@ -47,6 +47,7 @@ std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
     return "no longer the same run; the sweep found the failure again";
   const std::string pass = counted(kept.nearby_runs, "run") + " near it pass";
   if (state_of(kept, sweep) != KeptState::changed) return "its own run and " + pass;
+  if (kept.missing_parts > 0) return "its own run and " + pass + "; other shards have the rest";
   if (kept.is_cut_short)
     return "its own run and " + pass +
            "; then the time was up. A sweep with --seeds searches them all";

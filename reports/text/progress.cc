@@ -14,18 +14,16 @@ std::uint64_t percent(std::uint64_t runs, std::uint64_t total) {
   return std::min<std::uint64_t>(static_cast<std::uint64_t>(share * 100.0), 99);
 }
 
-// Requires a finite speed above 0.
-std::string time_left(std::uint64_t runs, std::uint64_t total, double speed) {
-  if (runs >= total) return {};
+}  // namespace
+
+std::string time_left_text(double seconds) {
   // Rounded up to whole seconds: a live line that shows hundredths flickers.
-  const std::string left = wall_time(std::ceil(static_cast<double>(total - runs) / speed));
+  const std::string left = wall_time(std::ceil(seconds));
   if (left == "-") return {};
   const std::size_t point = left.find('.');
   const std::string calm = point == std::string::npos ? left : left.substr(0, point) + " s";
   return ", " + calm + " left";
 }
-
-}  // namespace
 
 std::string progress_line(std::uint64_t runs, std::uint64_t total, double seconds,
                           std::uint64_t violations, int columns) {
@@ -37,7 +35,8 @@ std::string progress_line(std::uint64_t runs, std::uint64_t total, double second
   const bool timed = speed > 0 && std::isfinite(speed);
   const std::string rate = timed ? ", " + grouped(speed, speed < 1 ? 2 : 0) + " seeds/s" : "";
   const std::string found = violations == 0 ? "no violation" : counted(violations, "violation");
-  const std::string left = timed ? time_left(runs, total, speed) : "";
+  const std::string left =
+      timed && runs < total ? time_left_text(static_cast<double>(total - runs) / speed) : "";
 
   const auto room = static_cast<std::size_t>(std::max(columns, 0));
   for (const std::string& line :

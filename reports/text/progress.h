@@ -16,4 +16,7 @@ namespace quorate::reports {
 std::string progress_line(std::uint64_t runs, std::uint64_t total, double seconds,
                           std::uint64_t violations, int columns);
 
+// Returns ", 12 s left", for the end of such a line.
+std::string time_left_text(double seconds);
+
 }  // namespace quorate::reports

@@ -20,7 +20,7 @@ std::string warnings_text(const Summary& summary, const TextOptions& options) {
       continue;
     }
     lines.row("warning[" + std::string(to_text(warning.name)) + "]: ", warning.text, kMostLines);
-    lines.row("  ", warning.advice, kMostLines);
+    lines.wrap("  ", warning.advice);
     lines.verbatim("  ", shown_command(warning.command));
   }
   if (omitted > 0) lines.row("", "--details lists " + counted(omitted, "more warning") + '.');

@@ -25,7 +25,6 @@ class SweepScreen {
   }
 
   std::string with_failures() const {
-    constexpr std::size_t kMostStories = 5;
     const std::string ending = ending_of_failures();
     if (failures_.size() == 1 && has_story(failures_.front()))
       return story(failures_.front(), sim::split_lines(ending).size()) + ending;
@@ -55,9 +54,11 @@ class SweepScreen {
                                              : ", " + grouped(shards.included.size()) + " of " +
                                                    counted(shards.count, "shard")) +
                           " (--details prints the full report)");
-    if (summary_.verdict == SweepVerdict::passed && !sweep_.longer_sweep.empty())
-      rows.verbatim("few runs", "for rarer bugs: " + shown_command(sweep_.longer_sweep));
+    if (const std::string longer = longer_sweep(sweep_);
+        summary_.verdict == SweepVerdict::passed && !longer.empty())
+      rows.verbatim("few runs", "for rarer bugs: " + shown_command(longer));
     rows.row("time", wall_time(sweep_.seconds));
+    rows.wrap("", overrun_text(sweep_));
     if (sweep_.runs > 0) rows.row("digest", hex16(sweep_.digest));
     return rows.text() + untested_text(sweep_, options_.screen_columns) +
            objections_text(summary_, options_) + warnings_text(summary_, options_) + '\n' +
@@ -125,6 +126,7 @@ class SweepScreen {
       rows.wrap("warning", warnings.front() + ": " + summary_.warnings.front().text);
     else if (!warnings.empty())
       rows.wrap("warning", sim::join(warnings, ", ") + " (--details explains each)");
+    rows.wrap("time", overrun_text(sweep_));
     if (sweep_.runs > 0) rows.row("digest", hex16(sweep_.digest));
     return rows.text() + '\n' + last_line_of(summary_, options_);
   }

@@ -67,6 +67,8 @@ class SweepText {
               listed("Calls that failed because the simulator lacks them",
                      observed(Kind::missing_call));
     text += objections_text(summary_, options_) + warnings_text(summary_, options_) + '\n';
+    if (const std::string late = overrun_text(sweep_); !late.empty() && !options_.details)
+      text += "The sweep went " + late + ".\n";
     if (!options_.details && summary_.has_passed_so_far() && !summary_.injected.empty())
       text += "Injected: " + summary_.injected + ".\n";
     if (const std::optional<double> bound = failure_rate_bound(sweep_))
@@ -166,6 +168,7 @@ class SweepText {
                           counted(static_cast<std::uint64_t>(std::max(sweep_.jobs, 0)), "job") +
                           (is_merged ? ", all shards added up" : "") +
                           (slowest.empty() ? "" : "; " + slowest));
+    if (const std::string late = overrun_text(sweep_); !late.empty()) table.row("", late);
     if (sweep_.runs > 0 && sweep_.seconds > 0) {
       const double speed = per_second(sweep_.runs, sweep_.seconds);
       table.row("speed", grouped(speed, speed < 1 ? 2 : 0) + " seeds per second" +

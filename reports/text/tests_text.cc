@@ -233,6 +233,8 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
   for (std::string& line : output_lines(*failure.first, kMostLinesOfFailure - 2 - lines.size()))
     lines.push_back(std::move(line));
   lines.push_back(shown_command(failure.first->repro));
+  if (const std::string& saved = failure.first->saved_repro; !saved.empty())
+    lines.push_back("after an edit: " + shown_command(saved));
 
   std::string text = head + printable(first.sentence) + '\n';
   for (const std::string& line : lines) text += "    " + printable(line) + '\n';

@@ -149,6 +149,8 @@ std::string violation_text(const ReplayResult& run) {
     out += "\nTo see when it became likely, and to get a page of it:\n  " +
            shown_command(run.explain) + '\n';
   if (!run.repro.empty()) out += "\nTo see it again:\n  " + shown_command(run.repro) + '\n';
+  if (!run.saved_repro.empty())
+    out += "\nTo look for it after an edit:\n  " + shown_command(run.saved_repro) + '\n';
   if (!run.shrink.empty()) out += "\nTo make it smaller:\n  " + shown_command(run.shrink) + '\n';
   if (!run.history.empty())
     out += "\nTo check only what its clients saw:\n  " +

@@ -50,6 +50,7 @@ struct Night : Shell {
   void change_runs(const std::string& sweep) {
     json file = parsed(kept());
     file["shrunk"] = {{"about", "No fault."}};
+    file.erase("unshrunk");
     for (file["seed"] = 0; run(sweep + "--seeds 1 --first-seed " + file["seed"].dump()) != 0;)
       file["seed"] = file["seed"].get<int>() + 1;
     write(kept(), file.dump());
@@ -175,6 +176,33 @@ TEST_CASE("a kept failure whose runs have changed is found again near them, and 
   CHECK(night.run("$Q replay " + night.kept() + " --mistake skips_crc") == 1);
 }
 
+TEST_CASE("the original run is tried first, even if its scenario is gone") {
+  Night night;
+  night.result(kSwarm + "--seeds 20 --failures kept", 1);
+  json file = night.parsed(night.kept());
+  file["shrunk"] = {{"about", "No fault."}};
+  SUBCASE("by its name") { file.erase("unshrunk"); }
+  SUBCASE("as it was saved") { file["scenario"] = "gone.json"; }
+  night.write(night.kept(), file.dump());
+  CHECK(night.result("$Q replay kept/*.json --mistake skips_crc", 1)["other_run"]["similar_runs"] ==
+        1);
+}
+
+TEST_CASE("a fixed failure is guarded by the search that has shown the fix, which shards divide") {
+  Night night;
+  night.result(kBroken + "--seeds 1 --failures kept", 1);
+  const std::string sweep = "$Q sweep five.json --seeds 3 --jobs 1 --failures kept";
+  for (const char* const shard : {"1/3", "2/3", "3/3"}) {
+    const json part = night.result(sweep + " --results r --shard " + shard, 0);
+    CHECK((part["kept"][0]["nearby_runs"] == 500 && part["kept"][0]["state"] == "changed"));
+    CHECK(part["warnings"].empty());
+  }
+  const json merged = night.result("$Q merge r --failures kept", 0)["kept"][0];
+  CHECK((merged["state"] == "mended" && merged["nearby_runs"] == 1500));
+  const json later = night.result(sweep, 0)["kept"][0];
+  CHECK((later["state"] == "still_mended" && later["nearby_runs"] == 1500));
+}
+
 TEST_CASE("a rare failure that is not found again is not called mended") {
   Night night;
   night.result(kBroken + "--seeds 1 --failures kept", 1);
@@ -187,6 +215,7 @@ TEST_CASE("a rare failure that is not found again is not called mended") {
   CHECK((kept["state"] == "changed" && kept["nearby_runs"] == 1500));
   CHECK(has(night.text_of("junit"), "<skipped message=\"no longer the same run; 1,500 runs"));
   CHECK(night.parsed(night.kept())["mended"] == false);
+  CHECK(night.run("$Q sweep five.json --seeds 1 --failures kept --deny vanished_failure") == 5);
 }
 
 TEST_CASE("results, kept failures, JUnit and SARIF carry the version") {

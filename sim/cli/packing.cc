@@ -114,7 +114,7 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
                       const std::optional<sim::FailureFile>& original) {
   const sim::NodeKind& kind = *subject.kind;
   const sim::Scenario named = UnderTest(kind, arguments).scenarios.front();
-  const KeptReplay kept(kind, named, arguments.seed_of(named));
+  const KeptReplay kept(kind, named, arguments);
   const std::string hint = subject.is_test ? subject.variables : "";
   PinnedRun run(kind, kept.scenario, kept.seed);
   const sim::Violated* const failure = run.result.violated();
@@ -124,11 +124,8 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
   sim::SoughtFailure sought = sought_by(kind, arguments.file, *original);
   if (sought.record.find_in(*failure, run.scenario) || sought.is_as_shrunk(kind, *failure))
     return run;
-  constexpr std::int64_t kLongestSearchUs = 30'000'000;
-  sought.search_us = kLongestSearchUs;
   sought.known.add(failure->check, place_text(signature_of(*failure, run.scenario)));
-  const auto found =
-      search_nearby(kind, sought, sim::kNearbyRuns, {}, [](const std::string&) {}).found;
+  const auto found = search_nearby(kind, sought, {}, [](const std::string&) {}).found;
   if (found && sought.record.find_in(*found->result.violated(), found->scenario))
     if (PinnedRun near(kind, found->scenario, found->scenario.seed); near.result.violated())
       return near;

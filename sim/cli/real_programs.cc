@@ -97,7 +97,7 @@ int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& req
   if (!given.report.empty())
     files.emplace(given.report, std::vector{run.file, kind.source() ? kind.source()->file : ""});
   const Report form = report_as(request.json, files && files->is_standard_output());
-  const KeptReplay kept(kind, named, run.seed_of(named));
+  const KeptReplay kept(kind, named, run);
   reports::ReplayResult result = sim::replay(kind, kept.scenario, kept.seed);
   kept.add_to(result);
   catch_interrupts();
@@ -124,10 +124,12 @@ int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& req
 Confirmer confirmer_of(const sim::program::ProgramKind& kind, const RealArguments& given,
                        bool is_reticent) {
   if (!given.is_on) return {};
-  return [&kind, given, is_reticent](const sim::Scenario& scenario, std::uint64_t seed) {
+  return [&kind, given, is_reticent](const sim::Scenario& scenario, std::uint64_t seed,
+                                     const sim::Deadline& deadline) {
     try {
       WaitProgress progress(is_reticent);
-      const sim::program::ConfirmOptions options = confirm_options(given, progress);
+      sim::program::ConfirmOptions options = confirm_options(given, progress);
+      options.deadline = deadline;
       return confirm(kind, plain_run(kind, scenario, seed, options), options);
     } catch (const sim::CannotRun& why) {
       return reports::Confirmation{.reason = why.what()};

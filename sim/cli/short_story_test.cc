@@ -31,8 +31,9 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
   CHECK(story.at("rows").size() <= 16);
   CHECK(has(story.at("rows").dump(), "status=CRC_FAILURE"));
   CHECK_FALSE(whole.at("short_story").contains("shrunk_to"));
-  shrunk.erase("short_story");
-  whole.erase("short_story");
+  CHECK(has(shrunk.at("shrink"), story.at("scenario")));
+  for (const char* const key : {"short_story", "shrink"})
+    CHECK(shrunk.erase(key) == whole.erase(key));
   CHECK(shrunk == whole);
 
   const std::string command = story.at("replay");
@@ -49,6 +50,38 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
 
   CHECK(shell.run("sed -i s/300/301/ a.json; $Q" + command.substr(command.find(' '))) == 2);
   CHECK(has(shell.err, "can't be rebuilt"));
+}
+
+TEST_CASE("short story: a shrunk name whose run passes stands for its failure all the same") {
+  Shell shell;
+  const std::string mistake = " --mistake keeps_torn_tail";
+  REQUIRE(shell.run("$Q sweep general_swarm --jobs 1 --json" + mistake) == 1);
+  const std::string name =
+      json::parse(shell.out)["failures"][0]["first"]["short_story"]["scenario"];
+  int found_nearby = 0;
+  for (int seed = 100; seed < 110; ++seed) {  // as an edit would, these change the run
+    CHECK(shell.run("$Q replay " + name + mistake + " --json --seed " + std::to_string(seed)) == 1);
+    const json run = json::parse(shell.out);
+    found_nearby += run.contains("other_run") ? 1 : 0;
+    CHECK(has(run.at("repro"), name));
+  }
+  CHECK(found_nearby > 0);
+  CHECK(shell.run("$Q replay " + name + " --json") == 0);
+  CHECK(json::parse(shell.out).at("other_run").at("similar_runs") == 1500);
+}
+
+TEST_CASE("short story: the screen, the saved file and the page have the same run") {
+  Shell shell;
+  const std::string mistake = " --mistake skips_crc";
+  REQUIRE(shell.run("$Q sweep general_swarm --seeds 9 --failures kept --pages p --json" +
+                    mistake) == 1);
+  const json sweep = json::parse(shell.out);
+  const json& first = sweep.at("failures").at(0).at("first");
+  const std::string file = sweep.at("kept").at(0).at("file");
+  CHECK(first.at("short_story").at("replay") == "quorate replay " + file + mistake);
+  CHECK(has(shell.text_of(first.at("page")), "replay " + file));
+  REQUIRE(shell.run("$Q replay --json " + file + mistake) == 1);
+  CHECK(json::parse(shell.out).at("short_story").at("rows") == first.at("short_story").at("rows"));
 }
 
 TEST_CASE("short story: a failed expectation is not shrunk, and no screen offers that") {

@@ -112,6 +112,7 @@ int sweep_subject(WithSubject<SweepRequest>& given) {
   }
 #if QUORATE_RUNS_PROGRAMS
   prepare_pack(pack);
+  request.has_pack = !pack.file.empty();
   const auto kind = load_system(std::get<SystemFile>(subject));
   check_scenarios(subject, *kind, request);
   const SweepOutcome sweep =

@@ -258,7 +258,7 @@ TEST_CASE("the job on the page has at most eight lines, and works for two nights
             "#!/bin/sh\n[ $1 = sweep ] || BUG=\nexec '" QUORATE_BINARY "' \"$@\" $BUG\n");
   job.run(
       "chmod +x ssh quorate; mkdir scenarios; mv five.json scenarios;"
-      "sed -i 's/--for [0-9]*[mh]/--for 1ms/' sweep.sh");
+      "sed -i 's/--for [0-9]*[mh]/--seeds 4/' sweep.sh");
   const std::string bug = "BUG=--mistake=ok_before_quorum ";
   const std::string script = "PATH=$PWD:$PATH sh sweep.sh ";
 

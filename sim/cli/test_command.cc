@@ -23,6 +23,7 @@ int run_test(TestRequest request) {
   remove_old_outputs(request.sweep);
   if (request.subject.words.empty()) throw BadInput("test: a command must follow --");
   request.sweep.keep_going = !request.fails_fast;
+  request.sweep.has_pack = !request.pack.file.empty();
 #if QUORATE_RUNS_PROGRAMS
   if (request.notes.empty()) return sweep_tests(request.subject, request.sweep, request.pack);
   sim::program::note_program(request.notes, request.subject.words);

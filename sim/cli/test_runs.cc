@@ -116,7 +116,7 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
   const std::unique_ptr<TestKind> loaded = load_chosen_test(subject);
   TestKind& kind = *loaded;
   const sim::Scenario named = sim::find_scenario(kind, arguments.file);
-  const KeptReplay replay(kind, named, arguments.seed_of(named));
+  const KeptReplay replay(kind, named, arguments);
   const sim::Scenario& scenario = replay.scenario;
   const std::uint64_t seed = replay.seed;
   if (kind.options.is_debugged) {

@@ -12,6 +12,7 @@
 #include "sim/guest/guest_kind.h"
 #include "sim/guest/simulated_system_linking.h"
 #include "sim/harness/commands/commands.h"
+#include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/search/schedule.h"
 #include "sim/support/text/utf8.h"
@@ -35,7 +36,7 @@ std::string replay_setting(const std::string& scenario, std::uint64_t seed) {
 
 // A test has no commands, so its stories name the variable.
 void name_variable(reports::ReplayResult& run) {
-  run.shrink = run.explain = "";
+  run.shrink = run.explain = run.saved_repro = "";
   if (!run.repro.empty()) run.repro = replay_setting(run.scenario, run.seed);
   if (std::optional<reports::ShortStory>& story = run.short_story; story && !story->replay.empty())
     story->replay = story->scenario.empty() ? replay_setting(run.scenario, run.seed)
@@ -74,10 +75,12 @@ std::string replay_one(const sim::NodeKind& kind, const std::string& which) {
   const std::uint64_t seed = cli::parse_seed(kReplay, which.substr(colon + 1));
   const cli::RunArguments arguments{which.substr(0, colon), std::to_string(seed), ""};
   const cli::UnderTest tested(kind, arguments);
-  const sim::Scenario& scenario = tested.scenarios.front();
+  const cli::KeptReplay kept(kind, tested.scenarios.front(), arguments);
   const auto print = [](const std::string& line) { std::cout << line << '\n'; };
-  const reports::ReplayResult run =
-      sim::replay(kind, scenario, arguments.seed_of(scenario), {.on_line = print});
+  reports::ReplayResult run = sim::replay(kind, kept.scenario, kept.seed, {.on_line = print});
+  run.scenario = arguments.file;  // the same search leads to a similar run again
+  run.seed = seed;
+  if (!kept.caveat().empty()) print(kept.caveat());
   std::cout.flush();
   const bool has_passed = run.violations.empty() && !run.is_given_up();
   // Never empty: a variable that was left in a shell or a CI job must not make the tests pass.

@@ -43,8 +43,7 @@ sim::Scenario find_or_fall_back(const sim::NodeKind& kind, const std::string& wo
   sim::Scenario original = sim::with_seed(find_all(kind, {name->original}).front(), name->seed);
   complain(reports::printable(
       word + " can't be rebuilt, as the nodes, the scenario or quorate have changed. This is " +
-      name->original + " with seed " + std::to_string(name->seed) +
-      ", from which it was shrunk. If that passes, sweep again."));
+      name->original + " with seed " + std::to_string(name->seed) + ", from which it was shrunk."));
   return original;
 }
 

@@ -73,6 +73,7 @@ struct ShrinkRequest {
   RunArguments run;
   std::string lasts;
   int jobs = 0;
+  sim::Deadline start;  // as in SweepRequest
 };
 void declare(Command& command, ShrinkRequest& request, const sim::NodeKind& kind);
 int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request);
@@ -103,6 +104,8 @@ struct SweepRequest {
   std::string results;
   std::string history;
   ReportArguments report;
+  sim::Deadline start;    // --for counts from here, and requests are made as the program starts
+  bool has_pack = false;  // the caller will need time to pack the first failure
 };
 void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind);
 // These add the options that `sweep` shares with `quorate test`. `noun` is "scenario" or "test".
@@ -117,7 +120,8 @@ struct SweepOutcome {
   sim::FailureFiles earlier_failures;  // the files of --failures, as they were before the sweep
 };
 // Repeats a failing run with real processes. A sweep calls it for one run of each failure.
-using Confirmer = std::function<reports::Confirmation(const sim::Scenario&, std::uint64_t seed)>;
+using Confirmer = std::function<reports::Confirmation(const sim::Scenario&, std::uint64_t seed,
+                                                      const sim::Deadline&)>;
 SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
                        const Confirmer& confirmer = {});
 

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <utility>
 
+#include "reports/model/summary.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/harness/search/kept_runs.h"
-#include "sim/harness/search/nearby.h"
 #include "sim/harness/search/sums.h"
 
 namespace quorate::sim {
@@ -17,14 +17,6 @@ namespace quorate::sim {
 namespace {
 
 constexpr const char* kFailuresOption = "--failures";
-
-bool was_rare(const reports::Failure& failure, const reports::SweepResult& result) {
-  if (!failure.shrunk.empty() || reports::is_expectation(failure.check)) return failure.is_rare;
-  for (const reports::BrokenSeeds& broken : failure.broken)
-    if (broken.scenario == failure.quickest.scenario)
-      return is_rare(broken.runs, result.scenarios[broken.scenario].runs);
-  return false;
-}
 
 // A run that something else has ended might have shown the failure, too, so it does not count.
 reports::Rates rates_to_keep(const FailureFile& file, const reports::Failure* failure,
@@ -88,15 +80,15 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
   FailureFile file{
       .check = failure.check,
       .place = failure.place,
-      .scenario = result.scenarios[failure.quickest.scenario].file,
-      .seed = failure.quickest.seed,
+      .scenario = result.scenarios[failure.broken.front().scenario].file,
+      .seed = failure.broken.front().told_seed(),
       .mistake = result.mistake,
       .commit = result.commit,
       .version = result.version,
-      .is_rare = was_rare(failure, result),
       .shrunk = failure.shrunk,
       .build_ids = failure.first ? failure.first->build_ids : std::vector<std::string>(),
       .real = failure.first ? failure.first->real : std::nullopt};
+  file.unshrunk = failure.unshrunk;
   file.digest = failure.shrunk.empty() ? 0 : failure.shrunk_digest;
   set_identity(file, failure, result);
   set_known_assertions(file, result);
@@ -128,6 +120,7 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     file.rates_match = kept.match;
     if (kept.shrunk.empty()) return file;
     file.shrunk = kept.shrunk;
+    if (!kept.unshrunk.empty()) file.unshrunk = kept.unshrunk;
     file.digest = kept.story->digest;
     file.build_ids = kept.story->build_ids;
     file.is_rare = kept.is_rare;
@@ -161,12 +154,13 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
 
 std::optional<FirstFailure> first_failure_of(const reports::SweepResult& result,
                                              const FailureFiles& files) {
-  for (const reports::Failure& failure : result.failures)
-    if (failure.first && !is_known(failure, result) && !is_tolerated(failure))
-      return FirstFailure{file_of(failure, result), &*failure.first};
-  for (const reports::KeptFailure& kept : result.kept)
-    if (kept.fails_sweep() && files.contains(kept.file))
-      return FirstFailure{updated(files.at(kept.file), kept, result), &*kept.story};
+  for (const reports::FailureSummary& one : summarize_failures(result)) {
+    if (one.is_known || one.run == nullptr) continue;
+    if (one.failure != nullptr && !is_told_by_file(*one.failure, result))
+      return FirstFailure{file_of(*one.failure, result), one.run};
+    if (files.contains(one.kept->file))
+      return FirstFailure{updated(files.at(one.kept->file), *one.kept, result), one.run};
+  }
   return {};
 }
 
@@ -217,7 +211,7 @@ bool FailureFolder::record(reports::SweepResult& result) {
     reports::KeptFailure kept = kept_entry(path, file);
     kept.is_new = true;
     is_written = write(path, file) && is_written;
-    add_kept(result, kept);
+    if (on_disk_.contains(path)) add_kept(result, kept);
   }
   return is_written;
 }

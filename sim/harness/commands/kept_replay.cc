@@ -8,15 +8,14 @@
 #include "sim/harness/commands/sweep_progress.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/search/kept_runs.h"
+#include "sim/harness/search/scenario_source.h"
+#include "sim/harness/search/shrink_steps.h"
 
 namespace quorate::cli {
 
 namespace {
 
 using Outcome = reports::OtherRun::Outcome;
-
-// A person waits for it, often after a fix.
-constexpr std::int64_t kSearchOfReplayUs = 10'000'000;
 
 // Each entry is "ID PATH". Another machine may have the same file in another folder.
 std::vector<std::string> other_builds(const std::vector<std::string>& kept,
@@ -33,43 +32,62 @@ std::vector<std::string> other_builds(const std::vector<std::string>& kept,
   return names;
 }
 
+// `shrunk` is the original scenario if the name can't be rebuilt.
+sim::SoughtFailure sought_by_name(const sim::NodeKind& kind, const sim::ShrunkName& name,
+                                  const sim::Scenario& shrunk) {
+  return {.record = {},
+          .shrunk = shrunk.file == name.original ? std::nullopt : std::optional(shrunk),
+          .original = sim::with_seed(sim::find_scenario(kind, name.original), name.seed),
+          .check_mark = name.check_mark};
+}
+
 }  // namespace
 
 KeptReplay::KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given,
-                       std::uint64_t given_seed)
-    : scenario(given), seed(given_seed), kind_(kind), file_(given.file), kept_seed_(given_seed) {
+                       const RunArguments& run)
+    : scenario(given), seed(run.seed_of(given)), kind_(kind), file_(run.file), kept_seed_(seed) {
+  std::error_code none;
   const std::optional<sim::FailureFile> kept = sim::read_if_failure_file(file_);
-  if (!kept || seed != given.seed) return;
-  const sim::RunResult run =
-      sim::run_one(kind, given, seed, {.checks_repeats = false, .lists_build_ids = true});
-  reports::OtherRun other{Outcome::fails, other_builds(kept->build_ids, run.coverage.build_ids),
-                          kept->version == QUORATE_VERSION ? "" : kept->version};
-  if (run.is_given_up() || run.coverage.skip_reason ||
-      (kept->digest != 0 && run.digest == kept->digest) ||
-      (run.violated() && other.other_builds.empty()))
+  const std::optional<sim::ShrunkName> name =
+      std::filesystem::exists(file_, none) ? std::nullopt : sim::ShrunkName::parse(file_);
+  if (kept && seed != given.seed) {
+    complain("the saved run has the seed " + std::to_string(given.seed) +
+             "; leave out --seed to look for its failure");
     return;
-  if (!run.violated()) {
-    sim::SoughtFailure sought = sim::sought_by(kind, file_, *kept);
-    sought.search_us = kSearchOfReplayUs;
-    WaitProgress progress(/*is_reticent=*/true);
-    sim::NearbySearch search = sim::search_nearby(
-        kind, sought, sim::kNearbyRuns, {}, [&](const std::string& what) { progress.doing(what); });
+  }
+  if (!kept && !name) return;
+  WaitProgress progress(/*is_reticent=*/true);
+  const sim::RunResult own =
+      sim::run_one(kind, given, seed, {.checks_repeats = false, .lists_build_ids = true});
+  reports::OtherRun other{Outcome::fails, {}, {}};
+  if (kept) other.other_builds = other_builds(kept->build_ids, own.coverage.build_ids);
+  if (kept && kept->version != QUORATE_VERSION) other.other_version = kept->version;
+  if (own.is_given_up() || own.coverage.skip_reason ||
+      (own.violated() && (other.other_builds.empty() || own.digest == kept->digest)))
+    return;
+  if (!own.violated()) {
+    sim::NearbySearch search =
+        sim::search_nearby(kind,
+                           kept ? sim::sought_by(kind, file_, *kept)
+                                : sought_by_name(kind, *name, sim::with_seed(given, seed)),
+                           {}, [&](const std::string& what) { progress.doing(what); });
     other.similar_runs = search.runs;
     other.outcome = search.found ? Outcome::fails_nearby : Outcome::passes;
     if (search.found) {
       scenario = std::move(search.found->scenario);
       seed = scenario.seed;
-      is_in_file_ = search.found->is_in_file;
     }
   }
+  end_progress();
   if (other.outcome != Outcome::passes) complain(reports::other_run_text(other));
   other_ = std::move(other);
 }
 
 void KeptReplay::add_to(reports::ReplayResult& result) const {
   result.other_run = other_;
-  // The same search leads to it again.
-  if (!is_in_file_) sim::set_commands(kind_, file_, kept_seed_, result);
+  // The same search leads to it again, and a plain seed could pass in silence after the next edit.
+  if (other_ && other_->outcome == Outcome::fails_nearby)
+    sim::set_commands(kind_, file_, kept_seed_, result);
 }
 
 std::string KeptReplay::caveat() const {

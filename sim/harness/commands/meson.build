@@ -8,4 +8,5 @@ commands_sources = files(
 # The only code that sees CLI11.
 parser_sources = files('command_parser.cc')
 
-harness_tests += {'sim/harness/commands': ['command_line', 'sweep_progress', 'toy_kind']}
+harness_tests += {'sim/harness/commands': [
+  'command_line', 'sweep_progress', 'sweep_time', 'toy_kind']}

@@ -42,32 +42,38 @@ void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
 }
 
 void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
-                const sim::Scenario& scenario, bool is_reticent) {
+                const sim::Scenario& scenario, bool is_reticent, const sim::Deadline& deadline) {
+  if (deadline.has_passed()) return;
   // The store's runs are so quick that nobody waits for the chances.
   add_why_to(result, kind, scenario, is_reticent,
-             {.runs = 24, .lasts_us = 10'000'000, .only_faults = !kind.is_trusted()});
+             {.runs = 24,
+              .lasts_us = 10'000'000,
+              .only_faults = !kind.is_trusted(),
+              .deadline = deadline});
 }
 
 namespace {
 
-// `unwritten` is the scenario that the run's file is about to get, or empty if the file has it.
+// `shrunk` is the text of the scenario to show, or empty for that of `run`.
 // Returns nothing if an interrupt has called off the runs.
 std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
                                               const reports::ReplayResult& run,
-                                              const std::string& unwritten, bool is_reticent) {
+                                              const std::string& shrunk, bool is_reticent,
+                                              const sim::Deadline& deadline) {
   // A replay would not find again which holds the test needs.
   if (reports::is_failed_test(run)) return reports::page_of_failed_test(run);
   if (sim::Supervisor::calls_off()) return {};
-  const bool is_shrunk = run.short_story && !run.short_story->scenario.empty();
+  const reports::ShortStory story = run.short_story.value_or(reports::ShortStory());
   const sim::Scenario scenario =
-      unwritten.empty()
-          ? sim::find_scenario(kind, is_shrunk ? run.short_story->scenario : run.scenario)
-          : sim::read_scenario(kind.format(), unwritten, run.scenario);
-  reports::ReplayResult shown =
-      sim::replay(kind, scenario, is_shrunk ? run.short_story->seed : run.seed);
-  add_why_to(shown, kind, scenario, is_reticent);
+      shrunk.empty() ? sim::with_seed(sim::find_scenario(kind, run.scenario), run.seed)
+                     : sim::read_scenario(kind.format(), shrunk,
+                                          story.scenario.empty() ? run.scenario : story.scenario);
+  reports::ReplayResult shown = sim::replay(kind, scenario, scenario.seed);
+  add_why_to(shown, kind, scenario, is_reticent, deadline.share(2));
   reports::Page page = sim::page_of(kind, scenario, shown);
-  if (is_shrunk) page.facts.push_back("shrunk to " + run.short_story->shrunk_to);
+  if (!story.shrunk_to.empty())
+    page.facts.push_back((story.is_partly_shrunk ? "partly shrunk to " : "shrunk to ") +
+                         story.shrunk_to);
   if (sim::Supervisor::calls_off()) return {};
   return page;
 }
@@ -75,16 +81,16 @@ std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
 }  // namespace
 
 bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::SweepResult& result,
-                 bool is_reticent) {
+                 bool is_reticent, const sim::Deadline& deadline) {
   if (folder.empty()) return true;
   bool is_whole = true;
   std::map<std::string, bool> is_written;  // by path
   const auto write_one = [&](std::optional<reports::ReplayResult>& run, const std::string& name,
-                             const std::string& unwritten) {
+                             const std::string& shrunk) {
     if (!run || run->repro.empty()) return;
     const std::string path = (std::filesystem::path(folder) / (name + ".html")).string();
     if (is_written.emplace(path, false).second) {
-      if (auto page = page_of_reported(kind, *run, unwritten, is_reticent)) {
+      if (auto page = page_of_reported(kind, *run, shrunk, is_reticent, deadline)) {
         OutFile file("--pages", path);
         is_written[path] = write_page(file, std::move(*page));
         is_whole = is_whole && is_written[path];
@@ -98,8 +104,12 @@ bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::
   };
   for (reports::KeptFailure& kept : result.kept)
     write_one(kept.story, reports::failure_id(kept.check, kept.place), kept.shrunk);
-  for (reports::Failure& failure : result.failures)
-    write_one(failure.first, reports::failure_id(failure.check, failure.place), "");
+  for (reports::Failure& failure : result.failures) {
+    const bool is_named = failure.first && failure.first->short_story &&
+                          !failure.first->short_story->scenario.empty();
+    write_one(failure.first, reports::failure_id(failure.check, failure.place),
+              is_named ? failure.shrunk : "");
+  }
   return is_whole;
 }
 

@@ -23,12 +23,13 @@ void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
 // A quicker version, for the pages of commands other than `why`. Unless the kind is trusted, it
 // finds only the needed faults.
 void add_why_to(reports::ReplayResult& result, const sim::NodeKind& kind,
-                const sim::Scenario& scenario, bool is_reticent);
+                const sim::Scenario& scenario, bool is_reticent, const sim::Deadline& deadline);
 
 // For --pages: writes CHECK-PLACE.html for each failure, new or kept, and records the paths in
 // `result`. `folder` must exist, or be "" for no pages. After an interrupt, prints the commands
-// that write the missing pages. If a write fails, prints an error and returns false.
+// that write the missing pages. If a write fails, prints an error and returns false. Pages that are
+// written after the deadline do not say which faults are needed.
 bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::SweepResult& result,
-                 bool is_reticent);
+                 bool is_reticent, const sim::Deadline& deadline);
 
 }  // namespace quorate::cli

@@ -91,8 +91,7 @@ int run_exec(const sim::NodeKind& sound, const ReplayRequest& request) {
   std::optional<WaitProgress> progress(/*is_reticent=*/true);
   const UnderTest tested(sound, request.run);
   progress.reset();
-  const KeptReplay kept(tested.kind, tested.scenarios.front(),
-                        request.run.seed_of(tested.scenarios.front()));
+  const KeptReplay kept(tested.kind, tested.scenarios.front(), request.run);
   std::vector<sim::Party> parties = parties_of(kept.scenario, kept.seed);
   std::erase_if(parties, sim::is_client);
   if (!request.on.empty()) parties = named_parties("--on", request.on, parties, kept.scenario);
@@ -129,8 +128,7 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
   std::optional<WaitProgress> progress(/*is_reticent=*/true);
   const UnderTest tested(sound, run);
   progress.reset();
-  const KeptReplay kept(tested.kind, tested.scenarios.front(),
-                        run.seed_of(tested.scenarios.front()));
+  const KeptReplay kept(tested.kind, tested.scenarios.front(), run);
   const sim::Scenario& scenario = kept.scenario;
   const std::uint64_t seed = kept.seed;
   progress.emplace(/*is_reticent=*/true);
@@ -169,7 +167,8 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
     is_written = is_written && is_closed;
     if (is_closed && !history->is_standard_output()) result.history = request.history;
   }
-  if (page) add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json);
+  if (page)
+    add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json, sim::Deadline());
   reports::Page shown;
   if (page || picture) shown = sim::page_of(tested.kind, scenario, result, how.goes_on, window);
   if (picture) {

@@ -20,18 +20,18 @@ int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request) {
   constexpr std::uint64_t kUsualEffort = 6'000'000, kUsualCostlyRuns = 500;
   sim::ShrinkOptions how{.interrupted = &interrupted(),
                          .effort = request.lasts.empty() ? kUsualEffort : UINT64_MAX,
-                         .may_lower_patience = true,
                          .jobs = jobs_for(sound, request.jobs),
                          .costly_runs = kUsualCostlyRuns};
-  if (!request.lasts.empty()) how.lasts_us = parse_duration_us(request.lasts);
+  if (!request.lasts.empty())
+    how.deadline = request.start.lasting(parse_duration_us(request.lasts));
   const UnderTest tested(sound, request.run);
-  const KeptReplay kept(tested.kind, tested.scenarios.front(),
-                        request.run.seed_of(tested.scenarios.front()));
+  const KeptReplay kept(tested.kind, tested.scenarios.front(), request.run);
   const std::uint64_t seed = kept.seed;
   catch_interrupts();
   WaitProgress progress(/*is_reticent=*/false);
+  progress.count_down(how.deadline);
   how.progress = [&progress](const std::string& is, std::uint64_t runs) {
-    progress.doing(is + " left, after " + std::to_string(runs) + " runs");
+    progress.doing(is + ", after " + std::to_string(runs) + " runs");
   };
   const std::optional<sim::Shrunk> shrunk = sim::shrink(tested.kind, kept.scenario, seed, how);
   end_progress();
@@ -53,13 +53,8 @@ int run_shrink(const sim::NodeKind& sound, const ShrinkRequest& request) {
             << reports::counted(shrunk->events_before, "event") << "\n  after   " << shrunk->is
             << "; " << reports::counted(shrunk->events, "event") << " (" << shrunk->runs
             << " runs tried)\n";
-  if (shrunk->is_out_of_time)
-    std::cerr << "The time ran out; with a longer --for, the run may get smaller.\n";
-  if (const std::int64_t ms = kept.scenario.recover_within_ms;
-      shrunk->scenario.recover_within_ms < ms)
-    std::cerr
-        << "recover_within_ms is lowered to end the run sooner. To keep it as a test, put back "
-        << ms << ".\n";
+  if (shrunk->is_partial || how.deadline.has_passed() || interrupted())
+    std::cerr << "The run is partly shrunk. To continue, shrink the result.\n";
   if (!interrupted())
     std::cerr << reports::holds_text(
         sim::needed_holds(tested.kind, shrunk->scenario, shrunk->scenario.seed));
@@ -72,8 +67,8 @@ void declare(Command& command, ShrinkRequest& request, const sim::NodeKind& kind
   add_run_arguments(command, kind, request.run);
   command.group("Search");
   command.add("--for DURATION", &request.lasts,
-              "stop when each job has used this much processor time, such as 30s (default: a fixed "
-              "amount of work, which gives the same result on every machine)");
+              "stop after this time, such as 30s (default: after a fixed amount of work, which "
+              "gives the same result on every machine)");
   add_jobs_option(command, request.jobs);
 }
 

@@ -19,6 +19,7 @@
 #include "sim/harness/search/kept_runs.h"
 #include "sim/harness/search/result_file.h"
 #include "sim/harness/search/scenario_source.h"
+#include "sim/harness/search/shrink_failures.h"
 #include "sim/harness/search/sweep.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/wording.h"
@@ -78,6 +79,8 @@ sim::SweepPlan plan_of(const sim::NodeKind& kind, const SweepRequest& request,
   sim::SweepPlan plan{seeds.first, seeds.last};
   if (!request.lasts.empty()) plan.lasts_us = parse_duration_us(request.lasts);
   plan.shard = shard_of(request);
+  // The default swarms of programs may take minutes for one run each, and so may a suite's tests.
+  plan.runs_each_scenario = kind.shares_process() || !request.scenarios.empty();
   return plan;
 }
 
@@ -126,16 +129,23 @@ std::optional<reports::SweepResult> interrupted_result(const sim::NodeKind& kind
 }
 
 // Any other result of this shard is removed: if the shard dies, that must not pass for its own.
-void continue_or_clear(const sim::NodeKind& kind, sim::Sweeper& sweeper, const std::string& file) {
+// Returns the time that the continued result has taken.
+std::int64_t continue_or_clear(const sim::NodeKind& kind, sim::Sweeper& sweeper,
+                               const std::string& file) {
+  constexpr double kLongestSeconds = 1e12;  // a damaged file may say more
+  if (file.empty()) return 0;
   if (const std::optional<reports::SweepResult> earlier = interrupted_result(kind, file)) {
     const std::string why_not = sweeper.continue_from(*earlier);
-    if (why_not.empty())
-      return complain("continuing " + file + " after " + reports::counted(earlier->runs, "run"));
+    if (why_not.empty()) {
+      complain("continuing " + file + " after " + reports::counted(earlier->runs, "run"));
+      return std::llround(std::min(earlier->seconds, kLongestSeconds) * 1e6);
+    }
     complain("beginning anew, since " + file + " can't be continued: " + why_not);
   }
   std::error_code error;
   std::filesystem::remove(file, error);
   if (error) throw BadInput("--results: can't replace " + file + ": " + error.message());
+  return 0;
 }
 
 // Half a second after an interrupt, no run is waited for any more: not even a story's.
@@ -167,13 +177,13 @@ void set_default_time(const sim::NodeKind& kind, SweepRequest& request, bool is_
 
 // A failure that is marked as known needs no confirmation.
 void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
-                      reports::SweepResult& result) {
+                      const sim::Deadline& deadline, reports::SweepResult& result) {
   const auto confirm = [&](reports::ReplayResult& story, const std::string& shrunk) {
     if (interrupted()) return;
     const sim::Scenario scenario = shrunk.empty()
                                        ? sim::find_scenario(kind, story.scenario)
                                        : sim::read_scenario(kind.format(), shrunk, story.scenario);
-    story.real = confirmer(scenario, shrunk.empty() ? story.seed : scenario.seed);
+    story.real = confirmer(scenario, shrunk.empty() ? story.seed : scenario.seed, deadline);
     if (interrupted()) story.real.reset();
   };
   for (reports::KeptFailure& kept : result.kept)
@@ -225,7 +235,7 @@ sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& requ
     options.plan.last_seed =
         options.plan.first_seed +
         std::min(options.plan.last_seed - options.plan.first_seed, *enough - 1);
-  options.on_prepared = std::bind_front(announce_idle_nodes, request.report);
+  options.deadline = request.start.lasting(options.plan.lasts_us);
   options.jobs.longest_run_us =
       std::max(options.plan.lasts_us.value_or(INT64_MAX), kLeastPatienceUs);
   return options;
@@ -236,58 +246,53 @@ bool favours_swarms(const SweepRequest& request, const std::vector<sim::Scenario
          (request.seeds.empty() && std::ranges::any_of(scenarios, sim::is_swarm));
 }
 
-// Only where the sweep would otherwise pass. An interrupt leaves it unfinished.
-void add_drills(const sim::NodeKind& kind, const std::vector<sim::PlannedDrill>& planned,
-                const sim::SweepOptions& options,
-                const std::function<void(const std::string&)>& doing,
-                reports::SweepResult& result) {
-  if (planned.empty() || options.plan.shard.number != 1 ||
-      verdict_of(result) != reports::SweepVerdict::passed)
-    return;
-  doing("making the drills");
-  result.drills = sim::make_drills(kind, planned, options.known, options.jobs);
-  if (options.jobs.is_interrupted()) {
-    result.drills.clear();
-    result.interrupted = true;
+// Sweeps the seeds. Unless they show a failure, it also makes the drills. Their cost is not known
+// beforehand, so under --for they come at half time, and the seeds then get all that is left.
+reports::SweepResult sweep_and_drill(sim::Sweeper& sweeper, const sim::FailureShrinker& shrinker,
+                                     const std::vector<sim::PlannedDrill>& planned,
+                                     const std::vector<reports::KeptFailure>& kept,
+                                     const std::int64_t& reserve_us) {
+  const sim::SweepOptions& options = shrinker.options;
+  const auto run_seeds = [&](std::int64_t least_reserve_us) {
+    reports::SweepResult result =
+        sweeper.run([&] { return std::max(reserve_us, least_reserve_us); });
+    result.kept = kept;
+    return result;
+  };
+  if (planned.empty() || options.plan.shard.number != 1) return run_seeds(0);
+  std::vector<reports::Drill> drills;
+  reports::SweepResult result;
+  for (const std::int64_t us : {options.deadline.left_us().value_or(0) / 2, std::int64_t{0}}) {
+    result = run_seeds(us);
+    if (!drills.empty() || verdict_of(result) != reports::SweepVerdict::passed) continue;
+    shrinker.doing("making the drills");
+    drills =
+        sim::make_drills(shrinker.kind, planned, options.known, options.jobs, options.deadline);
   }
+  result.interrupted = options.jobs.is_interrupted();
+  if (verdict_of(result) == reports::SweepVerdict::passed) result.drills = std::move(drills);
   for (std::size_t i = 0; i < result.drills.size(); ++i)
     if (result.drills[i].outcome == reports::Drill::Outcome::unnoticed)
       result.observations.merge(reports::Observations(planned[i].warnings_if_unnoticed));
+  return result;
 }
 
-// For the work before and after the seeds. An interrupted sweep leaves it out, since its time
-// counts against --for when it is continued.
-void add_time(reports::SweepResult& result, std::int64_t us) {
-  if (!result.interrupted) result.seconds += static_cast<double>(us) / 1e6;
-}
-
-// Returns the command for SweepResult::longer_sweep, or an empty string. Only the runs of programs
-// are so costly that a default sweep has few.
-std::string longer_sweep(const sim::NodeKind& kind, const SweepRequest& request,
-                         const sim::SweepPlan& plan, const reports::SweepResult& result) {
-  // Rare bugs fail about one in a hundred runs of the swarm that suits them best.
-  constexpr std::uint64_t kEnoughRunsPerSwarm = 100;
-  // Finds grow with the logarithm of the time, so a slightly longer sweep would add little.
-  constexpr std::int64_t kTimesLonger = 4, kLeastMinutes = 30, kMinuteUs = 60'000'000;
-  std::uint64_t swarms = 0, runs = 0;
-  for (const reports::SweptScenario& scenario : result.scenarios) {
-    if (!scenario.is_swarm) continue;
-    ++swarms;
-    runs += scenario.runs;
-  }
-  if (kind.shares_process() || is_of_tests(result) || !request.shard.empty() ||
-      runs >= kEnoughRunsPerSwarm * swarms || result.last_seed == sim::kLastSeed)
-    return {};
-  const std::int64_t took_us = plan.lasts_us.value_or(std::llround(result.seconds * 1e6));
-  const std::int64_t minutes = std::max(took_us / kMinuteUs * kTimesLonger, kLeastMinutes);
-  std::vector<std::string> words{"sweep"};
-  words.insert(words.end(), request.scenarios.begin(), request.scenarios.end());
-  reports::ShellCommand command = sim::command_of(kind, words);
-  if (!request.report.failures.empty())
-    command = command.with({"--failures", request.report.failures});
-  return command.with({"--for", std::to_string(minutes) + 'm'})
-      .with({"--first-seed", std::to_string(result.last_seed + 1)})
-      .line();
+// Estimates the time that the failures in `result` need after they are shrunk, for their stories,
+// pages and pack. `start_us` is the time until the first run, which packing takes twice more.
+std::int64_t time_for_outputs_us(const SweepRequest& request, const reports::SweepResult& result,
+                                 std::int64_t start_us) {
+  constexpr double kRunsOfStory = 4, kRunsOfPage = 6, kRunsOfPack = 4;
+  const std::vector<reports::FailureSummary> failures = summarize_failures(result);
+  double runs =
+      request.report.pages.empty() ? 0 : kRunsOfPage * static_cast<double>(failures.size());
+  const bool is_violated = verdict_of(result) == reports::SweepVerdict::violated;
+  const bool packs = request.has_pack && is_violated;
+  runs += (is_violated ? kRunsOfStory : 0) + (packs ? kRunsOfPack : 0);
+  double seconds = 0;
+  for (const reports::SweptScenario& scenario : result.scenarios) seconds += scenario.seconds;
+  const double run_us =
+      seconds * 1e6 / static_cast<double>(std::max<std::uint64_t>(result.runs, 1));
+  return std::llround(runs * run_us) + (packs ? 2 * start_us : 0);
 }
 
 void check_history_option(const sim::NodeKind& kind) {
@@ -295,17 +300,17 @@ void check_history_option(const sim::NodeKind& kind) {
   warn_of_secrets(kind, "--history");
 }
 
-void announce_shrinking(const sim::SweepOptions& options, const reports::SweepResult& result) {
-  const std::optional<std::int64_t> us = sim::follow_up_us(options);
-  if (us && !interrupted() && result.violations > reports::known_runs(result))
-    complain("new failures are now shrunk for at most " + std::to_string(*us / 1'000'000) +
-             " s, and then searched near for at most as long (half of --for each)");
-}
-
 // Adds the commands that the verdict suggests: a longer sweep, and one that shows a missed mistake.
 void add_next_commands(const UnderTest& tested, const SweepRequest& request,
-                       const sim::SweepOptions& options, reports::SweepResult& result) {
-  result.longer_sweep = longer_sweep(tested.kind, request, options.plan, result);
+                       reports::SweepResult& result) {
+  // Only the runs of programs are so costly that a default sweep has few.
+  if (!tested.kind.shares_process() && !is_of_tests(result)) {
+    std::vector<std::string> words{"sweep"};
+    words.insert(words.end(), request.scenarios.begin(), request.scenarios.end());
+    const reports::ShellCommand command = sim::command_of(tested.kind, words);
+    const std::string& folder = request.report.failures;
+    result.command = (folder.empty() ? command : command.with({"--failures", folder})).line();
+  }
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
 }
@@ -375,63 +380,72 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   set_default_time(sound, request, is_reticent);
   add_known_assertions(sound, request.report.failures);
   if (!request.history.empty()) check_history_option(sound);
+  sim::SweepOptions options = options_of(sound, request, has_stated_end);
+  sim::Deadline& deadline = options.deadline;
   WaitProgress progress(is_reticent);
-  const auto doing = [&progress](const std::string& what) { progress.doing(what); };
+  progress.count_down(deadline);
+  const sim::Doing doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
-  sim::SweepOptions options = options_of(sound, request, has_stated_end);
   if (!request.shard.empty()) check_shard_needs_nothing(request.report);
   const UnderTest tested(sound, request.scenarios, request.mistake);
   options.plan.favours_swarms = favours_swarms(request, tested.scenarios);
   check_needed_probes(request.report, sound.probes_of(tested.scenarios));
   const HistoryFolder histories(request.history);
   if (!request.results.empty()) make_folder("--results", request.results);
-  SweepOutputs outputs(request.report, sound.arguments(), request.scenarios,
+  SweepOutputs outputs(request.report, sound, request.scenarios,
                        /*is_shard=*/!request.shard.empty());
   std::string result_file = result_file_of(request, options.plan.shard);
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
-  options.on_overrun = [&progress] { progress.overran(); };
+  std::int64_t start_us = 0;
+  options.on_prepared = [&](const sim::Prepared& prepared) {
+    start_us = deadline.elapsed_us();
+    announce_idle_nodes(request.report, prepared);
+  };
+  std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
+  options.known = sim::KnownFailures(kept);
   const sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
   check_has_needed_drills(request.report, start.prepared);
   // Without the sites an earlier result can't be continued, so it stays as it is.
   if (start.is_all && interrupted_result(tested.kind, result_file)) result_file.clear();
-  std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
-  options.known = sim::KnownFailures(kept);
+  const sim::FailureShrinker shrinker{tested.kind, options, doing, !request.report.failures.empty(),
+                                      !request.no_shrink && !request.report.details};
+  std::int64_t reserve_us = 0;  // for the failures so far
   options.checkpoint = [&](reports::SweepResult so_far) {
     so_far.kept = kept;
-    outputs.save(so_far, result_file);
-    progress.found(so_far);
+    reserve_us =
+        std::min(shrinker.expected_us(so_far) + time_for_outputs_us(request, so_far, start_us),
+                 options.most_reserve_us());
+    progress.found(outputs.save(std::move(so_far), result_file));
   };
   sim::Sweeper sweeper(tested.kind, start, options);
-  if (!result_file.empty()) continue_or_clear(tested.kind, sweeper, result_file);
+  const std::int64_t earlier_us = continue_or_clear(tested.kind, sweeper, result_file);
+  deadline = deadline.leaving(earlier_us);
   outputs.save(sweeper.so_far(), /*result_file=*/{});  // or a killed sweep would leave old reports
 
-  const std::int64_t kept_began_us = sim::wall_us();
   kept = sim::run_kept(tested.kind, outputs.failure_files(), options, doing, [&](auto& so_far) {
     kept = so_far;
     options.checkpoint(sweeper.so_far());
   });
   options.known = sim::KnownFailures(kept);
   tested.kind.add_known_assertions(options.known.assertions());
-  const std::int64_t kept_us = sim::wall_us() - kept_began_us;
-  reports::SweepResult result = sweeper.run();
-  const std::int64_t swept_us = sim::wall_us();
-  result.kept = kept;
-  add_drills(tested.kind, start.prepared.drills, options, doing, result);
-  if (!request.no_shrink && !request.report.details) sweeper.shorten_stories(result, doing);
-  if (!request.report.failures.empty() && !result.failures.empty() && !sweeper.is_spoiled()) {
-    options.checkpoint(result);
-    if (!is_reticent) announce_shrinking(options, result);
-    sim::shrink_failures(tested.kind, start.scenarios, result, options, doing);
+  reports::SweepResult result =
+      sweep_and_drill(sweeper, shrinker, start.prepared.drills, kept, reserve_us);
+  add_next_commands(tested, request, result);
+  bool is_written = true;
+  if (!sweeper.is_spoiled()) {
+    if (!result.failures.empty()) options.checkpoint(result);
+    const sim::Deadline searches = deadline.leaving(time_for_outputs_us(request, result, start_us));
+    shrinker.shrink_all(start.scenarios, sweeper, searches.share(confirmer ? 2 : 1), result);
+    if (confirmer) confirm_failures(tested.kind, confirmer, searches, result);
+    end_progress();
+    if (!request.report.pages.empty()) outputs.save_failures(result);  // the pages name the files
+    is_written = write_pages(request.report.pages, tested.kind, result, is_reticent, searches);
   }
-  if (confirmer && !sweeper.is_spoiled()) confirm_failures(tested.kind, confirmer, result);
-  add_time(result, kept_us + sim::wall_us() - swept_us);
   end_progress();
-  add_next_commands(tested, request, options, result);
-  const bool has_pages =
-      sweeper.is_spoiled() || write_pages(request.report.pages, tested.kind, result, is_reticent);
-  const bool is_written = histories.write(result) && has_pages;
+  is_written = histories.write(result) && is_written;
+  result.seconds = static_cast<double>(earlier_us + deadline.elapsed_us()) / 1e6;
   const int verdict = outputs.write(result, result_file);
   return {exit_code(verdict, is_written), std::move(result), outputs.failure_files()};
 }
@@ -447,7 +461,7 @@ int run_merge(const sim::NodeKind& kind, const MergeRequest& request) {
     check_needed_probes(request.report, kind.probes_of({}));
   std::vector<std::string> inputs;
   for (const sim::ShardResult& part : parts) inputs.push_back(part.file);
-  SweepOutputs outputs(request.report, kind.arguments(), inputs, /*is_shard=*/false);
+  SweepOutputs outputs(request.report, kind, inputs, /*is_shard=*/false);
   check_same_known_failures(result, request.report.failures, outputs.failure_files());
   return outputs.write(result);
 }
@@ -458,7 +472,8 @@ void add_seed_options(Command& command, SweepRequest& request, const std::string
               "the seeds to run each " + noun +
                   " with: a count such as 100, a range such as 500..799, "
                   "or with --for an open range such as 500..");
-  command.add("--for DURATION", &request.lasts, "run for about this long, such as 30s, 10m or 2h");
+  command.add("--for DURATION", &request.lasts,
+              "end after this time, such as 30s, 10m or 2h, shrinking and outputs included");
   command.add("--first-seed N", &request.first_seed,
               "begin with this seed (default: 0; with --for, derived from the commit)");
   add_jobs_option(command, request.jobs);

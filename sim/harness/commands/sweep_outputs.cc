@@ -61,6 +61,21 @@ std::set<std::string> file_names_in(const std::string& folder) {
   return names;
 }
 
+// The commands have no --seed, so that they stay valid when a later sweep renews the file.
+void name_saved_file(const sim::NodeKind& kind, const std::string& file,
+                     reports::ReplayResult& story) {
+  const auto line = [&](const char* verb) {
+    const reports::ShellCommand command = command_of(kind, {verb, file});
+    return (story.mistake.empty() ? command : command.with({"--mistake", story.mistake})).line();
+  };
+  story.saved_repro = line("replay");
+  if (!story.shrink.empty()) story.shrink = line("shrink") + " >smaller.json";
+  if (story.short_story && !story.short_story->scenario.empty()) {
+    story.short_story->scenario = file;
+    story.short_story->replay = story.saved_repro;
+  }
+}
+
 }  // namespace
 
 void remove_old_reports(const ReportArguments& arguments) {
@@ -69,10 +84,10 @@ void remove_old_reports(const ReportArguments& arguments) {
   if (!arguments.pages.empty()) remove_old_file("--pages", index_in(arguments.pages), kIndexMark);
 }
 
-SweepOutputs::SweepOutputs(ReportArguments arguments, reports::ShellCommand system,
+SweepOutputs::SweepOutputs(ReportArguments arguments, const sim::NodeKind& kind,
                            std::vector<std::string> inputs, bool is_shard)
     : arguments_(std::move(arguments)),
-      system_(std::move(system)),
+      kind_(kind),
       is_shard_(is_shard),
       report_(report_as(arguments_.json, arguments_.junit == "-" || arguments_.sarif == "-")) {
   if (!arguments_.junit.empty()) junit_.emplace("--junit", arguments_.junit, inputs);
@@ -98,9 +113,11 @@ const sim::FailureFiles& SweepOutputs::failure_files() const {
   return failures_ ? failures_->files() : kNone;
 }
 
-void SweepOutputs::save(reports::SweepResult result, const std::string& result_file) {
+reports::SweepResult SweepOutputs::save(reports::SweepResult result,
+                                        const std::string& result_file) {
   write_files(result, result_file);
   write_reports(result, /*to_streams=*/false);
+  return result;
 }
 
 int SweepOutputs::write(reports::SweepResult& result, const std::string& result_file) {
@@ -113,9 +130,26 @@ int SweepOutputs::write(reports::SweepResult& result, const std::string& result_
   return exit_code(exit_code_of(reports::verdict_of(result)), is_written);
 }
 
+bool SweepOutputs::save_failures(reports::SweepResult& result) {
+  if (!failures_ || is_shard_) return true;
+  if (!failures_->record(result)) return false;
+  // A merge that is not given the shards' nodes can't write their commands.
+  const reports::SystemId id = kind_.system_id();
+  if (id.fingerprint != result.system.fingerprint || id.arguments != result.system.arguments ||
+      std::filesystem::path(kind_.program()).filename() != result.program)
+    return true;
+  for (reports::KeptFailure& kept : result.kept)
+    if (kept.story) name_saved_file(kind_, kept.file, *kept.story);
+  for (reports::Failure& failure : result.failures)
+    if (const reports::KeptFailure* const kept = kept_of(failure, result);
+        failure.first && kept != nullptr && (!kept->story || is_told_by_file(failure, result)))
+      name_saved_file(kind_, kept->file, *failure.first);
+  return true;
+}
+
 bool SweepOutputs::write_files(reports::SweepResult& result, const std::string& result_file) {
   add_demands(arguments_, result);
-  const bool is_recorded = !failures_ || is_shard_ || failures_->record(result);
+  const bool is_recorded = save_failures(result);
   if (result_file.empty()) return is_recorded;
   std::ostringstream json;
   reports::write_json(json, result);
@@ -136,7 +170,8 @@ bool SweepOutputs::write_reports(const reports::SweepResult& result, bool to_str
     is_written = sarif_->close() && is_written;
   }
   if (index_ && index_->is_stream() == to_streams) {
-    reports::write_index(index_->text(), result, system_, file_names_in(arguments_.pages));
+    reports::write_index(index_->text(), result, kind_.arguments(),
+                         file_names_in(arguments_.pages));
     is_written = index_->close() && is_written;
   }
   return is_written;

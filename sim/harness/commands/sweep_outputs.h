@@ -10,7 +10,7 @@
 #include "sim/harness/commands/failure_folder.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/harness/commands/print_result.h"
-#include "sim/support/text/shell_command.h"
+#include "sim/harness/run/node_kind.h"
 
 namespace quorate::cli {
 
@@ -36,16 +36,21 @@ void remove_old_reports(const ReportArguments& arguments);
 class SweepOutputs {
  public:
   // Checks in advance that all outputs can be written, and that none is among `inputs`. A shard
-  // does not write the failure folder; `merge` does. `system` holds the options that select the
-  // nodes. Throws BadInput and ScenarioError.
-  SweepOutputs(ReportArguments arguments, reports::ShellCommand system,
+  // does not write the failure folder; `merge` does. `kind` must outlive this object. Throws
+  // BadInput and ScenarioError.
+  SweepOutputs(ReportArguments arguments, const sim::NodeKind& kind,
                std::vector<std::string> inputs, bool is_shard);
 
   // Returns the kept failures as they were before this sweep. Empty without --failures.
   const sim::FailureFiles& failure_files() const;
 
   // Writes an interim result to the files that can be replaced later, and prints no report.
-  void save(reports::SweepResult result, const std::string& result_file);
+  // Returns the result as it was written.
+  reports::SweepResult save(reports::SweepResult result, const std::string& result_file);
+
+  // Writes the failure folder, adds its files to `result`, and lets the commands in `result` name
+  // them. Returns false if a file can't be written.
+  bool save_failures(reports::SweepResult& result);
 
   // Adds the needed probes and the kept failures to `result`, and writes it; as JSON also to
   // `result_file`, if one is given. Returns the exit code.
@@ -56,7 +61,7 @@ class SweepOutputs {
   bool write_reports(const reports::SweepResult& result, bool to_streams);
 
   ReportArguments arguments_;
-  reports::ShellCommand system_;
+  const sim::NodeKind& kind_;
   bool is_shard_;
   Report report_;
   std::optional<OutFile> junit_;

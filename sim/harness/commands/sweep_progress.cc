@@ -21,12 +21,15 @@ void SweepProgress::ran(std::uint64_t runs, std::uint64_t total, std::uint64_t v
   const std::int64_t now_us = wall_us_();
   if (runs == 1) first_run_us_ = now_us;
   if (!is_due(now_us)) return;
+  const std::string left = time_left();
+  const int columns = is_live_ ? terminal_columns() - 1 : kLogColumns;
   show(reports::progress_line(runs, total, static_cast<double>(now_us - first_run_us_) / 1e6,
-                              violations, is_live_ ? terminal_columns() - 1 : kLogColumns));
+                              violations, columns - static_cast<int>(left.size())) +
+       left);
 }
 
 void SweepProgress::doing(const std::string& what) {
-  if (is_due(wall_us_())) show(reports::printable(what));
+  if (is_due(wall_us_())) show(reports::printable(what) + time_left());
 }
 
 void SweepProgress::found(const reports::SweepResult& result) {
@@ -38,10 +41,11 @@ void SweepProgress::found(const reports::SweepResult& result) {
     if (!named_.insert(reports::failure_id(failure.check, failure.place)).second) return;
     const reports::Violation& violation = story->violations.front();
     const std::string what = violation.check == reports::kTestCheck ? "a failure" : violation.check;
+    const std::string& command = story->saved_repro.empty() ? story->repro : story->saved_repro;
     end_progress();
     complain(reports::printable("found " + what + " in " + story->scenario + ", seed " +
                                 std::to_string(story->seed) + ": " + violation.sentence) +
-             (story->repro.empty() ? "" : "\n  " + reports::shown_command(story->repro)));
+             (command.empty() ? "" : "\n  " + reports::shown_command(command)));
   };
   for (const reports::KeptFailure& kept : result.kept)
     if (kept.fails_sweep()) name(kept, kept.story);
@@ -49,10 +53,10 @@ void SweepProgress::found(const reports::SweepResult& result) {
     if (!is_known(failure, result)) name(failure, failure.first);
 }
 
-void SweepProgress::overran() const {
-  if (is_reticent_) return;
-  end_progress();
-  complain("the time is up, but some scenarios have had no run yet; Ctrl-C leaves them out");
+std::string SweepProgress::time_left() const {
+  const std::optional<std::int64_t> us = deadline_ != nullptr ? deadline_->left_us() : std::nullopt;
+  if (!us) return {};
+  return *us <= 0 ? ", the time is up" : reports::time_left_text(static_cast<double>(*us) / 1e6);
 }
 
 bool SweepProgress::is_due(std::int64_t now_us) {

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "reports/model/sweep_result.h"
+#include "sim/harness/search/deadline.h"
 #include "sim/harness/search/pace.h"
 #include "sim/support/workers/supervisor.h"
 #include "sim/support/workers/wall_clock.h"
@@ -27,16 +28,18 @@ class SweepProgress {
 
   // Prints the failures of `result` that have not been printed yet.
   void found(const reports::SweepResult& result);
-  // Prints why the sweep is exceeding its time limit.
-  void overran() const;
+  // Lets each line end with the time that is left. `deadline` must outlive this object.
+  void count_down(const sim::Deadline& deadline) { deadline_ = &deadline; }
 
  private:
   static constexpr std::int64_t kFirstLineUs = 5'000'000;
 
   bool is_due(std::int64_t now_us);
+  std::string time_left() const;
   void show(const std::string& line) const;
 
   std::function<std::int64_t()> wall_us_;
+  const sim::Deadline* deadline_ = nullptr;
   bool is_reticent_;
   bool is_live_;
   std::int64_t began_us_;

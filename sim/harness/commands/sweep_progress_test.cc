@@ -42,6 +42,22 @@ TEST_CASE("a log gets no progress of a short sweep, and a line each minute of a 
   CHECK(std::ranges::count(log_after(4200), '\n') - std::ranges::count(log_after(600), '\n') == 60);
 }
 
+TEST_CASE("under --for, each line says how much time is left") {
+  const std::string log = log_of([] {
+    std::int64_t now_us = 0;
+    const auto clock = [&now_us] { return now_us; };
+    const sim::Deadline deadline = sim::Deadline(clock).lasting(30'000'000);
+    SweepProgress progress(false, clock);
+    progress.count_down(deadline);
+    now_us = 10'000'000;
+    progress.ran(7, 0, 0);
+    now_us = 31'000'000;
+    progress.doing("shrinking");
+  });
+  CHECK(log.find("no violation, 20 s left\n") != std::string::npos);
+  CHECK(log.ends_with("shrinking, the time is up\n"));
+}
+
 TEST_CASE("a log gets each failure once, as plain text") {
   reports::SweepResult result;
   result.failures = {{"always_a", "here"}};

@@ -116,7 +116,7 @@ TEST_CASE("toy kind: a sweep passes without faults, and finds what a crash loses
   CHECK(toy.has("out", "passed: 20 runs"));
   CHECK(toy.run({"sweep", "--seeds", "20", "--failures", "kept"}) == 1);
   CHECK(toy.has("out", "always_linearizable"));
-  CHECK(toy.has("out", "toy replay crashes"));
+  CHECK(toy.has("out", "toy replay kept/"));
 }
 
 TEST_CASE("toy kind: a replay has a trace, a history and a picture") {

@@ -32,8 +32,7 @@ int run_why(const sim::NodeKind& sound, const WhyRequest& request) {
   const RunArguments& run = request.run;
   const std::int64_t lasts_us = parse_duration_us(request.lasts);
   const UnderTest tested(sound, run);
-  const KeptReplay kept(tested.kind, tested.scenarios.front(),
-                        run.seed_of(tested.scenarios.front()));
+  const KeptReplay kept(tested.kind, tested.scenarios.front(), run);
   const sim::Scenario& scenario = kept.scenario;
   const std::uint64_t seed = kept.seed;
   std::optional<OutFile> page = page_file(request.page, {run.file});

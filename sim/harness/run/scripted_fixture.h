@@ -9,6 +9,7 @@
 #include "core/wire/resp.h"
 #include "sim/harness/run/black_box_cluster.h"
 #include "sim/harness/run/node_kind.h"
+#include "sim/harness/run/prepared.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/support/workers/shared_memory.h"
 
@@ -20,6 +21,7 @@ struct Start {
   std::uint64_t seed = 0;
   std::uint32_t attempt = 0;
   std::uint32_t nth = 0;  // counts the starts in this run, from 0
+  std::int64_t recover_within_ms = 0;
 
   void require(bool holds, const char* sentence) const {
     if (!holds) verdict.violate("invariant", "", sentence, world.now());
@@ -41,8 +43,11 @@ class ScriptedKind final : public NodeKind {
   }
 
   std::unique_ptr<Cluster> make_cluster() const override { return std::make_unique<Nodes>(*this); }
-  std::vector<NamedScenario> scenarios() const override { return {}; }
+  std::vector<NamedScenario> scenarios() const override { return named; }
+  Prepared prepare(const std::vector<Scenario>& /*scenarios*/) const override { return prepared; }
 
+  std::vector<NamedScenario> named;
+  Prepared prepared;
   std::function<void()> on_set_up = [] {};
   std::function<void(const Start&)> on_start = [](const Start& /*start*/) {};
   bool can_be_forked = true;
@@ -84,8 +89,8 @@ class ScriptedKind final : public NodeKind {
       return BlackBoxCluster::begin(run);
     }
     HeldServer make(const ServerSettings& /*settings*/) override {
-      kind_.on_start(
-          {*run().world, checker().verdict(), run().plan->world.seed, run().attempt, starts_++});
+      kind_.on_start({*run().world, checker().verdict(), run().plan->world.seed, run().attempt,
+                      starts_++, run().scenario->recover_within_ms});
       return std::make_unique<Node>();
     }
     void add_coverage(Coverage& to) const override {

@@ -243,18 +243,43 @@ TEST_CASE("costly runs: a worker goes on to the next round, and no run is made f
   CHECK(kind.counts->runs == alone.counts->runs);
 }
 
-TEST_CASE("costly runs: a brief shrink is the same with any jobs, and its name rebuilds it") {
+TEST_CASE(
+    "costly runs: two of 64 faults are found quickly with any jobs, and a name rebuilds them") {
   ScriptedKind kind;
-  kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };
-  const RunResult failed = run_one(kind, kind.two_crashes, 1);
-  const reports::ShortStory story = shrink_briefly(kind, kind.two_crashes, 1, failed).value();
-  CHECK(story.shrunk_to == "1 write and 1 fault");
-  CHECK(kind.counts->runs <= 8);
-  CHECK(shrink_briefly(kind, kind.two_crashes, 1, failed, {.jobs = 2}).value().replay ==
-        story.replay);
-  const Scenario rebuilt =
-      retrace(kind, kind.two_crashes, ShrunkName::parse(story.scenario).value());
-  CHECK((rebuilt.faults.size() == 1 && rebuilt.workload.writes.max == 1));
+  bool has_met_first = false;
+  kind.on_start = [&has_met_first](const Start& start) {
+    has_met_first = start.world.now() == Time(135'000) || (has_met_first && start.nth > 0);
+    start.require(!has_met_first || start.world.now() != Time(505'000), "it starts at both times");
+  };
+  Scenario dense = kind.two_crashes;
+  dense.faults.resize(64, dense.faults.front());
+  for (std::int64_t ms = 0; FaultEntry & fault : dense.faults) fault.at_ms = ms += 10;
+  ShrinkOptions options{.effort = 1, .depth = ShrinkDepth::story, .costly_runs = 30};
+  const Shrunk shrunk = shrink(kind, dense, 1, options).value();
+  CHECK(shrunk.name.faults == std::vector<std::size_t>{12, 49});
+  options.jobs = 2;
+  CHECK(shrink(kind, dense, 1, options).value().name.text() == shrunk.name.text());
+  const Scenario rebuilt = retrace(kind, dense, ShrunkName::parse(shrunk.name.text()).value());
+  CHECK(run_one(kind, rebuilt, shrunk.scenario.seed).digest == shrunk.run.digest);
+}
+
+TEST_CASE("costly runs: a stall is shrunk with a short wait, but must fail with the full one") {
+  ScriptedKind kind;
+  const SharedMemory<std::atomic<int>> short_waits;
+  const std::int64_t full_ms = kind.two_crashes.recover_within_ms;
+  // After one crash the node is only slow, and after two it is stuck.
+  kind.on_start = [&](const Start& start) {
+    const bool is_short = start.recover_within_ms < full_ms;
+    if (is_short && start.nth == 0) ++*short_waits;
+    if (start.nth == (is_short ? 1 : 2))
+      start.verdict.violate("eventually_serves", "L2", "it stalls",
+                            start.world.now() + milliseconds(start.recover_within_ms));
+  };
+  const Scenario shrunk =
+      shrink(kind, kind.two_crashes, 1, {.depth = ShrinkDepth::story}).value().scenario;
+  CHECK(*short_waits > 2);
+  CHECK(shrunk.recover_within_ms == full_ms);
+  CHECK((shrunk.faults.size() == 2 && shrunk.workload.writes.max == 1));
 }
 
 TEST_CASE("costly runs: a shrink ends when nothing is left to gain, or says that time ran out") {
@@ -262,8 +287,8 @@ TEST_CASE("costly runs: a shrink ends when nothing is left to gain, or says that
   kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };
   const Shrunk whole = shrink(kind, kind.two_crashes, 1, {.effort = UINT64_MAX}).value();
   CHECK(whole.runs < 40);
-  CHECK_FALSE(whole.is_out_of_time);
-  CHECK(shrink(kind, kind.two_crashes, 1, {.lasts_us = 0}).value().is_out_of_time);
+  CHECK_FALSE(whole.is_partial);
+  CHECK(shrink(kind, kind.two_crashes, 1, {.deadline = Deadline().lasting(0)}).value().is_partial);
 }
 
 TEST_CASE("costly runs: why has the needed faults after a few runs") {
@@ -404,18 +429,6 @@ TEST_CASE("costly runs: an exception of the simulator is no violation, and ends 
   CHECK(kind.counts->copies == 1);
 }
 
-TEST_CASE("costly runs: the search near a failure ends when its time is up") {
-  const ScriptedKind kind;
-  SoughtFailure fixed{
-      {"invariant", Signature{.check = "invariant", .message = "gone"}}, kind.two_crashes, {}};
-  const auto search = [&] { return search_nearby(kind, fixed, 5, {}, [](const std::string&) {}); };
-  const NearbySearch whole = search();
-  CHECK((whole.runs == 5 && !whole.is_cut_short));
-  fixed.search_us = 0;
-  const NearbySearch cut = search();
-  CHECK((cut.runs == 1 && cut.is_cut_short));
-}
-
 constexpr std::uint64_t kLongRun = 1'000'000;  // of work, such as system calls
 
 TEST_CASE("costly runs: the work within runs counts towards the end of a shrink") {
@@ -432,9 +445,9 @@ TEST_CASE("costly runs: the work within runs counts towards the end of a shrink"
   CHECK((of_long_runs >= 12 && of_long_runs <= 13));
 }
 
-TEST_CASE("costly runs: the longer they are, the fewer tell whether a failure is rare") {
+TEST_CASE("costly runs: the longer they are, the fewer are searched near a failure") {
   ScriptedKind kind;
-  std::uint64_t expected_runs = 200, runs = 0;
+  std::uint64_t expected_runs = 120;
   SUBCASE("short ones") { expected_runs = kNearbyRuns; }
   SUBCASE("long ones") { kind.work = kLongRun; }
   SUBCASE("ones that meet a limit") {
@@ -444,8 +457,9 @@ TEST_CASE("costly runs: the longer they are, the fewer tell whether a failure is
       {"invariant", Signature{.check = "invariant", .message = "once only"}}, kind.two_crashes, {}};
   sought.shrunk->faults.clear();
   sought.shrunk->workload.writes = {1, 1};
-  CHECK(is_rare(kind, sought, {}, [&runs](const std::string&) { ++runs; }));
-  CHECK(runs == expected_runs);
+  const NearbySearch search =
+      search_nearby(kind, sought, {}, [](const std::string&) {}, {}, {2, 4});
+  CHECK((search.runs == expected_runs / 4 && !search.is_cut_short));
 }
 
 }  // namespace quorate::sim::costly_runs_test

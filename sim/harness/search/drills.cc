@@ -64,10 +64,20 @@ int weight_of(DrillOutcome outcome, bool is_known_failure) {
   return is_known_failure ? 3 : 4;
 }
 
+// A further seed might have been noticed, so the earlier ones do not decide against the checks.
+void leave_out(reports::Drill& drill, std::string repro) {
+  if (drill.is_known_failure) return;
+  drill.outcome = DrillOutcome::not_made;
+  drill.detail = "the time ran out; raise --for";
+  drill.is_needed = false;
+  drill.repro = std::move(repro);
+}
+
 }  // namespace
 
 std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<PlannedDrill> planned,
-                                        const KnownFailures& known, const Jobs& jobs) {
+                                        const KnownFailures& known, const Jobs& jobs,
+                                        const Deadline& deadline) {
   std::vector<Scenario> scenarios;
   std::vector<reports::Drill> drills;
   std::vector<std::size_t> open;
@@ -86,14 +96,17 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<Planne
       options.finds_cause_of_loss = !known.files().empty();
       return {scenario, scenario.seed + nth, options};
     };
-    run_all(kind, round.size(), order, jobs, [&](std::size_t i, RunResult& run) {
+    std::size_t taken = 0;
+    const std::size_t runs = deadline.has_passed() ? 0 : round.size();
+    run_all(kind, runs, order, jobs, [&](std::size_t i, RunResult& run) {
+      ++taken;
       const RunOrder made = order(i);
       reports::Drill& drill = drills[round[i]];
       const DrillFinding found = finding_of(planned[round[i]], made.scenario, run, known);
       if (found.is_new_bug && !planned[round[i]].full_wait_scenario.empty() &&
           nth + 1 < kSeedsPerDrill) {
         need_full_wait.push_back(round[i]);
-        return true;
+        return !deadline.has_passed();
       }
       if (++drill.runs == 1 || found.is_new_bug ||
           weight_of(found.outcome, found.is_known_failure) >
@@ -107,8 +120,12 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<Planne
       // A run without a verdict may have taken minutes, and the next would too.
       if ((drill.is_missed() || drill.is_known_failure) && !found.is_new_bug && !run.is_given_up())
         open.push_back(round[i]);
-      return true;
+      return !deadline.has_passed();
     });
+    for (; taken < round.size(); ++taken) {
+      const RunOrder left_out = order(taken);
+      leave_out(drills[round[taken]], kind.repro(left_out.scenario.file, left_out.seed));
+    }
     for (const std::size_t one : need_full_wait) {
       scenarios[one] = find_scenario(kind, std::exchange(planned[one].full_wait_scenario, {}));
       open.push_back(one);

@@ -7,13 +7,16 @@
 #include "reports/model/drill.h"
 #include "sim/harness/run/prepared.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/search/deadline.h"
 #include "sim/harness/search/known_failures.h"
 
 namespace quorate::sim {
 
 // Runs each drill's scenario with a few seeds, until a check fails. A `known` failure counts only
-// if no seed shows a different one. The result is meaningless if the jobs are interrupted.
+// if no seed shows a different one. The result is meaningless if the jobs are interrupted. A drill
+// that the deadline cuts short is reported as not made, and is then not needed for a verdict.
 std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<PlannedDrill> planned,
-                                        const KnownFailures& known, const Jobs& jobs);
+                                        const KnownFailures& known, const Jobs& jobs,
+                                        const Deadline& deadline);
 
 }  // namespace quorate::sim

@@ -22,12 +22,12 @@ bool is_failure_file(const JsonMapping& json) { return json.has("check") && json
 
 // All that map_failure_file() may read.
 constexpr std::string_view kFailureKeys[] = {
-    "check",     "place",         "message",   "grouping",     "scenario",
-    "seed",      "mistake",       "commit",    "version",      "build_ids",
-    "mended",    "known",         "reason",    "rates",        "known_assertions",
-    "rare",      "real",          "shrunk",    "digest",       "symptoms",
-    "match",     "role",          "functions", "former_place", "rates_match",
-    "signature", "released_place"};
+    "check",     "place",          "message",   "grouping",     "scenario",
+    "seed",      "mistake",        "commit",    "version",      "build_ids",
+    "mended",    "known",          "reason",    "rates",        "known_assertions",
+    "rare",      "real",           "shrunk",    "digest",       "symptoms",
+    "match",     "role",           "functions", "former_place", "rates_match",
+    "signature", "released_place", "unshrunk"};
 
 void map_failure_file(const JsonMapping& json, FailureFile& file) {
   json["check"].text(file.check);
@@ -71,6 +71,8 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   reports::map_confirmation(json, file.real);
   if (json.has("shrunk", !file.shrunk.empty()))
     json["shrunk"].nested_json(file.shrunk, "the shrunk scenario");
+  if (json.has("unshrunk", !file.unshrunk.empty()))
+    json["unshrunk"].nested_json(file.unshrunk, "the unshrunk scenario");
 }
 
 FailureFile failure_file_of(const reading::JsonValue& whole, const JsonMapping& json) {

@@ -32,7 +32,7 @@ struct FailureFile {
   std::string commit;                       // the commit at which the failure was found
   std::string version;                      // quorate's version; empty: before 0.2.0
   bool is_mended = false;                   // the last sweep could not reproduce the failure
-  bool is_rare = false;                     // few similar runs fail; see nearby.h
+  bool is_rare = false;                     // up to 0.7.0: too few similar runs failed
   std::string shrunk;                       // the shrunk scenario as JSON; may be empty
   std::vector<std::string> build_ids = {};  // the programs' builds when the failure was found
   bool is_known = false;                    // the user has accepted it; see known_failures.h
@@ -54,6 +54,7 @@ struct FailureFile {
   std::optional<endings::Signature> signature = {};  // identifies the failure; `place` is a label
   // The place that a known failure matched before it had a signature.
   std::string released_place = {};
+  std::string unshrunk = {};  // the original run with its faults written out, as JSON; may be empty
 
   std::string effective_match() const { return is_known ? match : ""; }
   bool is_older_than(const char* release) const;

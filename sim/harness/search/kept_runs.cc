@@ -11,7 +11,7 @@
 #include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/found_scenario.h"
 #include "sim/harness/search/scenario_source.h"
-#include "sim/harness/search/shrink.h"
+#include "sim/harness/search/shrink_failures.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/strings.h"
@@ -20,15 +20,9 @@ namespace quorate::sim {
 
 namespace {
 
-// A mended failure stays as a regression test, which has to be quick.
-constexpr std::uint64_t kRunsNearMended = 96;
-
-// The part of one of so many failures.
-std::optional<std::int64_t> share_us(const SweepOptions& options, std::size_t failures) {
-  const std::optional<std::int64_t> all_us = follow_up_us(options);
-  if (!all_us) return {};
-  return *all_us / static_cast<std::int64_t>(failures);
-}
+// Under --for, all searches and shrinks together take at most one part in so many of the time.
+// Fixed failures pile up over the years, and must leave most of it to new seeds.
+constexpr std::size_t kPartForUnfixed = 2, kPartForFixed = 4;
 
 // The system, or one of its roles, is now tested without a fault of this scenario.
 bool has_left_out_fault(const ScenarioFormat& format, const reading::JsonValue& scenario) {
@@ -47,27 +41,6 @@ bool has_left_out_fault(const ScenarioFormat& format, const reading::JsonValue& 
              return offers.without.contains(row->kind);
            });
   });
-}
-
-std::optional<Shrunk> shrunk_run(const NodeKind& kind, const Scenario& failing,
-                                 const std::string& check, const Jobs& jobs,
-                                 std::optional<std::int64_t> lasts_us, const Doing& doing) {
-  // A copy of a wrong expectation would go on failing after the scenario has been corrected.
-  if (reports::is_expectation(check) || jobs.is_interrupted()) return {};
-  const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
-    doing("shrinking a failure of " + check + ": " + is + " left");
-  };
-  return shrink(kind, failing, failing.seed,
-                {.interrupted = jobs.interrupted,
-                 .progress = tell,
-                 .lasts_us = lasts_us,
-                 .jobs = jobs.count,
-                 .keeps_group = true});
-}
-
-// The sought failure, as a shrunk run shows it.
-Violated failure_in(const Shrunk& shrunk, const SoughtFailure& sought) {
-  return sought.record.find_in(shrunk.violated, shrunk.scenario).value_or(shrunk.violated);
 }
 
 // One kept file in one sweep.
@@ -89,24 +62,27 @@ class KeptRuns {
       if (&other != this && record().is_twin_of(other.record())) twins_.push_back(&other.kept_);
   }
 
-  // Makes the file's own runs, until one shows its failure.
-  void replay(std::size_t files) {
+  // Makes the file's own run, however late it is.
+  void replay() {
     if (!can_run()) return;
     doing_("running " + kept_.file);
-    sought_.search_us = share_us(options_, files);
     for (const reports::KeptFailure* const twin : twins_)
       sought_.record.places_of_twins.push_back(twin->place);
-    run(sought_.shrunk);
-    has_failing_shrunk_ = own_.has_value();
-    if (!own_) run(sought_.original);
+    run(sought_.shrunk ? *sought_.shrunk : *sought_.original);
+    has_failing_shrunk_ = own_ && sought_.shrunk;
   }
+
+  bool needs_time() const { return can_run() && !has_failing_shrunk_; }
 
   // Its place is settled after replay() if this is 0, and may still move if it is 1.
   int turn() const { return own_ ? 0 : others_.empty() ? 1 : 2; }
 
   // A known failure in its run must not keep a fixed one failing, nor a known one hide a new one.
-  void conclude(const KnownFailures& known) {
-    if (!own_ && !new_failure(known) && can_run() && !kept_.is_given_up) search_near(known);
+  // `files` share the time.
+  void conclude(const KnownFailures& known, std::size_t files) {
+    const auto deadline = [&](std::size_t part) { return options_.deadline.share(files * part); };
+    if (!own_ && !new_failure(known) && can_run() && !kept_.is_given_up)
+      search_near(known, deadline(file_.is_mended ? kPartForFixed : kPartForUnfixed));
     if (own_ && !file_.is_known)
       kept_.covered_by =
           known.file_at(kept_.check, known.place_of(own_->failure, own_->run.scenario));
@@ -120,7 +96,7 @@ class KeptRuns {
     if (other) {
       kept_.other_place = place_text(signature_of(other->failure, other->run.scenario));
       tell(*other);
-    } else if (!shrink_own()) {
+    } else if (!shrink_own(deadline(kPartForUnfixed))) {
       tell(*own_);
     }
   }
@@ -136,10 +112,10 @@ class KeptRuns {
     return (sought_.shrunk || sought_.original) && !options_.jobs.is_interrupted();
   }
 
-  void run(const std::optional<Scenario>& scenario) {
-    const auto order = [&](std::size_t) { return RunOrder{*scenario, scenario->seed}; };
-    run_all(kind_, scenario ? 1 : 0, order, options_.jobs, [&](std::size_t, const RunResult& run) {
-      if (run.violated()) add({*scenario, run});
+  void run(const Scenario& scenario) {
+    const auto order = [&](std::size_t) { return RunOrder{scenario, scenario.seed}; };
+    run_all(kind_, 1, order, options_.jobs, [&](std::size_t, const RunResult& run) {
+      if (run.violated()) add({scenario, run, true, sought_.shrunk.has_value()});
       kept_.is_given_up = kept_.is_given_up || run.is_given_up();
       if (run.is_given_up()) kept_.reason = run.cannot_run();
       return false;
@@ -194,44 +170,46 @@ class KeptRuns {
     return {};
   }
 
-  void search_near(const KnownFailures& known) {
-    const Jobs& jobs = options_.jobs;
+  void search_near(const KnownFailures& known, const Deadline& deadline) {
     sought_.known = known;
-    const std::uint64_t runs = reports::is_expectation(file_.check) ? 0
-                               : file_.is_mended                    ? kRunsNearMended
-                                                                    : kNearbyRuns;
-    NearbySearch search = search_nearby(kind_, sought_, runs, jobs, doing_);
-    kept_.is_played = search.found || !jobs.is_interrupted();
-    if (kept_.is_played) kept_.nearby_runs = search.runs;
-    const auto rate = kept_.rates.find(rate_name(file_, file_.scenario));
-    kept_.is_cut_short =
-        search.is_cut_short &&
-        (rate == kept_.rates.end() || is_rare(rate->second.failed, rate->second.runs, search.runs));
+    // All shards must learn where a known failure has moved, to count it under the same place.
+    const Shard shard = file_.is_known ? Shard() : options_.plan.shard;
+    NearbySearch search = search_nearby(kind_, sought_, options_.jobs, doing_, deadline, shard);
+    kept_.is_played = search.found || !options_.jobs.is_interrupted();
+    if (!kept_.is_played) return;
+    kept_.nearby_runs = search.runs;
+    kept_.is_cut_short = search.is_cut_short;
+    kept_.missing_parts = search.found ? 0 : shard.count - 1;
     if (search.found) add(std::move(*search.found));
   }
 
   // True if the file gets a new shrunk run, whose story is then told.
-  bool shrink_own() {
+  bool shrink_own(const Deadline& deadline) {
     // Before 0.2.0 an interrupted sweep wrote as `shrunk` whatever it had by then.
     if (!own_ || (has_failing_shrunk_ && !file_.version.empty())) return false;
-    const Jobs& jobs = options_.jobs;
+    const Scenario& failing = own_->run.scenario;
     std::optional<Shrunk> shrunk =
-        shrunk_run(kind_, own_->run.scenario, file_.check, jobs, sought_.search_us, doing_);
+        FailureShrinker{kind_, options_, doing_}.shrink_run(failing, file_.check, deadline);
     if (!shrunk || (has_failing_shrunk_ && shrunk->is == shrunk->was)) return false;
-    sought_.shrunk = shrunk->scenario;
-    const bool is_seldom = is_rare(kind_, sought_, jobs, doing_);
-    if (jobs.is_interrupted()) return false;  // a file that is half shrunk would stay so
-
-    const Violated failure = failure_in(*shrunk, sought_);
     Scenario& scenario = shrunk->scenario;
+    const Violated failure =
+        record().find_in(shrunk->violated, scenario).value_or(shrunk->violated);
     kept_.shrunk = write_scenario(kind_.format(), scenario);
-    kept_.is_rare = is_seldom;
+    if (!own_->run.is_shrunk)
+      kept_.unshrunk = write_scenario(kind_.format(), pinned(kind_, failing, failing.seed));
+    kept_.is_rare = false;
     if (!kept_.message.empty()) kept_.message = failure.sentence;
     if (kept_.signature && !record().match) follow(failure, scenario);
     scenario.file = kept_.file;
     kept_.story =
         story_about(kind_, scenario, failure, file_.is_known,
-                    story_of(kind_, scenario, scenario.seed, shrunk->violated, options_.history));
+                    story_of(kind_, scenario, scenario.seed, shrunk->run, options_.history));
+    if (std::optional<reports::ShortStory>& story = kept_.story->short_story) {
+      story->shrunk_to = load_and_faults(*shrunk);
+      story->is_partly_shrunk = shrunk->is_partial;
+      story->scenario = scenario.file;
+      story->seed = scenario.seed;
+    }
     return true;
   }
 
@@ -278,14 +256,15 @@ SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const Fai
   } catch (const ScenarioError&) {
     sought.original.reset();  // renamed or removed since then
   }
+  try {
+    if (!file.unshrunk.empty())
+      kind.fit(sought.unshrunk.emplace(read_scenario(kind.format(), file.unshrunk, path)));
+  } catch (const ScenarioError&) {
+    sought.unshrunk.reset();  // the nodes no longer have one of its many faults
+  }
   for (std::optional<Scenario>* const run : {&sought.shrunk, &sought.original})
     if (*run) *run = with_hardware_of(file, **run);
   return sought;
-}
-
-std::optional<std::int64_t> follow_up_us(const SweepOptions& options) {
-  if (!options.plan.lasts_us) return {};
-  return std::max<std::int64_t>(*options.plan.lasts_us / 2, 1'000'000);
 }
 
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file) {
@@ -326,7 +305,8 @@ std::vector<reports::KeptFailure> run_kept(
   for (reports::KeptFailure& one : kept)
     files.emplace_back(kind, folder.at(one.file), one, options, doing);
   for (KeptRuns& file : files) file.find_twins(files);
-  for (KeptRuns& file : files) file.replay(files.size());
+  for (KeptRuns& file : files) file.replay();
+  const auto busy = static_cast<std::size_t>(std::ranges::count_if(files, &KeptRuns::needs_time));
 
   // Whether a run has a new failure depends on the places of all files, so these are settled first.
   std::multimap<int, std::size_t> by_turn;
@@ -334,42 +314,11 @@ std::vector<reports::KeptFailure> run_kept(
   KnownFailures known(kept);
   for (const auto& [turn, i] : by_turn) {
     const std::string place = kept[i].place;
-    files[i].conclude(known);
+    files[i].conclude(known, std::max<std::size_t>(busy, 1));
     if (kept[i].place != place) known = KnownFailures(kept);
     if (kept[i].fails_sweep()) on_failure(kept);
   }
   return kept;
-}
-
-void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-                     reports::SweepResult& result, const SweepOptions& options,
-                     const Doing& doing) {
-  std::map<reports::QuickestRun, std::optional<Shrunk>> by_run;  // which may have several failures
-  for (reports::Failure& failure : result.failures) {
-    const reports::KeptFailure* const kept = kept_of(failure, result);
-    if (!failure.first || !failure.shrunk.empty() || (kept != nullptr && kept->story)) continue;
-    if (is_tolerated(failure)) continue;
-    const Scenario original =
-        with_seed(scenarios[failure.quickest.scenario], failure.quickest.seed);
-    const auto [entry, is_new] = by_run.try_emplace(failure.quickest);
-    std::optional<Shrunk>& shrunk = entry->second;
-    const std::optional<std::int64_t> lasts_us = share_us(options, result.failures.size());
-    if (is_new) shrunk = shrunk_run(kind, original, failure.check, options.jobs, lasts_us, doing);
-    if (!shrunk) continue;
-    SoughtFailure sought{{failure.check, failure.signature, {failure.check, failure.place}},
-                         shrunk->scenario,
-                         original};
-    sought.search_us = lasts_us;
-    const bool is_seldom = is_rare(kind, sought, options.jobs, doing);
-    if (options.jobs.is_interrupted()) return;  // a file that is half shrunk would stay so
-    failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
-    failure.shrunk_digest = shrunk->digest;
-    const Violated own = failure_in(*shrunk, sought);
-    failure.message = own.sentence;
-    if (failure.signature) failure.signature->wording = signature_of(own, shrunk->scenario).wording;
-    failure.is_rare = is_seldom;
-    if (options.checkpoint) options.checkpoint(result);
-  }
 }
 
 }  // namespace quorate::sim

@@ -20,22 +20,12 @@ std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder);
 // can't show the failure. Throws ScenarioError.
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file);
 
-// Replays each file's runs and, if the failure does not recur, searches similar runs (nearby.h).
+// Replays each file's run and, if the failure does not recur, searches similar runs (nearby.h).
 // Shrinks the failing run unless the file already contains it. Calls `on_failure` with the entries
 // so far whenever another one fails the sweep. Throws ScenarioError for an invalid shrunk scenario.
 std::vector<reports::KeptFailure> run_kept(
     const NodeKind& kind, const FailureFiles& folder, const SweepOptions& options,
     const Doing& doing,
     const std::function<void(const std::vector<reports::KeptFailure>&)>& on_failure);
-
-// Fills in `shrunk`, `message` and `is_rare` of the failures whose files will need them, and gives
-// the result to `options.checkpoint` after each. An interrupt leaves the rest to a later sweep.
-void shrink_failures(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-                     reports::SweepResult& result, const SweepOptions& options, const Doing& doing);
-
-// Returns the time limit for shrinking all failures, which also applies separately to searching
-// similar runs. It is half the sweep's limit but at least a second, or nothing for an untimed
-// sweep.
-std::optional<std::int64_t> follow_up_us(const SweepOptions& options);
 
 }  // namespace quorate::sim

@@ -143,6 +143,7 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
   if (sum.injected) sum.injected->add(*part.injected);
   sum.digest += part.digest;
   sum.seconds += part.seconds;
+  sum.limit_seconds += part.limit_seconds;
   if (part.unshown.shown_by.empty()) sum.unshown = {};
   for (std::size_t i = 0; i < sum.scenarios.size(); ++i)
     add_scenario(sum.scenarios[i], part.scenarios[i]);
@@ -155,7 +156,7 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
     sum.failures[i].first.reset();
     sum.failures[i].shrunk.clear();
     sum.failures[i].message.clear();
-    sum.failures[i].is_rare = false;
+    sum.failures[i].unshrunk.clear();
   }
 }
 

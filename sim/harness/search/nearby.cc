@@ -3,26 +3,26 @@
 #include <algorithm>
 #include <vector>
 
-#include "sim/harness/search/found_scenario.h"
 #include "sim/harness/search/same_failure.h"
+#include "sim/harness/search/scenario_source.h"
+#include "sim/harness/search/schedule.h"
+#include "sim/harness/search/shrink_steps.h"
 #include "sim/harness/search/work_budget.h"
-#include "sim/support/workers/wall_clock.h"
 
 namespace quorate::sim {
 
 namespace {
 
-// Where this many failing runs are expected, there is none in less than 1 % of all searches.
-constexpr std::uint64_t kEnoughHits = 5;
-constexpr std::uint64_t kSortsOfRun = 3;  // which nearby.h lists
-// The WorkBudget of is_rare(). It allows all nearby runs of a small server, and of any other system
-// as many as its shrinking has had. Ending sooner can only call a failure rare, never fixed.
-constexpr std::uint64_t kWorkForRarity = kNearbyRuns * 1'000, kLeastRunsForRarity = 200;
+// The WorkBudget of a search: some ten seconds, but enough long runs to meet most failures again.
+// A unit of work takes programs several times as long as linked nodes.
+constexpr std::uint64_t kLinkedNearbyWork = 10'000'000, kCostlyNearbyWork = 1'500'000;
+constexpr std::uint64_t kLeastNearbyRuns = 120;
 
 struct Sort {
   Scenario scenario;
   bool is_in_file;
-  bool compares_place;  // shrinking may keep only the check
+  bool is_shrunk;
+  std::uint64_t first_seed;
 };
 
 Scenario with_holds_anywhere_in_functions(Scenario scenario) {
@@ -43,59 +43,49 @@ Scenario with_drawn_holds(Scenario scenario) {
   return scenario;
 }
 
-// Each sort, in its forms.
-std::vector<std::vector<Sort>> sorts_near(const NodeKind& kind, const SoughtFailure& failure) {
-  std::vector<std::vector<Sort>> sorts;
-  if (failure.shrunk) {
-    sorts.push_back({{*failure.shrunk, true, false}});
+std::vector<Sort> sorts_near(const NodeKind& kind, const SoughtFailure& failure) {
+  std::vector<Sort> sorts;
+  if (const std::optional<Scenario>& original = failure.original)
+    sorts.push_back({*original, true, false, original->seed});
+  if (failure.unshrunk)
+    sorts.push_back({*failure.unshrunk, false, false, failure.unshrunk->seed});
+  else if (const std::optional<Scenario>& original = failure.original)
+    sorts.push_back({pinned(kind, *original, original->seed), false, false, original->seed + 1});
+  if (const std::optional<Scenario>& shrunk = failure.shrunk) {
+    sorts.push_back({*shrunk, true, true, shrunk->seed + 1});
     for (const auto loosened : {with_holds_anywhere_in_functions, with_drawn_holds})
-      if (const Scenario form = loosened(*failure.shrunk); form != *failure.shrunk)
-        sorts.back().push_back({form, false, false});
+      if (Scenario form = loosened(*shrunk); form != *shrunk)
+        sorts.push_back({std::move(form), false, true, shrunk->seed + 1});
   }
-  if (failure.original) {
-    sorts.push_back({{pinned(kind, *failure.original, failure.original->seed), false, true}});
-    sorts.push_back({{*failure.original, true, true}});
-  }
+  for (Sort& sort : sorts) drop_expectations(sort.scenario);
   return sorts;
 }
 
-// Stops after `hits` failing runs, and returns the last of them. With fewer, it returns none.
-NearbySearch search_for_hits(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
-                             std::uint64_t hits, std::optional<WorkBudget> work, const Jobs& jobs,
-                             const Doing& doing) {
-  const std::vector<std::vector<Sort>> sorts = sorts_near(kind, failure);
-  NearbySearch search;
-  if (sorts.empty()) return search;
-  const auto sort_of = [&sorts](std::size_t nth) -> const Sort& {
-    const std::vector<Sort>& forms = sorts[nth % sorts.size()];
-    return forms[nth / sorts.size() % forms.size()];
-  };
-  const auto order = [&](std::size_t nth) {
-    const Scenario& scenario = sort_of(nth).scenario;
-    return RunOrder{scenario, scenario.seed + 1 + nth / sorts.size()};
-  };
-  const std::int64_t began_us = wall_us();
-  run_all(kind, runs, order, jobs, [&](std::size_t nth, const RunResult& result) {
-    doing("searching near a failure of " + failure.record.check + ": run " +
-          std::to_string(++search.runs));
-    const Sort& sort = sort_of(nth);
-    const Violated* const violated = result.violated();
-    const bool is_hit = violated && violated->check == failure.record.check &&
-                        (failure.record.find_in(*violated, sort.scenario) ||
-                         (!sort.compares_place && !violated->is_passed_over &&
-                          usual_likeness(kind, *violated) == Likeness::related &&
-                          failure.known.first_new(*violated, sort.scenario)));
-    if (!is_hit || --hits > 0) {
-      if (work) work->add(result);
-      search.is_cut_short =
-          search.runs < runs && failure.search_us && wall_us() - began_us >= *failure.search_us;
-      return !search.is_cut_short && !(work && work->is_spent());
+// Returns the runs of the whole search in their order, each as an index into `sorts` and a seed.
+std::vector<PlannedRun> runs_near(const std::vector<Sort>& sorts) {
+  // The original scenario draws other faults, and seldom hits. Sweeps try it anyway.
+  constexpr std::uint64_t kTurnsPerOriginal = 4;
+  std::vector<PlannedRun> runs;
+  for (std::uint64_t turn = 0; !sorts.empty() && runs.size() < kNearbyRuns; ++turn)
+    for (std::size_t i = 0; i < sorts.size() && runs.size() < kNearbyRuns; ++i) {
+      const Sort& sort = sorts[i];
+      const std::uint64_t every = sort.is_in_file && !sort.is_shrunk ? kTurnsPerOriginal : 1;
+      if (turn % every == 0) runs.push_back({i, sort.first_seed + turn / every});
     }
-    search.found = {sort.scenario, result, sort.is_in_file};
-    search.found->scenario.seed = order(nth).seed;
-    return false;
-  });
-  return search;
+  return runs;
+}
+
+bool is_hit(const NodeKind& kind, const SoughtFailure& failure, const Sort& sort,
+            const Violated& violated) {
+  if (failure.record.check.empty())
+    return !violated.is_passed_over &&
+           (!failure.check_mark || failure.check_mark == mark_of_check(violated.check));
+  if (violated.check != failure.record.check) return false;
+  // A shrunk scenario is so specific that another violation of its check is likely the same bug.
+  return failure.record.find_in(violated, sort.scenario) ||
+         (sort.is_shrunk && !violated.is_passed_over &&
+          usual_likeness(kind, violated) == Likeness::related &&
+          failure.known.first_new(violated, sort.scenario));
 }
 
 }  // namespace
@@ -106,20 +96,38 @@ bool SoughtFailure::is_as_shrunk(const NodeKind& kind, const Violated& violated)
          record.released.is_as_shrunk(violated, *shrunk);
 }
 
-NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, std::uint64_t runs,
-                           const Jobs& jobs, const Doing& doing) {
-  return search_for_hits(kind, failure, runs, 1, {}, jobs, doing);
-}
-
-bool is_rare(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
-             const Doing& doing) {
-  std::optional<WorkBudget> work;
-  if (!kind.shares_process()) work.emplace(kWorkForRarity, kLeastRunsForRarity);
-  return !search_for_hits(kind, failure, kNearbyRuns, kEnoughHits, work, jobs, doing).found;
-}
-
-bool is_rare(std::uint64_t failed, std::uint64_t runs, std::uint64_t nearby_runs) {
-  return failed * (nearby_runs / kSortsOfRun / kEnoughHits) < runs;
+NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
+                           const Doing& doing, const Deadline& deadline, Shard shard) {
+  if (reports::is_expectation(failure.record.check)) return {};
+  if (deadline.has_passed()) return {.found = {}, .is_cut_short = true};
+  const std::vector<Sort> sorts = sorts_near(kind, failure);
+  const std::vector<PlannedRun> all = runs_near(sorts);
+  const auto part_of = [&](std::uint64_t whole) {
+    return (whole + shard.count - shard.number) / shard.count;
+  };
+  const auto index_of = [&](std::size_t nth) { return nth * shard.count + shard.number - 1; };
+  const auto order = [&](std::size_t nth) {
+    const PlannedRun& run = all[index_of(nth)];
+    return RunOrder{sorts[run.scenario].scenario, run.seed};
+  };
+  WorkBudget work(part_of(kind.shares_process() ? kLinkedNearbyWork : kCostlyNearbyWork),
+                  part_of(kLeastNearbyRuns));
+  NearbySearch search;
+  run_all(kind, part_of(all.size()), order, jobs, [&](std::size_t nth, const RunResult& result) {
+    doing("searching near a failure whose run has changed: run " + std::to_string(++search.runs));
+    const auto [index, seed] = all[index_of(nth)];
+    const Sort& sort = sorts[index];
+    if (result.violated() && is_hit(kind, failure, sort, *result.violated())) {
+      search.found = {with_seed(sort.scenario, seed), result, sort.is_in_file, sort.is_shrunk};
+      search.runs = index_of(nth) + 1;
+      return false;
+    }
+    work.add(result);
+    if (work.is_spent() || search.runs == part_of(all.size())) return false;
+    search.is_cut_short = deadline.has_passed();
+    return !search.is_cut_short;
+  });
+  return search;
 }
 
 }  // namespace quorate::sim

@@ -17,12 +17,11 @@ class ProcessorBudget {
       : us_(us_per_job.value_or(0) * std::max(jobs, 1)), is_limited_(us_per_job.has_value()) {}
 
   bool is_limited() const { return is_limited_; }  // if so, runs need RunOptions::measures_cpu
-  // Charges the run's processor time once for each of the `jobs` workers that it kept occupied.
-  void add(const RunResult& run, int jobs = 1) { of_runs_us_ += run.cpu_us * jobs; }
-  // Returns whether `percent` of the budget is used. It takes the greater of two measures: the
-  // runs' own times, and the system's time for this process and the workers that have ended.
-  bool is_spent(std::int64_t percent = 100) const {
-    return is_limited_ && std::max(of_runs_us_, cpu_us() - before_us_) >= us_ / 100 * percent;
+  void add(const RunResult& run) { of_runs_us_ += run.cpu_us; }
+  // Returns whether the budget is used. It takes the greater of two measures: the runs' own
+  // times, and the system's time for this process and the workers that have ended.
+  bool is_spent() const {
+    return is_limited_ && std::max(of_runs_us_, cpu_us() - before_us_) >= us_;
   }
 
  private:

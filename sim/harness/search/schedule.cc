@@ -70,7 +70,7 @@ std::uint64_t Schedule::Seeds::operator[](std::uint64_t nth) const {
 Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan, int jobs)
     : lasts_us_(plan.lasts_us),
       has_costly_runs_(plan.has_costly_runs),
-      is_of_tests_(plan.is_of_tests),
+      runs_each_scenario_(plan.runs_each_scenario),
       jobs_(static_cast<std::uint64_t>(jobs)),
       reached_(plan.first_seed) {
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), is_swarm);
@@ -303,8 +303,8 @@ bool Schedule::is_in_first_round() const {
 
 bool Schedule::is_out_of_time(std::int64_t elapsed_us) const {
   if (!lasts_us_ || elapsed_us < *lasts_us_) return false;
-  return is_of_tests_ ? std::ranges::any_of(lanes_, [](const Lane& lane) { return lane.runs > 0; })
-                      : !is_in_first_round();
+  if (runs_each_scenario_) return !is_in_first_round();
+  return std::ranges::any_of(lanes_, [](const Lane& lane) { return lane.runs > 0; });
 }
 
 std::uint64_t Schedule::runs_left() const {

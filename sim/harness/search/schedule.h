@@ -46,9 +46,8 @@ struct SweepPlan {
   // For each scenario that runs a whole test suite, its number of tests (NodeKind::together_of()).
   // Such a scenario begins with seed 0, after the first round.
   std::map<std::size_t, std::uint64_t> together_of = {};
-  // The scenarios are a user's tests. There may be thousands, so the time limit ends even the first
-  // round.
-  bool is_of_tests = false;
+  // If false, the time limit ends even the first round.
+  bool runs_each_scenario = true;
 };
 
 // Describes the settings on which all shards of one sweep must agree.
@@ -81,7 +80,7 @@ class Schedule {
   void wind_down(std::size_t scenario);
 
   // Returns whether the time limit has passed. It stays false until each scenario has had a run or,
-  // with tests, until one of them has.
+  // without `runs_each_scenario`, until one of them has.
   bool is_out_of_time(std::int64_t elapsed_us) const;
   // Returns the highest seed that was run, not counting each scenario's own `seed`.
   std::uint64_t reached() const { return reached_; }
@@ -133,7 +132,7 @@ class Schedule {
 
   std::optional<std::int64_t> lasts_us_;
   bool has_costly_runs_;
-  bool is_of_tests_;
+  bool runs_each_scenario_;
   std::uint64_t jobs_;
   std::uint64_t reached_;
   std::uint64_t most_work_ = 1;  // the greatest work of a single run

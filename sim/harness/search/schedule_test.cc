@@ -173,7 +173,7 @@ TEST_CASE("single tests come first, and their suite runs only if it fits into th
                    .lasts_us = us,
                    .has_costly_runs = true,
                    .together_of = {{3, 3}},
-                   .is_of_tests = true},
+                   .runs_each_scenario = false},
                   {10, 100, 100, 190});
   };
   CHECK(within(500) == std::vector<Seeds>{{0}, {0}, {0}, {0}});
@@ -182,7 +182,7 @@ TEST_CASE("single tests come first, and their suite runs only if it fits into th
 }
 
 TEST_CASE("a test that has failed gets 16 runs, however long they are") {
-  Schedule schedule({swarm(), swarm()}, {.has_costly_runs = true, .is_of_tests = true}, 1);
+  Schedule schedule({swarm(), swarm()}, {.has_costly_runs = true}, 1);
   schedule.played({0, 0}, 1, 1);
   schedule.played({1, 0}, 1, 1'000'000);
   CHECK(std::ranges::count(schedule.next_round(0), 1U, &PlannedRun::scenario) == 0);

@@ -7,23 +7,19 @@
 #include <set>
 #include "sim/harness/check/always_repeats.h"
 #include "sim/harness/explain/conditions.h"
-#include "sim/harness/explain/replay.h"
 #include "sim/harness/fault/shared_prefix.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
-#include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/fewer_holds.h"
 #include "sim/harness/search/found_scenario.h"
-#include "sim/harness/search/processor_budget.h"
 #include "sim/harness/search/same_failure.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/shorter.h"
-#include "sim/harness/search/shrink_steps.h"
+#include "sim/harness/search/thin_faults.h"
 #include "sim/harness/search/work_budget.h"
 #include "sim/harness/spec/topology.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/words.h"
-#include "reports/model/liveness.h"
 
 namespace quorate::sim {
 
@@ -37,35 +33,17 @@ constexpr std::uint64_t kReadable = 300, kShort = 100;
 constexpr std::uint64_t kWorthwhilePart = 16;
 // Each round of shortenings tries this many times as many seeds as the one before, up to a limit.
 constexpr std::uint64_t kBreadthFactor = 4, kMostBreadth = 256;
-// Listed holds are reduced last, so the scenario leaves them this share of the processor time.
-constexpr int kPercentForHolds = 50;
 
-// Where each run counts, a change is tried with this many other seeds in each round.
+// A reduction is tried with this many other seeds in each round.
 constexpr std::uint64_t kOtherSeedsByRound[] = {0, 3, kUsualOtherSeeds};
-// The limits of a brief shrink: a few seconds.
-constexpr std::uint64_t kBriefWork = 3'000'000, kBriefCostlyWork = 600'000, kBriefCostlyRuns = 40;
-
-// A smaller cluster may fail for other reasons, so its story says how small it is.
-constexpr std::size_t kUsualNodes = 3;
+// From this number on, faults are first removed in bulk.
+constexpr std::size_t kManyFaults = 9;
+// While a stall is shrunk, the nodes get only this part of their time to recover.
+constexpr std::int64_t kPartOfWait = 8;
 
 std::int64_t load_of(const Scenario& scenario) {
   const WorkloadSpec& work = scenario.workload;
   return work.operations.empty() ? work.writes.max : std::ssize(work.operations);
-}
-
-// Returns "1 write and 2 faults".
-std::string load_and_faults(const Scenario& scenario, std::uint64_t faults) {
-  std::string struck = faults == 0 ? "no fault" : reports::counted(faults, "fault");
-  if (!scenario.offers.has_clients) return struck;
-  return reports::counted(static_cast<std::uint64_t>(load_of(scenario)),
-                          scenario.workload.operations.empty() ? "write" : "request") +
-         " and " +
-         struck;
-}
-
-// Such a run may have taken long, and has counted no work.
-bool may_have_hung(const RunResult& run) {
-  return run.happenings == 0 && run.died_of_signal() == 0;
 }
 
 std::string size_of(const Scenario& scenario) {
@@ -92,42 +70,37 @@ bool holds_threads(const Scenario& scenario) {
 
 class Shrinker {
  public:
-  Shrinker(const NodeKind& kind, const ShrinkOptions& options, bool is_brief = false)
-      : kind_(kind), options_(options), is_brief_(is_brief) {}
-
-  // Returns false if the run does not fail.
-  bool begin(const Scenario& scenario) {
-    checks_repeats_ = true;
-    return begin(scenario, run(kind_, scenario));
-  }
-
-  bool begin(const Scenario& scenario, const RunResult& result) {
-    if (!result.violated()) return false;
-    checks_repeats_ = result.violated()->check == AlwaysRepeats::kAbout.name;
+  // `failed` is the run of `scenario`, which must be pinned.
+  Shrinker(const NodeKind& kind, const ShrinkOptions& options, const Scenario& scenario,
+           const RunResult& failed)
+      : kind_(kind),
+        options_(options),
+        sought_(*failed.violated()),
+        is_readable_(can_be_read(scenario)) {
+    count(failed);
     is_the_mistakes_ =
         kind_.without_mistake() != nullptr && !run(*kind_.without_mistake(), scenario).violated();
-    is_the_faults_ = !kind_.is_trusted() && passes_without_faults(scenario);
-    const std::uint64_t events = events_of(scenario, result);
-    best_ = {scenario, *result.violated(), size_of(scenario), {}, 0, events, events, result.digest};
+    is_the_faults_ = !kind_.is_trusted() && !is_over() && passes_without_faults(scenario);
+    const std::uint64_t events = events_of(scenario, failed);
+    best_ = {scenario, sought_, size_of(scenario), {}, 0, events, events, failed};
+    best_.name = {scenario.file, scenario.seed};
     remember_best();
-    is_readable_ = can_be_read(scenario);
-    patience_ms_ = scenario.recover_within_ms;
-    return true;
   }
 
   Shrunk go() {
-    if (!options_.only_holds) is_frugal_ ? shrink_frugally() : shrink_scenario();
-    best_.is_out_of_time = is_out_of_time();
-    if (!is_brief_ && holds_threads(best_.scenario)) shrink_holds();
-    best_.is_out_of_time = best_.is_out_of_time || budget_.is_spent();
+    const bool lists_holds = options_.depth != ShrinkDepth::story;
+    if (lists_holds && holds_threads(best_.scenario)) deadline_ = deadline_.share(2);
+    if (!options_.only_holds) {
+      if (!reduce_with_short_wait()) reduce();
+      is_thorough_ ? polish() : drop_needless_conditions();
+    }
+    best_.name.checksum = static_cast<std::uint8_t>(hash_without_seed(kind_, best_.scenario));
+    best_.name.check_mark = mark_of_check(sought_.check);
+    if (lists_holds && holds_threads(best_.scenario)) shrink_holds();
     best_.is = size_of(best_.scenario);
     best_.runs = runs_;
     return std::move(best_);
   }
-
-  const std::vector<ShrinkStep>& steps() const { return steps_; }
-  // The result of the last step's run.
-  const RunResult& last_taken() const { return last_taken_; }
 
  private:
   using RunKey = std::pair<std::uint64_t, std::uint64_t>;  // hash_without_seed(), and the seed
@@ -140,10 +113,11 @@ class Shrinker {
 
   // Listed holds fit no other seed or load, so this comes last.
   void shrink_holds() {
+    deadline_ = options_.deadline;
     const std::uint64_t most_runs = runs_ + options_.costly_runs;
     const auto may_run = [&] {
-      return !jobs_.is_interrupted() && !budget_.is_spent() &&
-             (budget_.is_limited() || runs_ < most_runs);
+      return !jobs_.is_interrupted() && !deadline_.has_passed() &&
+             (options_.effort == UINT64_MAX || runs_ < most_runs);
     };
     if (!may_run()) return;
     RunResult whole = run_one(kind_, best_.scenario, best_.scenario.seed,
@@ -158,12 +132,11 @@ class Shrinker {
     name_functions(best_.scenario, whole.holds);
   }
 
-  void shrink_scenario() {
-    lower_patience();
-    while (!is_over() && step(kSimplifications.front(), std::max(best_.events_before, kReadable)))
-      lower_patience();
-    simplify(kSimplifications, std::max(best_.events_before, kReadable));
-    lower_patience();
+  void polish() {
+    simplify(kSimplifications, most_events());
+    if (is_costly_) return shorten();
+    most_other_seeds_ = UINT64_MAX;
+    simplify(kSimplifications, most_events());
     for (; breadth_ <= kMostBreadth && best_.events > kShort && has_effort();
          breadth_ *= kBreadthFactor) {
       const std::uint64_t before = best_.events;
@@ -174,9 +147,32 @@ class Shrinker {
     }
   }
 
+  // Most of a stalled run is the wait for its recovery. Returns false, and leaves the best run as
+  // it was, unless the result also fails with the full wait.
+  bool reduce_with_short_wait() {
+    const Shrunk before = best_;
+    const std::int64_t full_ms = before.scenario.recover_within_ms;
+    const auto take_wait = [this](std::int64_t ms, std::uint64_t most_events) {
+      Scenario candidate = best_.scenario;
+      candidate.recover_within_ms = ms;
+      if (!can_be_read(candidate)) return false;
+      const RunResult result = run(kind_, candidate);
+      return shows_failure(result) && take(std::move(candidate), result, most_events);
+    };
+    if (sought_.at < Time() + milliseconds(full_ms) || is_over() ||
+        !take_wait(full_ms / kPartOfWait, before.events * 2 / 3))
+      return false;
+    const WorkBudget unspent = work_;
+    reduce();
+    if (take_wait(full_ms, UINT64_MAX)) return true;
+    best_ = before;
+    work_ = unspent;
+    return false;
+  }
+
   // Most changes that work at all work with the run's own seed. Other seeds get their turn only
   // while the scenario is large, or while they still make it smaller.
-  void shrink_frugally() {
+  void reduce() {
     constexpr std::int64_t kFewFaults = 2, kFewWrites = 5;
     const auto size = [this] {
       return std::pair(std::ssize(best_.scenario.faults), load_of(best_.scenario));
@@ -184,19 +180,27 @@ class Shrinker {
     const auto is_within = [&](std::int64_t faults, std::int64_t writes) {
       return size().first <= faults && size().second <= writes;
     };
+    if (best_.scenario.faults.size() >= kManyFaults) thin_out();
     for (const std::uint64_t seeds : kOtherSeedsByRound) {
       const auto before = size();
-      const std::uint64_t most_events = std::max(best_.events_before, kReadable);
       most_other_seeds_ = seeds;
-      simplify(kReductions, most_events);
-      lower_patience();
-      if (is_within(1, 1)) most_other_seeds_ = 0;
-      if (!is_brief_) simplify(kSimplifications, most_events);
-      if (best_.events > kShort && !(is_brief_ && is_within(1, 1))) shorten();
+      simplify(kReductions, most_events());
+      if (!is_within(1, 1)) shorten();
       if (is_within(1, 1) || (seeds > 0 && size() == before && is_within(kFewFaults, kFewWrites)))
         break;
     }
-    if (is_brief_) drop_needless_conditions();
+    if (is_within(1, 1)) most_other_seeds_ = 0;
+    best_.is_partial = is_over() && !is_within(kFewFaults, kFewWrites);
+  }
+
+  void thin_out() {
+    const Scenario from = best_.scenario;
+    const std::vector<FaultFate> fates = best_.run.fault_fates;
+    best_.name.faults = thin_faults(from, fates, [&](const std::vector<FaultIndexes>& tries) {
+      std::vector<Scenario> batch;
+      for (const FaultIndexes& faults : tries) batch.push_back(with_only_faults(from, faults));
+      return is_over() ? std::nullopt : take_first(batch, 0, most_events());
+    });
   }
 
   void drop_needless_conditions() {
@@ -205,13 +209,14 @@ class Shrinker {
       draw_plan(best_.scenario, best_.scenario.seed, plan);
       return !conditions_of(plan).empty();
     };
-    const std::uint64_t most_events = std::max(best_.events + worthwhile_events(), kReadable);
-    for (std::size_t first = 0;
-         !is_over() && has_conditions() && step(kPlainerConditions.front(), most_events, first);)
-      first = steps_.back().copy;
+    const std::uint64_t most = std::max(best_.events + worthwhile_events(), kReadable);
+    for (const Simplification& plainer : kPlainerConditions)
+      for (std::size_t first = 0; !is_over() && has_conditions() && step(plainer, most, first);)
+        first = best_.name.steps.back().copy;
   }
 
   void shorten() {
+    if (best_.events <= kShort) return;
     for (const Simplification& shortening : kShortenings)
       while (has_effort() && step(shortening, best_.events - worthwhile_events() - 1)) {
       }
@@ -219,16 +224,13 @@ class Shrinker {
 
   std::uint64_t worthwhile_events() const { return best_.events / kWorthwhilePart; }
 
-  bool is_out_of_time() const {
-    return budget_.is_spent(holds_threads(best_.scenario) ? 100 - kPercentForHolds : 100);
+  std::uint64_t most_events() const { return std::max(best_.events_before, kReadable); }
+
+  bool is_over() const {
+    return jobs_.is_interrupted() || deadline_.has_passed() ||
+           (work_.is_spent() && (is_costly_ || !is_thorough_)) ||
+           (has_met_hang_ && options_.depth == ShrinkDepth::story);
   }
-  bool is_out_of_work() const {
-    if (!is_brief_) return is_costly_ && work_.is_spent();
-    if (has_met_hang_) return true;
-    return is_costly_ ? work_.done() >= kBriefCostlyWork || runs_ >= kBriefCostlyRuns
-                      : work_.done() >= kBriefWork;
-  }
-  bool is_over() const { return jobs_.is_interrupted() || is_out_of_time() || is_out_of_work(); }
   bool has_effort() const { return spent_ < options_.effort && !is_over(); }
 
   void simplify(const std::vector<Simplification>& all, std::uint64_t most_events) {
@@ -237,27 +239,8 @@ class Shrinker {
       for (const Simplification& simplification : all)
         for (std::size_t first = 0; !is_over() && step(simplification, most_events, first);) {
           has_changed = true;
-          if (is_frugal_) first = steps_.back().copy;  // those before it wait for the next pass
+          first = best_.name.steps.back().copy;  // those before it wait for the next pass
         }
-    }
-  }
-
-  // Lowers recover_within_ms to the least of a few round values that is still enough: each of the
-  // next seeds must pass with it, or else also fail with the original value.
-  void lower_patience() {
-    constexpr std::uint64_t kSeeds = 12;
-    if (!options_.may_lower_patience || !reports::is_liveness_check(best_.violated.check)) return;
-    for (const std::int64_t ms : {1'000, 2'000, 5'000}) {
-      if (ms >= best_.scenario.recover_within_ms || is_over()) return;
-      Scenario candidate = best_.scenario;
-      candidate.recover_within_ms = ms;
-      Scenario as_read = candidate;
-      kind_.fit(as_read);
-      if (as_read.recover_within_ms != ms) return;  // the nodes have a limit of their own
-      bool is_enough = true;
-      for (Scenario near = candidate; is_enough && near.seed < candidate.seed + kSeeds; ++near.seed)
-        is_enough = !fails(near) || fails_with_all_patience(near);
-      if (is_enough && take_first({candidate}, 0, best_.events)) return;
     }
   }
 
@@ -273,7 +256,7 @@ class Shrinker {
       const std::uint64_t seeds =
           simplification.other_seeds * (has_effort() ? breadth_ : least_breadth);
       taken = take_first(batch, std::min(seeds, most_other_seeds_), most_events);
-      if (taken) steps_.push_back({&simplification, offered - batch.size() + *taken});
+      if (taken) best_.name.steps.push_back({&simplification, offered - batch.size() + *taken});
       batch.clear();
       return taken || is_over();
     };
@@ -319,13 +302,12 @@ class Shrinker {
                       tries[nth].key.second,
                       {.checks_repeats = checks_repeats_,
                        .branch = is_costly_ ? branch_for(candidate) : std::nullopt,
-                       .most_happenings = most_events,
-                       .measures_cpu = budget_.is_limited()}};
+                       .most_happenings = most_events}};
     };
     std::optional<std::size_t> taken;
     run_all(kind_, tries.size(), order, jobs_, [&](std::size_t nth, RunResult& result) {
       const auto& [index, key] = tries[nth];
-      count(result, nth);
+      count(result);
       spent_ += result.happenings + kWorkOfStart;
       const bool is_too_long = result.happenings > most_events || result.happenings == 0;
       useless_within_[key] = is_too_long ? most_events : UINT64_MAX;
@@ -351,13 +333,10 @@ class Shrinker {
     if (events > most_events || (is_readable_ && !can_be_read(candidate))) return false;
     if (is_the_mistakes_ && run(*kind_.without_mistake(), candidate).violated()) return false;
     if (is_the_faults_ && !passes_without_faults(candidate)) return false;
-    if (candidate.recover_within_ms < patience_ms_ && !fails_with_all_patience(candidate))
-      return false;
     best_.scenario = std::move(candidate);
     best_.violated = *result.violated();
     best_.events = events;
-    best_.digest = result.digest;
-    last_taken_ = result;
+    best_.run = result;
     remember_best();
     return true;
   }
@@ -369,24 +348,12 @@ class Shrinker {
   }
 
   bool shows_failure(const RunResult& result) const {
-    Likeness likeness = usual_likeness(kind_, best_.violated);
-    if (options_.keeps_group) likeness = std::min(likeness, Likeness::reworded);
+    Likeness likeness = usual_likeness(kind_, sought_);
     // Two bugs may crash in the same function, such as one that checks every error.
-    if (options_.keeps_group && !best_.violated.finding.message.empty()) likeness = Likeness::same;
+    if (!is_thorough_)
+      likeness = sought_.finding.message.empty() ? Likeness::reworded : Likeness::same;
     return result.violated() &&
-           is_same_failure(*result.violated(), best_.violated, best_.scenario, likeness);
-  }
-
-  bool fails_with_all_patience(Scenario scenario) {
-    scenario.recover_within_ms = patience_ms_;
-    return fails(scenario);
-  }
-
-  // Whether the run violates any check.
-  bool fails(const Scenario& scenario) {
-    const RunKey key = key_of(scenario);
-    if (!has_failed_.contains(key)) has_failed_[key] = run(kind_, scenario).has_failed();
-    return has_failed_[key];
+           is_same_failure(*result.violated(), sought_, best_.scenario, likeness);
   }
 
   RunKey key_of(const Scenario& scenario) const {
@@ -411,13 +378,9 @@ class Shrinker {
     return steps;
   }
 
-  // `nth`: its place among runs that were ordered together.
-  void count(const RunResult& result, std::size_t nth = 0) {
+  void count(const RunResult& result) {
     constexpr std::uint64_t kRunsPerLine = 32;
     ++runs_;
-    // The runs that other jobs make at the same time are often dropped, so one counts for all.
-    const int jobs = std::max(jobs_.count, 1);
-    if (nth % static_cast<std::size_t>(jobs) == 0) budget_.add(result, jobs);
     has_met_hang_ = has_met_hang_ || may_have_hung(result);
     work_.add(result);
     if (options_.progress && best_.events > 0 && (is_costly_ || runs_ % kRunsPerLine == 1))
@@ -444,28 +407,25 @@ class Shrinker {
 
   const NodeKind& kind_;
   const ShrinkOptions& options_;
-  const bool is_brief_;
+  const Violated sought_;
+  const bool is_readable_;  // as a file; no step may leave the limits of a key
   const bool is_costly_ = !kind_.shares_process();
-  const bool is_frugal_ = is_costly_ || is_brief_;
+  const bool is_thorough_ = options_.depth == ShrinkDepth::thorough;
   const Jobs jobs_{is_costly_ ? options_.jobs : 0, options_.interrupted};
-  ProcessorBudget budget_{options_.lasts_us, jobs_.count};
-  WorkBudget work_{options_.effort, options_.costly_runs};
-  bool checks_repeats_ = true;
+  const bool checks_repeats_ = sought_.check == AlwaysRepeats::kAbout.name;
+  Deadline deadline_ = options_.deadline;
+  WorkBudget work_{work_of_shrink(kind_, options_), options_.costly_runs};
   bool has_met_hang_ = false;
   // For each run that was tried: the limit of events up to which it is known not to be taken.
   std::map<RunKey, std::uint64_t> useless_within_;
   std::map<RunKey, bool> has_failed_;
   Shrunk best_;
-  RunResult last_taken_;
-  std::vector<ShrinkStep> steps_;
   // The run passes without the mistake, and so must each candidate. Otherwise the result could show
-  // a different failure, such as fewer writes than the scenario expects.
+  // a different failure.
   bool is_the_mistakes_ = false;
   // A user's nodes pass without the faults, and so must each candidate. Otherwise the search could
   // end with a cluster in which they never work.
   bool is_the_faults_ = false;
-  bool is_readable_ = false;      // as a file; no step may leave the limits of a key
-  std::int64_t patience_ms_ = 0;  // the scenario's own recover_within_ms
   std::uint64_t breadth_ = 1;     // multiplies the other seeds that a step tries
   std::uint64_t spent_ = 0;       // of the effort
   std::uint64_t runs_ = 0;
@@ -478,48 +438,32 @@ std::optional<Shrunk> shrink(const NodeKind& kind, const Scenario& scenario, std
                              const ShrinkOptions& options) {
   Scenario bare = pinned(kind, scenario, seed);
   drop_expectations(bare);
-  Shrinker shrinker(kind, options);
-  if (!shrinker.begin(bare)) return {};
-  Shrunk shrunk = shrinker.go();
+  const RunResult failed = run_one(kind, bare, seed);
+  if (!failed.has_failed()) return {};
+  Shrunk shrunk = Shrinker(kind, options, bare, failed).go();
   shrunk.scenario.about = about_found("Shrunk", kind, scenario, seed, shrunk.violated);
   return shrunk;
 }
 
-std::optional<reports::ShortStory> shrink_briefly(const NodeKind& kind, const Scenario& scenario,
-                                                  std::uint64_t seed, const RunResult& failed,
-                                                  const ShrinkOptions& options) {
-  if (!failed.has_failed()) return {};
-  const Violated& violated = *failed.violated();
-  if (reports::is_expectation(violated.check) || violated.check == AlwaysRepeats::kAbout.name ||
-      !violated.also.empty() || may_have_hung(failed))
-    return {};
-  Scenario bare = pinned(kind, scenario, seed);
-  drop_expectations(bare);
-  const ShrinkOptions how{.interrupted = options.interrupted,
-                          .progress = options.progress,
-                          .jobs = options.jobs,
-                          .keeps_group = true};
-  Shrinker shrinker(kind, how, /*is_brief=*/true);
-  shrinker.begin(bare, failed);
-  Scenario shrunk = shrinker.go().scenario;
-  if (shrinker.steps().empty() || (how.interrupted != nullptr && *how.interrupted)) return {};
-  const auto checksum = static_cast<std::uint8_t>(hash_without_seed(kind, shrunk));
-  shrunk.file = ShrunkName{scenario.file, seed, shrinker.steps(), checksum}.text();
-  const std::optional<reports::ReplayResult> told =
-      retell(kind, shrunk, shrunk.seed, shrinker.last_taken());
-  if (!told || !told->short_story) return {};
-  reports::ShortStory story = *told->short_story;
-  // Only faults that have struck count, but a run whose process has died has no such figure.
-  std::uint64_t faults = shrunk.faults.size();
-  if (told->happenings > 0) faults = std::min<std::uint64_t>(faults, told->faults);
-  story.shrunk_to = load_and_faults(shrunk, faults);
-  const auto size = topology_of(shrunk).size;
-  if ((shrunk.cluster.*size).max < (bare.cluster.*size).max && story.nodes.size() < kUsualNodes)
-    story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));
-  use_project_paths(story.finding);
-  story.scenario = shrunk.file;
-  story.seed = shrunk.seed;
-  return story;
+std::uint64_t work_of_shrink(const NodeKind& kind, const ShrinkOptions& options) {
+  constexpr std::uint64_t kEventsOfLinkedNodes = 3'000'000;  // a few seconds
+  return kind.shares_process() ? kEventsOfLinkedNodes : options.effort;
+}
+
+bool may_have_hung(const RunResult& run) {
+  return run.happenings == 0 && run.died_of_signal() == 0;
+}
+
+std::string load_and_faults(const Shrunk& shrunk) {
+  const Scenario& scenario = shrunk.scenario;
+  std::uint64_t faults = scenario.faults.size();
+  // A run whose process has died has no figures.
+  if (shrunk.run.happenings > 0) faults = std::min(faults, shrunk.run.faults);
+  std::string struck = faults == 0 ? "no fault" : reports::counted(faults, "fault");
+  if (!scenario.offers.has_clients) return struck;
+  return reports::counted(static_cast<std::uint64_t>(load_of(scenario)),
+                          scenario.workload.operations.empty() ? "write" : "request") +
+         " and " + struck;
 }
 
 }  // namespace quorate::sim

@@ -17,6 +17,8 @@
 #include "sim/harness/check/verdict.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/run_result.h"
+#include "sim/harness/search/deadline.h"
+#include "sim/harness/search/shrink_steps.h"
 
 namespace quorate::sim {
 
@@ -29,8 +31,18 @@ struct Shrunk {
   std::uint64_t runs = 0;
   std::uint64_t events_before = 0;  // as a report counts them
   std::uint64_t events = 0;
-  std::uint64_t digest = 0;
-  bool is_out_of_time = false;  // ShrinkOptions::lasts_us has ended the search
+  RunResult run = {};
+  // Rebuilds `scenario` from the original, except for its listed holds. Not valid after a thorough
+  // shrink.
+  ShrunkName name = {};
+  bool is_partial = false;  // a limit or an interrupt has ended the removal of faults and requests
+};
+
+// How far a shrink goes. Each depth continues where the one before it ends.
+enum class ShrinkDepth : std::uint8_t {
+  story,     // the steps that a ShrunkName can hold; a run that hangs ends it
+  file,      // also the holds of threads
+  thorough,  // also round numbers, and many more seeds; the failure may leave its group
 };
 
 struct ShrinkOptions {
@@ -40,19 +52,14 @@ struct ShrinkOptions {
   std::function<void(const std::string& is, std::uint64_t runs)> progress = {};
   // The search for a shorter run ends when all runs together have had that many events.
   std::uint64_t effort = 500'000;
-  // Processor time for each job. Then the whole search ends.
-  std::optional<std::int64_t> lasts_us = {};
-  // Whether recover_within_ms may be lowered, to cut the end of a run that makes no progress. A
-  // test that is kept should not have that: correct code may need the time.
-  bool may_lower_patience = false;
+  Deadline deadline = {};
+  ShrinkDepth depth = ShrinkDepth::thorough;
   int jobs = 0;  // as in Jobs; only costly runs are worth more than one
   // With warm workers, the whole search has a budget (work_budget.h) of the effort and these runs.
   // The holds of threads get as many runs again.
   std::uint64_t costly_runs = 200;
   // It reduces only the holds of threads (fewer_holds.h), and keeps the seed and all else.
   bool only_holds = false;
-  // The failure stays in its group. Otherwise it may become another violation of the same check.
-  bool keeps_group = false;
 };
 
 // Nothing, if no check is broken with that seed. Expectations do not count: they describe the whole
@@ -61,11 +68,13 @@ struct ShrinkOptions {
 std::optional<Shrunk> shrink(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                              const ShrinkOptions& options = {});
 
-// Shrinks a run that has `failed` within a small, fixed amount of work, and returns the story of
-// the result, which is in the same group of failures. Returns nothing if the run has not become
-// smaller, or after an interrupt. Only `interrupted`, `progress` and `jobs` of the options count.
-std::optional<reports::ShortStory> shrink_briefly(const NodeKind& kind, const Scenario& scenario,
-                                                  std::uint64_t seed, const RunResult& failed,
-                                                  const ShrinkOptions& options = {});
+// Returns the work that a shrink may do unless it is thorough, if `costly_runs` do not allow more.
+std::uint64_t work_of_shrink(const NodeKind& kind, const ShrinkOptions& options = {});
+
+// Returns whether the run may have taken long without counting any work.
+bool may_have_hung(const RunResult& run);
+
+// Returns "1 write and 2 faults", without the faults that were never injected.
+std::string load_and_faults(const Shrunk& shrunk);
 
 }  // namespace quorate::sim

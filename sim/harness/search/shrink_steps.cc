@@ -5,9 +5,11 @@
 #include <optional>
 #include <utility>
 
+#include "reports/model/sweep_result.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/shorter.h"
+#include "sim/harness/search/thin_faults.h"
 #include "sim/harness/world/digest.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/utf8.h"
@@ -53,15 +55,24 @@ std::uint64_t hash_without_seed(const NodeKind& kind, Scenario scenario) {
   return digest.value();
 }
 
+std::uint8_t mark_of_check(std::string_view check) {
+  return static_cast<std::uint8_t>(reports::fingerprint_of(check));
+}
+
 std::string ShrunkName::text() const {
-  constexpr std::string_view kDigits = "0123456789abcdef";
+  const auto hex = [](std::uint8_t byte) {
+    constexpr std::string_view kDigits = "0123456789abcdef";
+    return std::string{kDigits[byte / 16U], kDigits[byte % 16U]};
+  };
   const std::vector<const Simplification*> all = lettered_steps();
   std::string name = original + '@' + std::to_string(seed) + ':';
+  for (const std::size_t fault : faults)
+    name += (name.back() == ':' ? "" : ".") + std::to_string(fault);
   for (const ShrinkStep& step : steps) {
     name += static_cast<char>('a' + (std::ranges::find(all, step.simplification) - all.begin()));
     if (step.copy > 0) name += std::to_string(step.copy);
   }
-  return name + '-' + kDigits[checksum / 16U] + kDigits[checksum % 16U];
+  return name + '-' + hex(checksum) + (check_mark ? hex(*check_mark) : "");
 }
 
 std::optional<ShrunkName> ShrunkName::parse(std::string_view text) {
@@ -71,19 +82,28 @@ std::optional<ShrunkName> ShrunkName::parse(std::string_view text) {
   std::string_view rest = text.substr(at + 1);
   ShrunkName name{std::string(text.substr(0, at)), consume_number(rest).value_or(0)};
   if (rest.starts_with(':')) rest.remove_prefix(1);
+  while (const std::optional<std::uint64_t> fault = consume_number(rest)) {
+    name.faults.push_back(*fault);
+    if (rest.starts_with('.')) rest.remove_prefix(1);
+  }
   while (!rest.empty() && rest[0] >= 'a' && rest[0] - 'a' < std::ssize(all)) {
     const Simplification* const simplification = all[static_cast<std::size_t>(rest[0] - 'a')];
     rest.remove_prefix(1);
     name.steps.push_back({simplification, consume_number(rest).value_or(0)});
   }
   if (rest.starts_with('-')) rest.remove_prefix(1);
-  name.checksum = static_cast<std::uint8_t>(consume_number(rest, 16).value_or(0));
+  const auto byte_in = [](std::string_view digits) {
+    return static_cast<std::uint8_t>(consume_number(digits, 16).value_or(0));
+  };
+  name.checksum = byte_in(rest.substr(0, 2));
+  if (rest.size() > 2) name.check_mark = byte_in(rest.substr(2));
   return name.text() == text ? std::optional(name) : std::nullopt;
 }
 
 Scenario retrace(const NodeKind& kind, const Scenario& original, const ShrunkName& name) {
   std::optional<Scenario> shrunk = pinned(kind, original, name.seed);
   drop_expectations(*shrunk);
+  if (!name.faults.empty()) shrunk = with_only_faults(*shrunk, name.faults);
   for (const ShrinkStep& step : name.steps)
     if (shrunk) shrunk = after_step(kind, *shrunk, step);
   if (!shrunk || static_cast<std::uint8_t>(hash_without_seed(kind, *shrunk)) != name.checksum)

@@ -1,9 +1,10 @@
-// A name that encodes the steps of a quick shrink, so that a command can rebuild the shrunk
+// A name that encodes the steps of a sweep's shrink, so that a command can rebuild the shrunk
 // scenario without a file or a run.
 //
-// "general_swarm@3:a2ad1-3f" begins with the original scenario and seed. Each letter is one of
-// kReductions or kShortenings, and a number after it says which of its copies was taken, if not
-// the first. The name ends with a checksum of the result.
+// "composed@3:4.17a2d1-3f9c" begins with the original scenario and seed. Numbers between dots are
+// the faults that remain of many (thin_faults.h). Each letter is one of kReductions, kShortenings
+// or kPlainerConditions, and a number after it says which of its copies was taken, if not the
+// first. The name ends with a checksum of the result, and one of the failed check.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +31,12 @@ struct ShrunkName {
   std::uint64_t seed = 0;
   std::vector<ShrinkStep> steps = {};
   std::uint8_t checksum = 0;  // the low byte of hash_without_seed()
+  std::vector<std::size_t> faults = {};         // ascending indexes; empty: all
+  std::optional<std::uint8_t> check_mark = {};  // see mark_of_check(); missing up to 0.7.0
 };
+
+// Returns a checksum of the check's name.
+std::uint8_t mark_of_check(std::string_view check);
 
 // Returns the scenario of that name. Throws ScenarioError if the steps do not lead to it.
 Scenario retrace(const NodeKind& kind, const Scenario& original, const ShrunkName& name);

@@ -360,7 +360,7 @@ const std::vector<Simplification> kReductions{{fewer_faults, kUsualOtherSeeds},
                                               {fewer_requests, kUsualOtherSeeds},
                                               {less_load, kUsualOtherSeeds}};
 
-const std::vector<Simplification> kPlainerConditions{{plainer_world, 0}};
+const std::vector<Simplification> kPlainerConditions{{plainer_world, 0}, {shorter_texts, 0}};
 
 const std::vector<Simplification> kSimplifications{
     {fewer_faults, kUsualOtherSeeds},

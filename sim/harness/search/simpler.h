@@ -28,7 +28,7 @@ struct Simplification {
 
 // Those that make a story shorter: fewer faults, nodes, requests and clients.
 extern const std::vector<Simplification> kReductions;
-// Takes unusual delays, clocks and settings away, so that those of a story are the needed ones.
+// Takes unusual delays, clocks, settings and sizes away, so that a story names only needed ones.
 extern const std::vector<Simplification> kPlainerConditions;
 // All of them, the most telling first.
 extern const std::vector<Simplification> kSimplifications;

@@ -48,20 +48,26 @@ auto rank_of_story(const reports::Failure& failure) {
   return std::tuple(first.scenario, !first.usual_seed, first.told_seed());
 }
 
+// Of the shards that have found a kept failure, the one with the earliest similar run counts.
+auto rank_of_kept(const reports::KeptFailure& kept) {
+  return std::tuple(!kept.story, !kept.is_played, kept.shrunk.empty(), kept.is_cut_short,
+                    kept.nearby_runs);
+}
+
 void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
-  if (rank_of_story(part) < rank_of_story(sum)) sum.first = part.first;
   sum.extreme_runs += part.extreme_runs;
   add_messages(sum.messages, part.messages);
   sum.sources.insert(part.sources.begin(), part.sources.end());
   while (sum.sources.size() > reports::SeenMessage::kMostKept)
     sum.sources.erase(std::prev(sum.sources.end()));
-  if (part.quickest < sum.quickest) {
-    sum.quickest = part.quickest;
+  sum.quickest = std::min(sum.quickest, part.quickest);
+  if (rank_of_story(part) < rank_of_story(sum)) {
+    sum.first = part.first;
     sum.shrunk = part.shrunk;
     sum.shrunk_digest = part.shrunk_digest;
     sum.message = part.message;
     sum.signature = part.signature;
-    sum.is_rare = part.is_rare;
+    sum.unshrunk = part.unshrunk;
   }
   const auto key = [](const auto& one) { return one.scenario; };
   for (const reports::BrokenSeeds& broken : part.broken)
@@ -151,9 +157,14 @@ const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Fa
 
 void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part) {
   const auto key = [](const auto& one) { return std::tie(one.file); };
-  insert_or_add(sum.kept, part, key, [](auto& to, const auto& from) {
-    const bool brings_shrunk = to.shrunk.empty() && !from.shrunk.empty();
-    if ((!to.story && from.is_played) || brings_shrunk) to = from;
+  insert_or_add(sum.kept, part, key, [&sum](auto& to, const auto& from) {
+    if (to.missing_parts > 0 && from.missing_parts > 0) {
+      to.missing_parts -= std::min(to.missing_parts, sum.shards.count - from.missing_parts);
+      to.nearby_runs += from.nearby_runs;
+      to.is_cut_short = to.is_cut_short || from.is_cut_short;
+    } else if (rank_of_kept(from) < rank_of_kept(to)) {
+      to = from;
+    }
     to.is_given_up = !to.is_played && (to.is_given_up || from.is_given_up);
     if (to.is_given_up && to.reason.empty()) to.reason = from.reason;
   });

@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "reports/model/summary.h"
 #include "reports/model/test_outcome.h"
 #include "sim/harness/explain/replay.h"
-#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/run/warm_workers.h"
 #include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/pace.h"
-#include "sim/harness/search/shrink.h"
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/supervisor.h"
 
 namespace quorate::sim {
@@ -20,7 +18,6 @@ namespace {
 
 SweepPlan plan_for(const NodeKind& kind, const std::vector<Scenario>& scenarios, SweepPlan plan) {
   plan.has_costly_runs = !kind.shares_process();
-  plan.is_of_tests = kind.traits().scenario_noun == reports::kTestNoun;
   for (std::size_t i = 0; i < scenarios.size(); ++i)
     if (const auto tests = kind.together_of(scenarios[i])) plan.together_of[i] = *tests;
   return plan;
@@ -140,19 +137,16 @@ void Sweeper::expect(const std::vector<PlannedRun>& round) const {
   kind_.warm_workers().expect(orders, options_.jobs);
 }
 
-reports::SweepResult Sweeper::run() {
-  constexpr double kLongestSeconds = 1e12;  // a damaged file may say more
-  const auto earlier_us =
-      static_cast<std::int64_t>(earlier_ ? std::min(earlier_->seconds, kLongestSeconds) * 1e6 : 0);
-  const std::int64_t began_us = options_.wall_us() - (start_ ? start_->took_us : 0);
-  if (start_) take_first_runs();
+reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_us) {
+  if (!std::exchange(has_begun_, true) && start_) take_first_runs();
+  // The part of the plan's time that is used or reserved.
   const auto elapsed_us = [&] {
-    took_us_ = options_.wall_us() - began_us;
-    return earlier_us + took_us_;
+    return plan_.lasts_us.value_or(0) - options_.deadline.left_us().value_or(0) +
+           (reserve_us ? reserve_us() : 0);
   };
+  const bool is_of_tests = kind_.traits().scenario_noun == reports::kTestNoun;
   Pace checkpoints(1'000'000);
   std::uint64_t total = 0;
-  std::function<void()> on_overrun = options_.on_overrun;
 
   std::vector<PlannedRun> round;
   const auto order = [&](std::size_t nth) { return order_for(round[nth]); };
@@ -160,22 +154,16 @@ reports::SweepResult Sweeper::run() {
     const PlannedRun& planned = round[nth];
     const bool is_costly = plan_.has_costly_runs;
     const bool is_news = tally_.add(planned, outcome);
-    bool stops =
+    const bool stops =
         !options_.keep_going && (fails(outcome) || (outcome.is_given_up() && !is_costly));
-    // A run that meets a limit takes long, and leaves the sweep undecided anyway. So the time is
-    // then up even for scenarios that have had no run yet.
-    const bool is_late = is_costly && elapsed_us() >= plan_.lasts_us.value_or(INT64_MAX);
-    if (is_late && outcome.is_given_up() && !kind_.traits().most_undecided_runs) stops = true;
     if (stops) {
       kind_.warm_workers().forget_expected();
       schedule_.wind_down(planned.scenario);
     }
     schedule_.played(planned, outcome.took_us, outcome.cost());
-    if (plan_.is_of_tests && outcome.violated())
+    if (is_of_tests && outcome.violated())
       favour_failed_tests(*outcome.violated(), scenarios_, schedule_);
-    const bool is_over = schedule_.is_out_of_time(elapsed_us());
-    if (is_late && !is_over && !stops && on_overrun) std::exchange(on_overrun, {})();
-    if (options_.checkpoint && (is_news || checkpoints.is_due(took_us_)))
+    if (options_.checkpoint && (is_news || checkpoints.is_due(options_.deadline.elapsed_us())))
       options_.checkpoint(so_far());
     const reports::SweptScenario& swept = tally_.swept(planned.scenario);
     if (swept.given_up.runs + swept.skipped == swept.runs &&
@@ -187,9 +175,9 @@ reports::SweepResult Sweeper::run() {
       options_.progress(tally_.runs(), total,
                         tally_.violations() + (earlier_ ? earlier_->violations : 0));
     // After a stop the rest of the round is planned again.
-    return !stops && !is_over && !options_.jobs.is_interrupted();
+    return !stops && !schedule_.is_out_of_time(elapsed_us()) && !options_.jobs.is_interrupted();
   };
-  while (!options_.jobs.is_interrupted()) {
+  while (!options_.jobs.is_interrupted() && !is_spoiled_) {
     round = schedule_.next_round(elapsed_us());
     if (round.empty()) break;
     total = schedule_.runs_left() == 0 ? 0 : tally_.runs() + schedule_.runs_left();
@@ -202,37 +190,10 @@ reports::SweepResult Sweeper::run() {
       tally_.add(round[std::min(tally_.runs() - runs_before, round.size() - 1)],
                  without_verdict(why.what()));
       is_spoiled_ = true;
-      break;
     }
   }
   kind_.warm_workers().forget_expected();
-  elapsed_us();
   return result(options_.jobs.is_interrupted());
-}
-
-void Sweeper::shorten_stories(reports::SweepResult& sum,
-                              const std::function<void(const std::string&)>& doing) const try {
-  constexpr int kMostShrunk = 3;  // so that a sweep with many failures still ends soon
-  int shrunk = 0;
-  for (const reports::FailureSummary& shown : summarize_failures(sum)) {
-    if (shown.is_known || shown.failure == nullptr) continue;
-    reports::Failure& failure = sum.failures.begin()[shown.failure - sum.failures.data()];
-    if (!failure.first || !failure.first->short_story) continue;
-    if (is_spoiled_ || options_.jobs.is_interrupted() || ++shrunk > kMostShrunk) return;
-    const PlannedRun run{failure.broken.front().scenario, failure.first->seed};
-    const Scenario& scenario = scenarios_[run.scenario];
-    const RunResult* const told = tally_.told_run(run);
-    const RunResult failed = told != nullptr ? *told : run_one(kind_, scenario, run.seed);
-    const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
-      doing("shrinking a failure of " + failure.check + ": " + is + " left");
-    };
-    if (auto story = shrink_briefly(kind_, scenario, run.seed, failed,
-                                    {.interrupted = options_.jobs.interrupted,
-                                     .progress = tell,
-                                     .jobs = options_.jobs.count}))
-      failure.first->short_story = std::move(story);
-  }
-} catch (const CannotRun&) {  // the stories of the original runs still hold
 }
 
 reports::SweepResult Sweeper::result(bool is_interrupted) {
@@ -255,8 +216,9 @@ reports::SweepResult Sweeper::result(bool is_interrupted) {
   sum.known_files = options_.known.files();
   sum.plan = plan_text(plan);
   sum.shards = {.count = plan.shard.count, .included = {plan.shard.number}};
-  sum.seconds = static_cast<double>(took_us_) / 1e6;
+  sum.seconds = static_cast<double>(options_.deadline.elapsed_us()) / 1e6;
   if (earlier_) add_part(sum, *earlier_);
+  sum.limit_seconds = static_cast<double>(plan.lasts_us.value_or(0)) / 1e6;
   if (!is_interrupted) return sum;
   sum.resume = earlier_ ? earlier_->resume : reports::Resume{options_.build};
   for (const reports::Resume::Sample& sample : tally_.samples())

@@ -12,10 +12,10 @@
 
 #include "reports/model/sweep_result.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/search/deadline.h"
 #include "sim/harness/search/schedule.h"
-#include "sim/harness/search/tally.h"
-#include "sim/support/workers/wall_clock.h"
 #include "sim/harness/search/sweep_start.h"
+#include "sim/harness/search/tally.h"
 
 namespace quorate::sim {
 
@@ -26,19 +26,21 @@ struct SweepOptions {
   // first violation, and only there.
   bool keep_going = false;
   bool history = false;  // the stories of failures have their clients' history
-  std::function<std::int64_t()> wall_us = sim::wall_us;
+  Deadline deadline = {};  // of the whole command; it must have a limit if `plan` has
   // Called after each run. `total` is 0 where it is not known.
   std::function<void(std::uint64_t runs, std::uint64_t total, std::uint64_t violations)> progress;
   // Called once, when the kind has tried out its nodes.
   std::function<void(const Prepared&)> on_prepared = {};
-  // Called once, if the time is up while some scenarios still need their first costly run.
-  std::function<void()> on_overrun = {};
   // Gets the result so far, as if the sweep were interrupted: at once when it has a new failure,
   // and otherwise now and then.
   std::function<void(reports::SweepResult)> checkpoint = {};
   std::string commit = {};
   std::uint64_t build = 0;  // see reports::Resume
   KnownFailures known = {};
+
+  // Returns the most time that is set aside for failures. The seeds keep half, or a frequent bug
+  // would hide all others.
+  std::int64_t most_reserve_us() const { return plan.lasts_us.value_or(0) / 2; }
 };
 
 // One sweep. All three arguments must outlive it.
@@ -49,21 +51,21 @@ class Sweeper {
   // One that continues after start_sweep().
   Sweeper(const NodeKind& kind, const SweepStart& start, const SweepOptions& options);
 
-  // Takes over the runs of an interrupted sweep, and the time that they took, after it has repeated
-  // some of them. Returns why it does not; empty if it does. Call it before run().
+  // Takes over the runs of an interrupted sweep, after it has repeated some of them. Returns
+  // why it does not; empty if it does. Call it before run().
   std::string continue_from(reports::SweepResult earlier);
 
   // The result if the sweep were interrupted now.
   reports::SweepResult so_far() { return result(/*is_interrupted=*/true); }
 
-  // Call it once.
-  reports::SweepResult run();
+  // Takes seeds until the plan is done, or only `reserve_us()` is left of the time. After the
+  // latter it can be called again with a smaller reserve. Returns the result of all runs.
+  reports::SweepResult run(const std::function<std::int64_t()>& reserve_us = {});
   // Whether run() has ended because no further run can be made. Its result has the reason.
   bool is_spoiled() const { return is_spoiled_; }
 
-  // Gives the first new failures in the result of run() the short stories of shrunk runs.
-  void shorten_stories(reports::SweepResult& sum,
-                       const std::function<void(const std::string&)>& doing) const;
+  // See Tally::told_run().
+  const RunResult* told_run(const PlannedRun& run) const { return tally_.told_run(run); }
 
  private:
   RunOrder order_for(const PlannedRun& run) const;
@@ -81,7 +83,7 @@ class Sweeper {
   Schedule schedule_;
   Tally tally_;
   std::optional<reports::SweepResult> earlier_;
-  std::int64_t took_us_ = 0;  // in run()
+  bool has_begun_ = false;
   int jobs_ = 1;
   bool is_spoiled_ = false;
 };

@@ -44,8 +44,8 @@ void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& t
   const std::vector<PlannedRun> early = runs_before_sites(start.scenarios, options.plan);
   const std::vector<std::uint64_t>& tour_seeds = start.prepared.tours->seeds;
   const bool counts_tours = start.tour && options.plan.shard.number == 1;
-  const std::int64_t began_us = options.wall_us();
   std::uint64_t violations = 0;
+  Deadline deadline = options.deadline;
   const auto order = [&](std::size_t nth) {
     RunOrder next = nth < early.size()
                         ? RunOrder{start.scenarios[early[nth].scenario], early[nth].seed}
@@ -59,13 +59,15 @@ void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& t
     if (is_tour && !counts_tours) return !tours.is_complete();
     start.runs.push_back(
         {is_tour ? PlannedRun{*start.tour, tour_seeds[nth - early.size()]} : early[nth], run});
-    start.took_us = options.wall_us() - began_us;
     violations += run.has_failed() ? 1 : 0;
     if (options.progress) options.progress(start.runs.size(), 0, violations);
+    if (run.violated() && options.known.first_new(
+                              *run.violated(), start.scenarios[start.runs.back().planned.scenario]))
+      deadline = options.deadline.leaving(options.most_reserve_us());
     // Shards must agree on their scenarios, so each of them finishes the tours.
-    const bool is_hopeless =
-        run.is_given_up() && start.took_us >= options.plan.lasts_us.value_or(INT64_MAX);
-    start.is_all = !options.keep_going && (run.has_failed() || is_hopeless);
+    const bool is_late =
+        !options.plan.runs_each_scenario && options.plan.shard.count == 1 && deadline.has_passed();
+    start.is_all = is_late || (!options.keep_going && run.has_failed());
     return !start.is_all && !tours.is_complete();
   };
   try {

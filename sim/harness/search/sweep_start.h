@@ -27,7 +27,6 @@ struct SweepStart {
   // The index of the tours' scenario; all its runs are in `runs`.
   std::optional<std::size_t> tour = {};
   std::vector<Run> runs = {};  // the runs already made, which count for the sweep
-  std::int64_t took_us = 0;    // the time that `runs` took
   // True if the sweep ends after `runs`. Scenarios that need tours then skip NodeKind::fit().
   bool is_all = false;
   std::string why_spoiled = {};  // the reason, if no further run can be made at all

@@ -145,7 +145,7 @@ class WhySearch {
     };
     std::uint64_t made = 0, failed = 0;
     run_all(
-        kind_, is_cut_short_ ? 0 : runs, order, options_.jobs,
+        kind_, is_cut_short_ || options_.deadline.has_passed() ? 0 : runs, order, options_.jobs,
         [&](std::size_t, const RunResult& result) {
           ++made;
           budget_.add(result);
@@ -153,7 +153,7 @@ class WhySearch {
           if (options_.progress) options_.progress(made_ + made);
           if (result.violated() && is_same_failure(kind_, scenario_, *result.violated(), violated_))
             ++failed;
-          return !budget_.is_spent();
+          return !budget_.is_spent() && !options_.deadline.has_passed();
         });
     made_ += made;
     is_cut_short_ = made < runs;

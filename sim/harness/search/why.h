@@ -13,6 +13,7 @@
 
 #include "reports/model/why_result.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/search/deadline.h"
 
 namespace quorate::sim {
 
@@ -25,6 +26,7 @@ struct WhyOptions {
   // Gets a first estimate of the needed faults, from a few runs, before the rest of the search.
   std::function<void(const reports::Why&)> on_faults = {};
   bool only_faults = false;  // the search ends after that first estimate
+  Deadline deadline = {};    // ends the search as `lasts_us` does
 };
 
 // Returns nothing if the run does not fail by itself. Unless the search is cut short, the result

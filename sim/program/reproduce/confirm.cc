@@ -160,6 +160,7 @@ reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated
   };
   const auto goes_on = [&] {
     if (options.tries > 0) return all.tries < options.tries;
+    if (all.tries > 0 && options.deadline.has_passed()) return false;
     if (!all.has_failure || all.confirmed > 0)
       return all.tries < kUsualTries && is_within(kTimeToRepeat);
     if (is_within(kTimeForTries)) return plans.count() < kMostTries;

@@ -123,8 +123,10 @@ Scenario shrunk_scenario(const ProgramKind& kind, const Scenario& scenario, std:
         "one, for up to " +
         std::to_string(kTimeToShrink.us() / 1'000'000) + " s");
   options.doing("shrinking the simulated run");
-  const std::optional<Shrunk> shrunk = shrink(
-      kind, scenario, seed, {.interrupted = options.interrupted, .lasts_us = kTimeToShrink.us()});
+  const Deadline deadline = options.deadline.left_us() ? options.deadline.share(2)
+                                                       : Deadline().lasting(kTimeToShrink.us());
+  const std::optional<Shrunk> shrunk =
+      shrink(kind, scenario, seed, {.interrupted = options.interrupted, .deadline = deadline});
   return shrunk ? pinned(kind, shrunk->scenario, shrunk->scenario.seed) : whole;
 }
 

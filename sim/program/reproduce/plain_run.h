@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "sim/harness/run/run_result.h"
+#include "sim/harness/search/deadline.h"
 #include "sim/program/program_kind.h"
 #include "sim/program/recorded/recorded_run.h"
 
@@ -16,6 +17,7 @@ struct ConfirmOptions {
   const std::atomic<bool>* interrupted = nullptr;
   std::function<void(const std::string&)> doing = [](const std::string&) {};
   std::function<void(const std::string&)> warn = [](const std::string&) {};
+  Deadline deadline = {};  // after it, only the first try begins, unless `tries` is set
 
   bool is_interrupted() const { return interrupted != nullptr && *interrupted; }
 };

@@ -226,17 +226,4 @@ TEST_CASE_FIXTURE(Application,
   CHECK(says("dropping order-7"));
 }
 
-TEST_CASE_FIXTURE(Application, "applications: --for says how long shrinking may take") {
-  write("system.json", '{' + std::string(kIdleNode) + R"("finally": "false"})");
-  CHECK(run("$Q sweep calm system.json --for 2s --failures kept") == 1);
-  CHECK(says("shrunk for at most 1 s"));
-}
-
-TEST_CASE_FIXTURE(Application, "applications: a sweep that outlasts --for says why, once") {
-  write("system.json", '{' + std::string(kIdleNode) + R"("finally": "true"})");
-  run("$Q sweep calm quick_restarts early_crashes system.json --for 1ms");
-  CHECK(says("the time is up"));
-  CHECK(err.find("the time is up") == err.rfind("the time is up"));
-}
-
 }  // namespace quorate::sim::program::applications_test

@@ -116,6 +116,9 @@ TEST_CASE_FIXTURE(Screens, "screens: a pass with few runs offers a sweep of the 
   }
   REQUIRE(run("$Q sweep s.json --system system.json --jobs 1 --seeds 3") == 0);
   std::string command = between(out, "for rarer bugs: ");
+  run("for n in 1 2; do $Q sweep s.json --system system.json --seeds 3 --shard $n/2 --results r; "
+      "done >shards; $Q merge r");
+  CHECK(between(out, "for rarer bugs: ") == command);
   const std::string time = "--for 30m";
   REQUIRE(says(time));
   REQUIRE(run(command.replace(command.find(time), time.size(), "--seeds 1 --json")) == 0);

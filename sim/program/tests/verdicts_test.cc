@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(Programs,
   std::string call = R"(access("repaired", F_OK))", scenario = "s.json --seeds 1";
   SUBCASE("that never waits") {}
   SUBCASE("that sleeps in each pass") { call = "usleep(10)"; }
-  SUBCASE("in the first runs of the default sweep") { scenario = "--for 100ms"; }
+  SUBCASE("in the one run that --for allows") { scenario = "each_restart --for 100ms"; }
   write("node.c", std::string(kStore) + "void await_repair(void) { for (;; " + call + R"()
         for (volatile long left = 3000000; left > 0;) --left; }
       int main(void) { if (mkdir("started", 0700) == 0) serve(); await_repair(); })");

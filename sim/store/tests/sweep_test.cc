@@ -31,7 +31,7 @@ class Swept {
  public:
   explicit Swept(const Scenario& scenario) : Swept(std::vector<Scenario>{scenario}) {}
   explicit Swept(std::vector<Scenario> scenarios) : scenarios_(std::move(scenarios)) {
-    options_.wall_us = [] { return 0; };
+    options_.deadline = Deadline([] { return 0; });
   }
   Swept& seeds(std::uint64_t first, std::uint64_t last) {
     options_.plan.first_seed = first;
@@ -58,7 +58,7 @@ class Swept {
   // For so many microseconds of a clock that goes on by one whenever it is looked at.
   Swept& for_us(std::int64_t us) {
     options_.plan.lasts_us = us;
-    options_.wall_us = [this] { return clock_++; };
+    options_.deadline = Deadline([this] { return clock_++; }).lasting(us);
     return *this;
   }
   // As if somebody had pressed Ctrl-C after so many runs.

@@ -1,0 +1,151 @@
+#include "sim/harness/search/shrink_failures.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "reports/model/summary.h"
+#include "sim/harness/check/always_repeats.h"
+#include "sim/harness/explain/replay.h"
+#include "sim/harness/scenario/scenario_json.h"
+#include "sim/harness/search/failure_story.h"
+#include "sim/harness/search/scenario_source.h"
+#include "sim/harness/search/work_budget.h"
+#include "sim/harness/spec/topology.h"
+#include "sim/harness/world/cannot_run.h"
+#include "sim/support/text/words.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// The runs that a failure gets, however long they are. Most failures with dozens of faults are
+// down to a handful by then.
+constexpr std::uint64_t kRunsOfSweepsShrink = 80;
+
+// Lets the commands of `first` name the run of `shrunk`, which stands for the failure.
+void name_run(const NodeKind& kind, const ShrunkName& shrunk, std::uint64_t seed,
+              reports::ReplayResult& first) {
+  reports::ReplayResult commands = first;
+  set_commands(kind, shrunk.text(), seed, commands);
+  first.shrink = commands.shrink;
+  first.short_story->replay = commands.short_story->replay;
+  first.short_story->scenario = shrunk.text();
+  first.short_story->seed = seed;
+}
+
+void name_unshrunk_run(const NodeKind& kind, Scenario whole, reports::Failure& failure) {
+  drop_expectations(whole);
+  name_run(kind,
+           {.original = whole.file,
+            .seed = whole.seed,
+            .checksum = static_cast<std::uint8_t>(hash_without_seed(kind, whole)),
+            .check_mark = mark_of_check(failure.check)},
+           whole.seed, *failure.first);
+}
+
+// If an interrupt calls off the run for the new story, the old one stays, with the new commands.
+void tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& shrunk,
+                     const Violated& failure, reports::ReplayResult& first) {
+  constexpr std::size_t kUsualNodes = 3;  // a smaller cluster may fail for other reasons
+  const Scenario& scenario = shrunk.scenario;
+  auto told = retell(kind, scenario, scenario.seed, shrunk.run);
+  if (told && told->short_story) {
+    reports::ShortStory& story = *first.short_story;
+    story = *story_about(kind, scenario, failure, /*is_known=*/true, std::move(*told)).short_story;
+    story.shrunk_to = load_and_faults(shrunk);
+    story.is_partly_shrunk = shrunk.is_partial;
+    const auto size = topology_of(scenario).size;
+    if ((scenario.cluster.*size).max < (whole.cluster.*size).max &&
+        story.nodes.size() < kUsualNodes)
+      story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));
+  }
+  name_run(kind, shrunk.name, scenario.seed, first);
+}
+
+}  // namespace
+
+std::optional<Shrunk> FailureShrinker::shrink_run(const Scenario& failing, const std::string& check,
+                                                  const Deadline& deadline) const {
+  const auto is_over = [&] { return options.jobs.is_interrupted() || deadline.has_passed(); };
+  if (reports::is_expectation(check) || is_over()) return {};
+  const auto tell = [&](const std::string& is, std::uint64_t /*runs*/) {
+    doing("shrinking a failure of " + check + ": " + is);
+  };
+  std::optional<Shrunk> shrunk =
+      shrink(kind, failing, failing.seed,
+             {.interrupted = options.jobs.interrupted,
+              .progress = tell,
+              .deadline = deadline,
+              .depth = is_for_files ? ShrinkDepth::file : ShrinkDepth::story,
+              .jobs = options.jobs.count,
+              .costly_runs = kRunsOfSweepsShrink});
+  if (shrunk && is_over() && shrunk->is == shrunk->was) return {};
+  return shrunk;
+}
+
+std::vector<std::size_t> FailureShrinker::failures_in(const reports::SweepResult& result) const {
+  std::vector<std::size_t> indexes;
+  std::size_t stories = 0;
+  for (const reports::FailureSummary& one : summarize_failures(result)) {
+    const reports::Failure* const failure = one.failure;
+    if (failure == nullptr || !failure->first || one.is_tolerated) continue;
+    const bool is_shown = ++stories <= reports::kMostStories && is_for_screen && !one.is_known &&
+                          failure->first->short_story && one.check != AlwaysRepeats::kAbout.name;
+    const bool is_saved = is_for_files && (one.kept == nullptr || !one.kept->story);
+    if ((is_shown || is_saved) && failure->shrunk.empty() && !is_told_by_file(*failure, result) &&
+        !reports::is_expectation(one.check))
+      indexes.push_back(static_cast<std::size_t>(failure - result.failures.data()));
+  }
+  return indexes;
+}
+
+std::int64_t FailureShrinker::expected_us(const reports::SweepResult& result) const {
+  if (result.runs == 0) return 0;
+  std::uint64_t work = 0;
+  for (const reports::SweptScenario& scenario : result.scenarios) work += scenario.cost;
+  const std::uint64_t runs =
+      failures_in(result).size() *
+      std::max(kRunsOfSweepsShrink, work_of_shrink(kind) / (work / result.runs + kWorkOfStart));
+  // A shrink gains little from further jobs.
+  const double run_us =
+      result.seconds * 1e6 * options.jobs.count / static_cast<double>(result.runs);
+  return std::llround(run_us * static_cast<double>(runs));
+}
+
+void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const Sweeper& sweeper,
+                                 const Deadline& deadline, reports::SweepResult& result) const try {
+  // One run may have several failures.
+  std::map<std::pair<std::size_t, std::uint64_t>, std::optional<Shrunk>> by_run;
+  const std::vector<std::size_t> indexes = failures_in(result);
+  for (std::size_t left = indexes.size(); const std::size_t i : indexes) {
+    reports::Failure& failure = result.failures[i];
+    const PlannedRun run{failure.broken.front().scenario, failure.first->seed};
+    const Scenario whole = pinned(kind, scenarios[run.scenario], run.seed);
+    const RunResult* const told = sweeper.told_run(run);
+    const Deadline its_deadline = deadline.share(left--);
+    const auto [entry, is_new] = by_run.try_emplace({run.scenario, run.seed});
+    std::optional<Shrunk>& shrunk = entry->second;
+    if (is_new && (is_for_files || told == nullptr || !may_have_hung(*told)))
+      shrunk =
+          shrink_run(with_seed(scenarios[run.scenario], run.seed), failure.check, its_deadline);
+    const bool has_story = is_for_screen && failure.first->short_story;
+    if (!shrunk) {
+      if (has_story) name_unshrunk_run(kind, whole, failure);
+      continue;
+    }
+    const RecordedFailure record{failure.check, failure.signature, {failure.check, failure.place}};
+    const Violated own =
+        record.find_in(shrunk->violated, shrunk->scenario).value_or(shrunk->violated);
+    failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
+    failure.unshrunk = write_scenario(kind.format(), whole);
+    failure.shrunk_digest = shrunk->run.digest;
+    failure.message = own.sentence;
+    if (failure.signature) failure.signature->wording = signature_of(own, shrunk->scenario).wording;
+    if (has_story) tell_shrunk_run(kind, whole, *shrunk, own, *failure.first);
+    if (options.checkpoint) options.checkpoint(result);
+  }
+} catch (const CannotRun&) {  // the stories of the original runs still hold
+}
+
+}  // namespace quorate::sim
