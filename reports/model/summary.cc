@@ -18,7 +18,8 @@ template <class Named>
 bool has_telling_name(const Named& failure, const Violation& first) {
   if (!failure.signature)  // it is from a released result
     return failure.place.find('*') == failure.place.npos && !first.finding.source;
-  return failure.signature->message.empty() && failure.signature->line == 0;
+  return failure.signature->is_named() && failure.signature->message.empty() &&
+         failure.signature->line == 0;
 }
 
 // Returns ", waiting in load" for a hang, whose sentence is the same wherever it waits.

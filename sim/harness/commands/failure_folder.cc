@@ -106,7 +106,8 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
   if (kept.shows_another) return file;
   if (kept.story) {
     const bool stays_old = file.rates.empty() && !file.is_known && kept.shrunk.empty();
-    if (kept.match.empty() && (kept.place != file.place || (!kept.message.empty() && !stays_old))) {
+    const bool has_moved = kept.place != file.place && kept.place != kept.check;
+    if (kept.match.empty() && (has_moved || (!kept.message.empty() && !stays_old))) {
       set_identity(file, kept, result);
       file.released_place = kept.released_place;
       file.role = kept.role;

@@ -39,7 +39,7 @@ void map_failure_file(const JsonMapping& json, FailureFile& file) {
   if (json.has("message", !file.message.empty())) json["message"].text(file.message);
   if (json.has("grouping", file.grouping > 1)) json["grouping"].count(file.grouping, 1);
   // An earlier release keeps these keys as they are, even if it gives the file another place.
-  if (file.grouping >= FailureFile::kPresentGrouping) {
+  if (file.grouping >= FailureFile::kGroupingBySignature) {
     reports::map_signature(json, file.check, file.signature);
     if (json.has("released_place", !file.released_place.empty()))
       json["released_place"].text(file.released_place);

@@ -19,10 +19,12 @@ struct FailureFile {
   // 3: names include the role and program, or the way in which a value was lost.
   // 4: crashes are named after the user's own functions, not after their messages.
   // 5: the file has a signature.
+  // 6: signatures do not depend on the sentences of quorate's own checks.
   static constexpr int kNamedGrouping = 2;
   static constexpr int kGroupingByRole = 3;
   static constexpr int kGroupingByFunctions = 4;
-  static constexpr int kPresentGrouping = 5;
+  static constexpr int kGroupingBySignature = 5;
+  static constexpr int kPresentGrouping = 6;
 
   std::string check;
   std::string place;

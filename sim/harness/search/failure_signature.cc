@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/model/sweep_result.h"
+#include "sim/harness/check/always_applied_alike.h"
 #include "sim/harness/check/deadline_words.h"
 #include "sim/harness/search/repository_path.h"
 #include "sim/support/endings/source_line.h"
@@ -55,6 +56,11 @@ std::string portable_path(const std::string& file) {
   return path.starts_with('/') ? without_folder(path) : path;
 }
 
+// The checks without a clause report what the user's code has said or done, in its own words.
+bool has_own_wording(const Violated& violated) {
+  return !violated.clause.empty() || violated.check == AlwaysAppliedAlike::kAbout.name;
+}
+
 void name_by_sentence(const std::string& sentence, const Scenario& scenario, Signature& signature) {
   if (const std::optional<reports::SourceLine> source = reports::source_line_in(sentence)) {
     signature.file = portable_path(source->file);
@@ -76,7 +82,7 @@ Signature signature_of(const Violated& violated, const Scenario& scenario) {
     signature.kind = std::filesystem::path(scenario.file).stem().string();
   else if (!violated.anomaly.empty())
     signature.kind = violated.anomaly;
-  else if (!signature.is_named())
+  else if (!signature.is_named() && !has_own_wording(violated))
     name_by_sentence(violated.sentence, scenario, signature);
   else if (signature.line == 0 && !signature.file.empty())
     signature.file = portable_path(signature.file);

@@ -16,8 +16,9 @@ using endings::Signature;
 // Returns the signature of the first failure of `violated`. It is based on the first of:
 // - For a missed expectation, the scenario's name.
 // - An anomaly that a check has named, or the fields of a crash or of a failed test.
+// - For any other violation of our own checks, the check alone. So their sentences may be reworded.
 // - For a sentence that names a line of code, that line.
-// - The sentence_pattern().
+// - The sentence_pattern() of a sentence that may quote the user's code.
 // The signature's file is relative to the repository root, and all of its strings are printable.
 Signature signature_of(const Violated& violated, const Scenario& scenario);
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "sim/harness/search/recorded_failure.h"
 #include "sim/support/system/temp_folder.h"
 
 namespace quorate::sim::failure_signature_test {
@@ -53,6 +54,17 @@ TEST_CASE("a file of Go has the same name with -trimpath") {
   CHECK(place("example.org/kv/log.go:17: it grows") == "log.go:17");
   CHECK(place("example.org/other/log.go:17: it grows") == "example.org/other/log.go:17");
   std::filesystem::current_path(here);
+}
+
+TEST_CASE("rewording one of our own checks changes no group, and older files still match") {
+  const Violated before{"always_logs_agree", "S3", "node-1 wrote LSN=2 to its log", Time()};
+  Violated after = before;
+  after.sentence = "the log of node-1 has a wrong record";
+  CHECK(is_same_group(compare(signature_of(before, {}), signature_of(after, {}))));
+  CHECK(place_text(signature_of(after, {})) == before.check);
+  const RecordedFailure released{
+      before.check, Signature{.check = before.check, .message = "* wrote * to its log"}};
+  CHECK(released.find_in(before, {}));
 }
 
 TEST_CASE("the place of an expectation is its scenario") {

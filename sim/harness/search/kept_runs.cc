@@ -140,6 +140,7 @@ class KeptRuns {
       if (signature.line == 0 && old_place == kept_.place && old_place != place)
         kept_.released_place = old_place;
     }
+    if (!signature.is_named() && kept_.place != place) kept_.rates.clear();  // of a narrower group
     kept_.place = place;
     kept_.role = signature.role;
     kept_.functions = signature.functions;

@@ -53,7 +53,11 @@ class Arithmetic final : public NodeKind {
                                 {"once", {"answer", 0, 0, "no read"}}};
     if (seed == 5) result.coverage.evidence["once"] = {"answer", 3, 2, "", true, 1};
     if (breaks_every != 0 && seed % breaks_every == 0)
-      result.add_violation({"always_a", "S1", std::string(seed % places + 1, 'x'), Time()});
+      result.add_violation({.check = "always_a",
+                            .clause = "S1",
+                            .sentence = "it breaks",
+                            .at = Time(),
+                            .anomaly = std::string(seed % places + 1, 'x')});
     return result;
   }
 };

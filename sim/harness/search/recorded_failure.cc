@@ -25,7 +25,10 @@ Likeness likeness_of(const RecordedFailure& record, const Violated& failure, con
     return record.match->fits(failure, scenario) ? Likeness::identical : Likeness::different;
   if (!record.signature)
     return record.released.likeness_of(failure, scenario, record.places_of_twins);
-  const Likeness likeness = compare(*record.signature, seen);
+  Signature comparable = seen;
+  if (!seen.is_named() && !record.signature->message.empty())  // the file has grouping 5
+    comparable.message = sentence_pattern(failure.sentence, scenario);
+  const Likeness likeness = compare(*record.signature, comparable);
   if (is_same_group(likeness)) return likeness;
   if (std::ranges::count(record.places_of_twins, place_text(seen)) > 0) return Likeness::related;
   return likeness != Likeness::moved && is_in_old_group(record, failure, seen, scenario)

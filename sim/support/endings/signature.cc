@@ -158,9 +158,9 @@ std::string place_text(const Signature& signature) {
       signature.file + (signature.line == 0 ? "" : ':' + std::to_string(signature.line));
   const std::string what =
       around("", signature.ending, "; after ") + joined({where, signature.kind, signature.message});
-  return joined({who, signature.subtest, what}) + in_functions(signature.functions) +
-         waits_text(signature) + around("; from ", signature.origin) +
-         around(" (", signature.cause_of_loss, ")");
+  return joined({who, signature.subtest, what.empty() ? signature.check : what}) +
+         in_functions(signature.functions) + waits_text(signature) +
+         around("; from ", signature.origin) + around(" (", signature.cause_of_loss, ")");
 }
 
 std::string wording_of(std::string_view message) {

@@ -62,7 +62,7 @@ Likeness compare(const Signature& one, const Signature& other);
 
 inline bool is_same_group(Likeness likeness) { return likeness <= Likeness::reworded; }
 
-// Returns the name of the signature's group, without its check:
+// Returns the name of the signature's group, without its check unless that is all it has:
 // "kv (db): src/log.c: Segmentation fault, in trim, called by compact". Equal names mean the same
 // group.
 std::string place_text(const Signature& signature);
