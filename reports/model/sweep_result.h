@@ -185,8 +185,8 @@ struct KeptFailure {
   std::string covered_by = {};  // a known file that covers the failure of this one
   std::optional<sim::endings::Signature> signature = {};  // from the file, or updated by a replay
   std::string released_place = {};                        // see FailureFile
-  std::string other_place = {};  // with `shows_another`: the place of that other failure
-  std::string unshrunk = {};     // as in Failure, if `shrunk` comes from such a run
+  std::string other_place = {};     // with `shows_another`: the place of that other failure
+  std::string unshrunk = {};        // as in Failure, if `shrunk` comes from such a run
   std::uint64_t missing_parts = 0;  // of a search of similar runs that shards divide
 
   bool is_accepted() const { return (is_known || !covered_by.empty()) && !shows_another; }
@@ -267,8 +267,8 @@ struct SweepResult {
   std::vector<JointFailures> joint_failures;  // sorted
   RunsWithFaults runs_with_faults;
   std::optional<FaultCounts> injected;  // nothing if any part of the result has not counted them
-  std::vector<Drill> drills;  // only shard 1 runs drills, and only if it found no failure
-  bool needs_drills = false;  // the sweep passes only if every drill is noticed
+  std::vector<Drill> drills;            // only shard 1 runs drills, and only if it found no failure
+  bool needs_drills = false;            // the sweep passes only if every drill is noticed
   std::optional<std::vector<std::string>> known_files;  // sorted, without their folder
   int grouping = 0;  // the version of the grouping rules; see FailureFile
   std::vector<std::string> allowed_warnings, denied_warnings;  // their names, or "all"

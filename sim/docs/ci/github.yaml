@@ -46,7 +46,8 @@ jobs:
       - name: Prepare
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 libnettle8 libdw1
+          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 \
+            libnettle8 libdw1
           sh -ec "$PREPARE"
       - name: Sweep
         env: {SHARD: "${{ matrix.shard }}/${{ strategy.job-total }}"}
@@ -75,7 +76,8 @@ jobs:
       - name: Prepare
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 libnettle8 libdw1
+          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 \
+            libnettle8 libdw1
           sh -ec "$PREPARE"
       - name: Merge
         run: |

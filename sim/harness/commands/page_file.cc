@@ -83,6 +83,7 @@ std::optional<reports::Page> page_of_reported(const sim::NodeKind& kind,
 bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::SweepResult& result,
                  bool is_reticent, const sim::Deadline& deadline) {
   if (folder.empty()) return true;
+  end_progress();
   bool is_whole = true;
   std::map<std::string, bool> is_written;  // by path
   const auto write_one = [&](std::optional<reports::ReplayResult>& run, const std::string& name,

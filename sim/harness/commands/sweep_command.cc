@@ -360,34 +360,14 @@ void add_need_options(Command& command, ReportArguments& to) {
               "system of programs on purpose");
 }
 
-}  // namespace
-
-// An interrupted result stays, to be continued. A merge never takes that for a pass.
-void remove_old_outputs(const SweepRequest& request) {
-  remove_old_reports(request.report);
-  if (request.results.empty()) return;
-  const std::string file = result_file_of(request, shard_of(request));
-  if (sim::is_finished_result(file)) remove_old_file("--results", file, "{");
-}
-
-SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
-                       const Confirmer& confirmer) {
-  request.scenarios = sim::with_folders_expanded(sound, request.scenarios);
-  const bool has_stated_end = !request.seeds.empty() || !request.lasts.empty();
-  if (!request.report.is_for_caller) catch_interrupts();
-  const bool is_reticent =
-      request.report.is_for_caller || (request.report.json && request.lasts.empty());
-  set_default_time(sound, request, is_reticent);
-  add_known_assertions(sound, request.report.failures);
-  if (!request.history.empty()) check_history_option(sound);
-  sim::SweepOptions options = options_of(sound, request, has_stated_end);
+SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
+                        sim::SweepOptions options, const Confirmer& confirmer, bool is_reticent) {
   sim::Deadline& deadline = options.deadline;
   WaitProgress progress(is_reticent);
   progress.count_down(deadline);
   const sim::Doing doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
-  if (!request.shard.empty()) check_shard_needs_nothing(request.report);
   const UnderTest tested(sound, request.scenarios, request.mistake);
   options.plan.favours_swarms = favours_swarms(request, tested.scenarios);
   check_needed_probes(request.report, sound.probes_of(tested.scenarios));
@@ -433,21 +413,44 @@ SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
   reports::SweepResult result =
       sweep_and_drill(sweeper, shrinker, start.prepared.drills, kept, reserve_us);
   add_next_commands(tested, request, result);
-  bool is_written = true;
+  const sim::Deadline searches = deadline.leaving(time_for_outputs_us(request, result, start_us));
+  bool has_pages = true;
   if (!sweeper.is_spoiled()) {
-    if (!result.failures.empty()) options.checkpoint(result);
-    const sim::Deadline searches = deadline.leaving(time_for_outputs_us(request, result, start_us));
     shrinker.shrink_all(start.scenarios, sweeper, searches.share(confirmer ? 2 : 1), result);
     if (confirmer) confirm_failures(tested.kind, confirmer, searches, result);
-    end_progress();
     if (!request.report.pages.empty()) outputs.save_failures(result);  // the pages name the files
-    is_written = write_pages(request.report.pages, tested.kind, result, is_reticent, searches);
+    has_pages = write_pages(request.report.pages, tested.kind, result, is_reticent, searches);
   }
   end_progress();
-  is_written = histories.write(result) && is_written;
+  const bool is_written = histories.write(result) && has_pages;
   result.seconds = static_cast<double>(earlier_us + deadline.elapsed_us()) / 1e6;
   const int verdict = outputs.write(result, result_file);
   return {exit_code(verdict, is_written), std::move(result), outputs.failure_files()};
+}
+
+}  // namespace
+
+// An interrupted result stays, to be continued. A merge never takes that for a pass.
+void remove_old_outputs(const SweepRequest& request) {
+  remove_old_reports(request.report);
+  if (request.results.empty()) return;
+  const std::string file = result_file_of(request, shard_of(request));
+  if (sim::is_finished_result(file)) remove_old_file("--results", file, "{");
+}
+
+SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,
+                       const Confirmer& confirmer) {
+  request.scenarios = sim::with_folders_expanded(sound, request.scenarios);
+  const bool has_stated_end = !request.seeds.empty() || !request.lasts.empty();
+  if (!request.report.is_for_caller) catch_interrupts();
+  const bool is_reticent =
+      request.report.is_for_caller || (request.report.json && request.lasts.empty());
+  set_default_time(sound, request, is_reticent);
+  add_known_assertions(sound, request.report.failures);
+  if (!request.history.empty()) check_history_option(sound);
+  sim::SweepOptions options = options_of(sound, request, has_stated_end);
+  if (!request.shard.empty()) check_shard_needs_nothing(request.report);
+  return sweep_with(sound, request, std::move(options), confirmer, is_reticent);
 }
 
 int run_merge(const sim::NodeKind& kind, const MergeRequest& request) {

@@ -15,7 +15,8 @@ using reports::WarningName;
 constexpr const char* kSwarm = R"({"cluster": {"nodes": 1},
     "network": {"split_percent": 0, "short_write_percent": 0},
     "workload": {"writes": 40, "reads_percent": 0, "think_us": 2000},
-    "random_faults": {"window_ms": 80, "crash": {"chance_percent": 100, "count": 12, "for_ms": 1}}})";
+    "random_faults": {"window_ms": 80,
+                      "crash": {"chance_percent": 100, "count": 12, "for_ms": 1}}})";
 
 struct Timed {
   // The node fails when it restarts for the `bad_restart`th time.

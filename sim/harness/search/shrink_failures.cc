@@ -118,6 +118,7 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
   // One run may have several failures.
   std::map<std::pair<std::size_t, std::uint64_t>, std::optional<Shrunk>> by_run;
   const std::vector<std::size_t> indexes = failures_in(result);
+  if (options.checkpoint && !indexes.empty()) options.checkpoint(result);
   for (std::size_t left = indexes.size(); const std::size_t i : indexes) {
     reports::Failure& failure = result.failures[i];
     const PlannedRun run{failure.broken.front().scenario, failure.first->seed};

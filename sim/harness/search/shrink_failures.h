@@ -21,7 +21,7 @@ struct FailureShrinker {
   std::vector<std::size_t> failures_in(const reports::SweepResult& result) const;
   // Estimates the time for those failures, from the speed of the sweep's runs.
   std::int64_t expected_us(const reports::SweepResult& result) const;
-  // Shrinks those failures, and gives the result to `options.checkpoint` after each.
+  // Shrinks those failures, and gives the result to `options.checkpoint` at first and after each.
   void shrink_all(const std::vector<Scenario>& scenarios, const Sweeper& sweeper,
                   const Deadline& deadline, reports::SweepResult& result) const;
 

@@ -30,7 +30,7 @@ struct ShrunkName {
   std::string original;
   std::uint64_t seed = 0;
   std::vector<ShrinkStep> steps = {};
-  std::uint8_t checksum = 0;  // the low byte of hash_without_seed()
+  std::uint8_t checksum = 0;                    // the low byte of hash_without_seed()
   std::vector<std::size_t> faults = {};         // ascending indexes; empty: all
   std::optional<std::uint8_t> check_mark = {};  // see mark_of_check(); missing up to 0.7.0
 };
