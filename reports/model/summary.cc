@@ -18,7 +18,8 @@ template <class Named>
 bool has_telling_name(const Named& failure, const Violation& first) {
   if (!failure.signature)  // it is from a released result
     return failure.place.find('*') == failure.place.npos && !first.finding.source;
-  return failure.signature->message.empty() && failure.signature->line == 0;
+  return failure.signature->is_named() && failure.signature->message.empty() &&
+         failure.signature->line == 0;
 }
 
 // Returns ", waiting in load" for a hang, whose sentence is the same wherever it waits.
@@ -139,13 +140,16 @@ std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
   for (const Failure& failure : sweep.failures) {
     std::uint64_t runs = 0;  // that could have shown it
     for (const auto& [scenario, rate] : rates_of(&failure, sweep)) runs += rate.runs;
+    const KeptFailure* const kept = kept_of(failure, sweep);
+    const std::optional<ReplayResult>& story =
+        is_told_by_file(failure, sweep) ? kept->story : failure.first;
     all.push_back({.check = failure.check,
-                   .cause = cause_of_failure(failure, failure.place, failure.first),
+                   .cause = cause_of_failure(failure, failure.place, story),
                    .rate = grouped(runs_of(failure)) + " of " + counted(runs, "run"),
                    .is_known = is_known(failure, sweep),
-                   .run = failure.first ? &*failure.first : nullptr,
+                   .run = story ? &*story : nullptr,
                    .failure = &failure,
-                   .kept = kept_of(failure, sweep),
+                   .kept = kept,
                    .is_tolerated = is_tolerated(failure)});
   }
   for (const KeptFailure& kept : sweep.kept)
@@ -209,6 +213,10 @@ Summary summarize(const SweepResult& sweep) {
   summary.objections = objections_to(sweep);
   for (Warning& warning : warnings_of(sweep))
     (warning.is_allowed ? summary.allowed : summary.warnings).push_back(std::move(warning));
+  // A run that dies or is given up does not report its faults.
+  const bool are_all_counted = sweep.violations == 0 && given_up_text(sweep).empty();
+  if (sweep.injected && (are_all_counted || *sweep.injected != FaultCounts()))
+    summary.injected = sweep.injected->text();
   summary.checked = what_was_checked(sweep);
   summary.tolerated = what_was_tolerated(sweep, summary.allowed);
   summary.aborts = excused_aborts(sweep.observations);

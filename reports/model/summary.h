@@ -14,6 +14,9 @@
 
 namespace quorate::reports {
 
+// A report gives this many failures a screen each.
+inline constexpr std::size_t kMostStories = 5;
+
 // A failure that this sweep found, or a saved one that still fails. The pointers point into the
 // SweepResult.
 struct FailureSummary {
@@ -35,6 +38,7 @@ struct Summary {
   std::vector<Warning> allowed;
   std::vector<std::string> checked, tolerated, not_tested;  // a phrase for each item
   std::vector<std::string> aborts;                          // see excused_aborts()
+  std::string injected;  // "12 crashes, 1 delay", or "no faults"; empty if it is not known
   // The last line of the text is these two, joined by a colon.
   std::string word;        // "passed", "VIOLATED"
   std::string conclusion;  // "76 runs of 14 scenarios, no violation, 2 warnings"
