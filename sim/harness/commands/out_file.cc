@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "sim/harness/commands/cli.h"
+#include "sim/support/system/result_mark.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::cli {
@@ -53,6 +54,7 @@ int replace(const std::string& path, const std::string& text) {
   ::unlink(beside.c_str());  // left by a killed process: containers use the same ids again
   const int fd = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
   if (fd < 0) return write_into(path, text);
+  if (!is_there || sim::is_marked_as_result(target)) sim::mark_as_result(beside);
   // Whoever could read it before still can.
   const bool keeps_owner = !is_there || ::fchown(fd, before.st_uid, before.st_gid) == 0;
   if (is_there && keeps_owner) ::fchmod(fd, before.st_mode & 07777);
@@ -133,7 +135,10 @@ void check_is_svg(const std::string& path) {
 
 void make_folder(const std::string& option, const std::string& path) {
   std::error_code error, none;
-  fs::create_directories(path, error);
+  fs::path outermost = fs::absolute(path, none);
+  while (outermost.has_relative_path() && !fs::exists(outermost.parent_path(), none))
+    outermost = outermost.parent_path();
+  if (fs::create_directories(path, error)) sim::mark_as_result(outermost);
   if (!fs::is_directory(path, none))
     throw BadInput(option + ": can't make the folder " + path + ": " + error.message());
   if (::access(path.c_str(), W_OK | X_OK) != 0)
