@@ -30,8 +30,6 @@ struct Reply {
   // The answer as reports show it: the client program's line, the RESP line or bulk string, or the
   // HTTP status and body.
   std::string literal = {};
-  // The HTTP status confirms a write, but the body reports an error.
-  bool has_error_in_body = false;
   std::string redirected_to = {};  // the last redirect that was followed, as the node has named it
   // With `is_misfit`: the RESP simple string that answered a read. It counts as the value read only
   // if some client has written that string.

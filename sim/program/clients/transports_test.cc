@@ -3,6 +3,7 @@
 
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/program/clients/http_interpreter.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/machines/machines_fixture.h"
 
@@ -91,6 +92,30 @@ TEST_CASE("http: JSON without the value is no value, unless it reports an error"
                                       {"<html>", "unknown"}})
     CHECK(Dialogue(http(R"("value": "/a/0")"), kRead).after(response(200, body)) == meaning);
   CHECK(Dialogue(http(), kRead).after(response(200, "{}\n")) == "ok");
+}
+
+TEST_CASE("http: an error with the status 200 is an unknown outcome, also for scripts") {
+  for (const auto& [error, counts] : {std::pair{R"("no leader")", true},
+                                      {"true", true},
+                                      {"-1", true},
+                                      {R"(["a"])", true},
+                                      {R"({"code": 1})", true},
+                                      {"null", false},
+                                      {"false", false},
+                                      {"0", false},
+                                      {R"("")", false},
+                                      {"[ ]", false},
+                                      {"{}", false}}) {
+    const std::string body = std::string(R"({"value": "", "errors": )") + error + '}';
+    const bool is_error = counts;  // clang 14 lets no lambda capture a binding
+    CAPTURE(body);
+    for (const std::string& client : {http(), http(R"("value": "/value")")})
+      for (const auto request : {kWrite, kRead})
+        CHECK((Dialogue(client, request).after(response(200, body)) == "unknown") == is_error);
+    CHECK(LinePattern(kErrorInJson).is_in(body) == is_error);
+    CHECK(Dialogue(http(R"("confirmed_body": "value")"), kWrite).after(response(200, body)) ==
+          "ok");
+  }
 }
 
 TEST_CASE("http: headers replace the usual ones, and stay when 303 turns a read into GET") {

@@ -15,10 +15,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr const char* kErrorInBody =
-    "A write counts as confirmed by its status, but the body of its answer has an error; "
-    R"(give the client "confirmed_body")";
-
 Answer answer_of(const Request& request, const Reply& reply) {
   if (reply.kind == Reply::Kind::fail) return {Outcome::error};
   if (reply.kind == Reply::Kind::unknown) return {Outcome::lost};
@@ -198,7 +194,6 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   if (request.is_write())
     for (FailoverClock& clock : failovers)
       clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
-  if (reply.has_error_in_body) run_.remark(kErrorInBody);
   if (reply.is_misfit) {
     run_.remark(reply.text.value_or(""));
     warn(run_.observations, reports::WarningName::unreadable_answer, reply.text.value_or(""));
@@ -291,11 +286,12 @@ std::string ClientMachines::words_on(const Client& client, const Reply& reply) c
             (client.first_asked.is_none() ? ""
                                           : " by " + system().name_of(client.first_asked.value())) +
             " to " + shown(reply.redirected_to);
-  if (system().speaks_http() && (!words.empty() || (!client.request->is_write() && !reply.text))) {
-    const std::size_t gap = reply.literal.find(' ');
-    const std::string body(trimmed(std::string_view(reply.literal).substr(gap + 1)));
+  if (!system().speaks_http()) return words;
+  const std::size_t gap = reply.literal.find(' ');
+  const std::string body(trimmed(std::string_view(reply.literal).substr(gap + 1)));
+  // The body of a write's answer may show that the server meant to refuse it.
+  if (!words.empty() || (client.request->is_write() ? !body.empty() : !reply.text))
     words += "; status " + reply.literal.substr(0, gap) + (body.empty() ? "" : ": " + shown(body));
-  }
   return words;
 }
 
@@ -341,7 +337,6 @@ void ClientMachines::check_for_client_bug(const Client& client, const Reply& rep
           R"(If they have, give the client "confirmed": [)" +
           status + ']');
   } else if (reply.kind != Reply::Kind::ok) {
-    const bool doubts_write = run_.observations.contains({Observation::Kind::remark, kErrorInBody});
     if (request.is_final && !has_read_all_ &&
         ++failed_final_reads_ ==
             FinalReads::kTriesPerNode * count_of(system().asked_role().founders) &&
@@ -352,8 +347,7 @@ void ClientMachines::check_for_client_bug(const Client& client, const Reply& rep
                                           : "read a key that was written") +
                          ": " +
                          (client.last_exit.empty() ? reading::shown(reply.text.value_or(""), 200)
-                                                   : client.last_exit) +
-                         (doubts_write ? std::string("\n") + kErrorInBody + '.' : ""));
+                                                   : client.last_exit));
   } else {
     failed_final_reads_ = 0;
     has_read_all_ = has_read_all_ || (request.is_final && (is_missing || !is_of_register));

@@ -125,7 +125,7 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a refusal with the status 200 needs `con
               {"read", "GET http://127.0.0.1:7002/get/{key}"},
               {"value", "/value"}};
   CHECK(sweep("", {{"client", client}}) == 2);
-  CHECK(says("the body of its answer has an error"));
+  CHECK(says("has an error"));
   client["write"] = "GET http://127.0.0.1:700{id}/set/{key}/{value}";
   client["read"] = "GET http://127.0.0.1:700{id}/get/{key}";
   client["confirmed_body"] = "value";

@@ -1,0 +1,119 @@
+#include "sim/program/clients/http_interpreter.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "sim/program/system/placeholders.h"
+#include "sim/support/json/json_text.h"
+#include "sim/support/json/parse_number.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// Some servers report errors with the status 200, as in {"error": "not the leader"}.
+bool reports_error(const reading::JsonValue& value) {
+  const reading::Words none{"null", "false", "0", R"("")", "[]", "{}"};
+  return value.object() != nullptr &&
+         std::ranges::any_of(*value.object(), [&](const reading::JsonMember& member) {
+           const std::string key = header_name(member.key);
+           return (key == "err" || key.starts_with("error")) &&
+                  std::ranges::count(none, json_line(member.value)) == 0;
+         });
+}
+
+bool body_reports_error(const std::string& body) try {
+  return body.starts_with('{') && reports_error(reading::parse_json(body, "the answer"));
+} catch (const ScenarioError&) {
+  return false;
+}
+
+Reply error_for_value(const std::string& body) {
+  return {Reply::Kind::unknown, "an error in place of a value: " + body};
+}
+
+// The value at a path such as /node/value.
+Reply value_at(const std::string& path, const std::string& body) try {
+  const reading::JsonValue whole = reading::parse_json(body, "the answer");
+  const reading::JsonValue* at = &whole;
+  bool has_error = false;
+  std::istringstream steps(path.substr(1));
+  for (std::string step; at != nullptr && std::getline(steps, step, '/');) {
+    has_error = has_error || reports_error(*at);
+    const std::size_t index = parse_number<std::size_t>(step).value_or(SIZE_MAX);
+    if (at->list() != nullptr && index < at->list()->size())
+      at = &(*at->list())[index];
+    else
+      at = at->object() != nullptr ? find(*at->object(), step) : nullptr;
+  }
+  if (at == nullptr) return has_error ? error_for_value(body) : Reply{.unmatched = body};
+  const std::string value = at->text() != nullptr ? *at->text()
+                            : at->is_null()       ? ""
+                                                  : json_line(*at);
+  if (!value.empty()) return {Reply::Kind::ok, value};
+  return has_error ? error_for_value(body) : Reply();
+} catch (const ScenarioError&) {
+  return {Reply::Kind::unknown, "the path `value` needs JSON, but the answer is " + body};
+}
+
+bool has_status(const HttpResponse& response, const std::vector<std::int64_t>& statuses) {
+  return std::ranges::count(statuses, response.status) > 0;
+}
+
+std::string trimmed_body(const HttpResponse& response) {
+  return response.body.substr(0, response.body.find_last_not_of("\r\n") + 1);
+}
+
+}  // namespace
+
+HttpInterpreter::HttpInterpreter(const System::HttpClient& client)
+    : client_(client),
+      confirmed_body_(client.statuses.confirmed_body),
+      missing_body_(client.statuses.missing_body) {}
+
+bool HttpInterpreter::means_no_value(const HttpResponse& response) const {
+  return has_status(response, client_.statuses.missing) &&
+         (client_.statuses.missing_body.empty() || missing_body_.is_in(trimmed_body(response)));
+}
+
+Reply HttpInterpreter::meaning_of(const HttpResponse& response, bool is_write,
+                                  std::string_view key) const {
+  Reply reply = outcome_of(response, is_write, key);
+  reply.literal = std::to_string(response.status) + ' ' +
+                  response.body.substr(0, response.body.find_last_not_of('\n') + 1);
+  return reply;
+}
+
+Reply HttpInterpreter::outcome_of(const HttpResponse& response, bool is_write,
+                                  std::string_view key) const {
+  if (!is_write && means_no_value(response)) return {};
+  const std::string body = trimmed_body(response);
+  const bool is_2xx = response.status / 100 == 2;
+  if (has_status(response, client_.statuses.confirmed) ? is_write || is_2xx
+                                                       : is_2xx && !response.is_ambiguous()) {
+    if (is_write) return outcome_of_write(body);
+    if (body.empty() || body == "{}") return {};
+    if (!client_.value_path.empty())
+      return value_at(filled_late(client_.value_path, "key", key), body);
+    return body_reports_error(body) ? error_for_value(body) : Reply{Reply::Kind::ok, body};
+  }
+  const std::string why =
+      response.status_line + ": " +
+      (response.status / 100 == 3 ? "a redirect is not followed: " + response.header("location")
+                                  : body);
+  if (has_status(response, client_.statuses.refused)) return {Reply::Kind::fail, why};
+  return {Reply::Kind::unknown, why, is_write && response.is_ambiguous() ? response.status : 0};
+}
+
+// Requires a status that confirms the write.
+Reply HttpInterpreter::outcome_of_write(const std::string& body) const {
+  if (client_.statuses.confirmed_body.empty())
+    return body_reports_error(body)
+               ? Reply{Reply::Kind::unknown,
+                       "the answer has an error (see `confirmed_body`): " + body}
+               : Reply();
+  if (confirmed_body_.is_in(body)) return {};
+  return {Reply::Kind::unknown, "`confirmed_body` is not in the answer: " + body};
+}
+
+}  // namespace quorate::sim::program
