@@ -6,6 +6,7 @@
 #include "sim/cli/init_server.h"
 #include "sim/cli/subject.h"
 #include "sim/harness/commands/cli.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::cli {
 
@@ -38,14 +39,17 @@ int init(const InitArguments& given) {
       throw BadInput("init: a compose file says itself how many nodes there are");
     return init_from_compose(words.front(), given.file, given.not_secret);
   }
-  if (!given.not_secret.empty()) throw BadInput("init: --not-secret needs a compose file");
-  const std::filesystem::path folder = folder_around(given.file);
-  if (words.empty())
-    return init_from_nodes(pasted_run_lines(given.node_commands, folder), given.file);
-  if (words.size() > 1 || !is_procfile(words.front()))
-    return init_from_command(run_line(words, folder), given.nodes, given.file);
-  if (given.nodes != 0) throw BadInput("init: a Procfile says itself how many nodes there are");
-  return init_from_nodes(procfile_run_lines(words.front(), folder), given.file);
+  const bool is_procfile = words.size() == 1 && sim::contains_ignoring_case(
+                                                    sim::without_folder(words.front()), "procfile");
+  if (!given.not_secret.empty() && !is_procfile)
+    throw BadInput("init: --not-secret needs a compose file or a Procfile");
+  if (given.nodes != 0 && is_procfile)
+    throw BadInput("init: a Procfile says itself how many nodes there are");
+  return init_from_nodes(is_procfile ? nodes_of_procfile(words.front())
+                         : words.empty()
+                             ? pasted_nodes(given.node_commands)
+                             : nodes_of_command(words, static_cast<std::size_t>(given.nodes)),
+                         given.file, given.not_secret);
 }
 
 #endif
@@ -83,11 +87,11 @@ void add_init(Program& program) {
   command
       .add("--measure FILE", &given.measured,
            "measure failover, warm-up and storage with the client of this system file, and update "
-           "the file")
+           "the file; if it has no client, look for one")
       .excludes("--node", "--nodes", "--out", "--not-secret");
   command.footer =
-      "The command runs only in the simulator, in an empty folder; {here} stands for\n"
-      "the folder of the system file. quorate sees where the server listens, and tries\n"
+      "The command runs only in the simulator, where each node has a private view of\n"
+      "the current folder. quorate sees where the server listens, and tries\n"
       "a write and a read in RESP and HTTP. If neither works, it leaves you two HTTP\n"
       "requests or a client in Python to fill in; --measure then does the rest.\n"
       "A compose file (.yaml or .yml) is read by `docker compose`, and nothing is run.\n"

@@ -1,13 +1,12 @@
 #include "sim/cli/init_compose.h"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdlib>
-#include <set>
 #include <sstream>
 
 #include "core/base/config/config.h"
+#include "sim/cli/secret_values.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/linux/host/host_files.h"
@@ -15,6 +14,7 @@
 #include "sim/program/system/compose_secrets.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
+#include "sim/support/system/result_mark.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
@@ -34,9 +34,6 @@ bool is_compose_file(const std::string& word) {
 namespace {
 
 namespace fs = std::filesystem;
-
-// Beside the system file.
-constexpr const char* kSecretsFolder = ".quorate-secrets";
 
 struct ComposeProject {
   sim::reading::JsonValue resolved;
@@ -95,20 +92,6 @@ ComposeProject read_compose(const std::string& file) {
       "and name that file");
 }
 
-// Only this user can read the folder, and git ignores it. Returns false after a complaint.
-bool write_secrets(const fs::path& folder, const sim::program::TextsByName& secrets) {
-  if (secrets.empty()) return true;
-  ::mkdir(folder.c_str(), 0700);  // if that fails, so does the next line
-  if (!write_file("init", folder / ".gitignore", "*\n")) return false;
-  for (const auto& [name, value] : secrets) {
-    const std::string file = folder / name, old = sim::program::host::contents_of(file);
-    if (!old.empty() && old != value + '\n')
-      complain("warning: the secret " + name + " gets a new value");
-    if (!write_file("init", file, value + '\n')) return false;
-  }
-  return true;
-}
-
 }  // namespace
 
 int init_from_compose(const std::string& compose_file, const std::string& out,
@@ -118,27 +101,17 @@ int init_from_compose(const std::string& compose_file, const std::string& out,
   ComposeProject project = read_compose(compose_file);
   const fs::path folder = fs::absolute(out).lexically_normal().parent_path();
   const fs::path dotenv = fs::path(compose_file).replace_filename(".env");
-  TextsByName secrets =
+  const SecretValues values(
       take_secrets(project.resolved,
                    project.written ? *project.written
-                                   : guess_written(project.resolved, host::contents_of(dotenv)));
-  for (const std::string& name : std::set(not_secret.begin(), not_secret.end())) {
-    if (const auto secret = secrets.extract(name))
-      put_back_value(project.resolved, name, secret.mapped());
-    else
-      complain("warning: --not-secret: no value from your shell or .env has the name " +
-               reports::printable(in_quotes(name)));
-  }
-  JsonObject files;
-  Words names;
-  for (const auto& [name, value] : secrets) {
-    files.push_back({name, kSecretsFolder + ('/' + name)});
-    names.push_back(name);
-  }
-  const Translation made = translate_compose(project.resolved, Place(compose_file), folder, files);
-  if (!write_secrets(folder / kSecretsFolder, secrets) ||
-      !write_file("--out", out, json_text(made.system)))
+                                   : guess_written(project.resolved, host::contents_of(dotenv))),
+      not_secret);
+  for (const auto& [name, value] : values.open) put_back_value(project.resolved, name, value);
+  const Translation made =
+      translate_compose(project.resolved, Place(compose_file), folder, values.files);
+  if (!values.write_into(folder) || !write_file("--out", out, json_text(made.system)))
     return kNotWritten;
+  sim::unmark_as_result(out);
 
   std::string text;
   const auto say = [&](const std::string& sentence, std::size_t indent = 0) {
@@ -149,11 +122,7 @@ int init_from_compose(const std::string& compose_file, const std::string& out,
   if (project.written && has_list_of_files(dotenv))
     say("COMPOSE_FILE is set, but was ignored. To use its files, run `docker compose config "
         "--format json >compose.json`, and name that file.");
-  if (!names.empty())
-    say("These values came from your shell or a file such as .env, so they are in " +
-        std::string(kSecretsFolder) + ", which git ignores: " + joined(names) +
-        ". Results will hide them. To declare that one is not a secret, such as a port, give "
-        "--not-secret NAME.");
+  if (!values.notice.empty()) say(values.notice);
   if (!project.written)
     say("Compose has not said where each value came from, so look for secrets in " + out +
         " before you commit it.");

@@ -1,26 +1,30 @@
-// Turns the commands that `init` is given into values of the key `run`. Each function throws
-// BadInput or ScenarioError. `folder` is the folder of the system file.
+// The nodes that `init` is given: by one command, by pasted lines, or by a Procfile. Each function
+// throws BadInput or ScenarioError.
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
 namespace quorate::cli {
 
-// Returns the line for a command that would be started in the folder `from`. Relative paths of
-// files are rewritten so that they start at `folder`.
-std::string run_line(std::vector<std::string> words, const std::filesystem::path& folder,
-                     const std::filesystem::path& from = ".");
+struct GivenNodes {
+  struct Node {
+    std::string run;        // a line for a shell
+    std::string port = {};  // the variable PORT; empty: none
+  };
 
-// Returns the lines for commands that are pasted from a README. Each may have a prompt, several
-// lines, nohup, redirected output or a final &.
-std::vector<std::string> pasted_run_lines(const std::vector<std::string>& commands,
-                                          const std::filesystem::path& folder);
+  std::vector<Node> all;
+  std::filesystem::path folder = ".";                 // where the user would start them
+  std::map<std::string, std::string> variables = {};  // from .env
+  // Whether each try to start them is one after the other, rather than together.
+  std::vector<bool> orders{false};
+};
 
-bool is_procfile(const std::filesystem::path& file);
-// Returns one line for each process.
-std::vector<std::string> procfile_run_lines(const std::string& file,
-                                            const std::filesystem::path& folder);
+// If `count` is 0, the command's placeholders decide how many nodes there are.
+GivenNodes nodes_of_command(const std::vector<std::string>& words, std::size_t count);
+GivenNodes pasted_nodes(const std::vector<std::string>& lines);
+GivenNodes nodes_of_procfile(const std::string& file);
 
 }  // namespace quorate::cli

@@ -13,10 +13,11 @@
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/image/archive_writer.h"
+#include "sim/linux/interface/project.h"
 #include "sim/program/reproduce/pack.h"
-#include "sim/suite/project_disk.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/cache.h"
+#include "sim/support/system/result_mark.h"
 #include "sim/support/system/temp_folder.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/utf8.h"
@@ -186,6 +187,7 @@ void write_checked_pack(const std::string& file, const sim::FailureFile& failure
   std::error_code error;
   try {
     sim::program::write_pack(draft, failure_file_text(failure), subject.facts, seen);
+    sim::mark_as_result(draft);
     require_same_run(draft, failure.digest);
     if (fs::rename(draft, file, error); error)
       throw BadInput("--pack: can't write " + file + ": " + error.message());

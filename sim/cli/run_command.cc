@@ -120,9 +120,9 @@ void add_run(Program& program) {
   for (std::size_t nth = first; nth < command.options.size(); ++nth)
     if (command.options[nth].needed.empty()) command.options[nth].needs("--test");
   command.footer =
-      "It starts in the current folder, and sees your files. It can write to /data,\n"
-      "/tmp, /var and /run, and add files to the current folder; none of that reaches\n"
-      "your disk. It gets none of your shell's variables: put NAME=VALUE before it.\n"
+      "It starts in the current folder, and sees your files. It can write anywhere,\n"
+      "but nothing reaches your disk.\n"
+      "It gets none of your shell's variables: put NAME=VALUE before it.\n"
       "The exit code is the command's, or 128 + the signal that has ended it.\n"
       "With --test, files, variables and exit codes are as in `quorate test`.";
 }

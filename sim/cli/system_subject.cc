@@ -14,6 +14,7 @@
 #include "sim/program/system/role_files.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/system/result_mark.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -120,6 +121,9 @@ std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject
                                                        const SystemSource& source) {
   using namespace sim::reading;
   subject.programs.check_files();
+  for (const char* const stream : {"/dev/stdout", "/dev/stderr"})  // as with `>result.json`
+    if (std::error_code none; std::filesystem::file_size(stream, none) == 0)
+      sim::mark_as_result(stream);
   // gdb sees one process, and can't unwind a patched call.
   const bool is_debugged = subject.programs.is_debugged;
   sim::program::ProgramOptions options{.arguments = arguments_of(subject),

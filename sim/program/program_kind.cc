@@ -241,6 +241,8 @@ std::vector<ScenarioChange> ProgramKind::simplifications() const {
     changes.emplace_back(
         [first](Scenario& of) { extras_of(of).chosen[first.first] = first.second; });
   if (system_.starts_early) changes.emplace_back([](Scenario& of) { of.cluster.warm_up = 0; });
+  if (system_.may_skip_warm_up())
+    changes.emplace_back([](Scenario& of) { extras_of(of).first_start = false; });
   for (const auto key :
        {&NetworkSpec::lost_percent, &NetworkSpec::late_percent, &NetworkSpec::twice_percent})
     changes.emplace_back([key](Scenario& of) { of.network.*key = 0; });
@@ -256,11 +258,13 @@ std::unique_ptr<Cluster> ProgramKind::make_cluster(RunRecorder* run_recorder) co
         const WorldSettings& world = run.plan->world;
         const TextsByName chosen = chosen_in(system_.choices, *run.scenario, world.seed);
         const bool has_distinct_pids = run.scenario->cluster.has_distinct_pids;
-        auto& warm_ups = warm_ups_[{world.nodes, world.spares, chosen, has_distinct_pids}];
-        if (!warm_ups)
-          warm_ups = std::make_unique<WarmUps>(
-              system_.resized(world.nodes - world.spares, world.spares, chosen),
-              Mechanics{options_.patches_calls, options_.shares_process}, has_distinct_pids);
+        const bool is_cold = extras_of(*run.scenario).first_start && system_.may_skip_warm_up();
+        auto& warm_ups = warm_ups_[{world.nodes, world.spares, chosen, has_distinct_pids, is_cold}];
+        if (warm_ups) return *warm_ups;
+        const System sized = system_.resized(world.nodes - world.spares, world.spares, chosen);
+        warm_ups = std::make_unique<WarmUps>(
+            is_cold ? sized.at_first_start() : sized,
+            Mechanics{options_.patches_calls, options_.shares_process}, has_distinct_pids);
         return *warm_ups;
       },
       run_recorder);
@@ -291,6 +295,8 @@ std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,
   if (!system_.choices.empty())
     remark +=
         "; with " + words_of_choice(chosen_in(system_.choices, scenario, seed + scenario.salt));
+  if (system_.may_skip_warm_up() && extras_of(pinned(*this, scenario, seed)).first_start)
+    remark += R"(; this run skips the warm-up, which "without": "first_start" prevents)";
   return remark + remark_on_cache(scenario, seed) + remark_on_disk(scenario, seed);
 }
 

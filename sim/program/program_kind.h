@@ -91,8 +91,9 @@ class ProgramKind final : public NodeKind {
   mutable std::optional<ValueSizes> value_sizes_;  // set by find_value_sizes()
   mutable std::optional<std::vector<Site>> sites_;
   mutable std::shared_ptr<const std::vector<Tour>> tours_;
-  // Keyed by nodes, spares, settings, and whether pids are distinct. Used only in worker processes.
-  mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName, bool>,
+  // Keyed by nodes, spares, settings, whether pids are distinct, and whether the warm-up is
+  // skipped. Used only in worker processes.
+  mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName, bool, bool>,
                    std::unique_ptr<WarmUps>>
       warm_ups_;
 };

@@ -12,9 +12,11 @@
 #include "sim/linux/scheduler/breakpoints.h"
 #include "sim/linux/scheduler/scheduler.h"
 #include "sim/program/simulated/disk_export.h"
+#include "sim/program/simulated/leftovers.h"
 #include "sim/program/simulated/log_paths.h"
 #include "sim/program/simulated/users_command.h"
 #include "sim/program/simulated/waits.h"
+#include "sim/support/system/result_mark.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -159,6 +161,12 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
            host_name_of(machine, run().world->roles()) + " can't bind to port " +
                std::to_string(port) +
                " without SO_REUSEADDR: a closed connection keeps it for 60 s");
+  // Faults would vary the names, and so repeat the warning.
+  if (run().plan->faults.empty() && !drill_of(*run().scenario))
+    if (std::string words = words_on_leftovers(*bed_, simulated_->kernel()); !words.empty())
+      warn(to.observations, reports::WarningName::leftover_data, std::move(words));
+  if (run_recorder_ != nullptr)
+    run_recorder_->recorded.changed_paths = changed_host_paths(simulated_->kernel());
   simulated_->observer().gaps().add_to(to.observations);
   if (const std::string& path = simulated_->observer().missed_file_of_test(); !path.empty())
     to.observations[{Observation::Kind::remark,
@@ -201,10 +209,12 @@ std::vector<CommandOutcome> SimulatedCluster::run_command(const std::string& lin
 }
 
 void SimulatedCluster::copy_files(const std::string& folder) const {
+  if (std::error_code none; std::filesystem::create_directories(folder, none))
+    mark_as_result(folder);
   for (const auto& [party, machine] : simulated_->kernel().machines) {
     if (is_client(party)) continue;
     const std::filesystem::path own = std::filesystem::path(folder) / machine.name;
-    if (system().container_of(party) == nullptr)
+    if (system().container_of(party) == nullptr && !system().project)
       export_data(machine.disk, own);
     else
       export_changes(machine.disk, bed_->first_new_file(party), own);

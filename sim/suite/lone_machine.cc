@@ -18,14 +18,12 @@ namespace quorate::sim::program {
 
 FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
                      std::vector<std::string> others) {
-  others.push_back(folder);
+  others.push_back(project_of(folder));
   add_folders_of(command.path, others);
   for (const std::string& word : command.words)
     if (const auto file = std::filesystem::path(folder) / word; host::is_file(file))
       add_folders_of(file, others);
-  FileSystem disk = fresh_disk("node-1", "127.0.0.1 localhost\n127.0.1.1 node-1\n", others);
-  make_folder(disk, folder);
-  return disk;
+  return private_disk("node-1", "127.0.0.1 localhost\n127.0.1.1 node-1\n", others, {folder});
 }
 
 void LoneMachine::start(const SystemCommand& command, FileSystem disk) {

@@ -19,8 +19,8 @@ struct Exchanged {
   std::map<std::uint64_t, Address> counting_loops;
 };
 
-// Returns a disk that shows these host folders: `folder`, `others`, and the folders of the files
-// that the command names.
+// Returns a private_disk() that shows the project around `folder`, `others`, and the folders of the
+// files that the command names.
 FileSystem lone_disk(const SystemCommand& command, const std::string& folder,
                      std::vector<std::string> others = {});
 

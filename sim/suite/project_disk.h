@@ -1,15 +1,11 @@
-// The disk on which a user's tests run, with a private copy of their project and home folder.
+// The disk on which a user's tests run, and other facts about their project.
 #pragma once
 
+#include "sim/linux/interface/project.h"
 #include "sim/linux/kernel/file_system.h"
 #include "sim/suite/invocation.h"
 
 namespace quorate::sim::program {
-
-// Returns the outermost ancestor of `folder` that has a marker such as .git or go.mod, or else
-// `folder` itself. The search stops before it reaches `below`.
-std::filesystem::path project_of(const std::filesystem::path& folder,
-                                 const std::filesystem::path& below = "/");
 
 // Returns the file to which reports link a failure without a source line: the command's only
 // script, or else the nearest build file. The path is relative to the command's folder.

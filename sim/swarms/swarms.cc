@@ -35,7 +35,7 @@
 //     eBay/NuRaft@cc0fa3db2e
 // - A follower loses its disk, or a write fails: `damaged_disks`, `full_pipelines`.
 //     atomix/atomix#1069, apache/zookeeper@19d85670a3
-// - The nodes first start in an unlucky order: none, if there is a warm-up.
+// - The nodes first start in an unlucky order: `early_crashes`, `partitions`.
 //     tarantool/tarantool@c1c7778221
 // - The data is so large that a step outlasts a timeout: none.
 //     tarantool/tarantool@f7e6686a43

@@ -10,7 +10,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <climits>
 #include <cstring>
+#include <sstream>
 
 #include "sim/linux/calls/disk_changes.h"
 #include "sim/linux/calls/generated_files.h"
@@ -110,6 +112,7 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
                              : FileRef{create_on_disk(call, found, S_IFREG | (mode & 07777))}};
   const std::uint32_t type = mode_of(call.disk, opened.file) & S_IFMT;
   require(type == S_IFDIR || (flags & O_DIRECTORY) == 0, ENOTDIR);
+  opened.has_absolute_name = type == S_IFDIR && call.text(path).starts_with('/');
   if ((flags & O_PATH) == 0) {
     if (const OpenFile* const other = opened_as(call.disk, opened.file, call.viewpoint());
         other != nullptr && (flags & O_NOFOLLOW) == 0)
@@ -374,49 +377,73 @@ long sys_fallocate(Call& call, int descriptor, int mode, long offset, long lengt
   return 0;
 }
 
-// In doubt it can.
-bool can_be_imported(const std::string& name, const InstalledFile& file, int depth = 0) {
+// In doubt it can. `budget` is the number of files in subfolders that may still be looked at.
+bool can_be_imported(std::string_view name, const InstalledFile& file, std::size_t& budget,
+                     int depth = 0) {
   constexpr int kDeepest = 3;
   if (S_ISREG(file.mode) || name.find('.') != name.npos)
     return name.ends_with(".py") || name.ends_with(".pyc") || name.ends_with(".so");
   if (name == "__pycache__") return false;
   return !S_ISDIR(file.mode) || depth == kDeepest ||
-         std::ranges::any_of(file.entries(), [depth](const auto& entry) {
-           return entry.second && can_be_imported(entry.first, *entry.second, depth + 1);
+         std::ranges::any_of(file.names(budget), [&](std::string_view inner) {
+           const InstalledFile* const entry = file.find(inner);
+           return entry != nullptr &&
+                  (--budget == 0 || can_be_imported(inner, *entry, budget, depth + 1));
          });
+}
+
+// Returns whether the folder is the first in which this Python process looks for modules.
+bool is_folder_of_script(const Call& call, FileRef folder) {
+  const bool is_in_project = !call.disk.project_folder.empty();
+  std::istringstream words(call.process.command_line);
+  words.ignore(PATH_MAX, '\0');
+  for (std::string word; std::getline(words, word, '\0');) try {
+      if (!is_in_project && !word.starts_with('/')) continue;
+      if (word == "-m" || word == "-c") return folder == call.process.directory;
+      const Found script = find_path(call.disk, {call.process.directory}, word, true);
+      if (script.directory == folder && script.file.installed != nullptr &&
+          S_ISREG(script.file.installed->mode))
+        return true;
+    } catch (const CallFails&) {  // the word is not a path
+    }
+  return false;
 }
 
 // Python lists the folder of its script at its first import. Each further name there, such as that
 // of a report, would move its heap and so change the run.
-void hide_unrelated_files(const FileSystem& disk, Process& process, Listing& all) {
-  const auto is_script = [&](const Listing::value_type& entry) {
-    return entry.second.installed != nullptr && S_ISREG(entry.second.installed->mode) &&
-           process.command_line.find('\0' + path_of(disk, entry.second) + '\0') !=
-               std::string::npos;
-  };
-  if (process.has_listed_its_folder ||
+void hide_unrelated_files(const Call& call, const DiskFile& folder, Listing& all) {
+  constexpr std::size_t kMostFilesPerFolder = 500;  // a project may have 100,000 files
+  Process& process = call.process;
+  if (process.has_listed_its_folder || !folder.has_absolute_name ||
       process.program.find("/python", process.program.rfind('/')) == std::string::npos ||
-      std::ranges::none_of(all, is_script))
+      !is_folder_of_script(call, folder.file))
     return;
   process.has_listed_its_folder = true;
   std::erase_if(all, [](const Listing::value_type& entry) {
+    std::size_t budget = kMostFilesPerFolder;
     return entry.second.installed != nullptr &&
-           !can_be_imported(entry.first, *entry.second.installed);
+           !can_be_imported(entry.first, *entry.second.installed, budget);
   });
 }
 
+// The host's folders are listed in sorted order, unless a node keeps its data there.
+bool has_drawn_order(const FileSystem& disk, const Inode& folder) {
+  if (folder.under == nullptr) return folder.special == Special::none;
+  return !disk.project_folder.empty() && folder.modified_ns != 0;
+}
+
 // ext4 orders names by a hash, with a secret of the file system's own.
-Listing listing_of(const Call& call, FileRef directory) {
+Listing listing_of(const Call& call, const DiskFile& opened) {
+  const FileRef directory = opened.file;
   Listing all = list_directory(call.disk, directory, call.viewpoint());
-  hide_unrelated_files(call.disk, call.process, all);
+  hide_unrelated_files(call, opened, all);
   const auto hash = [&](const Listing::value_type& entry) {
     Digest digest;
     digest.add(as_bytes(entry.first));
     return call.kernel.choice.draw(Purpose::program_listing, whom_of(call.machine.party),
                                    digest.value());
   };
-  if (directory.inode != 0 && call.disk.at(directory.inode).under == nullptr &&
-      call.disk.at(directory.inode).special == Special::none)
+  if (directory.inode != 0 && has_drawn_order(call.disk, call.disk.at(directory.inode)))
     std::ranges::stable_sort(all, {}, hash);
   const InodeId parent = directory.inode == 0 ? 0 : call.disk.at(directory.inode).parent;
   all.insert(all.begin(), {{".", directory}, {"..", {parent, directory.installed}}});
@@ -427,7 +454,7 @@ long sys_getdents64(Call& call, int descriptor, Address to, unsigned size) {
   DiskFile& directory = call.file_as<DiskFile>(descriptor, ENOTDIR);
   require(S_ISDIR(mode_of(call.disk, directory.file)), ENOTDIR);
   if (!directory.listing)
-    directory.listing = std::make_shared<const Listing>(listing_of(call, directory.file));
+    directory.listing = std::make_shared<const Listing>(listing_of(call, directory));
   if (directory.position >= directory.listing->size()) return 0;
   std::string records;
   for (auto entry = std::next(directory.listing->begin(), static_cast<long>(directory.position));

@@ -183,6 +183,12 @@ std::string search_path() {
   return view().packed ? view().packed->search_path : variable == nullptr ? "" : variable;
 }
 
+std::string home_folder() {
+  if (view().packed) return view().packed->home_folder;
+  const char* const variable = std::getenv("HOME");
+  return variable != nullptr && *variable == '/' ? variable : "";
+}
+
 void take_notes(const std::string& hidden, const std::vector<std::string>& shown) {
   view() = {std::make_unique<SharedMemo>(), hidden, shown, {}, {}};
 }
@@ -210,6 +216,7 @@ SeenFiles seen_files() {
     if (const Walk walk = walk_along(folder);
         folder.starts_with('/') && walk.rest.empty() && seen.files.contains(walk.reached))
       seen.search_path += (seen.search_path.empty() ? "" : ":") + folder;
+  if (seen.files.contains(walk_along(home_folder()).reached)) seen.home_folder = home_folder();
   return seen;
 }
 

@@ -48,6 +48,8 @@ std::string contents_of(const std::filesystem::path& path, std::size_t most_byte
 
 // The caller's PATH.
 std::string search_path();
+// The caller's HOME; empty unless that is an absolute path.
+std::string home_folder();
 
 // ---- packs
 
@@ -61,6 +63,7 @@ struct SeenFiles {
 
   std::map<std::string, File> files;  // by path
   std::string search_path;            // the folders of PATH that are among `files`
+  std::string home_folder = {};       // empty unless it is among `files`
 };
 
 // From now on, this process and its forks record the files that they access. Within the folder

@@ -10,6 +10,7 @@
 
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/support/system/result_mark.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
@@ -176,6 +177,22 @@ ProgramHints hints_on_program(std::vector<std::string> words) {
   return hints;
 }
 
+std::string path_of_terminal() {
+  std::vector<std::string> folders;
+  std::istringstream all(users_path());
+  for (std::string folder; std::getline(all, folder, ':');)
+    if (folder.starts_with('/') && host::is_folder(folder) &&
+        std::ranges::count(folders, folder) == 0)
+      folders.push_back(folder);
+  std::ranges::stable_sort(folders, {},
+                           [](const std::string& one) { return one.ends_with("/shims"); });
+  return join(folders, ":");
+}
+
+std::string program_on(const std::string& path, const std::string& name) {
+  return find_on(path, name).path;
+}
+
 std::vector<std::string> without_assignments(std::vector<std::string> words,
                                              TextsByName& variables) {
   for (; words.size() > 1 && is_assignment(words.front()); words.erase(words.begin())) {
@@ -230,6 +247,7 @@ void add_folders_of(const fs::path& file, std::vector<std::string>& to) {
 void add_with_linked_folders(const fs::path& folder, std::vector<std::string>& to) {
   std::set<std::string> targets;  // sorted, unlike a directory
   for (const std::string& name : host::names_in(folder == "/" ? "" : folder)) {
+    if (is_marked_as_result(folder / name)) continue;  // a pack must not get its name
     const std::optional<host::Status> status = host::status_of(folder / name);
     if (!status || !S_ISLNK(status->mode) || !host::is_folder(folder / name)) continue;
     const fs::path target = host::resolved(folder / name);

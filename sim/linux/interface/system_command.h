@@ -48,6 +48,11 @@ ProgramHints hints_on_program(std::vector<std::string> words);
 
 // ---- the parts of find_command()
 
+// Returns the folders in which programs are looked for, as a value for PATH.
+std::string path_of_terminal();
+// Returns the first program `name` in the folders of `path`, or an empty string.
+std::string program_on(const std::string& path, const std::string& name);
+
 // Moves the leading NAME=VALUE to `variables`.
 std::vector<std::string> without_assignments(std::vector<std::string> words,
                                              TextsByName& variables);

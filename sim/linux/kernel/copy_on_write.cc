@@ -50,6 +50,19 @@ bool FileSystem::may_change(const InstalledFile& real) const {
   return above != 0 && at(above).copies_on_write;
 }
 
+std::vector<const InstalledFile*> FileSystem::changed_originals() const {
+  std::vector<const InstalledFile*> all;
+  for (const auto& [number, id] : copies_) {
+    const Inode& copy = at(id);
+    if (copy.under != nullptr && copy.modified_ns != 0)
+      all.push_back(copy.under);
+    else if (copy.origin != nullptr &&
+             (copy.changed_in_tick >= 0 || copy.links == 0 || copy.name != copy.origin->name()))
+      all.push_back(copy.origin);
+  }
+  return all;
+}
+
 InodeId FileSystem::copy_up(const InstalledFile& real) {
   if (const InodeId copy = copy_of(real)) return copy;
   if (!may_change(real)) return 0;

@@ -167,6 +167,14 @@ std::string FileSystem::path_of(InodeId id) const {
   return path.empty() ? "/" : path;
 }
 
+// Commands from a README often keep their data below /tmp, and so may the project itself. But each
+// JVM has its statistics there.
+bool FileSystem::is_scratch(InodeId id) const {
+  const std::string path = path_of(id);
+  if (!project_folder.empty()) return path.starts_with("/tmp/hsperfdata_");
+  return path.starts_with("/tmp/") || path.starts_with("/var/tmp/");
+}
+
 // ---- names
 
 InodeId FileSystem::create(std::uint32_t mode, InodeId directory) {

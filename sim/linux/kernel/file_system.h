@@ -95,7 +95,8 @@ struct Inode {
   // Returns whether this is a regular file on the disk that a program has written, unlike those
   // that a machine begins with.
   bool is_stored() const {
-    return S_ISREG(mode) && modified_ns != 0 && !is_in_memory && special == Special::none;
+    return S_ISREG(mode) && modified_ns != 0 && !is_in_memory && special == Special::none &&
+           (origin == nullptr || changed_in_tick >= 0);
   }
   // Returns the range that a write needs allocated: whole pages, except at the end of the file.
   std::pair<std::uint64_t, std::uint64_t> extent_of(std::uint64_t offset, std::size_t size) const {
@@ -179,6 +180,8 @@ class FileSystem {
   // Replaces `real` and the folders above it by durable copies. Returns the copy of `real`, or 0 if
   // the file is read-only.
   InodeId copy_up(const InstalledFile& real);
+  // Returns the real files and folders that programs have written to, renamed or removed.
+  std::vector<const InstalledFile*> changed_originals() const;
   const std::vector<InodeId>& mounts() const { return mounts_; }
 
   // ---- a folder in memory that several machines share. No fault affects it.
@@ -235,6 +238,11 @@ class FileSystem {
   // Requires drop_mirrors(). Returns a sentence for each thing that is lost.
   std::vector<Loss> lose_power(const PowerLoss& loss, Time now);
 
+  // Returns whether the file is temporary, and so is not a part of a node's data.
+  bool is_scratch(InodeId id) const;
+
+  // Where the commands of a system with a Project start; otherwise empty.
+  std::string project_folder;
   bool is_strict = false;  // change it only while all is synced
 
  private:

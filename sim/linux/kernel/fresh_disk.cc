@@ -2,6 +2,8 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
+
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/open_file.h"
@@ -186,6 +188,54 @@ void add_mounts(FileSystem& disk, const Container& container) {
   }
 }
 
+void hide_file(FileSystem& disk, const std::string& path) try {
+  const Found found = find_path(disk, {}, path, /*follows=*/false);
+  if (!found.file) return;
+  const InodeId folder = make_folder(disk, path.substr(0, path.rfind('/')));
+  disk.edit(folder).copied.insert(found.name);
+  if (found.file.inode != 0 && disk.at(found.file.inode).under != nullptr)
+    disk.unlink(folder, found.name, {});
+} catch (const CallFails&) {  // the machine does not see a folder above it
+}
+
+void make_private(FileSystem& disk, const Project& project) {
+  for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
+    if (const InstalledFile* const real = disk.at(id).under)
+      disk.mount(id, *real, /*copies_on_write=*/true);
+  make_folder(disk, project.folder);
+  for (const std::string& path : project.hidden) hide_file(disk, path);
+}
+
+// Without a project, the host's files are read-only.
+FileSystem disk_over_host(const std::string& host_name, std::string_view hosts,
+                          const std::vector<std::string>& folders, const Project* project) {
+  FileSystem disk;
+  for (const char* own : kDiskFolders) make_directory(disk, own);
+  for (const char* in_memory : kMemoryFolders) make_directory(disk, in_memory).is_in_memory = true;
+  add_special_files(disk);
+  for (const auto& [path, target] : kMachineLinks)
+    disk.edit(make_path(disk, path, S_IFLNK | 0777)).target = target;
+  disk.edit(FileSystem::kRoot).under = &InstalledFile::root();
+  for (const auto& [path, text] : kSettingsFiles) put_file(disk, path, text);
+  for (const auto& [path, text] : kPlainFiles) put_file(disk, path, text);
+  put_file(disk, kHostsFile, hosts);
+  put_file(disk, "/etc/hostname", host_name + '\n');
+  // Ids show, and draws depend on them, so those of later files must not tell the folders' depth.
+  const InodeId first_free = disk.end() + kIdsForFolders;
+  add_late_files(disk);
+  for (const std::string& folder : folders) {
+    const std::string top = folder.substr(1, folder.find('/', 1) - 1);
+    if (top == "proc" || top == "sys") continue;  // the host's kernel must not show
+    const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;
+    if (own.contains(top) && disk.at(own.at(top)).under == nullptr)
+      make_directory(disk, folder).under = InstalledFile::at(folder);
+  }
+  if (project != nullptr) make_private(disk, *project);
+  while (disk.end() < first_free) disk.create(0);
+  disk.sync_all({});
+  return disk;
+}
+
 }  // namespace
 
 FileSystem fresh_disk(const Container& container, const TextsByName& files) {
@@ -229,42 +279,17 @@ FileSystem fresh_disk(const Container& container, const TextsByName& files) {
 
 FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders) {
-  FileSystem disk;
-  for (const char* own : kDiskFolders) make_directory(disk, own);
-  for (const char* in_memory : kMemoryFolders) make_directory(disk, in_memory).is_in_memory = true;
-  add_special_files(disk);
-  for (const auto& [path, target] : kMachineLinks)
-    disk.edit(make_path(disk, path, S_IFLNK | 0777)).target = target;
-  disk.edit(FileSystem::kRoot).under = &InstalledFile::root();
-  for (const auto& [path, text] : kSettingsFiles) put_file(disk, path, text);
-  for (const auto& [path, text] : kPlainFiles) put_file(disk, path, text);
-  put_file(disk, kHostsFile, hosts);
-  put_file(disk, "/etc/hostname", host_name + '\n');
-  // Ids show, and draws depend on them, so those of later files must not tell the folders' depth.
-  const InodeId first_free = disk.end() + kIdsForFolders;
-  add_late_files(disk);
-  for (const std::string& folder : folders) {
-    const std::string top = folder.substr(1, folder.find('/', 1) - 1);
-    if (top == "proc" || top == "sys") continue;  // the host's kernel must not show
-    const Inode::Entries& own = disk.at(FileSystem::kRoot).entries;
-    if (own.contains(top) && disk.at(own.at(top)).under == nullptr)
-      make_directory(disk, folder).under = InstalledFile::at(folder);
-  }
-  while (disk.end() < first_free) disk.create(0);
-  disk.sync_all({});
-  return disk;
+  return disk_over_host(host_name, hosts, folders, nullptr);
+}
+
+FileSystem private_disk(const std::string& host_name, std::string_view hosts,
+                        std::vector<std::string> folders, const Project& project) {
+  std::ranges::sort(folders);  // a folder must show before those within it
+  return disk_over_host(host_name, hosts, folders, &project);
 }
 
 InodeId make_folder(FileSystem& disk, std::string_view absolute_path) {
   return make_path(disk, absolute_path, S_IFDIR | 0755);
-}
-
-void make_private(FileSystem& disk, const std::string& absolute_path) {
-  const InodeId folder = make_folder(disk, absolute_path);
-  if (disk.at(folder).under == nullptr || disk.at(folder).copies_on_write) return;
-  for (const auto& [name, id] : Inode::Entries(disk.at(folder).entries))
-    if (S_ISDIR(disk.at(id).mode)) make_private(disk, absolute_path + '/' + name);
-  disk.mount(folder, *disk.at(folder).under, /*copies_on_write=*/true);
 }
 
 void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text) {

@@ -10,6 +10,7 @@
 
 #include "sim/linux/interface/container.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/linux/interface/project.h"
 #include "sim/linux/kernel/file_system.h"
 
 namespace quorate::sim::program {
@@ -20,6 +21,11 @@ namespace quorate::sim::program {
 FileSystem fresh_disk(const std::string& host_name, std::string_view hosts,
                       const std::vector<std::string>& folders);
 
+// Like the above, but the host's files are copied on write, and the project's hidden ones are
+// missing. `folders` must include the project's folder, or one above it.
+FileSystem private_disk(const std::string& host_name, std::string_view hosts,
+                        std::vector<std::string> folders, const Project& project);
+
 // Returns the disk of a machine with a container image. Only /dev, /proc and /sys are simulated,
 // and the image's files are copied on write. `files` maps the paths of extra files to their
 // contents.
@@ -27,9 +33,6 @@ FileSystem fresh_disk(const Container& container, const TextsByName& files);
 
 // Makes a simulated folder, in which files can be created. Real files at that path stay visible.
 InodeId make_folder(FileSystem& disk, std::string_view absolute_path);
-
-// Like make_folder(), but the real files in and below the folder are copied on write.
-void make_private(FileSystem& disk, const std::string& absolute_path);
 
 // Writes a file, and creates any missing directories above it. Syncs nothing.
 void put_file(FileSystem& disk, std::string_view absolute_path, std::string_view text);

@@ -13,6 +13,7 @@
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/host/shared_memo.h"
 #include "sim/linux/kernel/errors.h"
+#include "sim/support/system/result_mark.h"
 
 namespace quorate::sim::program {
 
@@ -168,13 +169,20 @@ const InstalledFile* InstalledFile::find(std::string_view name) const {
   return known->second.get();
 }
 
+std::vector<std::string_view> InstalledFile::names(std::size_t most) const {
+  std::vector<std::string_view> all;
+  std::string_view rest = first_seen().get(kNamesKey + path, [&] { return real_names(path); });
+  for (; !rest.empty() && all.size() < most; rest.remove_prefix(rest.find('/') + 1))
+    if (const std::string_view name = rest.substr(0, rest.find('/'));
+        !is_marked_as_result(path + '/' + std::string(name)))
+      all.push_back(name);
+  return all;
+}
+
 const InstalledFile::Entries& InstalledFile::entries() const {
   if (listed_) return *listed_;
-  std::string_view names = first_seen().get(kNamesKey + path, [&] { return real_names(path); });
-  for (listed_.emplace(); !names.empty(); names.remove_prefix(names.find('/') + 1)) {
-    const std::string_view name = names.substr(0, names.find('/'));
-    listed_->emplace(name, find(name));
-  }
+  listed_.emplace();
+  for (const std::string_view name : names()) listed_->emplace(name, find(name));
   return *listed_;
 }
 

@@ -47,7 +47,10 @@ class InstalledFile {
   void watch() const;
   // Returns this directory's entry `name`, or null.
   const InstalledFile* find(std::string_view name) const;
-  // Returns all entries of this directory. The caller must skip those that are null.
+  // Returns up to `most` of this directory's names, in sorted order, without looking at the files.
+  // Leaves out quorate's own results.
+  std::vector<std::string_view> names(std::size_t most = SIZE_MAX) const;
+  // Returns the entries for all names(). The caller must skip those that are null.
   const Entries& entries() const;
   // Reads from this regular file, and returns the number of bytes read. Throws CallFails.
   std::size_t read(std::uint64_t offset, std::span<char> to) const;

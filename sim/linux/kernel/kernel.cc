@@ -71,6 +71,23 @@ Exit exit_of(const Process& ended) {
   return exit;
 }
 
+// If a shell or make fails because its server has, it adds nothing. The server's words and stack
+// tell one such failure from another.
+void pass_on_failure(Machine& machine, Process& ended) {
+  const bool has_failed = WEXITSTATUS(*ended.status) != 0;
+  if (has_failed && ended.failed_child && ended.crash.signal == 0 && !ended.has_listened) {
+    ended.own_words = ended.failed_child->own_words;
+    ended.crash = ended.failed_child->crash;
+  }
+  const auto parent = machine.processes.find(ended.parent);
+  if (parent == machine.processes.end()) return;
+  const std::string& program = parent->second.program;
+  const bool is_wrapped = program.ends_with("sh") || program.ends_with("/make");
+  parent->second.failed_child.reset();
+  if (has_failed && is_wrapped && !ended.own_words.empty())
+    parent->second.failed_child = exit_of(ended);
+}
+
 int likeness_to_server(const Process& process) {
   return process.has_listened ? 2 : process.session != Process::kInit ? 1 : 0;
 }
@@ -415,6 +432,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   }
   if (process.parent == Process::kInit && !process.is_main) note_orphan(machine, process);
   note_wrapped_server(machine, process);
+  if (!machine.disk.project_folder.empty()) pass_on_failure(machine, process);
   if (const auto parent = machine.processes.find(process.parent);
       parent != machine.processes.end() && parent->second.is_main)
     observer().direct_child_ended(exit_of(process));

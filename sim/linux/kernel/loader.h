@@ -21,6 +21,7 @@ struct Command {
   bool is_unique = false;  // no other start has these words, so a snapshot would be useless
   // The machine's container; set for a command's first process.
   const Container* container = nullptr;
+  bool keeps_input_open = false;  // a read of its standard input waits, as at a terminal
 };
 
 // Loads the program, and sets the thread's registers. If it throws CallFails, nothing has changed.

@@ -30,6 +30,7 @@ struct DiskFile {
   std::string text = {};  // a special file's text, as it was when the file was opened
   std::shared_ptr<const Listing> listing = {};  // a snapshot of a directory's entries
   DirectoryNotice notice = {};
+  bool has_absolute_name = false;  // a directory that was opened by an absolute path
 };
 
 // The standard output and error of a node.

@@ -66,22 +66,26 @@ bool needs_own_lookup(const Call& call, const std::string& path) try {
   if (!call.process.command.traits.notes_missing_files) return false;
   const Found found = find_path(call.disk, call.viewpoint(), path, true);
   const std::string folder = path_of(call.disk, found.directory);
-  return !found.file && (folder == kDataFolder || folder == "/tmp");
+  return !found.file &&
+         (folder == kDataFolder || folder == "/tmp" || folder == call.disk.project_folder);
 } catch (const CallFails&) {
   return false;
 }
 
 bool may_change_its_programs(const Machine& machine, const Command& command) {
-  return command.container != nullptr && !is_client(machine.party);
+  return (command.container != nullptr || !machine.disk.project_folder.empty()) &&
+         !is_client(machine.party);
 }
 
 FileRef working_folder_of(const Machine& machine, const Command& command) {
-  if (command.container == nullptr) return file_at(machine, kDataFolder);
-  const FileRef folder = file_at(machine, command.container->folder);
+  const std::string& own =
+      command.container != nullptr ? command.container->folder : machine.disk.project_folder;
+  const FileRef folder = file_at(machine, own.empty() ? kDataFolder : own);
   return folder ? folder : FileRef{FileSystem::kRoot};  // a program may have removed it
 }
 
-// Whether a node finds the same at that path, whenever it looks. `lookups`: of one in a container.
+// Whether a node finds the same at that path, whenever it looks. `lookups` is null if the node
+// can't change its programs.
 bool is_constant_on_node(const Call& call, int directory, std::string name, Lookups* lookups) {
   if (name.empty()) return true;
   if (directory != AT_FDCWD || !name.starts_with('/')) return false;
@@ -201,7 +205,8 @@ bool run_preparation(Kernel& kernel, Machine& machine, Process& process, Thread&
     const long result = perform(call);
     python.performed(call);
     if (thread.registers.rax == SYS_uname && result == 0)  // any client is the first one here
-      knows_host_name = space.write(thread.registers.rdi + offsetof(utsname, nodename), host_name);
+      knows_host_name =
+          space.write(thread.registers.rdi + offsetof(utsname, nodename), host_name + '\0');
     thread.registers.rax = result;
   }
   show_random(true);
@@ -218,7 +223,8 @@ Window window_for(const Kernel& kernel, const Machine& machine, unsigned nth, un
   })};
 }
 
-Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, CommandId id) {
+Started open_standard_files(Kernel& kernel, Machine& machine, Process& process,
+                            const Command& command, CommandId id) {
   const auto add = [&](OpenFile::What what, int flags) {
     kernel.install(machine, process, kernel.open(machine, std::move(what), flags), false);
   };
@@ -229,7 +235,7 @@ Started open_standard_files(Kernel& kernel, Machine& machine, Process& process, 
     return pipe;
   };
   Started started{process.pid};
-  if (id.traits.has_input_channel)
+  if (id.traits.has_input_channel || command.keeps_input_open)
     started.input = add_pipe(O_RDONLY);
   else
     add(DiskFile{file_at(machine, "/dev/null")}, O_RDONLY);
@@ -267,10 +273,12 @@ Started start_without_image(Kernel& kernel, Machine& machine, const Command& com
   try {
     load(kernel, machine, process, thread, command);
   } catch (const CallFails& failure) {
-    throw CannotRun(command.path + " can't be executed: " +
-                    why_not_executed(machine, command.path, failure.error));
+    const std::string why = command.path + " can't be executed: " +
+                            why_not_executed(machine, command.path, failure.error);
+    if (machine.starts > 1) throw CannotRun(why);  // a fault may have harmed the file
+    throw FaultySystem(why);
   }
-  return open_standard_files(kernel, machine, process, id);
+  return open_standard_files(kernel, machine, process, command, id);
 }
 
 }  // namespace
@@ -389,7 +397,7 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
     draw_random_bytes(kernel, machine, *process.space);
     prepared.renewables.renew(kernel, machine, *process.space);
     const std::vector<Descriptor> were = std::exchange(process.descriptors, {});
-    started = open_standard_files(kernel, machine, process, id);
+    started = open_standard_files(kernel, machine, process, command, id);
     for (int one = STDERR_FILENO + 1; one < std::ssize(were); ++one)
       if (const auto file = prepared.files.find(were[one].file); file != prepared.files.end())
         kernel.install(machine, process,

@@ -5,7 +5,7 @@
 // at the first use of the clock, of random bytes, of other machines or of a node's disk, since
 // these differ between starts; python_start.h describes the exceptions. A client has several
 // images, which differ in their addresses and in the seed of Python's hash(). A node in a container
-// has one image for each state of the files that its start-up accesses.
+// or a project has one image for each state of the files that its start-up accesses.
 #pragma once
 
 #include <list>
@@ -48,7 +48,7 @@ class Launcher {
     Image image;
     Renewables renewables = {};
     bool knows_host_name = false;
-    Lookups lookups = {};  // only for a node in a container
+    Lookups lookups = {};  // only for a node in a container or a project
   };
   struct Recipe {
     const Kernel& kernel;
@@ -59,7 +59,7 @@ class Launcher {
     std::uint64_t seed = 0;
     bool with_sockets = true;
   };
-  // What a start in a container depends on, besides its look-ups: the working folder, and the files
+  // What such a node's start depends on, besides its look-ups: the working folder, and the files
   // of the program.
   using Origin = std::tuple<const Container*, std::string, std::vector<const InstalledFile*>>;
   // The command's words, environment and id, the machine's last pid, the address window, the

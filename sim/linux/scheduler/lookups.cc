@@ -13,7 +13,10 @@ Lookups::End Lookups::end_of(const FileSystem& disk, std::string path, bool foll
       const Found found = find_path(disk, {}, path, follows);
       end.folder = found.directory.installed;
       end.file = found.file.installed;
-      end.is_changed = found.file.inode != 0;
+      if (found.file.inode == 0) break;
+      const Inode& own = disk.at(found.file.inode);
+      end.is_blank = S_ISREG(own.mode) && own.data.size() == 0 && own.modified_ns == 0;
+      end.is_changed = !end.is_blank;
       break;
     } catch (const CallFails& failure) {
       end.error = std::max(end.error, failure.error);

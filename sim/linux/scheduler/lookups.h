@@ -1,6 +1,6 @@
 // The paths that a process has looked up, and the file to which each resolved.
 //
-// A container may change any file of its image. So the snapshot of a program's start-up
+// A node may change any file of its image or project. So the snapshot of a program's start-up
 // (launcher.h) can be reused only if all paths still resolve to the same files.
 #pragma once
 
@@ -23,6 +23,7 @@ class Lookups {
     const InstalledFile* folder = nullptr;  // the last existing folder of the path, if unchanged
     const InstalledFile* file = nullptr;
     bool is_changed = false;
+    bool is_blank = false;  // an empty file that the machine began with, as /etc/ld.so.preload is
     int error = 0;
     friend bool operator==(const End&, const End&) = default;
   };

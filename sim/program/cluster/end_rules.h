@@ -25,7 +25,8 @@ struct Circumstances {
   // The node's removal was asked for, and may have succeeded. Lasts until it is added again.
   bool may_be_removed = false;
   // The node joins, as a spare or with an empty disk. Lasts until it is overdue, or is a voter that
-  // has answered a client or has stayed up.
+  // has answered a client or has stayed up. In a run that skips the warm-up, each node of a
+  // cluster joins until it has answered a client, or half of the time to recover is over.
   bool is_newcomer = false;
   // The node's disk has returned an error. Lasts until its next start.
   bool had_disk_error = false;

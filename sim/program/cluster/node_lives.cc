@@ -215,6 +215,14 @@ Circumstances NodeLives::circumstances_of(Party machine, const Exit& exit) const
   Circumstances now = run_.status.circumstances(machine);
   // A fault that waited for an event may have restarted the time limit since the last check.
   now.is_overdue = now.is_overdue && run_.world.now() >= run_.checker.evidence().must_succeed_from;
+  // A warm-up spares the nodes a first start without their peers, so they may give up on one. It
+  // lasts at most half of the time to recover.
+  const Evidence& evidence = run_.checker.evidence();
+  if (run_.system.skips_warm_up && run_.system.nodes.size() > 1 && !is_client(machine) &&
+      !run_.status.has_answered(NodeId(machine)) &&
+      run_.world.now() + microseconds(evidence.recover_within.us() / 2) <
+          evidence.must_succeed_from)
+    now.is_newcomer = true;
   now.may_need_more = now.may_need_more || run_.facts.has_just_refused_option(machine);
   if (owner_of(exit) == Owner::node) now.is_ok_exit = is_ok_exit(NodeId(machine), exit);
   return now;

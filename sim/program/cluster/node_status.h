@@ -49,6 +49,7 @@ class NodeStatus {
   void leads(NodeId node);
   void asked_by_client(NodeId node) { all_[node].asked_at = world_.now(); }
   void answered_client(NodeId node);
+  bool has_answered(NodeId node) const { return all_[node].has_answered; }
   void lost_processes(NodeId node);
   void wiped(NodeId node);
   void became_voter(NodeId node) { voters_ |= bit(node); }

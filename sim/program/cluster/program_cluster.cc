@@ -70,6 +70,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   printed_terms_ = {};
   for (const WarmUp::End& end : machines_->warm_up().exits)
     lives_->judge(end.machine, end.exit, end.output);
+  if (!machines_->warm_up().failure.empty()) checker().verdict().is_final = true;
   if (!system.chosen.empty())
     machines_->journal().note(1, "the settings are " + words_of_choice(system.chosen));
   judge_assertions();  // of the set-up and the warm-up
@@ -345,6 +346,9 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
       "replication: no node has sent a byte to another");
   for (const Role& role : system.roles)
     if (!system.role_settings.at(role.name).is_once) add_what_was_left_out(role, to);
+  add(system.starts_early,
+      "the first start: " +
+          (system.may_skip_warm_up() ? "no run has skipped the warm-up" : system.why_always_warm));
   const std::int64_t longest = run().scenario->offers.most_value_bytes;
   add(longest < kLargeValueBytes,
       "values of more than " + reports::counted(longest, "byte") +

@@ -42,7 +42,7 @@ void FirstStart::finish_setup(Party node, const SystemCommand& command) {
 }
 
 void FirstStart::start_roles() {
-  for (plan_stages(); !stages_.empty();) {
+  for (plan_stages(); !stages_.empty() && !has_failed();) {
     Time next = Time::never();
     for (Stage& stage : stages_) next = std::min(next, advance(stage));
     const auto is_over = [](const Stage& stage) { return stage.has_begun && stage.steps.empty(); };
@@ -52,9 +52,8 @@ void FirstStart::start_roles() {
 
 void FirstStart::warm_up() {
   const Time end = now() + milliseconds(system_.warm_up_ms);
-  do {
-    pass_time(end);
-  } while (now() < end);
+  if (!has_failed()) pass_time(end);
+  while (now() < end && !has_failed()) pass_time(end);
   settle();
   for (const auto& [party, node] : nodes_)
     if (node.restarts_at != Time::never()) start(party);
@@ -179,16 +178,11 @@ void FirstStart::pass_time(Time end) {
 }
 
 void FirstStart::take_exit(Party node, Exit exit) {
+  if (has_failed()) return;
   if (exit.command.is_of_node()) {
     const RoleSettings& settings = system_.settings_of(NodeId(node));
     if (!settings.ok_exits) exit.uncover();
-    if (!settings.restarts) {
-      const bool is_in_init = !stages_.empty() && !system_.has_roles &&
-                              system_.start_apart_ms == 0 && !system_.nodes[node - 1].ready;
-      complain(node, (is_in_init ? "during `init`, " : "in the warm-up, ") +
-                         end_of(node, exit, system_.roles) +
-                         (exit.status == 0 && system_.has_roles ? kOneTimeJob : ""));
-    }
+    if (!settings.restarts) return fail(node, exit);
     Node& own = nodes_[node];
     reported_.exits.push_back({node, exit, own.output});
     if (!settings.is_ok_exit(exit.status)) reported_.failed_after[node] = now() - own.started_at;
@@ -204,13 +198,29 @@ void FirstStart::take_exit(Party node, Exit exit) {
     if (stage.runs_on(node)) end_try(stage, exit);
 }
 
-void FirstStart::complain(Party node, const std::string& problem) {
+void FirstStart::fail(Party node, const Exit& exit) {
+  const bool is_in_init = !stages_.empty() && !system_.has_roles && system_.start_apart_ms == 0 &&
+                          !system_.nodes[node - 1].ready;
+  const Ending ending = nodes_[node].output.process_end(node, exit).ending;
+  reported_.exits.push_back({node, exit, nodes_[node].output});
+  reported_.has_crashed = ending == Ending::failed_assertion || ending == Ending::memory_fault;
+  reported_.failure =
+      explained(node, (is_in_init ? "during `init`, " : "in the warm-up, ") +
+                          end_of(node, exit, system_.roles) +
+                          (exit.status == 0 && system_.has_roles ? kOneTimeJob : ""));
+}
+
+std::string FirstStart::explained(Party node, const std::string& problem) {
   std::string text = problem + caveat() + '\n';
   for (const OutputTail* const lines : {&nodes_[node].own_lines, &nodes_[node].step_lines})
     if (!lines->text().empty()) text += lines->text() + '\n';
-  if (!system_.has_roles && !system_.nodes[node - 1].ready) throw CannotRun(text);
-  throw FaultySystem(
-      contains(ready_, NodeId(node)) ? text : system_.name_of(node) + " is never ready: " + text);
+  const bool is_awaited =
+      (system_.has_roles || system_.nodes[node - 1].ready) && !contains(ready_, NodeId(node));
+  return is_awaited ? system_.name_of(node) + " is never ready: " + text : text;
+}
+
+void FirstStart::complain(Party node, const std::string& problem) {
+  throw FaultySystem(explained(node, problem));
 }
 
 // ---- what the programs do

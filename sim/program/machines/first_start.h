@@ -10,7 +10,8 @@
 namespace quorate::sim::program {
 
 // A backend derives from this class, and reports to it what the programs do. The functions throw
-// CannotRun, or FaultySystem if a role never becomes ready.
+// CannotRun, or FaultySystem if a step never succeeds. If a node ends and may not restart, they
+// return early, and set WarmUp::failure.
 class FirstStart : public ProgramEvents {
  public:
   // `system` must outlive this object.
@@ -45,6 +46,7 @@ class FirstStart : public ProgramEvents {
   virtual void settle() {}
   virtual std::string caveat() const { return {}; }  // as in MachineFacts
 
+  bool has_failed() const { return !reported_.failure.empty(); }
   bool has_exit() const { return !ended_.empty(); }
   // Runs the programs until `end`, or until a command ends or a node is restarted.
   void pass_time(Time end);
@@ -87,6 +89,8 @@ class FirstStart : public ProgramEvents {
   void start(Party node);
   void take_exit(Party node, Exit exit);
   void end_try(Stage& stage, const Exit& exit);
+  void fail(Party node, const Exit& exit);
+  std::string explained(Party node, const std::string& problem);
   [[noreturn]] void complain(Party node, const std::string& problem);
 
   const System& system_;

@@ -111,7 +111,10 @@ struct WarmUp {
   Assertions assertions;
   // For each node that may be in a crash loop: how long its last start had lasted when it failed.
   std::map<Party, Duration> failed_after;
-  std::vector<End> exits;  // the exits that have not ended the warm-up, and are yet to be judged
+  std::vector<End> exits;  // the exits that are yet to be judged
+  // If the last of `exits` has cut the warm-up short: its description, with the node's last lines.
+  std::string failure;
+  bool has_crashed = false;  // that exit was a failed assertion or a memory fault
   Partners partners;
   std::vector<std::string> alarms;  // the first errors and warnings that the nodes have printed
 };

@@ -5,37 +5,32 @@
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/scheduler/scheduler.h"
+#include "sim/program/simulated/leftovers.h"
+#include "sim/support/endings/log_lines.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
 std::string with_hints(std::string problem, const System& system) {
+  problem = system.all_secrets.values.hidden_in(problem);
   for (const std::string& hint : hints_for(system, problem))
     problem += (problem.ends_with('\n') ? "\n" : "\n\n") + hint;
   return problem;
 }
 
-// Runs the system's set-up and its first start.
-void prepare_with_hints(Testbed& bed) {
-  try {
-    bed.prepare();
-  } catch (const FaultySystem& why) {
-    throw FaultySystem(with_hints(why.what(), bed.system));
-  } catch (const CannotRun& why) {
-    throw CannotRun(with_hints(why.what(), bed.system));
-  }
-}
-
 }  // namespace
 
-void CalmCluster::with(const System& system, const std::function<void(CalmCluster&)>& use) {
+void CalmCluster::with(const System& system, const Listener& on_error,
+                       const std::function<void(CalmCluster&)>& use) try {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   Testbed bed(system, {});
-  prepare_with_hints(bed);
+  bed.prepare();
+  if (!bed.warm_up().failure.empty()) throw FaultySystem(bed.warm_up().failure);
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
       CalmCluster cluster(bed);
+      cluster.on_error = on_error;
       for (const EarlyLine& line : bed.early_lines())
         cluster.printed(line.machine, line.command, line.process, line.text);
       cluster.kernel_.attach({.observer = &cluster});
@@ -48,6 +43,10 @@ void CalmCluster::with(const System& system, const std::function<void(CalmCluste
       loops[loop.slice] = loop.address;
     }
   }
+} catch (const FaultySystem& why) {
+  throw FaultySystem(with_hints(why.what(), system));
+} catch (const CannotRun& why) {
+  throw CannotRun(with_hints(why.what(), system));
 }
 
 void CalmCluster::wait(Duration longest, const std::function<bool()>& is_done) {
@@ -93,6 +92,10 @@ std::vector<const Socket*> CalmCluster::sockets_of(Party node) {
   return all;
 }
 
+std::string CalmCluster::leftovers() const {
+  return bed_.system.all_secrets.values.hidden_in(words_on_leftovers(bed_, kernel_));
+}
+
 std::string CalmCluster::open_data_file() const {
   for (const auto& [party, machine] : kernel_.machines)
     for (InodeId id = FileSystem::kRoot; id < machine.disk.end() && !is_client(party); ++id) {
@@ -106,7 +109,8 @@ std::string CalmCluster::open_data_file() const {
       if (!inode.mirror && std::ranges::none_of(machine.files, writes)) continue;
       // Every JVM maps a file with its statistics.
       std::string path = machine.disk.path_of(id);
-      if (!path.ends_with(".pid") && !path.starts_with("/tmp/hsperfdata_")) return path;
+      if (!path.ends_with(".pid") && !path.starts_with("/tmp/hsperfdata_"))
+        return with_relative_paths(path, machine.disk.project_folder);
     }
   return {};
 }
@@ -120,12 +124,15 @@ bool CalmCluster::revive() {
 }
 
 std::string CalmCluster::explained(Party node, const std::string& problem) {
-  const std::string output = output_[node].text();
+  std::string output = output_[node].text();
+  if (const std::string note = leftovers(); !note.empty()) output += "\n\nNote that " + note + '.';
   return with_hints(problem + gaps().caveat() + (output.empty() ? "" : "\n") + output, bed_.system);
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {
-  if (!is_client(machine)) exits.emplace(machine, end_of(machine, exit, bed_.system.roles));
+  if (is_client(machine)) return;
+  exits.emplace(machine, end_of(machine, exit, bed_.system.roles) +
+                             (exit.status == 0 ? "; a one-time command belongs in `setup`" : ""));
 }
 
 void CalmCluster::printed(Party machine, CommandId /*command*/, std::string_view process,
@@ -134,6 +141,8 @@ void CalmCluster::printed(Party machine, CommandId /*command*/, std::string_view
   const std::string text = bed_.system.all_secrets.values.hidden_in(std::string(line));
   output_[machine].hear(process, text);
   if (!is_client(machine) && lines.size() < kMostLines) lines.push_back({machine, text});
+  if (on_error && !is_client(machine) && endings::is_alarming(text))
+    on_error(bed_.system.name_of(machine) + "  " + text);
 }
 
 }  // namespace quorate::sim::program

@@ -13,8 +13,11 @@ namespace quorate::sim::program {
 // Its functions throw CannotRun.
 class CalmCluster final : GapCollector {
  public:
+  using Listener = std::function<void(const std::string&)>;
+
   // Starts the nodes, and calls `use`. If the kernel throws CountingLoop, both steps are repeated.
-  static void with(const System& system, const std::function<void(CalmCluster&)>& use);
+  static void with(const System& system, const Listener& on_error,
+                   const std::function<void(CalmCluster&)>& use);
 
   Time now() const { return kernel_.now(); }
   std::uint64_t calls() const { return kernel_.calls; }
@@ -31,6 +34,7 @@ class CalmCluster final : GapCollector {
   std::vector<const Socket*> sockets_of(Party node);
   // Returns the path of a file on disk that some node has mapped or open for writing; may be empty.
   std::string open_data_file() const;
+  std::string leftovers() const;  // see words_on_leftovers()
   void start(Party node) { bed_.start_node(kernel_, node, bed_.system.nodes[node - 1].run); }
   void kill(Party node) { kernel_.kill_all(kernel_.machines.at(node)); }
   // Restarts each node whose command has ended. Returns whether there was one.
@@ -38,6 +42,7 @@ class CalmCluster final : GapCollector {
   // Returns `problem`, followed by the node's last lines of output and the system's hints.
   std::string explained(Party node, const std::string& problem);
 
+  Listener on_error;                      // gets the errors that nodes print; may be empty
   Duration timeout = milliseconds(2000);  // the timeout of each wait in ask()
   std::map<Party, std::string> exits;     // describes how each node's command has ended
   std::set<Moment> moments;               // what the nodes have done

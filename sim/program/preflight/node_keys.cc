@@ -84,11 +84,19 @@ void set_for_nodes(reading::JsonObject& keys, const std::string& key, const Stri
     exceptions = form ? 1 : values.size();
   }
   if (form) value_for(keys, key) = *form;
-  for (std::size_t nth = 0; nth < exceptions; ++nth) {
-    reading::JsonValue& own = value_for(keys, "node-" + std::to_string(nth + 1));
-    if (own.is_null()) own = reading::JsonObject();
-    value_for(std::get<reading::JsonObject>(own.held), key) = values[nth];
-  }
+  for (std::size_t nth = 0; nth < exceptions; ++nth)
+    value_for(object_for(keys, "node-" + std::to_string(nth + 1)), key) = values[nth];
+}
+
+reading::JsonObject& keys_of_servers(reading::JsonObject& file) {
+  const reading::JsonValue* const role = find(file, "clients_ask");
+  return role == nullptr ? file : object_for(object_for(file, "roles"), *role->text());
+}
+
+reading::JsonObject& object_for(reading::JsonObject& keys, const std::string& key) {
+  reading::JsonValue& value = value_for(keys, key);
+  if (value.is_null()) value = reading::JsonObject();
+  return std::get<reading::JsonObject>(value.held);
 }
 
 reading::JsonValue& value_for(reading::JsonObject& keys, const std::string& key) {

@@ -6,8 +6,11 @@
 #include "core/base/bad_input.h"
 #include "reports/model/liveness.h"
 #include "reports/model/result.h"
+#include "reports/model/warning.h"
 #include "reports/text/failure_screen.h"
 #include "sim/harness/check/always_alive.h"
+#include "sim/harness/check/always_applied_alike.h"
+#include "sim/harness/check/always_one_leader.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/run/trace.h"
@@ -50,6 +53,11 @@ class TrialRun {
       throw CannotRun(why.what() + hints(why.what()));  // in the set-up
     }
     remarks_ = texts_of(run.coverage.observations, Observation::Kind::remark);
+    reports::Observations warnings = run.coverage.observations;
+    std::erase_if(warnings, [](const auto& one) {
+      return one.first.warning != reports::WarningName::leftover_data;
+    });
+    for (const auto& [warning, count] : warnings) remarks_.push_back("Note that " + warning.text);
     if (!never_stays_up(run))
       for (const std::string& end : run.coverage.excused_errors)
         remarks_.push_back("Meanwhile " + end);
@@ -57,9 +65,10 @@ class TrialRun {
                        (run.violated() && run.violated()->check == AlwaysAlive::kAbout.name);
     if (run.is_bad_input()) throw BadInput(explained(run.cannot_run(), run));
     if (Supervisor::calls_off()) return {};
-    if (works(run))
-      return has_node_failed_ || run.is_given_up() ? reports::Observations()
-                                                   : idle_.find(kind_, calm_);
+    if (works(run)) {
+      if (!has_node_failed_ && !run.is_given_up()) warnings.merge(idle_.find(kind_, calm_));
+      return warnings;
+    }
     if (!run.cannot_run().empty())
       throw CannotRun(run.cannot_run() + " (" + calm_.file + ", seed " +
                       std::to_string(calm_.seed) + ')');
@@ -83,8 +92,13 @@ class TrialRun {
   // False: a sweep would only show that the system file or a command is wrong.
   bool works(const RunResult& run) const {
     if (never_stays_up(run)) return false;
-    if (is_confirmed_ || (run.violated() && run.violated()->check == kAssertionsHold.name))
-      return true;
+    if (is_confirmed_) return true;
+    // The nodes' own words show a bug, whether or not the client works.
+    for (const About& check :
+         {kAssertionsHold, AlwaysOneLeader::kAbout, AlwaysAppliedAlike::kAbout})
+      if (run.violated() && run.violated()->check == check.name) return true;
+    // WarmUps has already told a crash in the warm-up from a command that can't start.
+    if (has_node_failed_ && system_.starts_early && run.violated()->at == Time()) return true;
     // A signal has struck machine code: unlike an exception, that rarely comes of a wrong command.
     if (has_node_failed_ && run.violated()->finding.is_native_crash) return true;
     if (system_.has_client() || !run.cannot_run().empty()) return false;
@@ -140,7 +154,7 @@ class TrialRun {
     next.verbatim("replay", reports::shown_command(kind_.repro(calm_.file, calm_.seed)));
     text += errors_.text(system_) + next.text();
     text.pop_back();
-    return text + hints(problem);
+    return text + hints(text);
   }
 
   const NodeKind& kind_;

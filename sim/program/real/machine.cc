@@ -84,7 +84,8 @@ void give_all_users(pid_t stopped) {
 }
 
 // The sandbox's /proc is the working folder meanwhile, as the machine's own is read-only.
-void become_program(const Fd& init, const Fd& network, const Container* container) {
+void become_program(const Fd& init, const Fd& network, const Container* container,
+                    const Project* project) {
   const Fd self(::open("/proc/self", O_RDONLY));
   join(network, CLONE_NEWNET);
   join(init, CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS);
@@ -96,7 +97,7 @@ void become_program(const Fd& init, const Fd& network, const Container* containe
   } else {
     must(::fchdir(self.get()), "enter /proc");
     map_user(".", kProgramsUser, user, group);
-    fs::current_path(kDataFolder);
+    fs::current_path(project != nullptr ? project->folder : kDataFolder);
   }
   ::setpgid(0, 0);
   ::prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L);
@@ -111,10 +112,11 @@ Machine::Machine(const System& system, Party of, bool can_lose_power)
     : party(of),
       name(system.name_of(of)),
       disk(fs::path(kWorkFolder) / std::to_string(of) / "disk", can_lose_power,
-           system.container_of(of) == nullptr ? "" : kChangedFiles),
+           system.container_of(of) == nullptr && !system.project ? "" : kChangedFiles),
       root(system, of, disk.folder().parent_path() / "root", disk.folder()),
       host_name_(system.own_name_of(of)),
       container_(system.container_of(of)),
+      project_(system.project_on(of)),
       has_shared_folder_(system.has_shared_folder) {
   const fs::path pipe = root.outside(kAssertionsFile);
   fs::create_directories(pipe.parent_path());
@@ -142,14 +144,14 @@ void Machine::boot(bool has_shared_folder) {
 Machine::Command& Machine::start(const SystemCommand& command, CommandId id, const Fd& network,
                                  const std::set<long>& trapped) {
   if (init == 0) boot(has_shared_folder_ && id.kind == CommandKind::test);
-  const bool takes_requests = id.traits.has_input_channel,
+  const bool has_input = id.traits.has_input_channel || (project_ != nullptr && id.is_of_node()),
              has_channel = id.traits.has_output_channel;
   PipeEnds input, output, log;
   const Fd spaces = handle_of(init);
   join(spaces, CLONE_NEWPID);
   const pid_t pid = fork_into_machine(std::move(log.writer), [&] {
-    become_program(spaces, network, container_);
-    ::dup2(takes_requests ? input.reader.get() : ::open("/dev/null", O_RDONLY), STDIN_FILENO);
+    become_program(spaces, network, container_, project_);
+    ::dup2(has_input ? input.reader.get() : ::open("/dev/null", O_RDONLY), STDIN_FILENO);
     ::dup2(has_channel ? output.writer.get() : STDERR_FILENO, STDOUT_FILENO);
     ::syscall(SYS_close_range, kFirstFree, ~0U, 0);
     SystemCommand own = command;
@@ -176,6 +178,8 @@ Machine::Command& Machine::start(const SystemCommand& command, CommandId id, con
   if (has_channel)
     started.channel = std::make_shared<Stream>(
         Stream{party, without_waits(output.reader), without_waits(input.writer)});
+  else if (has_input)
+    started.input = std::move(input.writer);
   ::kill(pid, SIGCONT);
   return started;
 }

@@ -20,6 +20,7 @@ class Machine {
     pid_t pid = 0;  // its first process; 0 once that has ended
     std::string user_space;
     Fd listener;  // receives its trapped calls; closed when no process is left
+    Fd input;     // keeps the standard input of a project's server open
     Stream log;
     std::shared_ptr<Stream> channel;  // set for a client or `agree`
     Exit exit;
@@ -58,6 +59,7 @@ class Machine {
 
   std::string host_name_;
   const Container* container_;
+  const Project* project_;
   bool has_shared_folder_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <csignal>
 
+#include "sim/harness/world/cannot_run.h"
 #include "sim/program/machines/first_start.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/system/drill_keys.h"
@@ -86,6 +87,8 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
     first.start_roles();
     first.warm_up();
   }
+  if (!first.reported().failure.empty() && !plan.recorded->has_failed_warm_up)
+    throw CannotRun(first.reported().failure);
   for (Party node = 1; node <= system.nodes.size(); ++node) rack_.at(node).disk.sync();
   const Partners partners = warm_up_.partners;
   warm_up_ = first.reported();

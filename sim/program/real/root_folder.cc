@@ -46,6 +46,7 @@ RootFolder::RootFolder(const System& system, Party machine, fs::path root, fs::p
   } else {
     files_ = system.files_of(machine);
     for (const auto& [path, text] : kSettingsFiles) files_.emplace(path, text);
+    if (system.project) project_.emplace(system, files_, root_, disk_);
   }
   fs::create_directories(root_ / "dev");
   for (const auto& [path, text] : files_) put_text(outside(path), text);
@@ -55,7 +56,7 @@ RootFolder::RootFolder(const System& system, Party machine, fs::path root, fs::p
   for (const char* const path : {"/dev/null", "/dev/zero", "/dev/full", "/dev/random",
                                  "/dev/urandom", "/sys/devices/system/cpu"})
     show_read_only(path, outside(path));
-  if (!image_) show_host("/");
+  if (!image_ && !project_) show_host("/");
 }
 
 fs::path RootFolder::outside(const fs::path& path) const {
@@ -64,7 +65,7 @@ fs::path RootFolder::outside(const fs::path& path) const {
 }
 
 fs::path RootFolder::written_outside(const fs::path& path) const {
-  return image_ ? disk_ / kChangedFiles / path.relative_path() : outside(path);
+  return image_ || project_ ? disk_ / kChangedFiles / path.relative_path() : outside(path);
 }
 
 // A folder that has files of the machine shows the host's other files one by one.
@@ -81,6 +82,7 @@ void RootFolder::show_host(const fs::path& folder) const {
 
 void RootFolder::empty() const {
   if (image_) image_->empty();
+  if (project_) project_->empty();
   for (const char* const folder : kOnDisk) fs::remove_all(outside(folder));
   for (const char* const folder : kDiskFolders) fs::create_directories(outside(folder));
   for (const auto& [path, text] : files_)
@@ -117,7 +119,7 @@ fs::path RootFolder::mount_host() const {
 }
 
 void RootFolder::enter(bool has_shared_folder) const {
-  const fs::path root = image_ ? image_->mount() : mount_host();
+  const fs::path root = image_ ? image_->mount() : project_ ? project_->mount() : mount_host();
   const auto inside = [&](const fs::path& path) { return root / path.relative_path(); };
   if (has_shared_folder) {
     const fs::path shared = fs::path(kWorkFolder) / "shared";

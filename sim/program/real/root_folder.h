@@ -1,8 +1,9 @@
-// The files that a real machine sees: its own, and the read-only files of its container image or of
+// The files that a real machine sees: its own, and those of its container image or of
 // the host.
 #pragma once
 
 #include "sim/program/real/image_root.h"
+#include "sim/program/real/project_root.h"
 #include "sim/program/system/system.h"
 
 namespace quorate::sim::program::real {
@@ -20,8 +21,8 @@ class RootFolder {
   void enter(bool has_shared_folder) const;
   // Translates an absolute path on the machine into the path of the same file in the sandbox.
   fs::path outside(const fs::path& path) const;
-  // Like outside(), for a file that the machine's programs have written. With an image, such a file
-  // is in the overlay's upper folder.
+  // Like outside(), for a file that the machine's programs have written. With an image or a
+  // project, such a file is in the overlay's upper folder.
   fs::path written_outside(const fs::path& path) const;
 
  private:
@@ -32,6 +33,7 @@ class RootFolder {
   fs::path root_, disk_;
   TextsByName files_;  // empty with an image
   std::optional<ImageRoot> image_;
+  std::optional<ProjectRoot> project_;
 };
 
 }  // namespace quorate::sim::program::real

@@ -4,6 +4,7 @@
 
 #include "sim/harness/fault/pinned.h"
 #include "sim/harness/fault/plan.h"
+#include "sim/program/system/scenario_extras.h"
 
 namespace quorate::sim::program {
 
@@ -80,14 +81,9 @@ class RealPlanner {
   using enum FaultKind;
   using Change = RecordedRun::Change;
 
-  bool has_real_form(FaultKind kind) const {
-    const bool is_of_links = row_of(kind).target == FaultTarget::links;
-    return !(is_of_links && system_.shares_localhost) && row_of(kind).applies_to_real_programs;
-  }
-
   void take_fault(FaultEntry fault, const RunEvent& event) {
     if (fault.holds && fault.holds->empty()) return;
-    if (!has_real_form(fault.fault)) return plan_.left_out.push_back(event.text);
+    if (!has_real_form(system_, fault.fault)) return plan_.left_out.push_back(event.text);
     if (fault.after && is_within_message(fault.after->did))
       plan_.left_out.emplace_back("the place within a message at which a fault has begun");
     if (fault.fault == fail_call) {
@@ -372,11 +368,18 @@ const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
   return files;
 }
 
+bool has_real_form(const System& system, FaultKind kind) {
+  const bool is_of_links = row_of(kind).target == FaultTarget::links;
+  return !(is_of_links && system.shares_localhost) && row_of(kind).applies_to_real_programs;
+}
+
 System system_of(const System& system, const Scenario& scenario) {
   Plan plan;
   draw_plan(scenario, scenario.seed, plan);
-  return system.resized(plan.world.nodes - plan.world.spares, plan.world.spares,
-                        chosen_in(system.choices, scenario, plan.world.seed));
+  const System sized = system.resized(plan.world.nodes - plan.world.spares, plan.world.spares,
+                                      chosen_in(system.choices, scenario, plan.world.seed));
+  return extras_of(scenario).first_start && sized.may_skip_warm_up() ? sized.at_first_start()
+                                                                     : sized;
 }
 
 RealPlan plan_real_run(const System& system, const Scenario& scenario, const RecordedRun& recorded,

@@ -55,6 +55,9 @@ struct RealPlan {
   const HarmedFiles* unwritten_files(NodeId node, Time at) const;
 };
 
+// Returns whether a real run of the system can inject such a fault.
+bool has_real_form(const System& system, FaultKind kind);
+
 // Returns `system` with the node count and the settings of `scenario`, a result of pinned().
 System system_of(const System& system, const Scenario& scenario);
 

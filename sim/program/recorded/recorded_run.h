@@ -155,6 +155,8 @@ struct RecordedRun {
   // returned an error.
   LogLines alarms;
   bool has_idled = false;  // the run has reached the quiet period that some seeds end with
+  bool has_failed_warm_up = false;
+  std::vector<std::string> changed_paths;  // see changed_host_paths()
 
   // Returns the machine's first change of `kind` at or after `from`, or null.
   const Change* next_change(Change::Kind kind, Party machine, Time from) const;
@@ -243,7 +245,8 @@ void members(auto& each, RecordedRun::Change& of) {
 }
 void members(auto& each, RecordedRun& of) {
   each.all_of(of, of.first_leaders, of.tries, of.calls, of.opens, of.refusals, of.failed_calls,
-              of.holds, of.changes, of.commands, of.lives, of.alarms, of.has_idled);
+              of.holds, of.changes, of.commands, of.lives, of.alarms, of.has_idled,
+              of.has_failed_warm_up, of.changed_paths);
 }
 
 }  // namespace quorate::sim::program

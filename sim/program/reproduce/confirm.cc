@@ -2,12 +2,15 @@
 
 #include "core/base/add_once.h"
 #include "sim/harness/check/overtime.h"
+#include "sim/harness/run/runs.h"
 #include "sim/harness/run/trace.h"
 #include "sim/harness/search/failure_signature.h"
+#include "sim/harness/search/same_failure.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/reproduce/real_means.h"
 #include "sim/program/reproduce/real_run.h"
 #include "sim/program/reproduce/real_steps.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
 
@@ -137,6 +140,30 @@ void try_without_faults(const ProgramKind& kind, const PlainRun& simulated, cons
   if (to.tries_without_faults > 0) to.fails_without_faults = to.confirmed_without_faults > 0;
 }
 
+// Returns why no try could confirm the failure, or an empty string. A real kernel delays and
+// preempts threads by itself, so a failure that needs only that is worth trying.
+std::string why_futile(const ProgramKind& kind, const PlainRun& simulated) {
+  const Violated* const failure = simulated.result.violated();
+  Scenario possible = simulated.scenario;
+  std::vector<std::string> words;
+  bool needs_addresses = false;
+  std::erase_if(possible.faults, [&](const FaultEntry& one) {
+    if (has_real_form(simulated.system, one.fault) || one.fault == FaultKind::preemption ||
+        one.fault == FaultKind::slow_node)
+      return false;
+    add_once(words, std::string(row_of(one.fault).word));
+    needs_addresses = needs_addresses || row_of(one.fault).applies_to_real_programs;
+    return true;
+  });
+  if (failure == nullptr || words.empty()) return {};
+  const RunResult run = run_one(kind, possible, possible.seed, {.checks_repeats = false});
+  if (run.violated() && is_same_failure(kind, possible, *run.violated(), *failure)) return {};
+  return "the failure needs " + join(words, " and ") + ", which a real run can't inject" +
+         (needs_addresses ? " while the nodes share 127.0.0.1; give each its own address, with "
+                            "{address} in the commands and in the client"
+                          : "; look for another failure, with --without " + join(words, ","));
+}
+
 // These texts come from commands, paths and logs, and not from the result of a run.
 void hide_secrets(const Secrets& secrets, reports::Confirmation& real) {
   std::vector lists{&real.steps, &real.by_kernel, &real.injected, &real.fallbacks};
@@ -150,6 +177,8 @@ void hide_secrets(const Secrets& secrets, reports::Confirmation& real) {
 
 reports::Confirmation confirm(const ProgramKind& kind, const PlainRun& simulated,
                               const ConfirmOptions& options) {
+  if (std::string why = why_futile(kind, simulated); !why.empty())
+    return {.reason = std::move(why)};
   const Duration limit = kLongestTry + microseconds(2 * simulated.result.ended_at.us());
   const Time begin = real::real_now();
   reports::Confirmation all{.has_failure = simulated.result.has_failed()};

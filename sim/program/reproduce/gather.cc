@@ -28,10 +28,12 @@ namespace fs = std::filesystem;
 std::string subject_of(const System& system) {
   const SystemCommand& command =
       system.nodes[first_of(system.asked_role().nodes).value() - 1].main();
-  const bool has_script = command.words.size() > 1 &&
-                          command.words[1].starts_with(system.folders.front() + '/') &&
-                          starts_with_any(fs::path(command.path).filename().string(),
-                                          {"python", "node", "ruby", "perl", "sh", "bash"});
+  const bool has_script =
+      command.words.size() > 1 &&
+      (system.project ? !command.words[1].starts_with('-')
+                      : command.words[1].starts_with(system.folders.front() + '/')) &&
+      starts_with_any(fs::path(command.path).filename().string(),
+                      {"python", "node", "ruby", "perl", "sh", "bash"});
   return fs::path(has_script ? command.words[1] : command.path).filename();
 }
 
@@ -121,12 +123,17 @@ std::string variable_without(const Secrets& secrets, const std::string& variable
 }
 
 void add_configuration(const System& system, const SystemSecrets& hidden, reports::BugReport& to) {
-  add_users_files(system.folders.front(), hidden, to);
+  add_users_files(system.project ? system.project->folder : system.folders.front(), hidden, to);
   for (Party node = 1; node <= system.nodes.size(); ++node) {
     const std::string name = system.name_of(node) + " (" + to_text(address_of(node)) + ')';
     for (const auto& [path, text] : system.nodes[node - 1].files)
       if (!hidden.files.contains(path)) to.files[name + ": " + path] = text;
     TextsByName usual{{"HOME", "/data"}, {"USER", "quorate"}};
+    if (system.project)
+      usual = {{"HOME", host::home_folder()},
+               {"USER", "quorate"},
+               {"PATH", path_of_terminal()},
+               {"PWD", system.project->folder}};
     add_usual_variables(usual);
     const std::vector<std::string> known = environment_of(usual);
     for (const std::string& variable : system.nodes[node - 1].main().environment)

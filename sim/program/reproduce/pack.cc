@@ -42,6 +42,7 @@ struct PackIndex {
   std::string subject, search_path;
   std::vector<PackedImage> images;
   std::vector<PackedFile> files;
+  std::string home_folder = {};
 };
 
 void map_packed_file(const JsonMapping& json, PackedFile& packed) {
@@ -89,12 +90,14 @@ void map_pack_index(const JsonMapping& json, PackIndex& index) {
   json.require(index.format == kPackFormat, "a later release of quorate has written this pack");
   json["subject"].nested_json(index.subject, "the subject");
   json["search_path"].text(index.search_path);
+  if (json.has("home", !index.home_folder.empty())) json["home"].text(index.home_folder);
   json["images"].list(index.images, map_packed_image);
   json["files"].list(index.files, map_packed_file);
 }
 
 PackIndex index_of(const JsonValue& subject, const SeenFiles& seen) {
-  PackIndex index{kPackFormat, reading::json_line(subject), seen.search_path, {}, {}};
+  PackIndex index{kPackFormat,     reading::json_line(subject), seen.search_path, {}, {},
+                  seen.home_folder};
   for (const auto& [path, file] : seen.files) index.files.push_back({path, file});
   for (const auto& [source, image] : opened_images()) {
     if (!image) continue;
@@ -132,7 +135,7 @@ JsonValue open_pack(const std::string& file) {
       reading::bytes_of_json_file(root + '/' + kIndexInLayer, kLargestIndex), file, kLargestIndex);
   PackIndex index;
   map_pack_index(JsonMapping(whole, reading::Place(file)), index);
-  SeenFiles seen{{}, index.search_path};
+  SeenFiles seen{{}, index.search_path, index.home_folder};
   for (PackedFile& one : index.files) seen.files[one.path] = std::move(one.file);
   host::replace_by(std::move(seen), root + '/' + kHostInLayer);
   for (PackedImage& packed : index.images) {

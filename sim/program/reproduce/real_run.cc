@@ -44,7 +44,8 @@ class RealCluster final : public ProgramCluster {
 
 // Returns a packed RealRun, or nothing if another node leads than in the simulated run.
 std::string run_here(const ProgramKind& kind, const RealPlan& plan, bool needs_same_leader) {
-  const System system = system_of(kind.system(), plan.scenario);
+  System system = system_of(kind.system(), plan.scenario);
+  if (system.project) system.project->changed = plan.recorded->changed_paths;
   auto cluster = std::make_unique<RealCluster>(system, plan);
   const std::optional<real::RealMachines>& machines = cluster->machines;
   Runner runner(kind, std::move(cluster));

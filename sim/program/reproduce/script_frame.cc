@@ -2,7 +2,9 @@
 
 #include <sstream>
 
+#include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/program/clients/http_interpreter.h"
 #include "sim/program/reproduce/shell_text.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/support/json/line_pattern.h"
@@ -37,7 +39,7 @@ as_user=(unshare --map-user=1000 --map-group=1000 env -i @VARIABLES@)
 await() { local t=$((SECONDS+$1)); until "${@:2}"; do ((SECONDS<t)) && sleep .1 || return; done; }
 servers() (cd /proc; for p in [0-9]*; do [ -e $p/ns/uts -a ! $p/ns/uts -ef 1/ns/uts ] && echo $p
   done)
-launch() { (cd data; ${tracer:+"${tracer[@]}" -D} unshare --uts "${as_user[@]}" "$@"
+launch() { (cd data; ${tracer:+"${tracer[@]}" -D} unshare --uts "${as_user[@]}" "$@"@INPUT@
   printf '\nhas exited with code %d\n' $?) &>>$log & }
 start() {
   [ "$control" -a "$log" ] && return; log=/run/log.$((++starts)); : >$log; echo "== start $starts"
@@ -96,7 +98,7 @@ write_back() { touch @DISK@/.new; find @DISK@ -type f "$@" -exec sync {} +; rm @
       {"lose_power",
        R"sh(lose_power() {  # the copy has only what the kernel has written to the disk
   [ "$control" ] && return; echo '== power loss'; kill -STOP $(servers) 2>/dev/null; cp disk copy
-  crash >/dev/null; umount -l @DISK@ && mv copy disk && mount -o loop disk @DISK@ || exit 2; })sh",
+  crash >/dev/null; umount -l @VIEWED@@DISK@ && mv copy disk && mount -o loop disk @DISK@@VIEWS@ || exit 2; })sh",
        {"crash"}},
       {"crash", R"sh(crash() { [ "$control" ] && return; echo '== SIGKILL'
   await 5 eval '! kill -KILL $(servers)@TRACERS@ 2>/dev/null'; sleep 0.2; })sh"},
@@ -122,6 +124,10 @@ constexpr const char* kAskByHttp = R"sh(  : >body
 constexpr const char* kCheckOfBody = R"sh(
   local wanted=@PATTERN@ text=${answer#* }
   [[ @APPLIES@ && ! ${text%$'\r'} =~ $wanted ]] && answer="error $answer")sh";
+
+constexpr const char* kCheckForError = R"sh(
+  local error=@PATTERN@
+  [[ $answer == 2??' {'* && ${answer,,} =~ $error@UNLESS@ ]] && answer="error $answer")sh";
 
 using Fillings = std::map<std::string, std::string, std::less<>>;
 
@@ -161,7 +167,7 @@ std::string curl_for(const ShellText& shell, const HttpRequest& request) {
   return line + ' ' + word_with_request(shell, "http://" + request.authority + request.target);
 }
 
-// Returns the lines of `ask` that apply `confirmed_body` and `missing_body`.
+// Returns the lines of `ask` that read a body as HttpInterpreter does.
 std::string body_checks(const HttpMeanings& meanings) {
   const auto check = [](const std::string& condition, const std::string& pattern) {
     const std::string quoted = ShellText::literal(LinePattern::to_posix(pattern));
@@ -172,7 +178,13 @@ std::string body_checks(const HttpMeanings& meanings) {
   for (const std::int64_t status : meanings.missing)
     if (status / 100 != 2)  // with such a status, any other body is a value
       missing += (missing.empty() ? "" : "|") + std::to_string(status);
-  return check("$1 == write", meanings.confirmed_body) +
+  // Where the user says what a body means, an error in it does not count.
+  std::string unless = meanings.confirmed_body.empty() ? "" : " && $1 != write";
+  if (std::ranges::any_of(meanings.missing, [](std::int64_t status) { return status / 100 == 2; }))
+    unless += " && $1 != read";
+  return filled_in(kCheckForError,
+                   {{"PATTERN", ShellText::literal(kErrorInJson)}, {"UNLESS", unless}}) +
+         check("$1 == write", meanings.confirmed_body) +
          check("$1 == read && ${answer%% *} == @(" + missing + ')', meanings.missing_body);
 }
 
@@ -208,15 +220,47 @@ std::string folders_to_empty(const System& system) {
   return all;
 }
 
-std::string files_text(const System& system, const ShellText& shell, const ScriptSteps& steps) {
-  std::string text = "private /tmp";
-  for (const std::string& top : folders_of_files(system)) text += "; private " + shell.word(top);
+// Returns the lines that make the project writable, and whatever else the node has changed. The
+// changes are stored in the script's data folder.
+std::string project_text(const PlainRun& run, const ShellText& shell) {
+  const Project& project = *run.system.project;
+  std::set<std::string> folders{project.folder + '/', "/tmp/"};
+  std::string text, viewed, last;
+  const auto add_folder = [&](const std::string& folder) {
+    folders.insert(folder);
+    text += "mkdir -p data/up" + shell.word(folder);
+  };
+  // The script's user may not own these files, so it gets copies.
+  for (const std::string& path : run.recorded.changed_paths) {
+    add_folder(host::is_folder(path) ? path + '/' : path.substr(0, path.rfind('/') + 1));
+    text += host::is_file(path) ? "; cp {,data/up}" + shell.word(path) + '\n' : "\n";
+  }
+  for (const std::string& path : project.hidden) {
+    add_folder(path.substr(0, path.rfind('/') + 1));
+    text += "; mknod data/up" + shell.word(path) + " c 0 0  # hides it\n";
+  }
+  for (const std::string& folder : folders)
+    if (last.empty() || !folder.starts_with(last))
+      viewed += (viewed.empty() ? "" : " ") + shell.word(last = folder);
+  return text + "viewed=(" + viewed + R"sh()
+views() { for f in "${viewed[@]}"; do mkdir -p data/{up,w}"$f"
+  mount -t overlay -o "userxattr,lowerdir=$f,upperdir=data/up$f,workdir=data/w$f" - "$f" || return
+  done; }; views; mkfifo input
+)sh";
+}
+
+std::string files_text(const PlainRun& run, const ShellText& shell, const ScriptSteps& steps) {
+  const System& system = run.system;
+  std::string text = system.project ? "" : "private /tmp; ";
+  for (const std::string& top : folders_of_files(system))
+    text += "private " + shell.word(top) + "; ";
   const std::string names = system.name_of(1) + ' ' + system.roles.front().name;
-  text += "; add hosts " + shell.word(to_text(address_of(1)) + ' ' + names) + "\" $HOSTNAME\"" +
+  text += "add hosts " + shell.word(to_text(address_of(1)) + ' ' + names) + "\" $HOSTNAME\"" +
           "; add passwd " + shell.word("quorate:x:1000:1000::/data:/bin/sh") + '\n';
   if (!steps.disk.empty())
     text +=
         "truncate -s 1G disk; mkfs.ext4 -q -b 4096 disk; mount -o loop disk " + steps.disk + '\n';
+  if (system.project) text += project_text(run, shell);
   for (const auto& [path, contents] : system.nodes.front().files) {
     std::istringstream lines(contents);
     text += std::string("printf '%s") + (contents.ends_with('\n') ? "\\n'" : "'");
@@ -293,8 +337,11 @@ reports::Script framed(const PlainRun& run, const ScriptSteps& steps) {
                           {"IS_UP", is_up_text(run)},
                           {"ASK", system.has_client() ? ask_text(system, shell) : ""},
                           {"SUCCESS", success_pattern(system)},
+                          {"VIEWED", system.project ? R"("${viewed[@]}" )" : ""},
+                          {"VIEWS", system.project ? " && views" : ""},
+                          {"INPUT", system.project ? " <>/run/input" : ""},
                           {"DISK", steps.disk}};
-  std::string body = files_text(system, shell, steps) + filled_in(kBasics, fillings);
+  std::string body = files_text(run, shell, steps) + filled_in(kBasics, fillings);
   for (const Function& function : optional_functions()) {
     if (!used.contains(function.name)) continue;
     used.insert(function.calls.begin(), function.calls.end());

@@ -128,7 +128,7 @@ class StepWriter {
   // Of a refusal only the first word counts, and of HTTP only the status and the value.
   std::string answer_pattern(const Try& one) const {
     const std::string first_word = one.answer.substr(0, one.answer.find(' '));
-    // `ask` puts "error" before an answer that lacks `confirmed_body` or `missing_body`.
+    // `ask` puts "error" before an answer that has an error, or lacks an expected body.
     if (one.end != TryEnd::succeeded && system_.speaks_http())
       return "'?(error )'" + shell_.pattern(first_word) + "'*'";
     if (one.end != TryEnd::succeeded || (system_.speaks_http() && one.asked.is_write()) ||
@@ -427,7 +427,7 @@ class StepWriter {
     std::string spared;
     std::vector<std::string> tears;
     for (const HarmedFile& file : writes_back ? harmed : HarmedFiles()) {
-      spared += " ! -path " + shell_.word(file.path);
+      spared += (system_.project ? " ! -path '*'" : " ! -path ") + shell_.word(file.path);
       if (file.kept_pages.empty()) continue;
       const std::string copy = " /run/cached." + std::to_string(tears.size() + 1);
       add("cp " + shell_.word(file.path) + copy);
@@ -504,7 +504,8 @@ bool ScriptSteps::has_faults() const {
 std::set<std::string> folders_of_files(const System& system) {
   std::set<std::string> tops;
   for (const auto& [path, contents] : system.nodes.front().files)
-    tops.insert(path.substr(0, path.find('/', path.starts_with("/var/") ? sizeof "/var" : 1)));
+    if (!system.project || !path.starts_with(system.project->folder + '/'))
+      tops.insert(path.substr(0, path.find('/', path.starts_with("/var/") ? sizeof "/var" : 1)));
   for (const char* const own :
        {"/data", "/tmp", "/var/lib", "/var/log", "/var/tmp", "/run", "/dev"})
     tops.erase(own);

@@ -31,7 +31,8 @@ bool serves_simulator(const std::string& variable) {
 
 }  // namespace
 
-ShellText::ShellText(const System& system) : here(system.folders.front()) {
+ShellText::ShellText(const System& system)
+    : here(system.folders.front()), project_folder_(system.project ? system.project->folder : "") {
   std::ranges::remove_copy_if(system.nodes.front().main().environment,
                               std::back_inserter(variables_), serves_simulator);
 }
@@ -74,7 +75,7 @@ std::string ShellText::pattern(std::string_view text) const {
 
 // A PATH that differs has only got the folder of its program, which then has its whole path, too.
 std::string ShellText::command(const SystemCommand& command) const {
-  std::string line;
+  std::string line = project_folder_.empty() ? "" : "env -C " + word(project_folder_) + ' ';
   for (const std::string& variable : command.environment)
     if (std::ranges::count(variables_, variable) == 0 && !serves_simulator(variable) &&
         !variable.starts_with("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"))

@@ -31,6 +31,7 @@ class ShellText {
 
  private:
   std::vector<std::string> variables_;
+  std::string project_folder_;  // empty without a project
 };
 
 }  // namespace quorate::sim::program

@@ -15,7 +15,7 @@ namespace fs = std::filesystem;
 struct Exporter {
   void copy(InodeId id, const fs::path& to) {
     const Inode& inode = disk.at(id);
-    if (id < first_wanted && !S_ISDIR(inode.mode)) return;
+    if (id < first_wanted && !S_ISDIR(inode.mode) && !inode.is_stored()) return;
     if (S_ISLNK(inode.mode)) return fs::create_symlink(target_of(inode.target, to), to);
     if (S_ISDIR(inode.mode)) {
       fs::create_directories(to);

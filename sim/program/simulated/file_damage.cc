@@ -15,12 +15,19 @@ struct Spot {
   std::uint64_t offset = 0;
 };
 
+// A set-up or a start script may have built, copied or unpacked the node's program.
+bool is_program(const FileSystem& disk, InodeId file) {
+  std::string head(4, '\0');
+  disk.read(file, 0, head);
+  return head == "\177ELF" || head.starts_with("#!/");
+}
+
 class Aim {
  public:
   Aim(const FileSystem& disk, std::uint64_t noise) : disk_(disk), noise_(noise) {
     for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
-      if (disk.at(id).is_stored() && disk.at(id).links > 0 &&
-          !disk.path_of(id).starts_with("/tmp/"))
+      if (disk.at(id).is_stored() && disk.at(id).links > 0 && !disk.is_scratch(id) &&
+          !is_program(disk, id))
         files_.push_back(id);
   }
 

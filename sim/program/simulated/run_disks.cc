@@ -46,12 +46,14 @@ bool RunDisks::fails_call(const Call& call, CallError error) {
   if (!trace_.is_traced) return true;
   const auto number = static_cast<long>(call.thread.registers.rax);
   const CallClass what = class_of(call, number);
-  trace_.note(machine,
-              call.process.name +
-                  (error == CallError::eio ? " gets EIO for " : " gets ENOSPC for ") +
-                  (what.is_on_file() ? name_of_call(number) + "() of " + what.pattern
-                                     : words_of_call(call)),
-              Topic::trouble);
+  trace_.note(
+      machine,
+      call.process.name + (error == CallError::eio ? " gets EIO for " : " gets ENOSPC for ") +
+          (what.is_on_file()
+               ? name_of_call(number) + "() of " +
+                     with_relative_paths(what.pattern, path_pattern(call.disk.project_folder))
+               : words_of_call(call)),
+      Topic::trouble);
   return true;
 }
 

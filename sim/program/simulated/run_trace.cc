@@ -12,6 +12,11 @@ using Salience = RunEvent::Salience;
 
 constexpr std::size_t kLongestNote = 1000;
 
+std::string note_line(const System& system, const std::string& words) {
+  return reading::shown(with_relative_paths(words, system.project ? system.project->folder : ""),
+                        kLongestNote);
+}
+
 }  // namespace
 
 RunTrace::RunTrace(KernelRun& run, const RunContext& context, bool shows_calls)
@@ -37,7 +42,7 @@ void RunTrace::tell_of_outcome(Party machine, const std::string& text) {
 
 void RunTrace::tell_of_damage(NodeId node, const std::string& words) {
   if (!is_traced) return;
-  const std::string line = reading::shown(words, kLongestNote);
+  const std::string line = note_line(run_.system, words);
   recorder_->note_as(Salience::high, node, line);
   follow_value(node, line, ValueTrail::Actor::damage);
 }
@@ -54,7 +59,7 @@ void RunTrace::forget_connections(NodeId node) {
 }
 
 void RunTrace::note(Party machine, const std::string& text, Topic topic) {
-  const std::string line = reading::shown(text, kLongestNote);
+  const std::string line = note_line(run_.system, text);
   const NodeId node(machine);
   Recorder& recorder = *recorder_;
   switch (topic) {
@@ -72,7 +77,7 @@ void RunTrace::note(Party machine, const std::string& text, Topic topic) {
 
 void RunTrace::note_loss(Party machine, const Loss& loss, bool is_of_sync) {
   const std::string line =
-      reading::shown((is_of_sync ? "fails to sync " : "loses ") + loss.words, kLongestNote);
+      note_line(run_.system, (is_of_sync ? "fails to sync " : "loses ") + loss.words);
   recorder_->note_as(Salience::high, NodeId(machine), line);
   if (trail_)
     trail_->add_loss(machine, loss.file,

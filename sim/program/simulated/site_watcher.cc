@@ -4,6 +4,7 @@
 
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/calls/table.h"
+#include "sim/linux/interface/project.h"
 #include "sim/linux/scheduler/runtimes.h"
 #include "sim/support/text/wording.h"
 
@@ -54,9 +55,15 @@ std::string head_of_site(const Call& call, long number, const CallClass& what) {
   constexpr std::size_t kLongestPattern = 200;
   const bool only_opens = !what.is_on_file() && (number == SYS_open || number == SYS_openat);
   const SimulatedCaller caller(call);
-  const std::string pattern =
+  std::string pattern =
       only_opens ? ' ' + path_pattern(caller.text_at(caller.argument(number == SYS_open ? 0 : 1)))
                  : what.pattern;
+  // A saved failure names its site, which must be the same in each checkout of the project.
+  if (!pattern.empty() && !call.disk.project_folder.empty()) {
+    const std::string folder = path_pattern(call.disk.project_folder);
+    pattern = with_relative_paths(pattern, folder);
+    if (pattern.ends_with(folder)) pattern = only_opens ? " ." : ".";
+  }
   return name_of_call(number) + kObjects[static_cast<std::size_t>(what.object)] +
          reading::shown(pattern, kLongestPattern);
 }

@@ -22,8 +22,12 @@ FileSystem disk_of(const System& system, Party machine) {
   const Container* const container = system.container_of(machine);
   if (container != nullptr) return fresh_disk(*container, system.files_of(machine));
   const bool of_client = is_client(machine);
-  FileSystem disk = fresh_disk(of_client ? "client" : system.own_name_of(machine),
-                               of_client ? system.client_hosts : system.hosts, system.folders);
+  const std::string& hosts = of_client ? system.client_hosts : system.hosts;
+  std::string name = system.own_name_of(machine);
+  if (of_client && name != kSharedHostName) name = "client";  // all clients share one disk image
+  FileSystem disk = system.project ? private_disk(name, hosts, system.folders, *system.project)
+                                   : fresh_disk(name, hosts, system.folders);
+  if (system.project) disk.project_folder = system.project->folder;
   // Otherwise glibc finds only the first machine of a role.
   if (system.has_roles) put_file(disk, "/etc/host.conf", "multi on\n");
   if (!of_client)
@@ -31,9 +35,14 @@ FileSystem disk_of(const System& system, Party machine) {
   return disk;
 }
 
-Command command_on(const System& system, Party machine, const SystemCommand& command) {
-  return {command.path, command.words, command.environment, command.is_unique,
-          system.container_of(machine)};
+Command command_on(const System& system, Party machine, const SystemCommand& command,
+                   bool is_server = false) {
+  return {command.path,
+          command.words,
+          command.environment,
+          command.is_unique,
+          system.container_of(machine),
+          is_server && system.project_on(machine) != nullptr};
 }
 
 class SimulatedFirstStart final : public FirstStart, public GapCollector {
@@ -195,6 +204,7 @@ void Testbed::set_up(Kernel& kernel) {
   kernel.mechanics = mechanics_;
   kernel.settings = {system.date_seconds, static_cast<std::uint64_t>(system.memory_mib) << 20,
                      system.max_calls};
+  kernel.settings.backdates_files = system.project.has_value();
   kernel.settings.most_busy_ms = system.max_busy_ms;
   kernel.settings.busy_limit = "its limit (max_busy_ms)";
   kernel.network.nodes = count;
@@ -240,7 +250,7 @@ void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCom
     empty_memory(kernel, machine, *system.container_of(node));
   int number = 0;
   for (const SystemCommand& command : commands) {
-    Command started = command_on(system, node, command);
+    Command started = command_on(system, node, command, /*is_server=*/true);
     started.is_unique = started.is_unique || !is_empty;
     launcher_.start(kernel, machine, started, command_id(CommandKind::node, number++));
   }
@@ -252,6 +262,7 @@ Machine& Testbed::fresh_client(Kernel& kernel, Party client) const {
   kernel.kill_all(machine);
   kernel.network.free_ports(client);
   machine.disk = client_disk_;
+  machine.host_name = system.own_name_of(client);
   machine.pipes.clear();
   machine.segments.clear();
   machine.has_used_network = machine.has_new_socket = false;
@@ -266,7 +277,7 @@ Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& com
     machine.disk.share(shared_files_, make_folder(machine.disk, place.parent_path().string()),
                        place.filename());
   }
-  return launcher_.start(kernel, machine, command_on(system, party, command), id);
+  return launcher_.start(kernel, machine, command_on(system, party, command, id.is_of_node()), id);
 }
 
 Started Testbed::start_client(Kernel& kernel, Party client, Party node) {

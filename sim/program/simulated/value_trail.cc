@@ -100,12 +100,17 @@ ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const 
   const Held held = find(inode.durable_data)                      ? Held::synced
                     : std::ranges::any_of(inode.unsynced, covers) ? Held::unsynced
                                                                   : Held::only_cached;
-  return {{}, held, *offset, inode.data.size(), disk.path_of(id)};
+  return {{},
+          held,
+          *offset,
+          inode.data.size(),
+          with_relative_paths(disk.path_of(id), disk.project_folder)};
 }
 
 ValueTrail::File ValueTrail::state_at(const FileSystem& disk, const std::string& path) const {
   for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
-    if (disk.at(id).is_stored() && disk.at(id).links > 0 && disk.path_of(id) == path)
+    if (disk.at(id).is_stored() && disk.at(id).links > 0 &&
+        with_relative_paths(disk.path_of(id), disk.project_folder) == path)
       return state_of(disk, id);
   return {};
 }

@@ -26,22 +26,36 @@ WarmUps::WarmUps(System system, Mechanics mechanics, bool has_distinct_pids)
     : system_(std::move(system)), mechanics_(mechanics), has_distinct_pids_(has_distinct_pids) {}
 
 WarmUps::Chosen WarmUps::choose(std::uint64_t number) {
+  if (system_.starts_early) require_start();
   if (number > 0) number %= affordable_count();
-  if (number == 0) return {testbed(0), {}};
-  if (!failures_.contains(number)) {
-    try {
-      testbed(number).prepare();
-      return {testbed(number), {}};
-    } catch (const CannotRunAny&) {
-      throw;
-    } catch (const CannotRun& why) {
-      // An `init` may rely on the first leader, for example. That must not end the sweep.
-      const std::string cause = why.what();
-      failures_[number] = "the first warm-up was used, as one with different random bytes fails: " +
-                          cause.substr(0, cause.find('\n'));
-    }
-  }
+  if (number == 0 || is_prepared(number)) return {testbed(number), {}};
   return {testbed(0), failures_.at(number)};
+}
+
+bool WarmUps::is_prepared(std::uint64_t number) try {
+  if (failures_.contains(number)) return false;
+  testbed(number).prepare();
+  return true;
+} catch (const CannotRunAny&) {
+  throw;
+} catch (const CannotRun& why) {
+  // An `init` may rely on the first leader, for example. That must not end the sweep.
+  const std::string cause = why.what();
+  failures_[number] = "the first warm-up was used, as one with different random bytes fails: " +
+                      cause.substr(0, cause.find('\n'));
+  return false;
+}
+
+// A node that exits in every warm-up, without crashing, has a wrong command rather than a bug.
+void WarmUps::require_start() {
+  Testbed& first = testbed(0);
+  first.prepare();
+  const std::string& failure = first.warm_up().failure;
+  if (failure.empty()) return;
+  for (std::uint64_t number = 1; number < affordable_count(); ++number)
+    if (is_prepared(number) && testbed(number).warm_up().failure.empty()) return;
+  if (!first.gaps().caveat().empty()) throw CannotRun(failure);
+  if (!first.warm_up().has_crashed) throw FaultySystem(failure);
 }
 
 Testbed& WarmUps::testbed(std::uint64_t number) {

@@ -20,7 +20,7 @@ class WarmUps {
  public:
   struct Chosen {
     Testbed& testbed;
-    std::string remark;  // not empty if a warm-up has failed, and warm-up 0 replaces it
+    std::string remark;  // not empty if a step of the warm-up has failed, and warm-up 0 replaces it
   };
 
   WarmUps(System system, Mechanics mechanics, bool has_distinct_pids);
@@ -29,12 +29,15 @@ class WarmUps {
 
   // Returns the testbed with that warm-up. A system whose warm-up is costly has fewer than
   // kMostWarmUps, and `number` wraps around. The result does not depend on earlier calls.
-  // Requires that no kernel of a run exists. Throws CannotRun if warm-up 0 fails.
+  // Requires that no kernel of a run exists. Throws CannotRun if a step of warm-up 0 fails, or if
+  // a node can't start at all. Any other end of a node is left for the run to report.
   Chosen choose(std::uint64_t number);
 
  private:
   Testbed& testbed(std::uint64_t number);
   std::uint64_t affordable_count();
+  bool is_prepared(std::uint64_t number);
+  void require_start();
 
   System system_;
   Mechanics mechanics_;

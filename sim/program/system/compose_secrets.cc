@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "sim/program/system/compose_services.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/secrets.h"
 #include "sim/support/text/strings.h"
@@ -154,21 +155,24 @@ std::string without_outside_values(const std::string& text, const KeyPath& path,
                     secrets);
 }
 
-// Knows only the common forms of a line.
+}  // namespace
+
 TextsByName variables_in_dotenv(const std::string& dotenv) {
+  static const LinePattern setting(
+      R"re(^\s*(export\s+)?(\w+)\s*=\s*("(([^"\\]|\\.)*)"|'([^']*)')?)re", LinePattern::kWithMatch);
   TextsByName all;
-  for (const std::string& line : split_lines(dotenv)) {
-    const std::string before(trimmed(std::string_view(line).substr(0, line.find('='))));
-    std::string value = between(line, "=", " #");
-    if (starts_with_any(value, {"\"", "'"}))
-      value = between(line, value.substr(0, 1), value.substr(0, 1));
-    if (!before.starts_with('#') && !value.empty())
-      all[before.substr(before.rfind(' ') + 1)] = with_double_dollars(value);
+  for (const std::string& line :
+       split_lines(dotenv.substr(dotenv.starts_with("\xEF\xBB\xBF") ? 3 : 0))) {
+    const auto groups = setting.groups_in(line);
+    if (groups.empty()) continue;
+    const auto &in_double_quotes = groups[4], &in_single_quotes = groups[6];
+    std::string& value = all[std::string(*groups[2])];
+    value = in_double_quotes.value_or(in_single_quotes.value_or(between(line, "=", " #")));
+    for (std::size_t at = 0; in_double_quotes && (at = value.find('\\', at)) != value.npos; ++at)
+      value.replace(at, 2, 1, value[at + 1] == 'n' ? '\n' : value[at + 1]);
   }
   return all;
 }
-
-}  // namespace
 
 TextsByName take_secrets(JsonValue& project, const JsonValue& written) {
   TextsByName secrets;
@@ -188,7 +192,9 @@ void put_back_value(JsonValue& project, const std::string& name, const std::stri
 
 JsonValue guess_written(JsonValue project, const std::string& dotenv) {
   constexpr std::size_t kShortestPart = 6;  // a shorter value is often in another string by chance
-  const TextsByName known = variables_in_dotenv(dotenv);
+  TextsByName known;
+  for (const auto& [name, value] : variables_in_dotenv(dotenv))
+    if (!value.empty()) known[name] = with_double_dollars(value);
   visit_strings(project, {}, [&](std::string& text, const KeyPath& path) {
     if (!may_have_secret(path)) return;
     if (const char* const own = std::getenv(path.back().c_str());

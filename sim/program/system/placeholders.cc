@@ -11,8 +11,7 @@ namespace quorate::sim::program {
 
 namespace {
 
-// Stands for a value that is filled in later. No text in JSON has that byte.
-std::string mark_of(std::string_view name) { return "\xff{" + std::string(name) + '}'; }
+std::string mark_of(std::string_view name) { return kLateMark + ('{' + std::string(name) + '}'); }
 
 std::string in_braces(std::string_view name) {
   return reading::in_quotes('{' + std::string(name) + '}');

@@ -15,6 +15,9 @@
 
 namespace quorate::sim::program {
 
+// This byte and "{NAME}" stand for a value that is filled in later. No string in JSON has the byte.
+inline constexpr char kLateMark = '\xff';
+
 class Placeholders {
  public:
   // `system` must outlive this object, and have its roles before filled() is called.

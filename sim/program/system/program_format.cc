@@ -50,12 +50,20 @@ std::vector<Field<Scenario>> scenario_keys_of_programs() {
           chosen_key()};
 }
 
+Fields<ClusterSpec> cluster_keys_of_programs() {
+  Fields<ClusterSpec> keys = common_cluster_keys(kMaxNodes);
+  keys.add(inside<ClusterSpec>(
+      field("first_start", &ScenarioExtras::first_start, of_kind(ShapeKind::flag),
+            "whether the run skips the warm-up, so that faults meet the nodes' first start"),
+      [](auto& cluster) -> auto& { return cluster.own.template get<ScenarioExtras>(); }));
+  return keys;
+}
+
 }  // namespace
 
 ProgramFormat::ProgramFormat(const System& system, std::function<void(const std::string&)> warn)
-    : ScenarioFormat(
-          kProgramFeatures, true,
-          {.top = scenario_keys_of_programs(), .cluster = common_cluster_keys(kMaxNodes)}),
+    : ScenarioFormat(kProgramFeatures, true,
+                     {.top = scenario_keys_of_programs(), .cluster = cluster_keys_of_programs()}),
       system_(system),
       warn_(std::move(warn)) {}
 
@@ -63,7 +71,7 @@ const Words& ProgramFormat::keys_read() {
   // clang-format off
   static const Words kKeys{
       "cluster.nodes", "cluster.spares", "cluster.names", "cluster.write_timeout_ms",
-      "cluster.distinct_pids", "cluster.warm_up",
+      "cluster.distinct_pids", "cluster.warm_up", "cluster.first_start",
       "network.delay", "network.split_percent", "network.short_write_percent",
       "network.lost_percent", "network.late_percent", "network.twice_percent",
       "network.segment_bytes", "network.unreachable_percent",
@@ -88,6 +96,8 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
   if (key == "network.join_percent") return "it is not simulated for programs";
   if (key == "clock.call_us" && system_.answers_within_ms > 0)
     return "slow calls could break `answers_within_ms`";
+  if (key == "cluster.first_start" && !system_.may_skip_warm_up())
+    return system_.starts_early ? system_.why_always_warm : "the system has no warm-up";
   if (key == "cluster.spares" && system_.most_spares == 0) return "the system has no `spares`";
   if ((key == "network.lost_percent" || key == "network.late_percent" ||
        key == "network.twice_percent") &&

@@ -81,11 +81,7 @@ class Scaler {
   // A swarm, or one of its variations. `more`: see requests_for_one().
   void scale(JsonObject& all, std::int64_t more) const {
     for (auto& [key, value] : all) {
-      if (key == "recover_within_ms")
-        value = system_.recover_within_ms > 0
-                    ? system_.recover_within_ms
-                    : std::clamp<std::int64_t>(kFailoversToRecover * system_.failover_ms,
-                                               kLeastRecoveryMs, kMostRecoveryMs);
+      if (key == "recover_within_ms") value = recovery_ms_of_swarms(system_);
       if (auto* const variations = std::get_if<JsonList>(&value.held))
         for (JsonValue& one : *variations) scale(std::get<JsonObject>(one.held), more);
       auto* const part = std::get_if<JsonObject>(&value.held);
@@ -158,6 +154,11 @@ class Scaler {
 };
 
 }  // namespace
+
+std::int64_t recovery_ms_of_swarms(const System& system) {
+  if (system.recover_within_ms > 0) return system.recover_within_ms;
+  return std::clamp(kFailoversToRecover * system.failover_ms, kLeastRecoveryMs, kMostRecoveryMs);
+}
 
 std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& format) {
   const Scaler scaler(system, format);

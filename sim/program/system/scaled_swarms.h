@@ -9,4 +9,7 @@ namespace quorate::sim::program {
 // Returns the swarms, with `calm` first. The others get the variations of sim/swarms/shapes.json.
 std::vector<Swarm> scaled_swarms(const System& system, const ProgramFormat& format);
 
+// Returns the value of `recover_within_ms` in those swarms.
+std::int64_t recovery_ms_of_swarms(const System& system);
+
 }  // namespace quorate::sim::program

@@ -13,6 +13,7 @@ struct ScenarioExtras {
   std::string drill_role;  // empty: the whole system
   TextsByName chosen;      // fixed values for the system's `choose`; the seed draws the others
   bool checks_each_node = false;
+  bool first_start = false;  // the run skips the warm-up, if the system allows that
 
   friend bool operator==(const ScenarioExtras&, const ScenarioExtras&) = default;
 };

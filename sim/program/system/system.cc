@@ -25,7 +25,8 @@ bool System::is_log_file(Party node, const std::string& path) const {
 
 std::string System::own_name_of(Party machine) const {
   const bool has_own = !is_client(machine) && !nodes[machine - 1].host_name.empty();
-  return has_own ? nodes[machine - 1].host_name : name_of(machine);
+  if (has_own) return nodes[machine - 1].host_name;
+  return shares_localhost && project_on(machine) != nullptr ? kSharedHostName : name_of(machine);
 }
 
 bool RoleSettings::is_ok_exit(int status) const {
@@ -51,8 +52,17 @@ System System::resized(std::int64_t count, std::int64_t with_spares,
   other.read_command = read_command;
   other.offers = offers;  // a caller may have changed these
   for (std::size_t nth = 0; nth < roles.size(); ++nth) other.roles[nth].offers = roles[nth].offers;
+  other.why_always_warm = why_always_warm;
   other.fsync_keeps_name = fsync_keeps_name;
   return other;
+}
+
+System System::at_first_start() const {
+  System cold = *this;
+  cold.warm_up_ms = 0;
+  cold.starts_early = false;
+  cold.skips_warm_up = true;
+  return cold;
 }
 
 std::set<std::string> hints_for(const System& system, const std::string& report) {
@@ -60,6 +70,11 @@ std::set<std::string> hints_for(const System& system, const std::string& report)
   if (contains_any(report, {"ModuleNotFoundError", "ImportError", "SyntaxError", "LoadError",
                             "Cannot find module", "UnsupportedClassVersionError"}))
     hints.insert(system.hints_on_versions.begin(), system.hints_on_versions.end());
+  if (!system.project && !system.has_containers() &&
+      (contains_ignoring_case(report, "no such file") ||
+       contains_ignoring_case(report, "read-only file")))
+    hints.insert(R"(Commands start in an empty /data. With "project": "." they start beside the )"
+                 "system file, and can write anywhere.");
   return hints;
 }
 

@@ -18,6 +18,7 @@
 #include "sim/harness/spec/scenario.h"
 #include "sim/harness/workload/catalogue.h"
 #include "sim/linux/interface/container.h"
+#include "sim/linux/interface/project.h"
 #include "sim/linux/interface/system_command.h"
 #include "sim/program/system/choices.h"
 #include "sim/program/system/drill_keys.h"
@@ -30,6 +31,12 @@ namespace quorate::sim::program {
 
 // The longest value in the swarms, unless the system has `max_value_bytes`.
 inline constexpr std::int64_t kLargeValueBytes = 20'000;
+
+// The host name of all machines of a project that share 127.0.0.1. It resolves to that address.
+inline constexpr const char* kSharedHostName = "laptop";
+
+// The name by which `without` disables the runs that skip the warm-up.
+inline constexpr std::string_view kFirstStart = "first_start";
 
 // The promises that can be made with any workload.
 inline constexpr std::array kSystemPromises{"survives_minority", "serves_without_minority",
@@ -134,8 +141,9 @@ struct System {
   bool has_shared_folder = false;
   std::optional<Container> client_container;  // for all commands on clients' machines
   std::vector<std::string> folders;           // the host's folders that contain its programs
+  std::optional<Project> project;             // see project_on()
   // All machines share 127.0.0.1. Set if the file has no roles, and either names no node's address
-  // or has 127.0.0.1 in `server`.
+  // or has 127.0.0.1 in `server`; or if it has a project, and clients ask 127.0.0.1.
   bool shares_localhost = false;
   bool has_requests = false;  // some action is a request, not a command
   bool has_cas = false;
@@ -169,6 +177,9 @@ struct System {
   // The nodes start before time 0: the system has roles, an image, a warm-up, `init`, `ready` or
   // `start_apart_ms`.
   bool starts_early = false;
+  // Why no run may skip the warm-up; empty if some may.
+  std::string why_always_warm;
+  bool skips_warm_up = false;               // this is a result of at_first_start()
   std::set<std::string> warnings;           // for the file's author, a sentence each
   std::set<std::string> hints;              // shown only if the system does not work
   std::set<std::string> hints_on_versions;  // see hints_for()
@@ -178,6 +189,9 @@ struct System {
   // `choose`. A name that `values` lacks gets its first value.
   System resized(std::int64_t founders, std::int64_t with_spares,
                  const TextsByName& values = {}) const;
+  bool may_skip_warm_up() const { return starts_early && why_always_warm.empty(); }
+  // Returns this system without its warm-up. Requires may_skip_warm_up().
+  System at_first_start() const;
   std::string name_of(Party machine) const { return host_name_of(machine, roles); }
   // Returns the name by which the machine calls itself.
   std::string own_name_of(Party machine) const;
@@ -223,6 +237,10 @@ struct System {
   const Container* container_of(Party machine) const {
     const auto& own = is_client(machine) ? client_container : nodes[machine - 1].container;
     return own ? &*own : nullptr;
+  }
+  // Returns null if the machine has an image, or if its commands start in /data.
+  const Project* project_on(Party machine) const {
+    return project && container_of(machine) == nullptr ? &*project : nullptr;
   }
   bool has_containers() const {
     return client_container ||

@@ -76,9 +76,10 @@ Fields<System> keys_of_nodes() {
                  "with the same time limit as `init`. Only then do clients and faults begin. "
                  "After the faults it [must succeed again](verdicts.md).",
                  kOfNode}),
-      described(
-          "env", map_of(a_text()),
-          {"Environment variables. The programs do not inherit those of your shell.", kOfNode}),
+      described("env", map_of(a_text()),
+                {"Environment variables. The programs do not inherit those of your shell, "
+                 "except `PATH` and `HOME` with `project`.",
+                 kOfNode}),
       described("choose", map_of(list(of_kind(ShapeKind::any), 0, kUnlimited)),
                 "[Settings that the seeds draw](#settings-that-vary): for each name a list of "
                 "values, one of which replaces `{name}`."),
@@ -112,7 +113,8 @@ Fields<System> keys_of_nodes() {
             "to come up before the next one starts. Use it if nodes join the first one."),
       field("warm_up_ms", &System::warm_up_ms, whole(0, kLongestSystemMs),
             "How long the nodes run after `init` before clients and faults begin. Many seeds share "
-            "one [warm-up](machine.md#warm-ups), and the disks are synced at its end."),
+            "one [warm-up](machine.md#warm-ups), and the disks are synced at its end. "
+            "[A few runs skip it](#the-first-start)."),
       field("date", &System::date, a_text(),
             "The day on which the machines start. Certificates must be valid on it.")};
 }
@@ -134,6 +136,13 @@ Fields<System> keys_of_limits() {
 
 Fields<System> keys_of_machines() {
   return {
+      described("project", a_text(),
+                "The folder in which all commands start, such as `.`, relative to this file. Each "
+                "machine then has [a private view of your files](project.md), and a shell reads "
+                "the commands. Without this key they start in an empty `/data`."),
+      described("hide", some_texts(),
+                "With `project`: files and folders that no machine sees, such as [the data of an "
+                "earlier run](project.md#leftover-data). They may have wildcards."),
       described("hostname", a_text(),
                 {"The name by which a machine calls itself, such as `kv{id}`. It also resolves to "
                  "that machine.",

@@ -16,11 +16,14 @@
 #include "sim/program/system/placeholders.h"
 #include "sim/program/system/role_files.h"
 #include "sim/program/system/role_reader.h"
+#include "sim/program/system/scaled_swarms.h"
+#include "sim/program/system/shell_line.h"
 #include "sim/program/system/system.h"
 #include "sim/program/system/system_keys.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/json/place.h"
 #include "sim/support/json/read_value.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -29,6 +32,8 @@ namespace {
 
 namespace fs = std::filesystem;
 using namespace reading;
+
+constexpr const char* kFirstStartIsLeftOut = "`without` leaves it out";
 
 // A script may complete a name, as in node-$i. But --node-id and /opt/node-20 name no machine.
 bool names_a_node(const std::string& text) {
@@ -66,6 +71,7 @@ class SystemReader {
     read_secrets();
     read_roles(file_, founders_, system_);
     add_with_linked_folders(folder_, system_.folders);
+    read_project();
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) read_node(id);
     system_.all_secrets = collect_secrets(system_);
     read_client_side();
@@ -79,13 +85,14 @@ class SystemReader {
     read_allowed_warnings();
     leave_out(file_["without"].texts(), at_.key("without"), system_.offers);
     check_settings();
-    system_.shares_localhost = !system_.has_roles && (!names_addresses_ || serves_on_localhost_);
-    if (!system_.shares_localhost && system_.nodes[first_asked() - 1].server.ip == Ip::localhost)
+    const bool asks_localhost = system_.nodes[first_asked() - 1].server.ip == Ip::localhost;
+    system_.shares_localhost = (system_.project && asks_localhost) ||
+                               (!system_.has_roles && (!names_addresses_ || serves_on_localhost_));
+    if (!system_.shares_localhost && asks_localhost)
       system_.hints.insert(
           "The system names a node or its address, so each machine has its own 127.0.0.1. Let "
           "the server listen on {address} or 0.0.0.0, and the client ask {address}.");
-    system_.starts_early = system_.starts_early || system_.warm_up_ms > 0 ||
-                           system_.start_apart_ms > 0 || !system_.last_init.empty();
+    plan_first_start();
     system_.warnings.merge(placeholders_.near_misses);
     for (const fs::path& program : placeholders_.programs) add_folders_of(program, system_.folders);
     check_for_idle_keys();
@@ -128,6 +135,46 @@ class SystemReader {
         value.resize(end);
       system_.secrets[name] = {file, value};
     }
+  }
+
+  void read_project() {
+    const Given key = file_["project"], hide = file_["hide"];
+    if (hide && !key) hide.at.complain(R"(this needs "project")");
+    if (!key) return;
+    if (!host::is_folder(folder_ / text("project")))
+      key.at.complain("there is no folder " + in_quotes(text("project")) + " in " +
+                      folder_.string());
+    Project& project = system_.project.emplace(Project{host::resolved(folder_ / text("project"))});
+    const std::string home = host::home_folder();
+    for (const std::string& name : hide.texts())
+      for (const std::string& path :
+           files_matching(fs::path(project.folder) /
+                          (name.starts_with("~/") ? home + name.substr(1) : name))) {
+        if (path == "/" || (project.folder + '/').starts_with(path + '/'))
+          hide.at.complain(in_quotes(name) + " would hide the project itself");
+        project.hidden.insert(path);
+      }
+    add_with_linked_folders(project.folder, system_.folders);
+    system_.folders.push_back(project_of(project.folder, /*below=*/home));
+    system_.hosts += std::string("127.0.0.1 ") + kSharedHostName + '\n';
+  }
+
+  // A run without the warm-up must have time for both the start and a recovery.
+  void plan_first_start() {
+    const bool has_steps =
+        system_.starts_early || system_.start_apart_ms > 0 || !system_.last_init.empty();
+    system_.starts_early = has_steps || system_.warm_up_ms > 0;
+    std::string& why = system_.why_always_warm;
+    if (std::ranges::count(file_["without"].texts(), kFirstStart) > 0)
+      why = kFirstStartIsLeftOut;
+    else if (has_steps)
+      why = "it has an order, by `init`, `ready`, `start_apart_ms`, roles or images";
+    else if (system_.answers_within_ms > 0)
+      why = "nodes that are starting could break `answers_within_ms`";
+    else if (system_.finally && !system_.has_client())
+      why = "without a client, nothing shows that the nodes have started before `finally`";
+    else if (2 * system_.warm_up_ms > recovery_ms_of_swarms(system_))
+      why = "`warm_up_ms` is more than half of `recover_within_ms`";
   }
 
   void check_settings() const {
@@ -239,22 +286,56 @@ class SystemReader {
     if (placeholders_.container != nullptr)
       return find_command(*placeholders_.container, words_of(line, id, at, false), variables, files,
                           at);
+    if (system_.project) return command_in_project(line, id, at, variables);
     const std::vector<std::string> words = words_of(line, id, at, false);
     SystemCommand command = find_command(words, variables, files, folder_, at);
+    note_program(command, words);
+    for (std::string& word : std::span(command.words).subspan(1)) {
+      if (files.contains((fs::path("/data") / word).lexically_normal())) continue;
+      const fs::path real = (folder_ / word).lexically_normal();
+      if (starts_with_any(word, {"./", "../", "/"}) && host::is_file(real))
+        add_folders_of(word = real, system_.folders);
+      else
+        hint_at_hidden_files(word);
+    }
+    return command;
+  }
+
+  SystemCommand command_in_project(const std::string& line, int id, const Place& at,
+                                   const TextsByName& variables) {
+    const System::Node& node = system_.nodes[id - 1];
+    const Terminal terminal{system_.project->folder, variables,
+                            !node.files.empty() || !node.setup.empty(),
+                            std::bind_front(&Placeholders::completed, &placeholders_)};
+    SystemCommand command = command_in(terminal, marked(line, id, at), at);
+    std::istringstream typed(line);  // any word may begin a command, as in `cd kv && go run .`
+    for (std::string word, previous; typed >> word; previous = word)
+      note_program(command, word == "run" ? std::vector{previous, word} : std::vector{word});
+    // Machines have their own /tmp and /var, but must see the programs and files that are named.
+    std::vector<std::string> listed;
+    for (const std::string& variable : command.environment) {
+      const std::size_t sign = variable.find('=');
+      if (variable.starts_with("HOME=") || variable.substr(0, sign).ends_with("PATH"))
+        add_listed_folders(variable.substr(sign + 1), listed);
+    }
+    for (const fs::path folder : listed) add_folders_of(folder / "program", system_.folders);
+    std::istringstream words(join(command.words, " "));
+    for (std::string word; words >> word;) {
+      if (system_.project->hidden.contains(word)) continue;
+      const fs::path file = fs::path(terminal.folder) / word;
+      if (word.find('/') != word.npos && host::is_file(file))
+        add_folders_of(file, system_.folders);
+      else
+        hint_at_hidden_files(word);
+    }
+    return command;
+  }
+
+  void note_program(const SystemCommand& command, const std::vector<std::string>& words) {
     const ProgramHints hints = hints_on_program(words);
     if (!hints.on_build.empty()) system_.hints.insert(hints.on_build);
     if (!hints.on_version.empty()) system_.hints_on_versions.insert(hints.on_version);
     if (command.path.starts_with('/')) add_folders_of(command.path, system_.folders);
-    for (std::string& word : std::span(command.words).subspan(1)) {
-      if (files.contains((fs::path("/data") / word).lexically_normal())) continue;
-      const fs::path real = (folder_ / word).lexically_normal();
-      if ((word.starts_with("./") || word.starts_with("../") || word.starts_with('/')) &&
-          host::is_file(real))
-        add_folders_of(word = real, system_.folders);
-      else
-        hint_at(word);
-    }
-    return command;
   }
 
   // Only an argument that is a path and nothing else makes its folder visible.
@@ -266,19 +347,6 @@ class SystemReader {
         system_.hints.insert("A node has its own /tmp, which may hide " + in_quotes(path) +
                              ". Put that beside the system file, and name it with {here}.");
     }
-  }
-
-  // An argument that may not mean what its author thinks, such as --conf=./x or $HOME/x.
-  void hint_at(const std::string& word) {
-    hint_at_hidden_files(word);
-    const std::string value = word.substr(word.find('=') + 1);
-    const fs::path path = fs::path(value.substr(0, value.find(':'))).lexically_normal();
-    if ((value.starts_with('$') || value.starts_with("~/")) && value.find(' ') == value.npos)
-      system_.hints.insert("No shell is involved, so " + in_quotes(word) + " is passed as it is.");
-    else if (!path.empty() && path.is_relative() && host::exists(folder_ / path))
-      system_.hints.insert("Commands start in /data, so " + in_quotes(word) +
-                           " does not name what is beside the system file. That is {here}" +
-                           (path == "." ? "" : '/' + shown(path.string(), 200)));
   }
 
   void read_variables(const JsonValue* all, int id, const Place& at, TextsByName& to) {
@@ -309,9 +377,11 @@ class SystemReader {
       to.push_back(command_of(line, id, commands.at, variables_[id]));
   }
 
-  // Returns the absolute path of a file whose name may be relative to {data}.
+  // Returns the absolute path of a file whose name may be relative to the working folder.
   fs::path path_on_node(const std::string& name, int id, const Place& at) {
-    fs::path path = (fs::path(filled("{data}", id, at)) / filled(name, id, at)).lexically_normal();
+    const Project* const project = system_.project_on(id);
+    const fs::path folder = project != nullptr ? project->folder : filled("{data}", id, at);
+    fs::path path = (folder / filled(name, id, at)).lexically_normal();
     if (!path.has_filename()) at.complain(in_quotes(name) + " is not the name of a file");
     return path;
   }
@@ -699,7 +769,7 @@ class SystemReader {
 }  // namespace
 
 Words faults_to_leave_out() {
-  Words known{"power_loss", "kept_cache"};
+  Words known{"power_loss", "kept_cache", kFirstStart};
   for (const FaultRow& row : kFaultRows) known.push_back(row.word);
   return known;
 }
@@ -716,7 +786,7 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
       offers.may_keep_cache = false;
     else if (row != kFaultRows.end())
       all |= bit_of(row->kind);
-    else
+    else if (name != kFirstStart)
       at.complain("there is no fault " + in_quotes(name) + did_you_mean(name, known) +
                   " (faults: " + joined(known) + ")");
   }
@@ -735,6 +805,7 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
 
 void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
   leave_out(names, at, system.offers);
+  if (std::ranges::count(names, kFirstStart) > 0) system.why_always_warm = kFirstStartIsLeftOut;
   for (Role& role : system.roles) leave_out(names, at, role.offers);
 }
 

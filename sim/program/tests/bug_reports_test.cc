@@ -126,6 +126,26 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a script judges bodies as the system
   CHECK(run("bash bug.repro.sh") == 2);
 }
 
+TEST_CASE_FIXTURE(BugReports,
+                  "bug reports: real runs and scripts have a private view of a project") {
+  const bool has_clients = has_system_tools({"curl", "python3"});
+  if (!can_run_scripts() || !has_clients || !can_mount_images()) return;
+  write("server.py", kLogServer);
+  REQUIRE(run("sed -i 's/file=log/&, flush=True/' server.py; mkdir n1; echo old | tee n1/log "
+              ">starts") == 0);
+  write("system.json", R"({"project": ".", "hide": "n1/log", "nodes": 1, "warm_up_ms": 100,
+      "run": "echo >>starts && cd n1 && { cat; kill $$; } | /usr/bin/python3 ../server.py",
+      "promises": "keeps_writes", "recover_within_ms": 1000, "client": {
+      "write": "PUT http://{address}:8080/{key} {value}",
+      "read": "GET http://{address}:8080/{key}"}})");
+  write_scenario(kPowerLoss);
+  report();
+  CHECK(says("CONFIRMED"));
+  CHECK((script_shows_it() && needs_root()));
+  CHECK(run("sed -i 's/flush=True)/&; os.fsync(log)/' server.py; bash bug.repro.sh") == 0);
+  CHECK(text_of("n1/log") + text_of("starts") == "old\nold\n");
+}
+
 TEST_CASE_FIXTURE(BugReports, "bug reports: the read between a kill and a power loss is a step") {
   if (!can_run_scripts() || !can_mount_images()) return;
   make_store();

@@ -88,7 +88,7 @@ TEST_CASE("clients: one that can't start is started once") {
   programs.write("client.sh", "");
   CHECK(programs.run("$Q sweep --client 'sh client.sh' -- sleep 99") == 2);
   CHECK(programs.says("client.sh: No such file"));
-  CHECK(programs.says("That is {here}/client.sh"));
+  CHECK(programs.says(R"("project": ".")"));
   CHECK(programs.err.find("flush") == std::string::npos);
   CHECK(programs.err.find("asks:") == programs.err.rfind("asks:"));
 }

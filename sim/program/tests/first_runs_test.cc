@@ -120,7 +120,7 @@ TEST_CASE_FIXTURE(OneHost, "first runs: nodes that never talk, but take writes, 
   CHECK_MESSAGE(sweep("", keys, "s.json --seeds 3 --deny idle_node") == 0, out, err);
 }
 
-TEST_CASE_FIXTURE(OneHost, "first runs: a refusal with the status 200 needs `confirmed_body`") {
+TEST_CASE_FIXTURE(OneHost, "first runs: a refusal with the status 200 confirms no write") {
   Json client{{"write", "GET http://127.0.0.1:7002/set/{key}/{value}"},
               {"read", "GET http://127.0.0.1:7002/get/{key}"},
               {"value", "/value"}};
@@ -128,6 +128,7 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a refusal with the status 200 needs `con
   CHECK(says("has an error"));
   client["write"] = "GET http://127.0.0.1:700{id}/set/{key}/{value}";
   client["read"] = "GET http://127.0.0.1:700{id}/get/{key}";
+  CHECK_MESSAGE(sweep("", {{"client", client}}, "calm --seeds 9") == 0, out, err);
   client["confirmed_body"] = "value";
   CHECK_MESSAGE(sweep("", {{"client", client}}, "calm --seeds 9") == 0, out, err);
   client["confirmed_body"] = "(";
@@ -139,16 +140,16 @@ TEST_CASE_FIXTURE(OneHost, "first runs: pasted commands and the skeleton's own e
   REQUIRE_MESSAGE(run("$Q init --node '$ ./primary 1 7000 joins first &' "
                       "--node './primary 2 7000 \\\n joins' --node './primary 3 7000 joins'") == 0,
                   err);
-  CHECK(Json::parse(text_of("system.json")) == Json::parse(R"({"nodes": 3,
+  CHECK(Json::parse(text_of("system.json")) == Json::parse(R"({"project": ".", "nodes": 3,
       "run": "./primary {id} 7000 joins", "start_apart_ms": 5000,
       "node-1": {"run": "./primary 1 7000 joins first", "server": "127.0.0.1:7000"},
       "node-2": {"server": "127.0.0.1:7001"}, "node-3": {"server": "127.0.0.1:7002"},
-      "client": "python3 ./client.py tcp {server}"})"));
+      "client": "python3 {here}/client.py tcp {server}"})"));
   const std::string quorate = "PATH=/usr/bin:$PATH $Q ";
   CHECK((run(quorate + "init --measure system.json") == 2 && says("write() is not filled in")));
   REQUIRE(run("sed -i '/kv.Client/d; /raise NotImplemented/d; s/#   //' client.py") == 0);
   REQUIRE_MESSAGE(run(quorate + "init --measure system.json") == 0, err);
-  CHECK(Json::parse(text_of("system.json"))["without"] == "crash");
+  CHECK_FALSE(Json::parse(text_of("system.json")).contains("without"));
   CHECK_MESSAGE(run(quorate + "sweep calm system.json --seeds 1 --jobs 1 --deny idle_node") == 0,
                 out, err);
   run("for seed in 0 1; do " + quorate + "replay calm system.json --trace --seed $seed; done");
@@ -163,7 +164,7 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile becomes one command, with its
         "c: ../primary 3 7001 -c=3.conf --peers=1=:7001,2=:7002\n");
   REQUIRE_MESSAGE(run("$Q init sub/Procfile") == 0, err);
   CHECK(Json::parse(text_of("system.json"))["run"] ==
-        "./primary {id} 7001 -c={here}/sub/{id}.conf --peers={others:{id}=:700{id}}");
+        "../primary {id} 7001 -c={id}.conf --peers={others:{id}=:700{id}}");
   CHECK(lacks("start_apart_ms"));
   write("Procfile", "a: ./primary 1 $PORT\nb: ./primary 1 ${PORT}\n");
   CHECK((run("$Q init Procfile --out ports.json") == 0 && says("127.0.0.1:5100")));
@@ -175,19 +176,30 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile becomes one command, with its
   CHECK(says("2:n1+n3 {others:a}"));
 }
 
-TEST_CASE_FIXTURE(OneHost, "first runs: pasted commands find the code of their own folder") {
-  REQUIRE(run("mkdir kv && touch kv/main.py kv/Main.class") == 0);
-  for (const char* const name : {"python3", "java"})
-    write(name, "#!/bin/sh\nexec ${0%/*}/primary 1 7001\n");
+TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile gets .env, and its worker hides no server") {
+  write(".env",
+        "\xEF\xBB\xBFPORT=7101\r\n# a comment\r\n\r\nexport WORD=\"hush \\\"hush\"\r\nID=1 # "
+        "one\r\n");
+  write("kv.procfile",
+        "worker: [ ${#WORD} = 10 ] && cat\n"
+        "a: ./primary $ID $PORT\nb: sleep 9 && ./primary $ID $PORT\n");
+  REQUIRE_MESSAGE(run("$Q init kv.procfile --not-secret ID") == 0, err);
+  const Json system = Json::parse(text_of("system.json"));
+  CHECK(system.at("env") == Json{{"ID", "1"}, {"WORD", "{secret:WORD}"}});
+  CHECK((text_of(".quorate-secrets/WORD") == "hush \"hush\n" && lacks("hush")));
+  CHECK(system.at("clients_ask") == "node");
+  CHECK(system.at("roles").at("node").at("nodes") == 2);
+  CHECK(system.at("roles").at("node").at("server") == "127.0.0.1:7301");
+}
+
+TEST_CASE_FIXTURE(OneHost,
+                  "first runs: a pasted line only loses what puts it into the background") {
   for (const auto& [pasted, line] :
-       {std::pair{"./python3 -m kv.main", "PYTHONPATH={here} ./python3 -m kv.main"},
-        {"./python3 -m http.server", "./python3 -m http.server"},
-        {"./java -ea kv.Main", "CLASSPATH={here} ./java -ea kv.Main"},
-        {"./java -cp .:lib/*:/opt/a kv.Main", "./java -cp {here}:{here}/lib/*:/opt/a kv.Main"},
+       {std::pair{"./primary 1 7001 --mode node", "./primary 1 7001 --mode node"},
+        {"(cd . && ./primary 1 7001 >log)", "(cd . && ./primary 1 7001 >log)"},
         {"nohup ./primary 1 7001 > 1.log 2>&1 &", "./primary 1 7001"},
-        {"./primary 1 7001 \"a > b\" &>>1.log", "./primary 1 7001 'a > b'"}}) {
-    REQUIRE_MESSAGE(run("chmod +x python3 java; rm -f system.json; $Q init --node '" +
-                        std::string(pasted) + "'") == 0,
+        {"./primary 1 7001 \"a > b\" &>>1.log", "./primary 1 7001 \"a > b\""}}) {
+    REQUIRE_MESSAGE(run("rm -f system.json; $Q init --node '" + std::string(pasted) + "'") == 0,
                     err);
     CHECK(Json::parse(text_of("system.json"))["run"] == line);
   }

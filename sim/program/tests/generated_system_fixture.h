@@ -25,6 +25,7 @@ class GeneratedSystem {
     plant_bug();
     is_sharded = is_drawn(25);
     for (Json* const system : {&sound, &buggy}) {
+      if (seed % 3 == 2) add(*system, R"("project": ".", "hide": "log")");
       if (seed % 4 == 1) add(*system, R"("start_apart_ms": 20)");
       // Only in a system with roles can clients reach the store through every node they ask.
       if (seed % 2 == 0 && has_roles() &&

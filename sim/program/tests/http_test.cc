@@ -89,6 +89,14 @@ TEST_CASE("http: the story shows a redirect, and the answer that was taken for n
   CHECK(programs.says("follows a redirect (307) to http://node-1:8080\n"));
 }
 
+TEST_CASE("http: a lost write shows the answer that has confirmed it") {
+  Programs programs;
+  make_nodes(programs,
+             R"(if (is_put) { reply("200 OK"), dprintf(client, "{\"ok\":false}"); continue; })");
+  CHECK(programs.run_filtered("$Q replay calm system.json", "tr -s ' \\n' ' '") == 1);
+  CHECK(programs.says(R"(status 200: {"ok":false})"));
+}
+
 TEST_CASE("http: init takes no status for `missing` that may stand for an error") {
   Programs programs;
   const auto init = [&](const std::string& status, bool do_followers_fail) {
@@ -100,7 +108,7 @@ TEST_CASE("http: init takes no status for `missing` that may stand for an error"
   };
   CHECK(init("400", false));
   CHECK_FALSE(init("400", true));
-  CHECK(programs.says("so does a read of a written key at node-2"));
+  CHECK(programs.says("looks like an error"));
   CHECK_FALSE(init("500", false));
   CHECK(programs.says(R"(give the client "missing": [500])"));
 }

@@ -67,13 +67,14 @@ TEST_CASE("init: the printed command sweeps a server that speaks RESP, and no fi
   programs.compile("node", "node.c");
   REQUIRE(programs.run("$Q init -- ./node node.c --conf=node.c 'a b' missing") == 0);
   const std::string system = R"({
+  "project": ".",
   "nodes": 1,
-  "run": "./node ./node.c --conf={here}/node.c 'a b' missing",
-  "client": "resp://127.0.0.1:6379",
-  "without": "crash"
+  "run": "./node node.c --conf=node.c 'a b' missing",
+  "client": "resp://127.0.0.1:6379"
 }
 )";
   CHECK(programs.text_of("system.json") == system);
+  CHECK(programs.says(R"("without")"));
   const std::string next = programs.out.substr(programs.out.rfind("Next:\n") + 6);
   CHECK(programs.run(next.substr(0, next.size() - 1) + " calm --seeds 2") == 0);
   CHECK(programs.run("$Q init -- ./node") == 2);
@@ -95,7 +96,8 @@ TEST_CASE("init: finds the HTTP request that reads back, though RESP kills the s
   CHECK(programs.says("No usual HTTP request"));
   CHECK(programs.run("$Q sweep other.json") == 2);
   CHECK(programs.says("/client/write: fill in this request"));
-  CHECK(programs.run("sed -i s,/FILL_IN,, other.json && $Q init --measure other.json") == 0);
+  CHECK(programs.run("sed -i s,/FILL_IN,, other.json && $Q init --measure other.json") == 2);
+  CHECK(programs.says("but a read then gets: 200 constant"));
 }
 
 TEST_CASE("init: tells a write that is synced from one that is not, and a slow start") {
@@ -124,7 +126,7 @@ TEST_CASE("init: follows redirects, notes unusual statuses, and crashes a server
     else fputs(strcpy(value, strrchr(all, '\n') + 1), log), dprintf(client, "HTTP/1.0 303\n\n");
     break)");
   REQUIRE(programs.run("$Q init --out s.json -- ./node") == 0);
-  CHECK(programs.says("It holds /data/log open"));
+  CHECK(programs.says("It holds log open"));
   programs.run("tr -d ' \n' <s.json");
   CHECK(programs.says(R"("confirmed":[303],"missing":[410])"));
   CHECK_FALSE(has(programs.out, "without"));
@@ -141,17 +143,28 @@ TEST_CASE("init: waits for a server that serves late, and applies each write lat
   CHECK(programs.says("A write was confirmed, and read back."));
 }
 
+TEST_CASE("init: a write that timed out, and lands after the confirmed one, is no slow start") {
+  Programs programs;
+  programs.make_server("int writes = 0;", R"(static char got[99] = "+";
+    if (!strstr(in, "SET")) answer = got;
+    else if (++writes != 2) sscanf(in, "*3 $3 SET $2 k1 $%*d %s", got + 1), strcat(got, "\r\n");
+    if (writes == 1) answer = "")");
+  REQUIRE(programs.run("$Q init --measure system.json") == 0);
+  CHECK_FALSE(has(programs.text_of("system.json"), "warm_up_ms"));
+}
+
 TEST_CASE("init: a server that ends, or that no client can reach, gets its last lines") {
   Programs programs;
   programs.compile_main(kMute);
   for (const auto& [command, message] :
        {std::pair{"sh -c 'echo is up; exit 3'", "has exited with code 3"},
         {"sh -c 'echo is up; sleep 999'", "listens on no port"},
-        {"./node 1 /", "listens only on /run/s"},
-        {"./node 1 127.0.0.1 {addresses}", "listens only on 127.0.0.1:7000"}}) {
+        {"./node 1 /", "listens on /run/s"},
+        {"./node 1 127.0.0.1 {addresses}", "listens on 127.0.0.1:7000"}}) {
     CHECK(programs.run(std::string("$Q init -- ") + command) == 2);
     CHECK(programs.says(message));
     CHECK(programs.says("| is up\n"));
+    CHECK(programs.run("rm system.json") == 0);
   }
   CHECK(programs.run("$Q init") == 2);
   CHECK(programs.run("test -e system.json") == 1);
@@ -165,7 +178,7 @@ TEST_CASE("init: a skipped shim and a tool that builds first are named when the 
   CHECK(programs.err.find("version manager") == std::string::npos);
   for (const std::string command :
        {"init -- go run .", "init --node 'go run . a' --node 'go run . b c'", "run -- go run ."}) {
-    CHECK(programs.run("PATH=$PWD/shims:$PWD/tools:$PATH $Q " + command) != 0);
+    CHECK(programs.run("rm system.json; PATH=$PWD/shims:$PWD/tools:$PATH $Q " + command) != 0);
     CHECK(programs.says("shims/go is only a version manager's script"));
     CHECK(programs.says("Build it first"));
   }
@@ -190,18 +203,37 @@ constexpr const char* kTwoPorts = R"(
     dprintf(client, "HTTP/1.0 %d\r\n\r\n%s", fits ? 200 : 404, value), close(client);
   })";
 
-TEST_CASE("init: tries the other way to start if no write works, and tells two HTTP ports apart") {
+TEST_CASE("init: tells two HTTP ports apart") {
   Programs programs;
   programs.compile_main(kTwoPorts);
-  REQUIRE(programs.run("$Q init --node './node 1 /k1 a' --node './node 2 /k1'") == 0);
+  REQUIRE(programs.run("$Q init --node './node 1 /k1' --node './node 2 /k1'") == 0);
   CHECK(programs.says("A write was confirmed"));
   CHECK_FALSE(has(programs.text_of("system.json"), "start_apart_ms"));
   REQUIRE(programs.run("$Q init --out s.json --node './node 1 /own' --node './node 2 /own'") == 0);
   CHECK(programs.says(R"("server": "127.0.0.1:800{id}")"));
-  CHECK(programs.says("change that if 127.0.0.1:7001"));
+  CHECK(programs.says("127.0.0.1:7001, and speaks HTTP"));
   CHECK(programs.run("sed -i 's/FILL_IN/own/; s/:800/:700/' s.json && $Q init --measure s.json") ==
         2);
-  CHECK(programs.says("node-1 listens on 127.0.0.1:8001"));
+  CHECK(programs.says("node-1 listens on 127.0.0.1:7001, 127.0.0.1:8001"));
+}
+
+TEST_CASE("init: a failed start leaves a file, with which --measure goes on") {
+  Programs programs;
+  programs.write("node.c", Programs::kStore + std::string("int main(void) { serve(); }"));
+  programs.compile("node", "node.c");
+  CHECK(programs.run("$Q init --node 'cd n1 && echo ERROR: no peer && ../node'") == 2);
+  REQUIRE_MESSAGE(programs.run("mkdir n1 && $Q init --measure system.json") == 0, programs.err);
+  CHECK(has(programs.err, "node-1  ERROR: no peer"));
+  CHECK(has(programs.text_of("system.json"), "resp://127.0.0.1:6379"));
+}
+
+TEST_CASE("init: requests to fill in go to the port that speaks HTTP, not to a silent one") {
+  Programs programs;
+  programs.compile_main(kMute);
+  REQUIRE(programs.run("mv node mute") == 0);
+  programs.compile_main(kHttpServer);
+  REQUIRE(programs.run("$Q init --node './mute 1 0.0.0.0 & ./node PATCH %s'") == 0);
+  CHECK(has(programs.text_of("system.json"), "127.0.0.1:8080/FILL_IN"));
 }
 
 TEST_CASE("init: another protocol gets a client's skeleton, which runs") {
@@ -209,10 +241,10 @@ TEST_CASE("init: another protocol gets a client's skeleton, which runs") {
   programs.compile_main(kMute);
   programs.write("client.py", "mine");
   REQUIRE(programs.run("$Q init --out udp.json -- ./node 2 0.0.0.0") == 0);
-  CHECK(programs.says(R"("python3 ./client2.py udp {server}")"));
+  CHECK(programs.says(R"("python3 {here}/client2.py udp {server}")"));
   CHECK(programs.text_of("client.py") == "mine");
   REQUIRE(programs.run("$Q init -- ./node 1 {address}") == 0);
-  CHECK(programs.says(R"("python3 ./client3.py tcp {server}")"));
+  CHECK(programs.says(R"("python3 {here}/client3.py tcp {server}")"));
   CHECK(programs.says(R"("server": "{address}:7000")"));
   if (programs.run("test -x /usr/bin/python3") != 0) {
     MESSAGE("skipped: python3 is not installed");

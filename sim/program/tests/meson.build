@@ -2,13 +2,14 @@
 end_to_end_tests += {'sim/program/tests': [
   'aftermath', 'applications', 'assertions', 'bench', 'bug_reports', 'calls', 'catch_ups', 'causes',
   'choices', 'clients', 'compose', 'conformance', 'containers', 'crashes', 'disks', 'drills',
-  'elsewhere', 'examples', 'ext4', 'fault_effects', 'file_system', 'first_runs',
+  'elsewhere', 'examples', 'ext4', 'fault_effects', 'file_system', 'first_runs', 'first_starts',
   'generated_systems', 'hangs', 'holds', 'http', 'image_archives', 'init', 'inside',
   'installed_files', 'instruction_length', 'job_queues', 'known', 'limits', 'lives', 'log_lines',
   'lost_processes', 'machines', 'network', 'own_checks', 'own_solution', 'own_store', 'packs',
-  'printed_commands', 'program_format', 'programs', 'real', 'recovery', 'request_kinds', 'results',
-  'roles', 'runtimes', 'sabotage', 'screens', 'searches', 'sites', 'starts', 'streams', 'swarms',
-  'system_file', 'tours', 'varied_machines', 'verdicts', 'warm_up', 'working_nodes', 'workloads']}
+  'printed_commands', 'program_format', 'programs', 'projects', 'real', 'recovery', 'request_kinds',
+  'results', 'roles', 'runtimes', 'sabotage', 'screens', 'searches', 'sites', 'starts', 'streams',
+  'swarms', 'system_file', 'tours', 'varied_machines', 'verdicts', 'warm_up', 'working_nodes',
+  'workloads']}
 slow_tests += {'sim/program/tests': [
   'applications', 'bench', 'bug_reports', 'catch_ups', 'clients', 'conformance', 'crashes', 'disks',
   'drills', 'elsewhere', 'examples', 'generated_systems', 'hangs', 'holds', 'image_archives',

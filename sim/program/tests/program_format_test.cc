@@ -80,6 +80,8 @@ TEST_CASE("program format: each key that programs read changes the runs") {
     if (key == "cluster.distinct_pids" || key == "cluster.warm_up" ||
         key == "network.unreachable_percent")
       continue;
+    // It needs a warm-up: see first_starts_test.cc.
+    if (key == "cluster.first_start") continue;
     // These need a period: see aimed_faults_test.cc.
     if (key == "workload.burst" || key == "workload.overdue_writes") continue;
     // It needs a busy socket: see machines_test.cc.

@@ -358,7 +358,7 @@ TEST_CASE("programs: one that can't run gets a sentence and exit code 4") {
 TEST_CASE("programs: a set-up that fails is shown with its last lines") {
   Programs programs;
   programs.make_server("", "", R"(, "setup": "sh -c 'echo the cause; echo giving up; exit 3'")");
-  CHECK(programs.run("$Q sweep --system system.json") == 4);
+  CHECK(programs.run("$Q sweep --system system.json") == 2);
   CHECK(programs.says("in the set-up, sh on node-1 has exited with code 3"));
   CHECK(programs.says("sh| the cause\n"));
 }

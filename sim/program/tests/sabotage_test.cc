@@ -78,6 +78,7 @@ const std::vector<Column> kColumns{
     {R"("run": ["sleep 9999", "./saboteur serve BUG"])",
      R"({"at_ms": 1, "fault": "kill_process", "node": "node-1", "for_ms": 20})"},
     {R"("files": {"log": ""})"},
+    {R"("project": ".", "hide": "log", "run": "cd . && ./saboteur serve BUG")"},
     {R"("choose": {"name": ["a", "b"]}, "env": {"NAME": "{name}"})"},
     {R"("setup": "touch log")"},
     {R"("init": "true")"},

@@ -454,7 +454,7 @@ TEST_CASE("swarms: a program behind a link that nodes do not see is refused with
   programs.write("s.json", R"({"nodes": 1, "run": "{here}/near/sleep 999", "finally": "true"})");
   CHECK(programs.run(R"sh(hidden=$(mktemp -d -p /tmp); trap 'rm -r "$hidden"' EXIT
       ln -s /usr "$hidden/link"; ln -s "$hidden/link/bin" near
-      $Q replay calm --system s.json)sh") == 4);
+      $Q replay calm --system s.json)sh") == 2);
   CHECK(programs.says("a link on the way to it lies in a folder that nodes do not see"));
 }
 

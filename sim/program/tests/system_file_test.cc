@@ -108,7 +108,7 @@ TEST_CASE("system file: {here} is its folder, whatever that is called") {
   CHECK(programs.says("grep| found\n"));
   trace_with(programs, R"("nodes": 1, "run": "grep -rh . ./sub")", "it's here");
   CHECK(programs.run("$Q sweep \"it's here/system.json\"") == 2);
-  CHECK(programs.says("That is {here}/sub"));
+  CHECK(programs.says(R"("project": ".")"));
 }
 
 TEST_CASE("system file: init is tried until it succeeds, once and with the servers up") {
@@ -120,7 +120,7 @@ TEST_CASE("system file: init is tried until it succeeds, once and with the serve
       R"({"at_ms": 5, "fault": "crash", "node": "node-1", "restart_after_ms": 1})");
   CHECK(programs.run_without_reads("$Q sweep s.json system.json --seeds 3") == 0);
   programs.make_server(server, request, R"(, "init": "cat never")");
-  CHECK(programs.run("$Q sweep s.json system.json") == 4);
+  CHECK(programs.run("$Q sweep s.json system.json") == 2);
   CHECK(programs.says("`init` fails again and again: cat on node-1 has exited with code 1"));
   CHECK(programs.says("never: No such file"));
 }

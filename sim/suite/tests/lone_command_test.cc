@@ -49,7 +49,7 @@ TEST_CASE("run: the command sees the current folder, and leaves nothing in it") 
   CHECK(programs.run(
             "$Q run -- A=set sh -c 'cp old new && cat new && echo $A && sleep 99 & wait'") == 0);
   CHECK(programs.out == "seen\nset\n");
-  CHECK(programs.run("$Q run -- sh -c 'echo lost >old'") != 0);
+  CHECK(programs.run("$Q run -- sh -c 'echo lost >old && mkdir /opt/quorate-app'") == 0);
   CHECK(programs.text_of("old") == "seen\n");
   CHECK_FALSE(std::filesystem::exists(programs.path() / "new"));
 }
