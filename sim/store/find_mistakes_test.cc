@@ -123,7 +123,7 @@ TEST_CASE("find_mistakes: several starts, each finds what a search begun there f
 }
 
 TEST_CASE("find_mistakes: found from a later start only, tells of that one and has no median") {
-  FindOptions options = within(1, "counts_what_hello_says");
+  FindOptions options = within(1, "counts_foreign_ack");
   options.starts = 1000;
   const reports::MistakeResult result =
       find_mistakes(StoreKind(), general_swarm(), options).mistakes[0];

@@ -92,7 +92,7 @@ TEST_CASE(
     "eventually_converges: nothing written, and all have what the leader has as soon as it "
     "serves") {
   Judged judged;
-  CHECK(judged.waits_for() == "the leader to serve clients");
+  CHECK(judged.waits_for() == "the leader to learn whether it has lost records");
   CHECK(judged.until(50).has_converged());
 }
 

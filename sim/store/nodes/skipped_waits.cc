@@ -56,7 +56,7 @@ int SkippedWaits::absent_peers(const World& world, NodeId node) const {
 std::string SkippedWaits::remark() const {
   if (wait_ == nullptr) return {};
   return std::string("a real node would have waited ") + wait_ +
-         ": set cluster.doubt_timeout_ms to " +
+         ": its cluster.doubt_timeout_ms is " +
          std::to_string(NodeConfig().doubt_timeout.us() / 1000);
 }
 

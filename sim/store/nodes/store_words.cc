@@ -153,9 +153,10 @@ std::string gets_words(const Request& request, const Answer& answer, Duration to
              (is_read ? ": " + name + " was not read"
                       : ": whether " + name + " has changed is unknown");
     case Outcome::error:
-      return "is refused" + after + ": " + name + (is_read ? " was not read" : " has not changed");
+      return (answer.reply ? "is refused" : "gives up") + after + ": " + name +
+             (is_read ? " was not read" : " has not changed");
     case Outcome::lost:
-      return "has no answer" + after +
+      return "has no result" + after +
              (is_read ? "" : ": whether " + name + " has changed is unknown");
   }
   return "?";

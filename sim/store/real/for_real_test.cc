@@ -56,6 +56,7 @@ TEST_CASE("for real: the scenarios of the folder, these can be made") {
                                   "adopted_log_never_comes",
                                   "adopts_a_log_that_begins_with_a_snapshot",
                                   "asks_alone_who_never_returns",
+                                  "clean_stop_leaves_no_doubt",
                                   "client_of_a_follower",
                                   "counters_and_appends",
                                   "crc_failure_of_an_ack",
@@ -79,8 +80,10 @@ TEST_CASE("for real: the scenarios of the folder, these can be made") {
                                   "leader_away_for_half_a_minute",
                                   "leader_gone_right_after_a_snapshot",
                                   "leader_restarts_alone",
+                                  "leaders_messages_are_lost",
                                   "longer_log_of_an_older_generation",
                                   "mark_beyond_what_is_verified",
+                                  "member_misses_the_first_start",
                                   "messages_of_two_generations_ago",
                                   "one_way_partition",
                                   "partition_isolates_the_leader",
@@ -91,6 +94,7 @@ TEST_CASE("for real: the scenarios of the folder, these can be made") {
                                   "redis_wait_and_failover",
                                   "rejoin_after_five_missed_records",
                                   "restore_source_goes_away",
+                                  "same_value_twice",
                                   "sizes_at_their_limits",
                                   "slow_ack_500ms",
                                   "snapshot_catches_up",
@@ -135,8 +139,8 @@ TEST_CASE("for real: snapshots, can be played, and a log that was cut can still 
       return decided.about == record && decided.words != kInSnapshot;
     });
   };
-  CHECK_FALSE(tells("the record LSN=8 of node-3"));
-  CHECK(tells("the record LSN=9 of node-3"));
+  CHECK_FALSE(tells("the record LSN=7 of node-3"));
+  CHECK(tells("the record LSN=8 of node-3"));
 }
 
 TEST_CASE("for real: a moment within a turn, can't be met but by the relay") {

@@ -68,7 +68,7 @@ const Caught kCaught[] = {
     {"longer_log_of_an_older_generation", "compares_lsn_first", kComplete},
     {"longer_log_of_an_older_generation", "refuses_only_if_both_are_older", kComplete},
     {"mark_beyond_what_is_verified", "believes_whole_mark", kBacked},
-    {"messages_of_two_generations_ago", "believes_older_generation", "always_committed_stays"},
+    {"messages_of_two_generations_ago", "believes_older_generation", "always_hears_sound_peers"},
     {"mysql_semi_sync_phantom_read", "leader_applies_at_once", kBacked},
     {"no_room_for_the_adopted_log", "adopts_nothing", kComplete},
     {"partition_isolates_the_leader", "leads_alone", "always_has_majority"},
@@ -117,7 +117,7 @@ const Caught kCaught[] = {
     {"delete_asked_again_after_a_snapshot", "snapshot_forgets_sessions", kSnapshot},
     {"no_room_to_install_a_snapshot", "acks_before_sync", kAckIsTrue},
     {"state_after_a_refused_snapshot", "acks_before_sync", kAckIsTrue},
-    {"ships_dropped_for_a_snapshot", "drops_unsent_bytes", "always_mark_is_backed"},
+    {"ships_dropped_for_a_snapshot", "drops_unsent_bytes", "always_hears_sound_peers"},
     {"first_entry_shown_again", "acks_before_sync", kAckIsTrue},
     {"heartbeats_amid_ships", "acks_before_sync", kAckIsTrue},
     {"long_tail_of_a_deposed_leader", "follower_keeps_its_own", kLogsAgree},
@@ -135,7 +135,7 @@ const Caught kCaught[] = {
     {"adopts_a_long_log", "adopts_nothing", kComplete},
     {"read_in_front_of_an_own_write", "reads_ahead_of_writes", "always_answers_in_order"},
     {"ack_and_vote_in_one_turn", "votes_before_durable", kOneVote},
-    {"snapshot_over_a_longer_tail", "install_keeps_own_generation", "eventually_converges"},
+    {"snapshot_over_a_longer_tail", "install_keeps_own_generation", "always_hears_sound_peers"},
     {"snapshot_over_a_longer_tail", "refuses_snapshot_within_its_log", "eventually_converges"},
     {"leader_gone_right_after_a_snapshot", "install_stays_damaged", "eventually_converges"},
     {"answer_for_an_earlier_life", "answers_an_earlier_life", "always_ok_is_committed"},
@@ -148,7 +148,9 @@ const Caught kCaught[] = {
     {"read_behind_a_round", "reads_unconfirmed", kLinear},
     {"all_machines_lose_power", "acks_before_sync", kAckIsTrue},
     {"each_leader_is_cut_off", "acks_unverified", kAckIsTrue},
-    {"led_again", "believes_older_generation", "always_committed_stays"},
+    {"clean_stop_leaves_no_doubt", "votes_without_doubt", "expect_answers"},
+    {"member_misses_the_first_start", "empty_node_votes", "expect_answers"},
+    {"led_again", "believes_older_generation", "always_hears_sound_peers"},
 };
 
 }  // namespace

@@ -137,7 +137,8 @@ TEST_CASE("expectations: no built-in scenario counts an added request") {
   for (const auto& [name, text] : built_in_scenarios()) {
     const Scenario scenario = read_scenario_text(text, std::string(name));
     if (scenario.expect == ExpectSpec() || !scenario.workload.operations.empty()) continue;
-    CHECK_MESSAGE(runner.run(scenario, scenario.seed).coverage.observations.empty(), scenario.file);
+    CHECK_MESSAGE(warning_lines(runner.run(scenario, scenario.seed).coverage.observations).empty(),
+                  scenario.file);
   }
 }
 

@@ -67,10 +67,10 @@ TEST_CASE("explore: a mistake, breaks with as few faults as it can, once written
       {"ok_before_quorum", 0, "always_ok_is_on_quorum"},
       {"skips_crc", 1, "always_logs_agree"},
       {"restarts_timeout", 1, "always_wait_ends_in_time"},
-      {"keeps_generation", 1, "always_ok_is_on_quorum"},
+      {"keeps_generation", 1, "eventually_converges"},
       {"retries_failed_sync", 1, "always_ok_is_on_quorum"},
       {"follower_keeps_its_own", 1, "always_ack_is_durable"},
-      {"votes_for_older_log", 1, "always_leader_is_complete"},
+      {"votes_for_older_log", 1, "always_vote_is_earned"},
       {"keeps_torn_tail", 2, "always_recovery_is_honest"},
   };
   for (const Case& tried : cases) {

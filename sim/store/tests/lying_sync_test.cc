@@ -39,6 +39,7 @@ int copies_left(Profile profile) {
   REQUIRE(copies() == 3);
 
   world.disk(leader).durable = really_durable;
+  live.servers.apply(effects::PowerOff{leader});
   world.lose_power(leader, ByteCount(), 0, 0, witness);
   world.start(leader, witness);
   pass(milliseconds(2000));

@@ -88,7 +88,7 @@ leader > client-1: OK
 TEST_CASE("picture: a violation that is found late ends the picture at its own time") {
   const StoreKind kind = store_with("follower_reads_behind");
   for (const bool goes_on : {false, true}) {
-    const reports::Page page = page_for(swarm_for(Profile::replicated_log), kind, 28, goes_on);
+    const reports::Page page = page_for(swarm_for(Profile::replicated_log), kind, 40, goes_on);
     const Diagram diagram = diagram_of(page);
     CHECK(std::ranges::is_sorted(diagram.items, {}, &Diagram::Item::at_us));
     CHECK((diagram.items.back().at_us == page.violated_at_us) == !goes_on);
@@ -191,7 +191,7 @@ TEST_CASE("picture: idle time and its heartbeats take one row") {
 
 TEST_CASE("picture: the story of a long run fits a screen, and marks the wrong answer") {
   const reports::Page page =
-      page_for(swarm_for(Profile::replicated_log), store_with("follower_reads_behind"), 28);
+      page_for(swarm_for(Profile::replicated_log), store_with("follower_reads_behind"), 40);
   const Diagram story = diagram_of(page);
   CHECK(story.items.size() <= 36);
   CHECK(lines_of(story).find("WRONG ANSWER: ") != std::string::npos);
@@ -201,7 +201,7 @@ TEST_CASE("picture: the story of a long run fits a screen, and marks the wrong a
 
 TEST_CASE("picture: of several replies that arrive together, the right one is marked as wrong") {
   Diagram diagram = diagram_of(
-      page_for(swarm_for(Profile::replicated_log), store_with("follower_reads_behind"), 28));
+      page_for(swarm_for(Profile::replicated_log), store_with("follower_reads_behind"), 40));
   std::erase_if(diagram.items, [](const auto& item) { return item.tone != Diagram::Tone::wrong; });
   REQUIRE(diagram.items.size() == 3);  // the reply, the answer and the violation
   CHECK(diagram.items[1].lines[0].text.ends_with(" returns " + diagram.items[0].lines[0].text));

@@ -24,7 +24,7 @@ TEST_CASE("rare runs: damage is beyond the budget once the snapshot that covered
       {"fault": "crash", "at_ms": 280, "node": "node-1", "restart_after_ms": 0},
       {"fault": "damage_disk", "at_ms": 200, "node": "node-1"},
       {"fault": "crash", "at_ms": 260, "node": "node-1", "restart_after_ms": 12, "kills": true}],
-    "expect": {"ok": 5}})");
+    "expect": {"ok": 6}})");
 }
 
 TEST_CASE("rare runs: a mismatch and an older ack in one turn leave no gap") {

@@ -195,16 +195,16 @@ TEST_CASE("run: a record whose ship was withheld with one that the disk refused,
   Scenario scenario = five();
   scenario.cluster.followers = {1, 1};
   scenario.network = {{{500, 500}, Distribution::uniform}, 0, 0, 0};
-  scenario.workload.operations = {{2, 1, OperationKind::set, "a", "1"},
-                                  {4, 2, OperationKind::set, "b", "2"},
-                                  {5, 3, OperationKind::set, "c", "3"}};
+  scenario.workload.operations = {{52, 1, OperationKind::set, "a", "1"},
+                                  {74, 2, OperationKind::set, "b", "2"},
+                                  {75, 3, OperationKind::set, "c", "3"}};
   FaultEntry slow =
-      fault(FaultKind::slow_disk, "follower-1", 0);  // it is asked, and takes its time
-  slow.for_ms = 10;
-  slow.by_us = 20'000;
-  FaultEntry full = fault(FaultKind::disk_full, "leader", 4);
+      fault(FaultKind::slow_disk, "follower-1", 50);  // it is asked, and takes its time
+  slow.for_ms = 20;
+  slow.by_us = 40'000;
+  FaultEntry full = fault(FaultKind::disk_full, "leader", 74);
   full.for_ms = 6;
-  scenario.faults = {slow, full};
+  scenario.faults = {fault(FaultKind::cut, "follower-1", 50), slow, full};
   scenario.expect.ok = Range{1, 1};
   scenario.expect.error = Range{2, 2};
   CHECK(verdict(scenario) == "");
@@ -382,7 +382,7 @@ TEST_CASE("run: a leader that has no room for its first generation when it is ba
   const Narrated told(scenario);
   const RunResult& outcome = told.outcome;
   CHECK((!outcome.violated() && outcome.answers.ok == 1));
-  CHECK(told.lines_with("leader: enters generation 1") == 2);  // the first one was lost
+  CHECK(told.lines_with("leader: enters generation 1") == 1);
   CHECK(told.lines_with("leader: the disk is full") == 1);
   CHECK(told.lines_with("leader: starts with ") == 3);
 }
@@ -404,6 +404,7 @@ TEST_CASE("run: nodes that gather, have one turn for all that comes at one time"
   Scenario scenario = five();
   scenario.network = {{{500, 500}, Distribution::uniform}, 0, 0, 0};
   scenario.disk.sync.us = {200, 200};
+  store_keys(scenario).doubt_timeout_ms = {5000, 5000};  // A timer of 0 has a turn of its own.
   for (const std::int64_t percent : {0, 100}) {
     store_keys(scenario).gathers_percent = percent;
     StoreRunner runner;

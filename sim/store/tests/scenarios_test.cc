@@ -106,6 +106,7 @@ const Catches kCatches[] = {
     {"sizes_at_their_limits", {"frame_limit_is_value_limit"}},
     {"held_record", {"quorum_is_half", "ok_before_quorum"}},
     {"leader_crash_between_append_and_ship", {"forgets_missed_records"}},
+    {"leader_fetches_unsynced_tail", {"ok_before_quorum"}},
     {"leader_loses_unsynced_tail",
      {"leader_copy_not_durable", "keeps_older_tail", "keeps_generation", "keeps_state_after_cut",
       "acks_unverified", "counts_what_hello_says"}},
