@@ -20,6 +20,7 @@ FileType type_of_object(const sim::reading::JsonObject& object) {
   };
   if (has_any({"run", "node-1", "roles", "image"})) return FileType::system;
   if (has_any({"test"}) && has_any({"speed", "variables"})) return FileType::failure_of_test;
+  if (has_any({"verdict"})) return FileType::other;  // a result, which may name its `command`
   const bool is_scenario = has_any({"cluster", "faults", "random_faults"});
   return has_any({"client", "finally", "ready", "command"}) && !is_scenario
              ? FileType::faulty_system
