@@ -1,7 +1,6 @@
 #include "sim/harness/search/shrink_failures.h"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
 
 #include "reports/model/summary.h"
@@ -108,9 +107,8 @@ std::int64_t FailureShrinker::expected_us(const reports::SweepResult& result) co
       failures_in(result).size() *
       std::max(kRunsOfSweepsShrink, work_of_shrink(kind) / (work / result.runs + kWorkOfStart));
   // A shrink gains little from further jobs.
-  const double run_us =
-      result.seconds * 1e6 * options.jobs.count / static_cast<double>(result.runs);
-  return std::llround(run_us * static_cast<double>(runs));
+  const auto spent_us = static_cast<std::uint64_t>(result.seconds * 1e6 * options.jobs.count);
+  return static_cast<std::int64_t>(spent_us / result.runs * runs);
 }
 
 void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const Sweeper& sweeper,

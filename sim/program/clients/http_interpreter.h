@@ -9,11 +9,6 @@
 
 namespace quorate::sim::program {
 
-// For scripts, which can't parse JSON: a POSIX extended regular expression for a body, in lower
-// case, that reports an error.
-inline constexpr const char* kErrorInJson =
-    R"re("err(or[^"]*)?"\s*:\s*([-1-9t]|"[^"]|\[\s*[^][:space:]]|\{\s*"))re";
-
 class HttpInterpreter {
  public:
   // `client` must outlive this object.

@@ -6,6 +6,7 @@
 #include "sim/program/clients/http_interpreter.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/machines/machines_fixture.h"
+#include "sim/program/system/error_in_json.h"
 
 namespace quorate::sim::program::transports_test {
 

@@ -4,8 +4,8 @@
 
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/machine_paths.h"
-#include "sim/program/clients/http_interpreter.h"
 #include "sim/program/reproduce/shell_text.h"
+#include "sim/program/system/error_in_json.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/text/utf8.h"
@@ -98,7 +98,8 @@ write_back() { touch @DISK@/.new; find @DISK@ -type f "$@" -exec sync {} +; rm @
       {"lose_power",
        R"sh(lose_power() {  # the copy has only what the kernel has written to the disk
   [ "$control" ] && return; echo '== power loss'; kill -STOP $(servers) 2>/dev/null; cp disk copy
-  crash >/dev/null; umount -l @VIEWED@@DISK@ && mv copy disk && mount -o loop disk @DISK@@VIEWS@ || exit 2; })sh",
+  crash >/dev/null; umount -l @VIEWED@@DISK@ && mv copy disk &&
+    mount -o loop disk @DISK@@VIEWS@ || exit 2; })sh",
        {"crash"}},
       {"crash", R"sh(crash() { [ "$control" ] && return; echo '== SIGKILL'
   await 5 eval '! kill -KILL $(servers)@TRACERS@ 2>/dev/null'; sleep 0.2; })sh"},

@@ -78,7 +78,8 @@ TEST_CASE_FIXTURE(Founders,
 
 TEST_CASE_FIXTURE(Founders, "first starts: a node may give up on its peers, but not for ever") {
   start_with(R"(struct sockaddr_in first = {AF_INET, htons(7000), inet_addr("127.0.1.1")};
-      if (*argv[1] == '2' && (usleep(50000), connect(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), &first, 16)))
+      if (*argv[1] == '2' &&
+          (usleep(50000), connect(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), &first, 16)))
         exit(1))");
   write("s.json",
         R"({"cluster": {"first_start": true}, "workload": {"reads_percent": 50}, "faults": [
