@@ -127,7 +127,7 @@ class Council {
       for (Lsn lsn = wal.base().next(); lsn <= wal.last_lsn(); lsn = lsn.next()) {
         const RecordView record = wal.record(lsn);
         text += (text.empty() ? "" : " ") +
-                (record.op == Op::noop ? "+" : std::string(record.value)) + "@" +
+                (is_first_entry(record) ? "+" : std::string(record.value)) + "@" +
                 std::to_string(record.generation.value());
       }
       return text;

@@ -6,13 +6,14 @@
 
 #include "core/protocol/cluster_number.h"
 #include "core/protocol/council_fixture.h"
+#include "core/protocol/elected_fixture.h"
 #include "core/protocol/founding.h"
 
 namespace identity_guard_test {
 
 using namespace quorate;
 
-constexpr std::uint64_t kOldRelease = 0;
+Bytes log_without_identity() { return file_with("g1 +@1 a@1 b@1 c@1 d@1"); }
 
 // Node 1 stands first, then node 2, then node 3.
 Council cluster(std::array<std::uint64_t, 3> seeds, ByteCount snapshot_bytes = {}) {
@@ -88,7 +89,7 @@ TEST_CASE("identity: another cluster's log is neither followed nor changed") {
   SUBCASE("shorter") { foreign = other_log(7, 1); }
   SUBCASE("longer") { foreign = other_log(7, 9); }
   SUBCASE("with a snapshot") { foreign = other_log(7, 9, ByteCount(100)); }
-  SUBCASE("from a release without identities") { foreign = other_log(kOldRelease, 9); }
+  SUBCASE("from a release without identities") { foreign = log_without_identity(); }
   Council council = cluster({100, 200, 300});
   REQUIRE(council.start(1).start(2).elect() == 1);
   council.request(1, "set k new").request(1, "set k new");
@@ -121,10 +122,10 @@ TEST_CASE("identity: an empty node that hears two clusters stays with the one th
   CHECK(council.node(3).file() == foreign);
 }
 
-TEST_CASE("identity: an old cluster gains one, which outlives an old leader's snapshots") {
-  Council council = cluster({kOldRelease, 200, 300}, ByteCount(100));
-  REQUIRE(council.start().elect() == 1);
-  council.request(1, "set k old");
+TEST_CASE("identity: an old cluster gains one, which outlives the snapshots of the next leader") {
+  Council council = cluster({100, 200, 300}, ByteCount(100));
+  for (std::uint32_t id = 1; id <= 3; ++id) council.node(id).file() = log_without_identity();
+  council.start();
   CHECK(identity_at(council, 2).is_none());
   REQUIRE(council.crash(1).elect() == 2);
   const ClusterIdentity gained = identity_at(council, 2);

@@ -1,8 +1,7 @@
 // A node's own assertions: a wrong decision trips them, and no input does.
 #include <doctest/doctest.h>
 
-#include <random>
-
+#include "core/base/mix.h"
 #include "core/base/thorough_fixture.h"
 #include "core/protocol/elected_fixture.h"
 
@@ -40,7 +39,7 @@ std::string tripped_by(const Rules& rules, const NodeConfig& config = seat_confi
 // get past its first checks.
 class Liars {
  public:
-  Liars(Stage& stage, std::uint64_t seed) : stage_(stage), random_(seed) {}
+  Liars(Stage& stage, std::uint64_t seed) : stage_(stage), state_(mix(seed)) {}
 
   void take_turn() {
     if (below(40) == 0) stage_.disk_is_full = below(3) == 0;
@@ -59,7 +58,7 @@ class Liars {
 
  private:
   const Wal& wal() const { return stage_.node().log().wal(); }
-  std::uint64_t below(std::uint64_t bound) { return random_() % bound; }
+  std::uint64_t below(std::uint64_t bound) { return mix(++state_) % bound; }
   bool flag() { return below(2) == 0; }
   std::uint64_t near(std::uint64_t number) {
     const std::uint64_t how = below(20);
@@ -149,7 +148,7 @@ class Liars {
   }
 
   Stage& stage_;
-  std::mt19937_64 random_;
+  std::uint64_t state_;
   std::int64_t now_ms_ = 0;
   SnapshotId offered_;
 };

@@ -74,7 +74,10 @@ TEST_CASE("node_elects: a newer generation, is entered in every role, and makes 
       const std::string said(name);
       CAPTURE(said);
       Seat seat = in_role(role);
-      seat.says(2, Message{NodeId(2), Generation(8), body});
+      Message message{NodeId(2), Generation(8), body};
+      if (auto* const request = std::get_if<VoteRequest>(&message.body))
+        request->proposed = message.generation;
+      seat.says(2, message);
       CHECK((seat.role() == "follows" && seat.generation() == 8));
       CHECK(seat.has_unsynced());
       CHECK_FALSE(seat.node().is_serving());

@@ -20,6 +20,7 @@
 
 #include "core/base/check.h"
 #include "core/protocol/fixture_words.h"
+#include "core/protocol/founding.h"
 #include "core/protocol/node.h"
 
 namespace quorate {
@@ -199,7 +200,7 @@ class Stage {
     std::string text = base_words(wal);
     for (Lsn lsn = wal.base().next(); lsn <= wal.last_lsn(); lsn = lsn.next()) {
       const RecordView record = wal.record(lsn);
-      text += (text.empty() ? "" : " ") + std::string(record.value);
+      text += (text.empty() ? "" : " ") + std::string(is_founding(record) ? "" : record.value);
       if (record.generation > Generation(1))
         text += "@" + std::to_string(record.generation.value());
     }
@@ -208,7 +209,8 @@ class Stage {
   std::string state() const {
     std::string text;
     for (const auto* entry : node_->log().state().in_order())
-      text += (text.empty() ? "" : " ") + entry->key + "=" + entry->value;
+      if (entry->key != kIdentityKey)
+        text += (text.empty() ? "" : " ") + entry->key + "=" + entry->value;
     return text;
   }
 

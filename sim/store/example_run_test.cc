@@ -32,10 +32,10 @@ std::string example_of(const char* mistake, const std::vector<Scenario>& scenari
 TEST_CASE("example_run: the shortest scenario that breaks a check is named with its own seed") {
   std::vector<Scenario> scenarios{writes("none.json", 0), writes("few.json", 2),
                                   writes("one.json", 1)};
-  scenarios[1].cluster.followers = {6, 6};  // more events before its first write
-  scenarios[2].seed = 7;
+  scenarios[1].seed = 20;
+  scenarios[2].seed = 8;
   CHECK(example_of("quorum_is_half", scenarios) ==
-        "quorate replay one.json --seed 7 --mistake quorum_is_half --trace");
+        "quorate replay one.json --seed 8 --mistake quorum_is_half --trace");
 }
 
 TEST_CASE("example_run: where no scenario shows it the first run of its swarm does") {

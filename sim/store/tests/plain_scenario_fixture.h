@@ -8,10 +8,11 @@
 #include <initializer_list>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <random>
 #include <set>
 #include <string>
 #include <vector>
+
+#include "core/base/mix.h"
 
 namespace quorate::sim {
 
@@ -19,7 +20,7 @@ class PlainScenario {
  public:
   using Json = nlohmann::json;
 
-  explicit PlainScenario(std::uint64_t seed) : random_(seed) {
+  explicit PlainScenario(std::uint64_t seed) : state_(mix(seed)) {
     file_["seed"] = seed;
     draw_cluster();
     draw_faults();
@@ -63,7 +64,7 @@ class PlainScenario {
 
   template <class Value>
   Value one_of(std::initializer_list<Value> values) {
-    return values.begin()[random_() % values.size()];
+    return values.begin()[mix(++state_) % values.size()];
   }
 
   // ---- the model
@@ -209,7 +210,7 @@ class PlainScenario {
     operations.push_back(right);
   }
 
-  std::mt19937_64 random_;
+  std::uint64_t state_;
   Json file_;
   bool elects_ = false, has_real_doubt_ = false;
   int nodes_ = 0, quorum_ = 0;
