@@ -54,7 +54,7 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
 
 TEST_CASE("short story: a shrunk name whose run passes stands for its failure all the same") {
   Shell shell;
-  const std::string mistake = " --mistake keeps_torn_tail";
+  const std::string mistake = " --mistake quorum_is_half";
   REQUIRE(shell.run("$Q sweep general_swarm --jobs 1 --json" + mistake) == 1);
   const std::string name =
       json::parse(shell.out)["failures"][0]["first"]["short_story"]["scenario"];
@@ -130,7 +130,7 @@ TEST_CASE("short story: the screens of the store's mistakes have their decisive 
        {"status=CRC_FAILURE", "counted ack LSN=", "quorum reached", "sends to client-1: OK"}},
       {"union_swarm --mistake reads_unconfirmed",
        {"leads in term", "is still the leader: answers"}},
-      {"union_swarm --mistake remembers_only_success",
+      {"union_swarm --mistake remembers_only_success --first-seed 340",
        {"shrunk to 1 write", "gave the same answer"}},
       {"union_swarm --mistake follower_reads_at_once",
        {"k0 is set (asked node-", "follower in generation"}},

@@ -68,7 +68,7 @@ class Expectations final : public ClientListener {
   Checker& checker_;
   std::optional<Totals> before_added_requests_;
   std::vector<Ended> ended_;
-  std::string corrections_;     // advice for an `expect` that holds only with the added requests
+  std::string corrections_;  // advice for an `expect` that holds only with the added requests
   bool has_skipped_digest_ = false;
 };
 
