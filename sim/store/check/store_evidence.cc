@@ -84,7 +84,10 @@ bool StoreEvidence::may_refuse_for_ever(NodeSet gone) const {
   if (broken == 0) return false;
   if (damages_overlap && still_damaged() != 0) return true;
   if (is(kElectedLeader)) return !quorum_is_possible(gone | stuck | broken);
-  return contains(broken, kLeader) && std::popcount(gone | broken) >= quorum;
+  // Until its first start is over, the leader can't tell its empty folder from a lost disk.
+  const bool needs_witnesses =
+      contains(broken, kLeader) || servers->folder(kLeader).mark().loss == TailLoss::unknown;
+  return needs_witnesses && std::popcount(gone | broken | bit(kLeader)) >= quorum;
 }
 
 bool StoreEvidence::is_on_quorum(Lsn lsn) const {

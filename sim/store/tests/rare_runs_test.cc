@@ -426,4 +426,19 @@ TEST_CASE("rare runs: a foreign folder's hello leaves the member's last connecti
     "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: a fixed leader offers no snapshot after a mismatch at the base of its log") {
+  passes(R"(
+    {"about": "x", "cluster": {"followers": 1, "first_lsn": 65523}, "workload": {"writes": 1},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "faults": [{"fault": "disk_full", "node": "follower-1", "for_ms": 2,
+    "room_bytes": 77}]})");
+}
+
+TEST_CASE("rare runs: a new leader may wait for ever if its only follower has lost its disk") {
+  passes(R"(
+    {"about": "x", "cluster": {"followers": 1}, "workload": {"writes": 1},
+    "faults": [{"fault": "wipe_disk", "node": "follower-1"},
+    {"fault": "crash", "node": "follower-1", "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
