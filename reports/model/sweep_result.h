@@ -346,7 +346,7 @@ std::uint64_t ended_runs(const SweepResult& sweep, std::size_t scenario);
 // Returns whether the result includes all shards, and none was interrupted or stopped early.
 bool is_whole(const SweepResult& sweep);
 
-// If the swarms of programs have had few runs, returns the command that goes on with further seeds.
+// If the swarms of programs have had few runs, returns the command that sweeps further seeds.
 // Otherwise returns an empty string.
 std::string longer_sweep(const SweepResult& sweep);
 

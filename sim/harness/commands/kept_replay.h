@@ -1,4 +1,4 @@
-// Chooses the run to replay for a word that stands for a failure: a sweep's saved file, or the name
+// Chooses the run to replay for an argument that names a failure: a sweep's saved file, or the name
 // of a shrunk scenario (shrink_steps.h).
 //
 // After an edit, or on another machine, the same seed may give a different run, which passes

@@ -20,7 +20,7 @@ namespace quorate::sim {
 
 namespace {
 
-// Under --for, all searches and shrinks together take at most one part in so many of the time.
+// All searches and shrinks together take at most the time of --for, divided by this number.
 // Fixed failures pile up over the years, and must leave most of it to new seeds.
 constexpr std::size_t kPartForUnfixed = 2, kPartForFixed = 4;
 

@@ -22,7 +22,7 @@ namespace {
 // down to a handful by then.
 constexpr std::uint64_t kRunsOfSweepsShrink = 80;
 
-// Lets the commands of `first` name the run of `shrunk`, which stands for the failure.
+// Makes the commands of `first` refer to the shrunk run.
 void name_run(const NodeKind& kind, const ShrunkName& shrunk, std::uint64_t seed,
               reports::ReplayResult& first) {
   reports::ReplayResult commands = first;
