@@ -3,10 +3,10 @@
 
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
-#include "sim/program/clients/http_interpreter.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/machines/machines_fixture.h"
 #include "sim/program/system/error_in_json.h"
+#include "sim/support/json/line_pattern.h"
 
 namespace quorate::sim::program::transports_test {
 

@@ -11,16 +11,11 @@ namespace quorate::sim::program {
 
 void NodeErrors::see(const RunEvent& event) {
   if (!event.is_logged || !event.is_of_node()) return;
-  add(event.party, event.printed.substr(event.printed.find("| ") + 2),
-      event.is_alarming ? event.detail : "");
-}
-
-void NodeErrors::add(Party node, std::string line, const std::string& alarm) {
   constexpr std::size_t kMostLines = 20'000;  // bounds the memory; the cause is mostly early
-  Printed& own = nodes_[node];
+  Printed& own = nodes_[event.party];
   if (own.lines.size() == kMostLines) return;
-  if (!alarm.empty()) own.alarms[own.lines.size()] = alarm;
-  own.lines.push_back(std::move(line));
+  if (event.is_alarming && !event.detail.empty()) own.alarms[own.lines.size()] = event.detail;
+  own.lines.push_back(event.printed.substr(event.printed.find("| ") + 2));
 }
 
 std::vector<std::string> NodeErrors::errors_in(const Printed& printed) {

@@ -13,8 +13,6 @@ namespace quorate::sim::program {
 class NodeErrors {
  public:
   void see(const RunEvent& event);
-  // Adds a printed line. `alarm` is its message if it is an error or a warning, or else empty.
-  void add(Party node, std::string line, const std::string& alarm);
   // Returns a paragraph that ends with an empty line, or an empty string if there is no error.
   // Exceptions and panics come first, each with the user's innermost frame.
   std::string text(const System& system) const;

@@ -1,6 +1,7 @@
 #include "sim/program/preflight/node_keys.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "sim/support/text/strings.h"
 
@@ -56,9 +57,9 @@ std::optional<std::string> form_with_others(const Strings& words, std::size_t sk
   return prefix + "{others:" + *item + '}';
 }
 
-}  // namespace
-
-std::optional<std::string> common_form(const Strings& strings, std::size_t first) {
+// Returns a template with {id} and {others:...} that expands to each node's string, if one exists.
+// strings[i] belongs to node `first` + i.
+std::optional<std::string> common_form(const Strings& strings, std::size_t first = 1) {
   std::vector<Strings> columns(parts_between(strings.front(), ' ').size());
   for (const std::string& one : strings) {
     const Strings words = parts_between(one, ' ');
@@ -75,6 +76,8 @@ std::optional<std::string> common_form(const Strings& strings, std::size_t first
   }
   return join(forms, " ");
 }
+
+}  // namespace
 
 void set_for_nodes(reading::JsonObject& keys, const std::string& key, const Strings& values) {
   std::optional<std::string> form = common_form(values);

@@ -1,18 +1,12 @@
 // Writes what differs between the nodes into a system file, as briefly as placeholders allow.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/support/json/json_value.h"
 
 namespace quorate::sim::program {
-
-// Returns a template with {id} and {others:...} that expands to each node's string, if one exists.
-// strings[i] belongs to node `first` + i.
-std::optional<std::string> common_form(const std::vector<std::string>& strings,
-                                       std::size_t first = 1);
 
 // Gives each node its value of `key`: at the file's top level if possible, and otherwise under
 // "node-N".

@@ -1,11 +1,8 @@
 // The faults that `without` leaves out: those that it names, and those that need them.
 #include <algorithm>
 
-#include "sim/harness/scenario/scenario_keys.h"
 #include "sim/program/system/system.h"
-#include "sim/program/system/system_keys.h"
 #include "sim/support/json/place.h"
-#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {

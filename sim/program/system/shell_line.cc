@@ -13,8 +13,8 @@ namespace quorate::sim::program {
 namespace {
 
 struct ScannedLine {
-  bool is_plain =
-      true;  // it has only words and quotes, which split_command() reads as a shell does
+  // It has only words and quotes, which split_command() reads as a shell does.
+  bool is_plain = true;
   // The line with a positional parameter for each late placeholder, whose value must not be read as
   // code.
   std::string script;

@@ -1,6 +1,5 @@
 // Reads a system file into a System: read_system() of system.h.
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <span>
 #include <sstream>
