@@ -9,6 +9,9 @@ namespace quorate::sim::program {
 
 using namespace reading;
 
+// The name by which `without` disables the runs that skip the warm-up.
+constexpr std::string_view kFirstStart = "first_start";
+
 Words faults_to_leave_out() {
   Words known{"power_loss", "kept_cache", kFirstStart};
   for (const FaultRow& row : kFaultRows) known.push_back(row.word);
@@ -42,6 +45,18 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
   for (const FaultRow& row : kFaultRows)
     if ((all & bit_of(row.kind)) != 0)
       offers.without[row.kind] = "the system is tested without this fault";
+}
+
+void leave_out_first_start(const std::vector<std::string>& names, const Place& at, System& system) {
+  if (std::ranges::count(names, kFirstStart) == 0) return;
+  if (!system.starts_early) at.complain("first_start needs `warm_up_ms`, the length of that start");
+  system.why_always_warm = "`without` disables it";
+}
+
+void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
+  leave_out(names, at, system.offers);
+  leave_out_first_start(names, at, system);
+  for (Role& role : system.roles) leave_out(names, at, role.offers);
 }
 
 }  // namespace quorate::sim::program

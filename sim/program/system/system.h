@@ -35,9 +35,6 @@ inline constexpr std::int64_t kLargeValueBytes = 20'000;
 // The host name of all machines of a project that share 127.0.0.1. It resolves to that address.
 inline constexpr const char* kSharedHostName = "laptop";
 
-// The name by which `without` disables the runs that skip the warm-up.
-inline constexpr std::string_view kFirstStart = "first_start";
-
 // The promises that can be made with any workload.
 inline constexpr std::array kSystemPromises{"survives_minority", "serves_without_minority",
                                             "survives_damage", "every_node_serves",
@@ -265,6 +262,9 @@ std::vector<std::string_view> faults_to_leave_out();
 // changes `offers`, the second the Offers of all roles and of the clients. Throws ScenarioError.
 void leave_out(const std::vector<std::string>& names, const reading::Place& at, Offers& offers);
 void leave_out(const std::vector<std::string>& names, const reading::Place& at, System& system);
+// Applies only the name "first_start". Throws ScenarioError if the system has no warm-up to keep.
+void leave_out_first_start(const std::vector<std::string>& names, const reading::Place& at,
+                           System& system);
 
 // Whether the keys of `network` may lose, repeat and reorder the role's datagrams.
 inline bool has_lossy_udp(const Role& role) {

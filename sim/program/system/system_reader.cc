@@ -32,8 +32,6 @@ namespace {
 namespace fs = std::filesystem;
 using namespace reading;
 
-constexpr const char* kFirstStartIsLeftOut = "`without` disables it";
-
 // A script may complete a name, as in node-$i. But --node-id and /opt/node-20 name no machine.
 bool names_a_node(const std::string& text) {
   static const LinePattern address(R"(127\.0\.1\.|node-([^[:alnum:]]|$|[1-9]([^0-9]|$)))");
@@ -164,12 +162,7 @@ class SystemReader {
         system_.starts_early || system_.start_apart_ms > 0 || !system_.last_init.empty();
     system_.starts_early = has_steps || system_.warm_up_ms > 0;
     std::string& why = system_.why_always_warm;
-    const bool is_left_out = std::ranges::count(file_["without"].texts(), kFirstStart) > 0;
-    if (is_left_out && !has_steps && !file_["warm_up_ms"])
-      file_["without"].at.complain("first_start needs `warm_up_ms`, the length of that start");
-    if (is_left_out)
-      why = kFirstStartIsLeftOut;
-    else if (has_steps)
+    if (has_steps)
       why = "it has an order, by `init`, `ready`, `start_apart_ms`, roles or images";
     else if (system_.answers_within_ms > 0)
       why = "nodes that are starting could break `answers_within_ms`";
@@ -177,6 +170,9 @@ class SystemReader {
       why = "without a client, nothing shows that the nodes have started before `finally`";
     else if (2 * system_.warm_up_ms > recovery_ms_of_swarms(system_))
       why = "`warm_up_ms` is more than half of `recover_within_ms`";
+    // `quorate init` sets `warm_up_ms` to 0 while it measures the start.
+    if (system_.starts_early || !file_["warm_up_ms"])
+      leave_out_first_start(file_["without"].texts(), at_.key("without"), system_);
   }
 
   void check_settings() const {
@@ -769,12 +765,6 @@ class SystemReader {
 };
 
 }  // namespace
-
-void leave_out(const std::vector<std::string>& names, const Place& at, System& system) {
-  leave_out(names, at, system.offers);
-  if (std::ranges::count(names, kFirstStart) > 0) system.why_always_warm = kFirstStartIsLeftOut;
-  for (Role& role : system.roles) leave_out(names, at, role.offers);
-}
 
 System read_system(const JsonValue& file, const std::string& name, const std::string& folder) {
   const JsonValue whole = with_role_files(file, Place(name), folder);

@@ -74,6 +74,8 @@ TEST_CASE_FIXTURE(Founders,
     CHECK((sweep(how + " --json", keys) == 0 && says("the first start: ")));
   CHECK((sweep(how, {{"without", "first_start"}, {"warm_up_ms", nullptr}}) == 2 &&
          says("first_start needs `warm_up_ms`")));
+  CHECK((sweep(how + " --without first_start", {{"warm_up_ms", nullptr}}) == 2 &&
+         says("first_start needs `warm_up_ms`")));
   start_with("");
   CHECK((sweep(how + " --json") == 0 && out.find("the first start") == out.npos));
 }
