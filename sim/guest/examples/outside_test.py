@@ -244,13 +244,15 @@ class Team(Outside):
         self.assertIn("Orders::load at shop.cc:7",
                       self.shell("laptop/build/shop replay small --seed 5", 1))
 
-    def test_a_known_crash_of_release_0_6_stays_known_and_hides_no_other(self):
-        released = SOURCE / "sim/cli/released/0.6.0"
-        self.shell(f"cp -r {released}/known_replica . && cp {released}/replica.txt replica.cc && "
+    def test_a_known_crash_of_earlier_releases_stays_known_and_hides_no_other(self):
+        released = SOURCE / "sim/cli/released"
+        self.shell(f"cp {released}/0.6.0/replica.txt replica.cc && "
                    "g++ -g replica.cc -o replica $(pkg-config --cflags --libs quorate)")
-        sweep = "./replica sweep small --seeds 100 --failures known_replica"
-        self.assertRegex(self.shell(sweep), "(?m)^not tested")
-        self.assertIn("Single::report", self.shell("SECOND_BUG=1 " + sweep, 1))
+        for release in "0.6.0", "0.7.0":
+            self.shell(f"cp -r {released}/{release}/known_replica {release}")
+            sweep = f"./replica sweep small --seeds 100 --failures {release}"
+            self.assertRegex(self.shell(sweep), "(?m)^not tested")
+            self.assertIn("Single::report", self.shell("SECOND_BUG=1 " + sweep, 1))
 
 
 CHANCY = """

@@ -60,6 +60,15 @@ bool KnownFailures::has(const std::string& check, const std::string& place) cons
   return file_by_group_.contains({check, place});
 }
 
+bool KnownFailures::has_group_of(const Violated& failure, const Scenario& scenario) const {
+  return std::ranges::any_of(records_, [&](const auto& entry) {
+    const RecordedFailure& record = entry.first;
+    const auto by_its_rules = record.is_released ? released_signature_of : signature_of;
+    return record.signature && !record.match &&
+           is_same_group(compare(*record.signature, by_its_rules(failure, scenario)));
+  });
+}
+
 std::optional<Violated> KnownFailures::first_new(const Violated& violated,
                                                  const Scenario& scenario) const {
   for (Violated& one : failures_in(violated))

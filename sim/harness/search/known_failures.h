@@ -32,6 +32,8 @@ class KnownFailures {
   // Returns the path of the known file that has this place, or an empty string.
   std::string file_at(const std::string& check, const std::string& place) const;
   bool has(const std::string& check, const std::string& place) const;
+  // Returns whether `failure` is in the group of a known signature, whatever name it has now.
+  bool has_group_of(const Violated& failure, const Scenario& scenario) const;
   // Returns the run's first failure that is not known, or nothing if all are known.
   std::optional<Violated> first_new(const Violated& violated, const Scenario& scenario) const;
 

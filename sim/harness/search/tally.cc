@@ -134,7 +134,9 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
       part.messages.push_back({run.scenario, run.seed, one.finding.message});
     // Without a message of its own, or for a hang, only the group shows what a known file covers.
     if (const std::string place = place_text(signature);
-        place != part.place && (part.messages.empty() || !signature.waiting.empty()))
+        place != part.place &&
+        (!signature.waiting.empty() ||
+         (part.messages.empty() && !known_.has_group_of(one, scenarios_[run.scenario]))))
       part.messages.push_back({run.scenario, run.seed, place});
     if (std::set<std::string> lines = lines_of(one.finding); !lines.empty())
       part.sources.insert(std::move(lines));

@@ -124,12 +124,22 @@ TEST_CASE_FIXTURE(Slots, "results: the files of commit 0f543a6 keep their verdic
             "--failures known_match") == 0);
 }
 
-TEST_CASE_FIXTURE(Slots, "results: a known file of commit bb5bc47 keeps its group") {
-  REQUIRE(run("rm -r known && cp -r '" QUORATE_SOURCE_ROOT "/sim/cli/released/0.7.0/.' .") == 0);
+TEST_CASE_FIXTURE(Slots, "results: the files of commit bb5bc47 keep their verdicts and groups") {
+  REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT
+              "/sim/cli/released/0.7.0/.' .") == 0);
+  CHECK((run("$Q merge results/*") == 1 && says("14 of 20 runs")));
   build();
-  const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";
-  for (int sweeps = 0; sweeps < 2; ++sweeps) CHECK(run(sweep + " --failures known") == 0);
+  CHECK(run("$Q replay known/*.json --system system.json") == 1);
+  const std::string sweep =
+      "$Q sweep crashes power_cuts --system system.json --seeds 10 --failures known "
+      "--deny known_covers_more";
+  for (int sweeps = 0; sweeps < 2; ++sweeps) CHECK(run(sweep) == 0);
   CHECK(text_of("known/lost_write.json").find(R"("grouping": 5)") != std::string::npos);
+  // By the present rules, too, a lost write and a stale read with one cause are one group.
+  CHECK(run(R"(sed -i 's/"grouping": 5/"grouping": 6/' known/* && )" + sweep) == 0);
+  build("-DSYNCS");
+  CHECK(run("$Q sweep crashes partitions --system crashes.json --seeds 10 "
+            "--failures known_match") == 0);
 }
 
 TEST_CASE_FIXTURE(Programs, "results: a sweep that can't start leaves no earlier pass behind") {
