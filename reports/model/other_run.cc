@@ -29,6 +29,7 @@ std::string other_run_text(const OtherRun& run) {
   if (run.outcome == OtherRun::Outcome::fails) return fact;
   if (run.outcome == OtherRun::Outcome::fails_nearby)
     return fact + "; it passes, but a similar run has the saved failure, and takes its place";
+  if (run.similar_runs == 0) return "passed, but " + fact;
   return "passed, but " + fact + "; " + counted(run.similar_runs, "similar run") +
          " did not have the saved failure either. Sweep again, since a partial fix fails elsewhere";
 }

@@ -203,6 +203,14 @@ TEST_CASE("a fixed failure is guarded by the search that has shown the fix, whic
   CHECK((later["state"] == "still_mended" && later["nearby_runs"] == 1500));
 }
 
+TEST_CASE("the replay of a corrected expectation claims no search") {
+  Night night;
+  night.write("a.json", R"({"workload": {"writes": 5}, "expect": {"ok": 2}})");
+  night.result("$Q sweep a.json --seeds 1 --failures kept", 1);
+  CHECK(night.run("sed -i s/2/5/ a.json && $Q replay kept/*.json") == 0);
+  CHECK_FALSE(has(night.out + night.err, "similar run"));
+}
+
 TEST_CASE("a rare failure that is not found again is not called mended") {
   Night night;
   night.result(kBroken + "--seeds 1 --failures kept", 1);

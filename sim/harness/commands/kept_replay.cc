@@ -69,8 +69,9 @@ KeptReplay::KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given,
     return;
   if (!own.violated()) {
     end_progress();
-    complain("the failure's own run passes now; searching up to " +
-             reports::counted(sim::kNearbyRuns, "similar run"));
+    if (!kept || !reports::is_expectation(kept->check))
+      complain("the failure's own run passes now; searching up to " +
+               reports::counted(sim::kNearbyRuns, "similar run"));
     sim::NearbySearch search =
         sim::search_nearby(kind,
                            kept ? sim::sought_by(kind, file_, *kept)
