@@ -99,7 +99,7 @@ struct BrokenSeeds {
   std::uint64_t told_seed() const { return usual_seed.value_or(seeds.front()); }
 };
 
-// The run of a failure that had the fewest events.
+// The run of a failure that had the fewest events. Only the JSON shows it.
 struct QuickestRun {
   std::uint64_t events = 0;
   std::size_t scenario = 0;

@@ -50,8 +50,8 @@ std::string brief_words(const Clue& clue, std::size_t columns) {
 // Returns where the run has crashed, hangs or races, or the transactions that have no order.
 Screen clue_lines(const ShortStory& story, std::size_t columns) {
   constexpr std::size_t kMostFrames = 4, kFramesOfThread = 2, kEnoughLines = 5, kMostClueLines = 12;
-  constexpr std::size_t kBriefLines =
-      4;  // one for each further clue: the first may be mere victims
+  // Each further clue gets one line, since the first may be mere victims.
+  constexpr std::size_t kBriefLines = 4;
   Screen lines(columns);
   // The innermost frames are often those of a library, and would take all the room.
   const std::vector<std::string> own = own_frame_lines(story.finding);

@@ -10,7 +10,6 @@
 #include "reports/model/test_outcome.h"
 #include "reports/text/cost_text.h"
 #include "reports/text/failure_text.h"
-#include "reports/text/screen.h"
 #include "reports/text/summary_text.h"
 #include "reports/text/sweep_screen.h"
 #include "reports/text/tests_text.h"

@@ -19,7 +19,6 @@
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
-#include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::cli {

@@ -87,9 +87,8 @@ class SystemDraft : public Survey {
       keys.push_back(
           {"client", JsonObject{{"write", "PUT " + url + " {value}"}, {"read", "GET " + url}}});
       return "No usual HTTP request has written a value that was read back. Fill in the client's "
-             "two "
-             R"(requests, and check their port. If a read gets JSON, add a path such as "value": )"
-             R"("/value". Then:)";
+             "two requests, and check their port. If a read gets JSON, add a path such as "
+             R"("value": "/value". Then:)";
     }
     std::string name = "client.py";
     for (int n = 2; is_taken(fs::path(folder) / name); ++n)

@@ -23,6 +23,17 @@ namespace {
 
 using CommandWords = std::vector<std::string>;
 
+// Joins `words` into a command line in the syntax of system files.
+std::string command_line_of(const std::vector<std::string>& words) {
+  std::string line;
+  for (const std::string& word : words)
+    line += (line.empty() ? "" : " ") +
+            (word.empty() || word.find_first_of(" \t\n'\"\\<>|&;") != word.npos
+                 ? reports::shell_word(word)
+                 : word);
+  return line;
+}
+
 // Sorts the words of a command line into those of a system, and the command's own arguments.
 struct SortedWords {
   SortedWords(const SubjectOptions& options, CommandWords given)
@@ -151,15 +162,5 @@ std::unique_ptr<sim::NodeKind> load_subject(const Subject& subject) {
 }
 
 int refuse_programs() { throw sim::CannotRun("programs can be run only on Linux for x86-64"); }
-
-std::string command_line_of(const std::vector<std::string>& words) {
-  std::string line;
-  for (const std::string& word : words)
-    line += (line.empty() ? "" : " ") +
-            (word.empty() || word.find_first_of(" \t\n'\"\\<>|&;") != word.npos
-                 ? reports::shell_word(word)
-                 : word);
-  return line;
-}
 
 }  // namespace quorate::cli

@@ -58,7 +58,4 @@ std::unique_ptr<sim::NodeKind> load_subject(const Subject& subject);
 // For builds that can't run programs: throws a CannotRun that says so.
 [[noreturn]] int refuse_programs();
 
-// Joins `words` into a command line in the syntax of system files.
-std::string command_line_of(const std::vector<std::string>& words);
-
 }  // namespace quorate::cli

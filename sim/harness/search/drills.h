@@ -1,5 +1,5 @@
-// Runs the drills after a sweep finds no failure. A drill breaks the system on purpose, to test
-// whether a check notices (sim/docs/verdicts.md).
+// Runs the drills of a sweep that has found no failure so far. A drill breaks the system on
+// purpose, to test whether a check notices (sim/docs/verdicts.md).
 #pragma once
 
 #include <vector>

@@ -10,6 +10,17 @@
 
 namespace quorate::sim {
 
+namespace {
+
+// A story may be merged on a machine that has the project elsewhere.
+void use_project_paths(endings::Finding& finding) {
+  if (finding.source) finding.source->file = project_path(finding.source->file);
+  for (endings::Frame& frame : finding.frames)
+    if (frame.source) frame.source->file = project_path(frame.source->file);
+}
+
+}  // namespace
+
 reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                const Violated& seen, bool history) {
   reports::ReplayResult story;
@@ -51,12 +62,6 @@ std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
       story.short_story->cause = again->cause_of_loss;
   lost.cause_of_loss = story.short_story->cause;
   return story;
-}
-
-void use_project_paths(endings::Finding& finding) {
-  if (finding.source) finding.source->file = project_path(finding.source->file);
-  for (endings::Frame& frame : finding.frames)
-    if (frame.source) frame.source->file = project_path(frame.source->file);
 }
 
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,

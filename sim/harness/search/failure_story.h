@@ -25,10 +25,6 @@ std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
                                                       const Scenario& scenario, std::uint64_t seed,
                                                       RunResult& failed, bool history);
 
-// Makes the paths relative, since a story may be merged on a machine that has the project
-// elsewhere.
-void use_project_paths(endings::Finding& finding);
-
 // Adapts a run's `story` to `failure`, which is one of the run's failures_in(). Skips
 // NodeKind::diagnose(), which takes many runs, if the failure is known.
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,

@@ -4,7 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/failure_signature.h"
@@ -15,7 +14,6 @@
 #include "sim/harness/search/shrink_failures.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/scenario_error.h"
-#include "sim/support/text/strings.h"
 
 namespace quorate::sim {
 

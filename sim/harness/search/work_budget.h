@@ -23,7 +23,6 @@ class WorkBudget {
     if (!run.cannot_run().empty()) ++uncounted_runs_;
     done_ += kWorkOfStart + run.cost();
   }
-  std::uint64_t done() const { return done_; }
   bool is_spent() const {
     return (done_ >= work_ && runs_ >= least_runs_) ||
            (uncounted_runs_ >= least_runs_ && work_ < UINT64_MAX);
