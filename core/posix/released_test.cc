@@ -40,6 +40,7 @@ TEST_CASE("released: the data folders of earlier releases open, and take further
   SUBCASE("format 1") { commit = "9fb4745"; }
   SUBCASE("format 2") { commit = "e8e1cd2"; }
   SUBCASE("format 3") { commit = "0f543a6"; }
+  SUBCASE("format 4") { commit = "bb5bc47"; }
   for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
     const auto released = std::filesystem::path(QUORATE_SOURCE_ROOT) / "core/posix/released" /
                           commit / to_text(profile);
@@ -67,6 +68,6 @@ TEST_CASE("released: the data folders of earlier releases open, and take further
     for (std::string key, value; std::getline(expected, key, ' ') && std::getline(expected, value);
          ++keys)
       CHECK_MESSAGE(served(client, {"GET", key}) == value, key);
-    CHECK(keys >= (commit == "0f543a6" ? 7 : 10));
+    CHECK(keys >= (commit == "0f543a6" || commit == "bb5bc47" ? 7 : 10));
   }
 }
