@@ -1,16 +1,15 @@
 // The role of the leader: how it takes office, admits requests, and steps down. The path of a write
 // is in write_path.h.
 //
-// In the profile ack_quorum the parts are: restoring (when its own
-// log may be damaged, see restore.h), then taking a generation (durable before anything leaves),
-// then waiting until what the log held at the start is on a quorum again, then serving. In the
-// profile replicated_log the generation was taken by the candidate; the parts are: adopting (only
-// under that election rule, see adoption.h), then a first entry of its own generation, then waiting
-// until that is committed, and all before it, then serving, until it is over: a newer generation,
-// a lost majority or a full disk ends it.
+// In the profile ack_quorum the parts are: restoring (when its own log may be damaged, see
+// restore.h), then taking a generation (durable before anything leaves), then waiting until what
+// the log held at the start is on a quorum again, then serving. In the profile replicated_log the
+// generation was taken by the candidate; the parts are: adopting (only under that election rule,
+// see adoption.h), then a first entry of its own generation, then waiting until that is committed,
+// and all before it, then serving, until it is over: a newer generation, a lost majority or a full
+// disk ends it.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 
 #include "core/protocol/adoption.h"
@@ -90,7 +89,7 @@ class Leader {
   Lsn generation_start_;    // the log's last when this generation began
   bool announced_ = false;  // the generation is durable: we may speak
   // Even with an empty log it waits for the acks of a quorum, so that a generation with records is
-  // known to a quorum. Only the first generation of a cluster that is known to be new need not.
+  // known to a quorum. Only a first generation that has begun without any doubt need not.
   bool needs_acceptance_ = false;
 };
 

@@ -12,7 +12,6 @@
 // tails without knowing it, so it waits for more of them, up to the doubt's timeout.
 #pragma once
 
-#include <cstdint>
 #include <vector>
 
 #include "core/protocol/node_state.h"

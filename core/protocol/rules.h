@@ -1,6 +1,6 @@
 // The decisions of the protocol, each as a small function whose default is the correct answer.
 //
-// A mistake is a subclass, in sim, that overrides one of them; production never builds one. The
+// A mistake, in sim, overrides one of them or plants a Bug (bug.h); production has neither. The
 // functions are asked with all that the decision may rest on and change nothing. Each has its
 // source; "lesson" is Ack & Quorum Lite, "book" is Patterns of Distributed Systems.
 #pragma once

@@ -141,7 +141,7 @@ void WritePath::reject_ack(NodeState& node, Time now, Progress& follower, Lsn ls
       // The pause for a full disk continues.
       if (follower.state != Progress::State::no_space) follower.state = Progress::State::probing;
       follower.ship_again_from(may_agree_at(node.log.wal(), follower, lsn).next());
-      // A fixed leader sends no snapshots: all logs have the same base.
+      // A fixed leader sends no snapshots: all logs have the same base (a scenario's `first_lsn`).
       if (!node.config.elects() && follower.next <= node.log.wal().base())
         follower.ship_again_from(node.log.wal().base().next());
       break;

@@ -39,7 +39,7 @@ void claim_served_folder(const std::string& folder, NodeId self) {
   const std::string node = "node " + std::to_string(self.value());
   if (file.state != MemberFile::State::intact)
     throw PosixError("serve(): the file " + folder +
-                     "/member is corrupted, or of a newer release. " + "If the folder belongs to " +
+                     "/member is corrupted, or of a newer release. If the folder belongs to " +
                      node + ", remove the file and start again");
   const bool is_served = file.claim.cluster == kServedCluster;
   if (is_served && file.claim.id == self) return;

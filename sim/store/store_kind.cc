@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "core/base/bad_input.h"
 #include "core/base/config/config.h"
 #include "reports/model/liveness.h"
 #include "reports/model/sweep_result.h"
