@@ -305,13 +305,17 @@ void FileSystem::shorten_last_write(InodeId id, std::uint64_t kept, Contents bef
 
 // Whole pages are taken from the file by the journal. The edges are written like any other bytes.
 void FileSystem::fill_with_zeros(InodeId id, std::uint64_t begin, std::uint64_t end, Time now) {
+  static constexpr Contents::Page kZeros{};
   collect_mapped_writes(id, now);
   const Contents& data = edit(id).data;
   end = std::min(end, data.size());
   for (auto page = data.pages().lower_bound(page_down(begin));
        begin < end && page != data.pages().end() && page->first < end; ++page) {
     const std::uint64_t from = std::max(begin, page->first);
-    write(id, from, std::string(std::min(end, page->first + kPage) - from, '\0'), now);
+    const std::string_view zeros(kZeros.data(), std::min(end, page->first + kPage) - from);
+    // A log may punch its whole dropped prefix again and again.
+    if (std::string_view(page->second->data() + from % kPage, zeros.size()) != zeros)
+      write(id, from, std::string(zeros), now);
   }
   const Scope pages{.begin = page_up(begin), .end = page_down(end)};
   if (pages.begin < pages.end) add_to_journal({id, ++changes_made_, 0, pages}, now);

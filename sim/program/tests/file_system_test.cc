@@ -252,6 +252,16 @@ TEST_CASE("file system: on ext4 the whole pages of a punched hole are in the jou
   CHECK(disk.outcomes() == Outcomes{"f=........bc g=x", "f=.........c g=x"});
 }
 
+TEST_CASE("file system: a hole that is punched again counts as no write") {
+  TwoFiles disk;
+  constexpr std::uint64_t kSize = 1 << 20;
+  disk.write(disk.file, 0, std::string(kSize, 'a'), disk.now);
+  for (std::uint64_t punched = 0; punched <= FileSystem::kMostWritten; punched += kSize) {
+    REQUIRE_NOTHROW(disk.fill_with_zeros(disk.file, 0, kSize, disk.now));
+    disk.fsync(disk.file);
+  }
+}
+
 TEST_CASE("file system: on ext4 a file that was emptied is written out when it is closed") {
   TwoFiles disk;
   disk.resize(disk.file, 0, disk.now);
