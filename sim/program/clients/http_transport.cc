@@ -53,7 +53,7 @@ class HttpTransport final : public ClientTransport {
     connection_.close();
     if (!request_->is_write() && interpreter_.means_no_value(response_)) return meaning();
     const std::optional<HttpRequest> next =
-        response_.redirect_of(http_, request_->is_write(), system_.hosts);
+        response_.redirect_of(http_, request_->is_write(), system_.client_hosts);
     if (!next) return meaning();
     if (++redirects_ > kMostRedirects) return Reply{Reply::Kind::unknown, "too many redirects"};
     http_ = *next;

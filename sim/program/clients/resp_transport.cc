@@ -101,7 +101,8 @@ class RespTransport final : public ClientTransport {
                              : meaning_of(parsed, *request_);
     if (redirects_ > 0) result.redirected_to = to_text(connection_.server());
     result.literal = parsed.kind == RespKind::bulk ? parsed.text : in.substr(0, in.find('\r'));
-    const std::optional<Endpoint> next = redirect_of(parsed, connection_.server(), system_.hosts);
+    const std::optional<Endpoint> next =
+        redirect_of(parsed, connection_.server(), system_.client_hosts);
     const bool needs_asking = parsed.text.starts_with("ASK ");
     if (is_whole)
       connection_.consume(scan.consumed);

@@ -153,6 +153,14 @@ TEST_CASE("resp: MOVED and ASK are followed, and the answer to ASKING is not the
     CHECK(Dialogue(kResp, kWrite).after(nowhere) == "fail");
 }
 
+TEST_CASE("clients: a redirect may name a host of the user's /etc/hosts") {
+  const std::string hosts = R"(, "files": {"/etc/hosts": "{address:2} second"})";
+  CHECK(Dialogue(http() + hosts, kWrite).after(response(307, "", "//second/k")) ==
+        "waits for 127.0.1.2:80");
+  CHECK(Dialogue(kResp + hosts, kWrite).after("-MOVED 7 second:6379\r\n") ==
+        "waits for 127.0.1.2:6379");
+}
+
 TEST_CASE("clients: a circle of redirects ends") {
   Dialogue web(http(), kWrite), resp(kResp, kWrite);
   for (int n = 0; n <= kMostRedirects; ++n) {

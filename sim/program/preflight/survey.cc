@@ -248,7 +248,7 @@ class Surveyor {
       if (!response.read(cluster_.ask(request.server, request.bytes(key, value_), is_whole), true))
         return {};
       const std::optional<HttpRequest> next =
-          response.redirect_of(request, is_write, system_.hosts);
+          response.redirect_of(request, is_write, system_.client_hosts);
       if (!next || redirects == kMostRedirects) return response;
       request = *next;
     }

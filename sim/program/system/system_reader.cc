@@ -537,7 +537,7 @@ class SystemReader {
     std::string url;
     std::getline(line >> request.method >> url >> std::ws, request.body, '\0');
     if (!std::ranges::all_of(request.method, [](char one) { return one >= 'A' && one <= 'Z'; }) ||
-        !url.starts_with("http://") || !request.go_to(url, system_.hosts))
+        !url.starts_with("http://") || !request.go_to(url, system_.client_hosts))
       at.complain("write METHOD http://{address}:PORT/PATH, and then the body if there is one");
     if (request.target.starts_with(kPathToFillIn))
       at.complain("fill in this request: your server's method, path and body");
@@ -621,7 +621,7 @@ class SystemReader {
     }
     for (int id = first_asked(); id < end_of_asked(); ++id) {
       const std::optional<Endpoint> server =
-          endpoint_of(filled(client.substr(7), id, at), system_.hosts, address_of(id));
+          endpoint_of(filled(client.substr(7), id, at), system_.client_hosts, address_of(id));
       if (!server) at.complain("write resp://{address}:PORT, or a port of 127.0.0.1");
       system_.nodes[id - 1].server = *server;
     }
