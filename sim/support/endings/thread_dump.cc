@@ -85,7 +85,10 @@ std::vector<DumpedThread> go_threads_in(const Output& output) {
   std::vector<DumpedThread> threads;
   for (Cause& goroutine : goroutines_in(output)) {
     const std::string state = between(goroutine.headline, "", ",");  // without its minutes
-    const WaitKind kind = wait_kind_of(goroutine);
+    WaitKind kind = wait_kind_of(goroutine);
+    // It may just be passing through a write or a lock. If a call blocks, its thread shows that.
+    if (kind != WaitKind::idle && starts_with_any(state, {"running", "runnable", "syscall"}))
+      kind = WaitKind::other;
     std::erase_if(goroutine.frames, [](const CodeAddress& code) {
       return is_in_runtime(code) || code.function.starts_with("created by ");
     });
