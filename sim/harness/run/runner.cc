@@ -19,6 +19,14 @@ namespace {
 constexpr const char* kInvariant = "invariant";
 constexpr std::uint32_t kIdleAlarm = Faults::kAlarms - 1;  // only makes time pass
 
+// Whether a pause ends just now, so that its node has yet to handle what arrived meanwhile.
+bool is_resuming(const World& world) {
+  if (world.next_at() > world.now() || world.now() == Time()) return false;
+  for (const NodeId node : EachOf{world.nodes()})
+    if (world.paused_until(node) == world.now()) return true;
+  return false;
+}
+
 }  // namespace
 
 RunResult aborted_by(const CannotRun& why, const NodeKind& kind) {
@@ -501,6 +509,7 @@ bool Runner::is_over() {
   const Next next = checker_->settle(settling);
   if (next == Next::wait) return false;
   if (next == Next::end) {
+    if (is_resuming(world_)) return false;
     if (!cluster_->continues_at_end({faults_.over_at(), can_recover()})) return true;
     has_continued_at_end_ = true;
     return false;
