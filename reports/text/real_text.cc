@@ -26,6 +26,7 @@ Verdict verdict_on(const RealReplayResult& replay) {
                 : "AN EXPECTATION IS NOT MET; the real and the simulated run agree",
             Paint::bad};
   if (replay.outcome == "broken") return {"A GUARANTEE IS BROKEN", Paint::bad};
+  if (replay.plays > 0) return {"the runs differ by chance, and can't be compared", Paint::plain};
   return {"can't be run with real processes: nothing was compared", Paint::plain};
 }
 

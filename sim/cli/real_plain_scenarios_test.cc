@@ -1,6 +1,9 @@
 // Scenarios that nobody has chosen end with real processes as they do in the simulator.
 #include <doctest/doctest.h>
 
+#include <map>
+#include <set>
+
 #include "core/base/thorough_fixture.h"
 #include "sim/harness/commands/shell_fixture.h"
 #include "sim/store/tests/plain_scenario_fixture.h"
@@ -11,20 +14,23 @@ using namespace quorate;
 using Json = nlohmann::json;
 
 TEST_CASE_FIXTURE(Shell, "plain scenarios: real processes agree with the simulator") {
-  const std::uint64_t count = is_thorough() ? 200 : 4;
-  for (std::uint64_t seed = 0; seed < count; ++seed)
+  // A dead leader is asked (85), a pause ends the run (108, 152), a timer races the end of a fault
+  // (158), and a client spends most of its timeout on connecting (183).
+  std::set<std::uint64_t> seeds{85, 108, 152, 158, 183};
+  for (std::uint64_t seed = 0; seed < (is_thorough() ? 200 : 4); ++seed) seeds.insert(seed);
+  for (const std::uint64_t seed : seeds)
     write(std::to_string(seed) + ".json", sim::PlainScenario(seed).right().dump());
   // A run takes up to half a minute, and mostly sleeps.
   run(R"(ls *.json | xargs -P 6 -n 1 sh -c '"$0" replay --real --json "$1" >"$1.out"' $Q)");
   std::map<std::string, std::uint64_t> outcomes;
-  for (std::uint64_t seed = 0; seed < count; ++seed) {
+  for (const std::uint64_t seed : seeds) {
     run("cat " + std::to_string(seed) + ".json.out");
     const std::string outcome = Json::parse(out)["outcome"];
     ++outcomes[outcome];
     CHECK_MESSAGE((outcome != "differs" && outcome != "broken"),
                   sim::PlainScenario(seed).right().dump(), out);
   }
-  CHECK(outcomes["not_for_real"] <= count / 4);
+  CHECK(outcomes["not_for_real"] <= seeds.size() / 4);
 }
 
 TEST_CASE_FIXTURE(Shell, "plain scenarios: a dead leader's silence is the same in both worlds") {

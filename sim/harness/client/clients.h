@@ -65,7 +65,6 @@ class Clients {
     bool may_have_happened = false;
     bool is_unknown_to_node = false;  // its last try was answered with TIMEOUT
     bool has_waited_in_vain = false;  // for a new cluster to serve
-    Time gives_up_at;
   };
   // The part of a client's state that is reset for each run.
   struct Progress {

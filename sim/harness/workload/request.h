@@ -40,6 +40,7 @@ struct Request {
   bool stays = false;        // its client keeps to one node, even one that is cut off
   bool is_excused = false;   // may fail: it was too long, hit an overload, or its client hung up
   Time began_at = {};
+  Time gives_up_at = {};
   std::uint32_t tries = 0;
 
   // These four describe the latest try.

@@ -72,7 +72,11 @@ class CourseRecorder final : public ClientListener {
       const Exchange& only_try = runner_.evidence().lines[of.client].exchange(of.nth);
       request.asked.lsn = only_try.lsn;
       if (only_try.has_reached) request.at = std::max(request.at, only_try.reached_at);
+      // The client has spent its one try on a machine without power. A real client sees the kill,
+      // and would wait for the restart instead.
+      if (!only_try.has_reached) request.asked.pinned = of.node;
     }
+    if (of.session.is_none()) request.asked.time_left = of.gives_up_at - request.at;
     decisions_.answered(now(), of.client + 1, request.asked.number, of.op, of.key,
                         words_of(of, answer));
     marked();

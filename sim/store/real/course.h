@@ -33,6 +33,8 @@ struct Step {
 struct CourseRequest : Request {
   std::uint64_t number = 1;  // of that client's
   Lsn lsn;                   // of a write: where the leader appended it; none: it did not
+  // What was left of the simulated client's timeout when the request was sent. Nothing: all of it.
+  std::optional<Duration> time_left = {};
 };
 
 // A node went down with bytes in its file that no disk had; so many of them were lost.

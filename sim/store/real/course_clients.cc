@@ -24,7 +24,7 @@ void CourseClients::ask(const sim::CourseRequest& request) {
   client.request.has_begun = false;
   client.is_idle = client.is_sent = client.may_have_happened = false;
   client.tries_at = moment();
-  client.gives_up_at = client.tries_at + settings_.timeout;
+  client.gives_up_at = client.tries_at + request.time_left.value_or(settings_.timeout);
   if (!request.pinned.is_none() && client.node != request.pinned.value() - 1) {
     client.node = request.pinned.value() - 1;
     client.connection.reset();

@@ -35,6 +35,10 @@ std::string shown(const RecordView& record) {
   return "set " + shown(record.key) + " to " + shown(record.value);
 }
 
+std::string about_record(NodeId node, Lsn lsn, Profile profile) {
+  return "the record " + lsn_text(lsn) + " of " + node_name(node, profile);
+}
+
 const char* word_of(DecidedKind kind) {
   switch (kind) {
     case DecidedKind::record: return "record";
@@ -141,8 +145,7 @@ void Decisions::answered(Time at, std::uint32_t client, std::uint64_t request, O
 void Decisions::log(NodeId node, const Wal& wal) {
   for (Lsn lsn = base_.next(); lsn <= wal.last_lsn(); lsn = lsn.next()) {
     const auto at = appended_.find({node.value(), lsn.value()});
-    records_.push_back({DecidedKind::record,
-                        "the record " + lsn_text(lsn) + " of " + node_name(node, profile_),
+    records_.push_back({DecidedKind::record, about_record(node, lsn, profile_),
                         lsn > wal.base() ? shown(wal.record(lsn)) : kInSnapshot,
                         at == appended_.end() ? Time() : at->second});
   }
@@ -161,6 +164,8 @@ std::vector<Decided> Decisions::all() const {
                    "what " + node_name(NodeId(which.first)) + " acknowledged for " +
                        lsn_text(Lsn(which.second)),
                    words, said.at});
+    if (said.statuses == std::vector{static_cast<std::uint64_t>(AckStatus::success)})
+      all.back().confirms = about_record(NodeId(which.first), Lsn(which.second), profile_);
   }
   std::stable_sort(all.begin(), all.end(),
                    [](const Decided& a, const Decided& b) { return a.at < b.at; });
@@ -207,7 +212,9 @@ std::optional<reports::Parting> first_difference(const std::vector<Decided>& sim
     if (other != in_real.end()) in_real.erase(other);
   }
   for (const Decided& decided : real)
-    if (in_real.count(decided.about) > 0) consider(decided, kNothing, decided.words);
+    if (in_real.contains(decided.about) &&
+        std::ranges::count(simulated, decided.confirms, &Decided::about) == 0)
+      consider(decided, kNothing, decided.words);
   return first;
 }
 

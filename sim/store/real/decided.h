@@ -34,6 +34,7 @@ struct Decided {
   std::string about;  // "what client 1 was told, request 2: set city"
   std::string words;  // "OK"
   Time at;
+  std::string confirms = {};  // for an ack that only succeeded: the `about` of its record
 };
 
 // How far a world has come, as counts that never fall: what was acknowledged by whom, who has
@@ -108,7 +109,8 @@ inline constexpr const char* kRefused = "an error: nothing has happened";
 inline constexpr const char* kLost = "nothing: the leader did not reply";
 
 // The first, in the order of the simulated world (what is in the real one alone comes in its own),
-// of what the two did not decide alike. None: they agree.
+// of what the two did not decide alike. None: they agree. A simulated run ends as soon as the logs
+// are equal, so it may lack the ack of a record that a follower has; that is no difference.
 std::optional<reports::Parting> first_difference(const std::vector<Decided>& simulated,
                                                  const std::vector<Decided>& real);
 

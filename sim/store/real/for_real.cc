@@ -164,4 +164,26 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
   return reasons;
 }
 
+std::string race_with_faults(const Scenario& scenario, std::uint64_t seed, const Course& course,
+                             const reports::Parting& parting) {
+  constexpr std::int64_t kStepMs = 5;
+  for (std::int64_t ms = kStepMs; ms <= kLeastDeadlineMs; ms += kStepMs)
+    for (const std::int64_t shift : {-ms, ms}) {
+      Scenario other = scenario;
+      drop_expectations(other);
+      for (FaultEntry& fault : other.faults) {
+        if (fault.for_ms > ms) fault.for_ms += shift;
+        if (fault.restart_after_ms > ms) *fault.restart_after_ms += shift;
+      }
+      const Course played = course_of(other, seed);
+      const auto part = first_difference(course.decided, played.decided);
+      if (!played.violated && part && part->about == parting.about && part->real == parting.real)
+        return "its result depends on timing that a real machine can't reproduce: when the faults "
+               "end " +
+               std::to_string(ms) + (shift < 0 ? " ms earlier" : " ms later") +
+               ", the simulator gets the real result, too";
+    }
+  return {};
+}
+
 }  // namespace quorate::sim

@@ -39,4 +39,10 @@ std::string told_of(const PlannedFault& fault, Profile profile = Profile::ack_qu
 std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_t seed,
                                           const Course& course);
 
+// Real timers drift, so one may fire on the other side of a fault's end. Returns that as a reason
+// if the simulator has the same `parting` when the faults end a little earlier or later, or else an
+// empty string.
+std::string race_with_faults(const Scenario& scenario, std::uint64_t seed, const Course& course,
+                             const reports::Parting& parting);
+
 }  // namespace quorate::sim

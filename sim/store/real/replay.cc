@@ -110,6 +110,13 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   // With an unmet expectation, the user wants to know whether real processes do the same.
   if (!course.violated || reports::is_expectation(course.violated->check))
     compare_with_real(scenario, course, options, result);
+  if (result.outcome == "differs") {
+    if (std::string race = sim::race_with_faults(scenario, seed, course, *result.parting);
+        !race.empty()) {
+      result.why_not.push_back(std::move(race));
+      result.outcome = "not_for_real";
+    }
+  }
   if (!course.violated || result.outcome == "differs" || result.outcome == "broken") return result;
   const std::string advice = sim::StoreKind().advice_on(scenario, seed, *course.violated);
   result.outcome = "broken";
