@@ -29,7 +29,7 @@ bool body_reports_error(const std::string& body) try {
 }
 
 Reply error_for_value(const std::string& body) {
-  return {Reply::Kind::unknown, "an error in place of a value: " + body};
+  return {Reply::Kind::unknown, "an error instead of a value: " + body};
 }
 
 // The value at a path such as /node/value.

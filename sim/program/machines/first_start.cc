@@ -200,7 +200,7 @@ void FirstStart::take_exit(Party node, Exit exit) {
 
 void FirstStart::fail(Party node, const Exit& exit) {
   const bool is_in_init = !stages_.empty() && !system_.has_roles && system_.start_apart_ms == 0 &&
-                          !system_.nodes[node - 1].ready;
+                          !system_.nodes[node - 1].ready && !system_.nodes[node - 1].container;
   const Ending ending = nodes_[node].output.process_end(node, exit).ending;
   reported_.exits.push_back({node, exit, nodes_[node].output});
   reported_.has_crashed = ending == Ending::failed_assertion || ending == Ending::memory_fault;

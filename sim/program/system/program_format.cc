@@ -44,7 +44,7 @@ std::vector<Field<Scenario>> scenario_keys_of_programs() {
                                  "breaks the system on purpose: `cut_off` or `data_loss`"),
                            extras),
           inside<Scenario>(field("drill_role", &ScenarioExtras::drill_role, text(0, kUnlimited),
-                                 "the role that `drill` strikes; by default all machines"),
+                                 "the role that `drill` affects; by default all machines"),
                            extras),
           chosen_key()};
 }

@@ -117,7 +117,7 @@ class RoleReader {
     leave_out(without.texts(), without.at, role.offers);
     for (const std::string& fault : file_["roles"][role.name]["without"].texts())
       if (fault.starts_with("client_"))
-        without.at.complain(in_quotes(fault) + " strikes no role; disable it at the top");
+        without.at.complain(in_quotes(fault) + " applies to no role; disable it at the top");
     warn_of_replaced_faults(role);
     read(role, "once", settings.is_once);
     if (settings.is_once) make_one_time_job(role, settings);

@@ -72,7 +72,7 @@ TEST_CASE("roles: a mistake is named with its place") {
            {R"("a": {"leader": "("})", "/roles/a/leader: this is no POSIX"},
            {R"("a": {"run": "false"})", "/run: this has no effect"},
            {R"("a": {"agree": "true"})", "/a/agree: this takes two"},
-           {R"("a": {"without": "client_pause"})", "strikes no role"},
+           {R"("a": {"without": "client_pause"})", "applies to no role"},
            {R"("a": {"may_lose": 1})", "/a/may_lose: must be at most 0"},
            {R"("a": {"nodes": 2, "may_lose": 1, "without": "crash"})", "this has no effect"},
            {R"("a": {"nodes": 2, "init": "true {address:a}"})", "write {address:a-1}"},
