@@ -120,8 +120,13 @@ long sys_mprotect(Call& call, Address at, std::uint64_t length, int protection) 
   // That would split the program's data into two regions, and double the cost of its turns.
   if (at == call.process.relocations && protection == PROT_READ) return 0;
   if (call.disk.has_mirrors() && (protection & PROT_WRITE) != 0)
-    for (Address next = at; next < at + size; next = call.space().region_at(next)->second.end)
-      require(!call.space().region_at(next)->second.stays_read_only, EACCES);
+    for (Address next = at; next < at + size;) {
+      const Region& region = call.space().region_at(next)->second;
+      require(!region.stays_read_only, EACCES);
+      if (region.shared > kSharedFile)
+        call.disk.edit(static_cast<InodeId>(region.shared)).may_have_stores = true;
+      next = region.end;
+    }
   if (size == 0) return 0;
   // That is how ld.so makes the stack executable for a library.
   const Address from = (protection & PROT_GROWSDOWN) != 0 ? call.space().region_at(at)->first : at;
@@ -215,6 +220,7 @@ void map_shared(Call& call, InodeId file, std::uint64_t offset, Address at, std:
                         .offset = offset,
                         .shared = kSharedFile + file,
                         .stays_read_only = stays_read_only});
+  if ((protection & PROT_WRITE) != 0) call.disk.edit(file).may_have_stores = true;
 }
 
 CallRows memory_calls() {

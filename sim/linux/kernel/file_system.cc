@@ -363,6 +363,7 @@ void FileSystem::drop_mirrors(Time stored_at) {
     if (!at(id).mirror) continue;
     if (at(id).links > 0) collect_mapped_writes(id, stored_at);
     edit(id).mirror.reset();
+    edit(id).may_have_stores = false;
   }
   has_mirrors_ = false;
 }
@@ -373,7 +374,9 @@ void FileSystem::reset_mirrors() const {
 }
 
 void FileSystem::collect_mapped_writes(InodeId id, Time now) {
-  if (!at(id).mirror) return;
+  // bbolt, LMDB and the store map their files only for reading. Comparing those at each sync took
+  // most of a run with a log of 10 MB.
+  if (!at(id).may_have_stores) return;
   const Inode& file = edit(id);
   file.mirror->find_changes(file.data, [&](std::uint64_t offset, std::string_view bytes) {
     change_data(id, {now, offset, std::string(bytes)});

@@ -77,6 +77,7 @@ struct Inode {
   bool is_rewritten = false;  // truncated to nothing, and not closed since
   Extents extents;
   std::shared_ptr<Mirror> mirror;
+  bool may_have_stores = false;  // a mapping of the mirror has been writable
   // Numbers of open files: the last one that was mapped with MAP_SHARED, and those that have yet to
   // report a failed sync.
   std::uint64_t mapped_by = 0;

@@ -121,6 +121,13 @@ TEST_CASE("disks: a store to a mapping is written back, also one that follows a 
                       R"(show("f", 0))") == "EIO ok ok a");
 }
 
+TEST_CASE("disks: a store counts if its mapping became writable only later") {
+  CHECK(printed_under(crash_at(1000), R"(
+    char* const at = mmap(0, 9, PROT_READ, MAP_SHARED, make("f", 9), 0);
+    mprotect(at, 9, PROT_WRITE), *at = 'a', mprotect(at, 9, PROT_READ), msync(at, 9, MS_SYNC))",
+                      R"(show("f", 0))") == "a");
+}
+
 TEST_CASE("disks: msync and a write with O_DSYNC or RWF_DSYNC make only their range durable") {
   CHECK(printed_under(crash_at(1000), R"(
     char* const at = map(make("m", 1 << 14));

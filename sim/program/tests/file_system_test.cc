@@ -262,6 +262,16 @@ TEST_CASE("file system: a hole that is punched again counts as no write") {
   }
 }
 
+TEST_CASE("file system: a sync looks for stores only if a mapping has been writable") {
+  TwoFiles disk;
+  disk.mirror(disk.file).write(0, std::string(kSector, 'c'));
+  disk.fsync(disk.file);
+  CHECK_FALSE(disk.at(disk.file).data.has_in_a_page("c"));
+  disk.edit(disk.file).may_have_stores = true;
+  disk.fsync(disk.file);
+  CHECK(disk.at(disk.file).data.has_in_a_page("c"));
+}
+
 TEST_CASE("file system: on ext4 a file that was emptied is written out when it is closed") {
   TwoFiles disk;
   disk.resize(disk.file, 0, disk.now);
