@@ -281,7 +281,7 @@ std::string narrate(const Fact& fact, Profile profile) {
       return "does not vote for " + peer + " in " + generation + ": " +
              refusal_text(static_cast<VoteRefusal>(fact.b));
     case FactKind::vote_counted:
-      return "counted the vote of " + peer + " in " + generation + ", " + b + " so far";
+      return "counted the vote or pre-vote of " + peer + " in " + generation + ", " + b + " so far";
     case FactKind::elected:
       return "is elected leader of " + generation + ", its log " +
              (fact.lsn.is_none() ? "is empty" : "ends at " + lsn);

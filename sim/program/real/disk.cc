@@ -20,8 +20,8 @@ constexpr off_t kDiskBytes = off_t{1} << 30;
 constexpr std::size_t kBlock = 4096;
 using Block = std::array<char, kBlock>;
 constexpr const char* kUseLoopDevice =
-    "mount ext4 on a loop device, which a power loss needs (run as root, or find a failure "
-    "--without power_loss,fail_sync)";
+    "mount ext4 on a loop device, which a power loss needs (run as root, find a failure "
+    "--without power_loss,fail_sync, or give your scenario's crashes \"kills\": true)";
 
 Fd empty_image() {
   Fd image(::memfd_create("quorate-disk", MFD_CLOEXEC));
