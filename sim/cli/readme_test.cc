@@ -10,6 +10,7 @@
 #include <fstream>
 #include <iterator>
 #include <map>
+#include <regex>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -427,11 +428,13 @@ TEST_CASE("an earlier release is told from this one, from addresses and from oth
   CHECK(earlier_releases_in("0.5.0, C-Raft 0.15.0, 127.0.1.1, 0.0.0.0, 0.4 s", "0.5.0").empty());
 }
 
-TEST_CASE("no page names an earlier release, except the one on upgrading") {
+TEST_CASE("no page names an earlier release, except for upgrading or as a figure's source") {
+  const std::regex source_of_figure(R"(measured\s+with\s+release\s+[0-9.]+)");
   const std::string current = after(text_of(kRoot / "meson.build"), " version: '", "',");
   for (const fs::path& page : pages()) {
     if (page.filename() == "upgrading.md") continue;
-    for (const std::string& release : earlier_releases_in(text_of(kRoot / page), current))
+    const std::string text = std::regex_replace(text_of(kRoot / page), source_of_figure, "");
+    for (const std::string& release : earlier_releases_in(text, current))
       FAIL_CHECK(page.string(), " names ", release);
   }
 }
