@@ -26,7 +26,9 @@ Names words_of_pattern(const std::string& pattern) {
 
 // Returns the word with a bare $ for each $NAME and {secret:NAME}.
 std::string with_bare_placeholders(std::string word) {
-  const auto is_in_name = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+  const auto is_in_name = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
+  };
   for (std::size_t at = 0; (at = word.find('$', at)) != word.npos;)
     for (++at; at < word.size() && is_in_name(word[at]);) word.erase(at, 1);
   for (std::size_t at = 0; (at = word.find("{secret:")) != word.npos;)
