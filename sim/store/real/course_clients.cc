@@ -37,6 +37,8 @@ void CourseClients::ask(const sim::CourseRequest& request) {
     client.connection.reset();
   }
   append_history_line(history_, sim::history_event(request, nullptr, moment()));
+  // The simulated client could not connect in time, and has never sent this request.
+  if (request.time_left && *request.time_left <= Duration()) return give_up(client);
   advance(client);
 }
 

@@ -47,6 +47,14 @@ struct Bed {
 
 }  // namespace
 
+TEST_CASE("course clients: a request whose time is over is not sent") {
+  Bed bed(!kSession, {"+OK\r\n"});
+  bed.request.time_left = Duration();
+  CHECK(bed.set(NodeId(2)) == sim::kLost);
+  bed.request.time_left.reset();
+  CHECK(bed.set(NodeId(2)) == "OK");
+}
+
 TEST_CASE("course clients: with a session a write is repeated under its number") {
   Bed bed(kSession, {ScriptedNode::kHangUp, "-TIMEOUT x\r\n", "+OK\r\n", "+OK\r\n"});
   CHECK(bed.set() == "OK");
