@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "reports/model/sweep_result.h"
@@ -170,9 +171,19 @@ class CourseRecorder final : public ClientListener {
       if (fault.lasts.us() > 0) add(fault.at + fault.lasts, Step::Does::end, i);
       if (fault.restart_after) add(fault.at + *fault.restart_after, Step::Does::restart, i);
     }
-    std::stable_sort(course_.steps.begin(), course_.steps.end(), [](const Step& a, const Step& b) {
-      return a.at != b.at ? a.at < b.at : a.does > b.does;
+    // Steps of one instant take real time. A link closes first, so that no message slips through
+    // after another fault's end.
+    std::ranges::stable_sort(course_.steps, {}, [this](const Step& step) {
+      return std::tuple(step.at, !blocks_link(step), -static_cast<int>(step.does));
     });
+  }
+
+  bool blocks_link(const Step& step) const {
+    if (step.does != Step::Does::strike) return false;
+    const PlannedFault& fault = course_.faults[step.which];
+    // Which node leads may depend on the other steps.
+    return (fault.kind == FaultKind::partition || fault.kind == FaultKind::black_hole) &&
+           fault.node != kWhoLeads && fault.peer != kWhoLeads;
   }
 
   void add(Time at, Step::Does does, std::size_t which) {

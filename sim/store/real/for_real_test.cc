@@ -51,6 +51,15 @@ FaultEntry fault(FaultKind kind, const std::string& node) {
 
 }  // namespace
 
+TEST_CASE("for real: nothing slips between two faults of links that follow each other at once") {
+  Scenario scenario = scenario_with(fault(FaultKind::partition, "follower-1"));
+  scenario.faults.push_back(fault(FaultKind::black_hole, "follower-2"));
+  scenario.faults[1].at_ms = scenario.faults[0].at_ms + scenario.faults[0].for_ms;
+  const Course course = course_of(scenario, 1);
+  CHECK(course.steps.at(1).does == Step::Does::strike);
+  CHECK(course.steps.at(2).does == Step::Does::end);
+}
+
 TEST_CASE("for real: the scenarios of the folder, these can be made") {
   const std::set<std::string> can{"ack_and_vote_in_one_turn",
                                   "adopted_log_never_comes",
