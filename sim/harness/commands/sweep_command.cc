@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 
+#include "reports/model/summary.h"
 #include "reports/model/sweep_warnings.h"
 #include "reports/model/test_outcome.h"
 #include "sim/harness/commands/commands.h"
