@@ -6,9 +6,13 @@
 
 namespace quorate {
 
+std::string invariant_text(const char* file, int line, const char* condition,
+                           const char* sentence) {
+  return std::string(sentence) + " [" + condition + ", " + file + ":" + std::to_string(line) + "]";
+}
+
 void invariant_broken(const char* file, int line, const char* condition, const char* sentence) {
-  throw InvariantBroken(std::string(sentence) + " [" + condition + ", " + file + ":" +
-                        std::to_string(line) + "]");
+  throw InvariantBroken(invariant_text(file, line, condition, sentence));
 }
 
 void result_misused(bool holds_value) {

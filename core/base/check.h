@@ -7,6 +7,7 @@
 #pragma once
 
 #include <stdexcept>
+#include <string>
 
 namespace quorate {
 
@@ -15,7 +16,10 @@ class InvariantBroken : public std::logic_error {
   using std::logic_error::logic_error;
 };
 
-// Throws InvariantBroken with file, line, condition and sentence.
+// Returns "sentence [condition, file:line]".
+std::string invariant_text(const char* file, int line, const char* condition, const char* sentence);
+
+// Throws InvariantBroken with that text.
 [[noreturn, gnu::cold]] void invariant_broken(const char* file, int line, const char* condition,
                                               const char* sentence);
 

@@ -7,7 +7,6 @@
 
 #include "core/base/check.h"
 #include "core/env/info.h"
-#include "core/protocol/cluster_number.h"
 #include "core/protocol/founding.h"
 #include "core/wire/frame.h"
 
@@ -250,7 +249,7 @@ bool Driver::take_hello(Env& env, Connection& connection, const Message& message
   if (Connection* before = connections_.of_peer(message.from)) {
     // An empty member of a new cluster that dials the wrong port must not displace ours. If it is
     // ours, with a new disk, the old connection ends within peer_silence.
-    if (origin_of(hello->cluster) == 0 && origin_of(node_->hello().cluster) != 0) {
+    if (!node_->shares_origin(*hello)) {
       effects_.note(FactKind::place_taken, message.from, Lsn());
       turn_away(env, connection, message.from);  // Every release refuses a hello in its own name.
       return false;

@@ -159,7 +159,7 @@ TEST_CASE("driver: a leader that learns its log's origin from a follower, tells 
   for (const std::uint64_t cluster : {known, NodeConfig().cluster}) {
     const SocketId socket(leader.world.sockets.size() + 20);
     leader.driver.accepted_peer(leader.env, socket);
-    leader.hears(socket, {NodeId(2), Generation(1), Hello{cluster, Lsn(), Generation(), false}});
+    leader.hears(socket, {NodeId(2), Generation(1), Hello{cluster, Lsn(1), Generation(1), false}});
     const FrameScan said = scan_frame(as_bytes(leader.at(socket).out));
     REQUIRE(std::holds_alternative<Hello>(said.message.body));
     told = std::get<Hello>(said.message.body).cluster;

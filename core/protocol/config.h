@@ -73,8 +73,8 @@ struct NodeConfig {
   // If this node founds the cluster, the identity is drawn from this number (founding.h).
   std::uint64_t identity_seed = 0;
 
-  // See QUORATE_INVARIANT. Only the simulator disables this, and only under a mistake: its own
-  // checks must find that without help.
+  // Whether a failed QUORATE_INVARIANT ends the node. A simulated node only notes it and continues,
+  // so that the checks can show what the wrong step leads to.
   bool asserts_invariants = true;
 
   // What HELLO tells clients. A real member gives its own. A simulated one keeps this, as the

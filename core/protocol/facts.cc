@@ -215,7 +215,8 @@ std::string narrate(const Fact& fact, Profile profile) {
     case FactKind::misplaced: return misplaced_text(fact, profile);
     case FactKind::place_taken:
       return "rejected a second " + peer +
-             " that lacks this cluster's data: check its --id, and `peers` in its cluster file";
+             " that lacks this cluster's data. Unless that member has just restarted or "
+             "reconnected, check its --id, and `peers` in its cluster file";
     case FactKind::commit_disputed:
       return "rejected " + peer + ", whose log lacks the committed record " + lsn +
              ": stop this member, and save its folder";

@@ -11,8 +11,11 @@ namespace quorate {
 
 Hello Follower::hello(const NodeState& node) {
   const Lsn durable = node.log.durable();
-  return {node.cluster_in_hello(), durable, node.log.wal().generation_at(durable),
-          durable < node.vouches_from || node.has_lost_records()};
+  const bool is_restoring = durable < node.vouches_from || node.has_lost_records();
+  // A fixed leader takes the origin of an empty, intact log as a hint (origin_search.h).
+  const bool may_hint = !node.config.elects() && !node.config.is_leader() && !is_restoring;
+  return {may_hint ? node.config.cluster : node.binding_cluster(), durable,
+          node.log.wal().generation_at(durable), is_restoring};
 }
 
 void Follower::start(NodeState& node, Effects& out) {

@@ -17,7 +17,7 @@ std::uint64_t cluster_number_with(const NodeState& node, ClusterIdentity identit
 
 bool is_foreign(const NodeState& node, std::uint64_t cluster) {
   if (node.planted(Bug::trusts_foreign_log)) cluster = without_origin(cluster);
-  if (!is_one_cluster(cluster, node.cluster_in_hello())) return true;
+  if (!is_one_cluster(cluster, node.binding_cluster())) return true;
   if (!node.config.elects() || (cluster & kFoundedEmpty) == 0) return false;
   // The peer's cluster had no data before its founding record, so an older folder is not from it.
   const Founding own = find_founding(node.log);

@@ -51,7 +51,7 @@ void Leader::begin_generation(NodeState& node, Time now, Effects& out) {
       restore_ ? restore_->unused_generation(node) : node.log.generation().next();
   needs_acceptance_ = restore_ || !node.log.generation().is_none();
   restore_.reset();
-  node.seeks_origin = false;
+  node.origin_search.close();
   if (!node.planted(Bug::keeps_generation) || node.log.generation().is_none()) {
     node.log.enter(next);
     out.note(FactKind::generation_entered, NodeId(), node.log.last(), next.value());

@@ -33,7 +33,8 @@ Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecov
     state_.config.cluster = with_logged_origin(config.cluster, state_.log.wal());
   state_.started_damaged = found.corrupt();
   state_.doubt = Doubt(config, loss, state_.log.has_begun());
-  state_.seeks_origin = config.is_leader() && state_.doubt.lasts() && !state_.log.has_begun();
+  if (config.is_leader() && state_.doubt.lasts() && !state_.log.has_begun())
+    state_.origin_search.open();
   if (config.is_leader()) role_.emplace<Leader>(config);
 }
 
@@ -90,7 +91,10 @@ void Node::on(Time now, const PeerConnected& event, Effects& out) {
   if (!is_well_formed(event.generation)) return out.hang_up(event.peer);
   state_.links.connected(event.peer, now, state_.deadlines);
   forwards_.gone(event.peer, out);  // by the connection before
-  if (!state_.config.elects()) learn_origin(event, out);
+  if (state_.config.is_leader())
+    learn_followers_origin(event, out);
+  else if (!state_.config.elects())
+    learn_leaders_origin(event.hello);
   out.note(FactKind::peer_connected, event.peer, event.hello.last_lsn,
            event.hello.last_generation.value());
   if (state_.config.elects()) greet(now, event, out);
@@ -103,24 +107,13 @@ void Node::on(Time now, const PeerConnected& event, Effects& out) {
     std::get<Follower>(role_).connected(state_, now, event, out);
 }
 
-// Adopts the origin in the hello of a peer, so that later peers learn it, too. A follower without
-// records takes the origin of its present leader, even if it had another one before.
-void Node::learn_origin(const PeerConnected& event, Effects& out) {
-  const std::uint64_t theirs = event.hello.cluster;
-  if (origin_of(theirs) == 0 && (state_.has_origin() || state_.config.is_leader())) return;
-  const bool is_news = std::exchange(state_.config.cluster, theirs) != theirs;
-  if (!std::exchange(state_.seeks_origin, false) || !is_news) return;
-  // The followers that came earlier were told the origin of a new log.
-  for (std::uint32_t n = 1; n <= state_.config.members; ++n)
-    if (NodeId(n) != event.peer && state_.links.is_connected(NodeId(n))) out.hang_up(NodeId(n));
-}
-
 void Node::on(Time now, const PeerGone& event, Effects& out) {
   if (state_.links.is_connected(event.peer)) out.note(FactKind::peer_gone, event.peer, Lsn());
   state_.links.gone(event.peer, now, state_.deadlines);
   // A fixed leader that is still empty may have taken its origin from a follower's wrong folder.
-  if (state_.config.is_leader() && state_.links.connected_count() == 0)
-    state_.seeks_origin |= state_.doubt.lasts() && state_.log.wal().end().is_none();
+  if (state_.config.is_leader() && state_.links.connected_count() == 0 && state_.doubt.lasts() &&
+      state_.log.wal().end().is_none())
+    state_.origin_search.open();
   forwards_.gone(event.peer, out);
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->gone(state_, now, event.peer, out);
@@ -138,6 +131,8 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
   }
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->message(state_, now, event, out);
+  else if (const auto* again = std::get_if<Hello>(&event.message.body)) [[unlikely]]
+    learn_leaders_origin(*again);  // the leader has restored its log, and begun a generation
   else
     std::get<Follower>(role_).message(state_, now, event, out);
 }
@@ -258,6 +253,48 @@ void Node::take_step(Time now, Effects& out) {
     continue_tending(state_, now, out);
   }
   state_.deadlines.set(DeadlineName::step, state_.has_long_work ? next_step_ : Time::never());
+}
+
+// ---- the origin of the log (cluster_number.h, origin_search.h)
+
+bool Node::has_only_hint(const Hello& peer) const {
+  return state_.config.is_leader() && peer.last_lsn.is_none() && !peer.restoring;
+}
+
+bool Node::is_foreign(const Hello& peer) const {
+  return quorate::is_foreign(state_,
+                             has_only_hint(peer) ? without_origin(peer.cluster) : peer.cluster);
+}
+
+bool Node::shares_origin(const Hello& peer) const {
+  const std::uint64_t own = origin_of(state_.binding_cluster());
+  return own == 0 || own == origin_of(peer.cluster);
+}
+
+void Node::learn_followers_origin(const PeerConnected& event, Effects& out) {
+  OriginSearch& search = state_.origin_search;
+  const bool was_open = search.is_open();
+  std::uint64_t learned = event.hello.cluster;
+  if (origin_of(learned) == 0) return;
+  if (!has_only_hint(event.hello))
+    search.close();
+  else if (was_open && state_.log.generation().is_none())
+    learned = search.take_hint(learned, event.generation);
+  else
+    return;  // No hint is newer than the leader's own generation.
+  if (std::exchange(state_.config.cluster, learned) == learned || !was_open) return;
+  // The followers that came earlier were told another origin. Those of release 0.8.0 and before
+  // learn it only as they connect.
+  for (std::uint32_t n = 1; n <= state_.config.members; ++n)
+    if (NodeId(n) != event.peer && state_.links.is_connected(NodeId(n))) out.hang_up(NodeId(n));
+}
+
+// A follower without records takes the origin of each generation that it joins. A leader that is
+// still restoring its log has only proposed an origin, which must not replace the follower's hint.
+void Node::learn_leaders_origin(const Hello& leader) {
+  if (leader.restoring || is_foreign(leader)) return;
+  if (origin_of(leader.cluster) != 0 || !state_.has_origin())
+    state_.config.cluster = leader.cluster;
 }
 
 // ---- generations and roles (profile replicated_log)

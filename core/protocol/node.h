@@ -62,7 +62,11 @@ class Node {
   Hello hello() const { return Follower::hello(state_); }
   // None with a fixed leader, and until the node knows that its founding record is committed.
   ClusterIdentity identity() const { return identity_.settled(); }
-  bool is_foreign(const Hello& peer) const { return quorate::is_foreign(state_, peer.cluster); }
+  bool is_foreign(const Hello& peer) const;
+  // Whether the hello has the origin of this node's log, or this node is not bound to one.
+  bool shares_origin(const Hello& peer) const;
+  // The first invariant that this node has broken and survived (NodeConfig::asserts_invariants).
+  const std::string& failed_assertion() const { return state_.failed_assertion; }
   bool leads() const { return std::holds_alternative<Leader>(role_); }
   bool stands() const { return std::holds_alternative<Candidate>(role_); }
   // Who leads, as far as this node knows; none: it doesn't.
@@ -81,6 +85,7 @@ class Node {
   // Whether it is applying a backlog or writing a snapshot, one step at a time.
   bool has_long_work() const { return state_.has_long_work; }
   Transfer transfer() const;
+  Time last_step_at() const { return state_.woken_last; }
 
  private:
   void on(Time now, const PeerConnected& event, Effects& out);
@@ -94,7 +99,9 @@ class Node {
   void on(Time now, const ClientRequest& event, Effects& out);
   // Runs at the end of each turn, before any of the turn's effects is performed.
   void assert_invariants();
-  void learn_origin(const PeerConnected& event, Effects& out);
+  bool has_only_hint(const Hello& peer) const;
+  void learn_followers_origin(const PeerConnected& event, Effects& out);
+  [[gnu::cold, gnu::noinline]] void learn_leaders_origin(const Hello& leader);
   [[gnu::cold]] void doubt_deadline(Time now, Effects& out);
   [[gnu::cold]] void take_step(Time now, Effects& out);
 

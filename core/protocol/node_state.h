@@ -4,6 +4,7 @@
 // step at a time.
 #pragma once
 
+#include <string>
 #include <utility>
 
 #include "core/base/check.h"
@@ -13,13 +14,17 @@
 #include "core/protocol/doubt.h"
 #include "core/protocol/effects.h"
 #include "core/protocol/links.h"
+#include "core/protocol/origin_search.h"
 #include "core/protocol/replicated_log.h"
 #include "core/protocol/rules.h"
 
 // Asserts an invariant of the protocol, in real nodes too: a node that has broken one must stop
 // before it tells anybody. No input may trip one, so a peer's claim is validated before it is used.
-#define QUORATE_INVARIANT(node, condition, sentence) \
-  QUORATE_CHECK((condition) || !(node).config.asserts_invariants, sentence)
+#define QUORATE_INVARIANT(node, condition, sentence)                   \
+  do {                                                                 \
+    if (!(condition)) [[unlikely]]                                     \
+      (node).fail_assertion(__FILE__, __LINE__, #condition, sentence); \
+  } while (false)
 
 namespace quorate {
 
@@ -50,13 +55,26 @@ struct NodeState {
   // some after the step sets it again.
   bool has_long_work = false;
   bool started_damaged = false;
-  bool seeks_origin = false;  // a fixed leader without a log, until it has found or begun one
+  OriginSearch origin_search;  // open while a fixed leader has neither found a log nor begun one
+  // The first one, unless config.asserts_invariants. No decision depends on it.
+  mutable std::string failed_assertion;
+
+  [[gnu::cold, gnu::noinline]] void fail_assertion(const char* file, int line,
+                                                   const char* condition,
+                                                   const char* sentence) const {
+    if (config.asserts_invariants) invariant_broken(file, line, condition, sentence);
+    if (failed_assertion.empty())
+      failed_assertion = invariant_text(file, line, condition, sentence);
+  }
 
   bool planted(Bug bug) const { return rules->planted(bug); }
 
   // Has its log begun, so that it stays with its origin?
-  bool has_origin() const { return config.is_leader() ? !seeks_origin : log.has_begun(); }
-  std::uint64_t cluster_in_hello() const {
+  bool has_origin() const {
+    return config.is_leader() ? !origin_search.is_open() : log.has_begun();
+  }
+  // Returns the cluster number that its peers must fit.
+  std::uint64_t binding_cluster() const {
     return has_origin() ? config.cluster : without_origin(config.cluster);
   }
   // Whether it knows that it lacks records which it may have acknowledged.

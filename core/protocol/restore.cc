@@ -20,7 +20,9 @@ bool Restore::has_heard_enough(const NodeState& node, int heard, int sound, int 
   if (sound < witnesses && (is_damaged() || !node.doubt.is_explicable())) return false;
   if (!node.doubt.lasts()) return true;
   if (heard < acks) return false;  // it could not serve anyway
-  return heard >= awaited_in_doubt(node.config.followers(), acks) || node.doubt.has_timed_out();
+  const int all = node.config.followers();
+  const int awaited = node.origin_search.is_undecided() ? all : awaited_in_doubt(all, acks);
+  return heard >= awaited || node.doubt.has_timed_out();
 }
 
 bool Restore::is_ahead(const Progress& follower, const Wal& wal) const {
