@@ -1,5 +1,6 @@
 # sim/harness: from a scenario to the verdict of a sweep. It knows no kind of node.
 harness_tests = {}
+subdir('spec')
 subdir('scenario')
 subdir('linear')
 subdir('world')
@@ -19,6 +20,7 @@ harness_hot = static_library('harness_hot', linear_hot_sources, workload_hot_sou
 harness_warm = static_library('harness_warm', linear_sources, check_sources, workload_sources,
   kwargs: warm, dependencies: common_dep)
 harness_libs = [
+  static_library('spec', spec_sources, kwargs: cold, dependencies: common_dep),
   static_library('harness', scenario_sources, world_sources, fault_sources, run_sources,
     explain_sources, kwargs: cold, dependencies: common_dep),
   static_library('commands', search_sources, commands_sources,

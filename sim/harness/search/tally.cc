@@ -14,7 +14,6 @@
 #include "sim/harness/search/failure_file.h"
 #include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/failure_story.h"
-#include "sim/harness/search/fault_family.h"
 #include "sim/harness/search/repository_path.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/sums.h"
@@ -45,6 +44,7 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
       ineffective_(scenarios.size()) {
   result_.program = std::filesystem::path(kind.program()).filename().string();
   result_.source = source_in_repository(kind);
+  result_.subject = kind.subject(scenarios);
   result_.system = kind.system_id();
   result_.scenario_noun = kind.traits().scenario_noun;
   result_.version = QUORATE_VERSION;
@@ -158,7 +158,7 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
 void Tally::add_faults(const PlannedRun& run, const RunResult& result) {
   for (const FaultFate& fate : result.fault_fates)
     if (fate.injection != FaultFate::Injection::never)
-      result_.injected->add(fault_family(fate.kind));
+      result_.injected->add(row_of(fate.kind).family);
   Struck& struck = struck_[run.scenario];
   const std::size_t listed = scenarios_[run.scenario].faults.size();
   struck.listed.resize(listed);
