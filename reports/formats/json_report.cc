@@ -130,6 +130,7 @@ void map_observation(const JsonMapping& json, Observation& one, std::uint64_t& c
   if (json.has("text", !one.text.empty())) json["text"].text(one.text);
   if (json.has("last_words", !one.last_words.empty())) json["last_words"].text(one.last_words);
   if (json.has("abort", one.is_unprovoked_abort)) json["abort"].flag(one.is_unprovoked_abort);
+  if (json.has("minor", one.is_minor)) json["minor"].flag(one.is_minor);
   if (json.has("abort_message", !one.abort_message.empty()))
     json["abort_message"].text(one.abort_message);
   if (json.has("warning", one.kind == Observation::Kind::caveat)) {
@@ -279,6 +280,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["happenings"].count(run.happenings);
   json["faults"].count(run.faults);
   json["committed"].count(run.committed);
+  if (json.has("subject", !run.subject.empty())) json["subject"].text(run.subject);
   json["cluster"].text(run.cluster);
   json["variations"].texts(run.variations);
   map_answers(json["answers"], run.answers);
@@ -583,6 +585,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   json["shown_by"].text_or_null(sweep.unshown.shown_by);
   map_summary(json, sweep);
   json["program"].text(sweep.program);
+  if (json.has("subject", !sweep.subject.empty())) json["subject"].text(sweep.subject);
   if (json.has("system", !sweep.system.fingerprint.empty())) {
     const JsonMapping system = json["system"];
     system["fingerprint"].text(sweep.system.fingerprint);

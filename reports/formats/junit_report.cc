@@ -47,6 +47,7 @@ std::string properties_of(const SweepResult& sweep) {
   std::string out = "    <properties>\n";
   out +=
       property("seeds", std::to_string(sweep.first_seed) + ".." + std::to_string(sweep.last_seed));
+  if (!sweep.subject.empty()) out += property("subject", sweep.subject);
   if (!sweep.version.empty()) out += property("version", sweep.version);
   if (!sweep.commit.empty()) out += property("commit", sweep.commit);
   if (!sweep.mistake.empty()) out += property("mistake", sweep.mistake);
@@ -136,8 +137,9 @@ TestCase scenario_case(const SweepResult& sweep, const Summary& summary, std::si
     add_failures_among_others(sweep, summary, test);
     return test;
   }
-  test.output = scenario.about + (scenario.about.empty() ? "" : "\n") +
-                counted(scenario.runs, "run") + ", digest " + hex16(scenario.digest);
+  test.output =
+      scenario.about + (scenario.about.empty() ? "" : "\n") + counted(scenario.runs, "run") +
+      (sweep.subject.empty() ? "" : " of " + sweep.subject) + ", digest " + hex16(scenario.digest);
   for (const FaultNotice& notice : scenario.notices) test.output += '\n' + notice.sentence();
   if (scenario.given_up.runs > 0) {
     test.outcome = "skipped";

@@ -43,6 +43,7 @@ struct Observation {
   bool is_unprovoked_abort = false;  // for an excused end: an abort that only `restarts` excuses
   WarningName warning = {};          // the name of a caveat
   std::string abort_message = {};    // empty unless an excused end was an abort or another crash
+  bool is_minor = false;             // for a remark: a sweep shows it only with --details
 
   friend auto operator<=>(const Observation&, const Observation&) = default;
 };

@@ -127,6 +127,7 @@ struct ReplayResult {
   std::optional<ShortStory> short_story = {};
   std::string saved_repro = {};  // the command that replays the file in which a sweep has saved it
   std::vector<ShortStory::Node> nodes = {};  // only if the run has no verdict
+  std::string subject = {};                  // as in SweepResult
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

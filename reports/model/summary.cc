@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cmath>
 #include <map>
 
 #include "reports/model/liveness.h"
@@ -66,9 +65,6 @@ std::vector<std::string> what_was_checked(const SweepResult& sweep) {
   if (sweep.evidence.empty() && events > 0) items.push_back(counted(events, "event"));
   for (const Drill& drill : sweep.drills) noticed += drill.outcome == Drill::Outcome::noticed;
   if (noticed > 0) items.push_back("the checks caught " + counted(noticed, "deliberate failure"));
-  if (const std::optional<double> bound = failure_rate_bound(sweep); bound && *bound < 0.5)
-    items.push_back("fewer than 1 in " + grouped(std::floor(1 / *bound), 0) +
-                    " such runs fail (95 % confidence)");
   return items;
 }
 
@@ -102,7 +98,7 @@ std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
   return items;
 }
 
-// Returns "1,000 runs of 2 scenarios, no violation". Scripts read its beginning.
+// Returns "1,000 runs of 2 scenarios, no violation in cluster.json". Scripts read its beginning.
 std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
   std::string scenarios = counted(sweep.scenarios.size(), sweep.scenario_noun);
   const std::uint64_t known = known_runs(sweep);
@@ -117,7 +113,8 @@ std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
   if (sweep.runs == 0) return scenarios;
   const std::string runs = counted(sweep.runs, "run") + " of " + scenarios;
   if (verdict == SweepVerdict::violated) return "by a saved failure, and by none of " + runs;
-  return runs + ", no violation" + (known == 0 ? "" : " but known failures in " + grouped(known));
+  return runs + ", no violation" + (sweep.subject.empty() ? "" : " in " + sweep.subject) +
+         (known == 0 ? "" : " but known failures in " + grouped(known));
 }
 
 std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {

@@ -41,7 +41,7 @@ struct Summary {
   std::string injected;  // "12 crashes, 1 delay", or "no faults"; empty if it is not known
   // The last line of the text is these two, joined by a colon.
   std::string word;        // "passed", "VIOLATED"
-  std::string conclusion;  // "76 runs of 14 scenarios, no violation, 2 warnings"
+  std::string conclusion;  // "76 runs of 14 scenarios, no violation in cluster.json, 2 warnings"
 
   bool has_passed_so_far() const {
     return verdict == SweepVerdict::passed || verdict == SweepVerdict::interrupted;

@@ -277,6 +277,8 @@ struct SweepResult {
   double limit_seconds = 0;  // --for, summed over the shards; 0: none
   // For programs: the sweep's command, without the options that choose its seeds.
   std::string command;
+  // What was tested, such as "cluster.json". Empty in results up to 0.8.0.
+  std::string subject;
 };
 
 // A sweep gets the first of these verdicts that applies.

@@ -46,13 +46,14 @@ std::string command(const std::string& line) {
   return line.empty() ? "" : text("code", shown_command(line));
 }
 
-// Results have only the fingerprint of a system file, so `merge` may not know its name.
+// Results up to 0.8.0 have only the fingerprint of a system file, so `merge` may not know its name.
 std::string system_name(const SweepResult& sweep, ShellCommand system) {
   if (!sweep.system.arguments.empty()) return sweep.program + ' ' + sweep.system.arguments;
   if (sweep.system.fingerprint.empty())
     return sweep.program == "quorate" ? "the built-in store" : sweep.program;
   std::erase(system.words, "--system");
-  return system.words.empty() ? "the system " + sweep.system.fingerprint : system.line();
+  if (!system.words.empty()) return system.line();
+  return sweep.subject.empty() ? "the system " + sweep.system.fingerprint : sweep.subject;
 }
 
 // A single failure's cause ends the conclusion, but here it has a heading of its own.

@@ -193,6 +193,7 @@ void add_next_steps(const ReplayResult& run, Screen& to) {
     to.wrap("also",
             (others == 1 ? "" : grouped(others) + " more, such as: ") + run.violations[1].sentence);
   if (run.real) to.wrap("real", headline_of(*run.real));
+  to.row("tested", run.subject);
   to.row("check", run.violations.front().check + " (--details prints the full report)");
   to.verbatim("replay", shown_command(run.saved_repro.empty() ? story.replay : run.saved_repro));
   to.verbatim("shrink", shown_command(run.shrink));

@@ -9,7 +9,7 @@
 namespace quorate::reports {
 
 // A failure should take about 24 lines, but more are better than a missing cause.
-inline constexpr std::size_t kScreenLines = 32;
+inline constexpr std::size_t kScreenLines = 33;
 inline constexpr std::size_t kScreenColumns = 100;
 
 // Returns the text as one printable line of at most `columns`, with "..." where it is cut. The

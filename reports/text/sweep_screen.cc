@@ -159,7 +159,7 @@ class SweepScreen {
     constexpr std::size_t kMostNotes = 3;
     std::size_t notes = 0;
     for (const auto& [one, runs] : sweep_.observations)
-      if (one.kind == Observation::Kind::remark &&
+      if (one.kind == Observation::Kind::remark && !one.is_minor &&
           std::ranges::count(summary_.warnings, one.text, &Warning::text) == 0 &&
           ++notes <= kMostNotes)
         rows.row("note", "in " + counted(runs, "run") + ": " + one.text, 3);

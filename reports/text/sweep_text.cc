@@ -160,6 +160,7 @@ class SweepText {
     else if (shards.count > 1)
       table.row("shard",
                 std::to_string(shards.included.front()) + "/" + std::to_string(shards.count));
+    if (!sweep_.subject.empty()) table.row("tested", sweep_.subject);
     if (!sweep_.commit.empty()) table.row("commit", sweep_.commit);
     if (!sweep_.mistake.empty()) table.row("mistake", sweep_.mistake + ", switched on");
     const std::string slowest = slowest_text(sweep_);

@@ -16,6 +16,7 @@ namespace {
 
 std::string figures_of(const ReplayResult& run) {
   Table table;
+  if (!run.subject.empty()) table.row("tested", run.subject);
   if (!run.cluster.empty()) table.row("cluster", run.cluster);
   for (std::size_t n = 0; n < run.variations.size(); ++n)
     table.row(n == 0 ? "variations" : "", run.variations[n]);

@@ -17,7 +17,8 @@ TEST_CASE_FIXTURE(Shell, "plain scenarios: real processes agree with the simulat
   // A dead leader is asked (85), a pause ends the run (108, 152), a timer races the end of a fault
   // (158), and a client spends most of its timeout on connecting (183).
   std::set<std::uint64_t> seeds{85, 108, 152, 158, 183};
-  for (std::uint64_t seed = 0; seed < (is_thorough() ? 200 : 4); ++seed) seeds.insert(seed);
+  for (std::uint64_t nth = 0; nth < (is_thorough() ? 200 : 4); ++nth)
+    seeds.insert(first_test_seed() + nth);
   for (const std::uint64_t seed : seeds)
     write(std::to_string(seed) + ".json", sim::PlainScenario(seed).right().dump());
   // A run takes up to half a minute, and mostly sleeps.
@@ -30,7 +31,8 @@ TEST_CASE_FIXTURE(Shell, "plain scenarios: real processes agree with the simulat
     CHECK_MESSAGE((outcome != "differs" && outcome != "broken"),
                   sim::PlainScenario(seed).right().dump(), out);
   }
-  CHECK(outcomes["not_for_real"] <= seeds.size() / 4);
+  // A difference also ends like this if a race may explain it. That holds for about one in 200.
+  CHECK(outcomes["not_for_real"] <= 1 + seeds.size() / 50);
 }
 
 TEST_CASE_FIXTURE(Shell, "plain scenarios: a dead leader's silence is the same in both worlds") {

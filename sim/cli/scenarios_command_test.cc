@@ -92,6 +92,33 @@ TEST_CASE("scenarios: a sweep of a folder runs its JSON files") {
   CHECK(has(shell.out, "passed: 4 runs of 2 scenarios"));
 }
 
+TEST_CASE("scenarios: without a system file, every verdict names the built-in store") {
+  Shell shell;
+  const std::string subject = "the built-in store (ack_quorum)";
+  shell.write("s.json", "{}");
+  CHECK(shell.run("$Q sweep s.json --seeds 2 --commit c --junit r.xml --results r") == 0);
+  CHECK(has(shell.out, "\npassed: 2 runs of 1 scenario, no violation in " + subject));
+  CHECK(has(shell.text_of("r.xml"), R"(name="subject" value=")" + subject));
+  for (const std::string command :
+       {"merge r/*", "replay s.json", "sweep s.json --mistake ok_before_quorum"}) {
+    CAPTURE(command);
+    shell.run("$Q " + command);
+    CHECK(has(shell.out, subject));
+  }
+  CHECK(shell.run("$Q sweep s.json young_swarm --seeds 1") == 0);
+  CHECK(has(shell.out, "(ack_quorum and replicated_log)"));
+}
+
+TEST_CASE("scenarios: only a sweep's details have the bound, and the notes on doubt_timeout_ms") {
+  Shell shell;
+  for (const bool has_details : {false, true}) {
+    shell.has_details = has_details;
+    CHECK(shell.run("$Q sweep leader_restarts_alone leader_loses_unsynced_tail --seeds 20") == 0);
+    CHECK(has(shell.out, "confidence") == has_details);
+    CHECK(has(shell.out, "doubt_timeout_ms") == has_details);
+  }
+}
+
 TEST_CASE("scenarios: a fault without effect is told by sweep and merge, which claim no bound") {
   Shell shell;
   shell.has_details = true;

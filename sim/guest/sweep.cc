@@ -34,8 +34,11 @@ std::string replay_setting(const std::string& scenario, std::uint64_t seed) {
   return kReplay + ('=' + reports::shell_word(scenario + ':' + std::to_string(seed)));
 }
 
+constexpr const char* kSubject = "the nodes of this test";
+
 // A test has no commands, so its stories name the variable.
 void name_variable(reports::ReplayResult& run) {
+  run.subject = kSubject;
   run.shrink = run.explain = run.saved_repro = "";
   if (!run.repro.empty()) run.repro = replay_setting(run.scenario, run.seed);
   if (std::optional<reports::ShortStory>& story = run.short_story; story && !story->replay.empty())
@@ -44,6 +47,7 @@ void name_variable(reports::ReplayResult& run) {
 }
 
 void name_variable(reports::SweepResult& result) {
+  result.subject = kSubject;
   for (reports::Failure& failure : result.failures)
     if (failure.first) name_variable(*failure.first);
   for (reports::KeptFailure& kept : result.kept)

@@ -51,6 +51,9 @@ class ProgramKind final : public NodeKind {
   void fit(Scenario& scenario) const override;
 
   reports::ShellCommand arguments() const override { return {options_.arguments}; }
+  std::string subject(std::span<const Scenario> /*scenarios*/) const override {
+    return options_.file.empty() ? "the program of --run" : options_.file;
+  }
   reports::SystemId system_id() const override { return options_.id; }
   std::unique_ptr<Cluster> make_cluster() const override;
   // Returns a cluster that records each traced run, so that real processes can repeat it.

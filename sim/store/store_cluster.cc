@@ -9,6 +9,7 @@
 #include "sim/store/short_timeouts.h"
 #include "sim/store/store_kind.h"
 #include "sim/support/text/words.h"
+#include "sim/support/workers/call_site.h"
 
 namespace quorate::sim {
 
@@ -18,6 +19,13 @@ namespace {
 bool is_shown_by_message(const Fact& fact) {
   return fact.kind == FactKind::shipped || fact.kind == FactKind::reshipped ||
          fact.kind == FactKind::ack_sent;
+}
+
+// Whether the node would log the fact as a warning. A story prefers these to its routine.
+bool is_trouble(FactKind kind) {
+  using enum FactKind;
+  return kind == damage_found || kind == doubt_lasts || kind == foreign_cluster ||
+         kind == commit_disputed || kind == stepped_down;
 }
 
 // What the picture shows by itself, or with another fact of the same turn.
@@ -52,12 +60,15 @@ std::string standing_of(const Node& node) {
 
 Servers& StoreCluster::prepare(const Scenario& scenario, WorldSettings& settings) {
   settings_ = draw_store_settings(scenario, settings.nodes, settings.seed);
+  settings_.defers_assertions = kind_.reports_assertions();
   servers_.reset(settings_, kind_.rules(), checker_, settings);
   return servers_;
 }
 
 Checker& StoreCluster::begin(const RunContext& run) {
   run_ = run;
+  servers_.before_call = nullptr;
+  if (run.recorder != nullptr) servers_.before_call = [this] { run_.recorder->add_causes(); };
   faults_.reset();
   checker_.begin(*run.world, servers_, run.plan->clients, run.plan->pipeline);
   if (settings_.base.is_none()) return checker_;
@@ -87,6 +98,38 @@ void StoreCluster::happened(const Happening& happening) {
   if (const VisitReport* report = stranger_.happened(happening)) checker_.visited(*report);
 }
 
+Violated StoreCluster::violation_by(const StoreServers::FailedAssertion& failed) const {
+  return {.check = kInvariant,
+          .clause = "",
+          .sentence = "assertion failed in " + node_name(failed.node, settings_.node.profile) +
+                      ": " + failed.text,
+          .at = failed.at,
+          .nodes = bit(failed.node)};
+}
+
+void StoreCluster::passed() {
+  if (const auto& failed = servers_.failed_assertion())
+    checker_.verdict().violate(violation_by(*failed));
+}
+
+// An exception is mostly the consequence of an earlier failed assertion, if there is one.
+void StoreCluster::threw(Violated& violated, bool is_assertion) {
+  const NodeId node(call_site->node);
+  call_site->leave();
+  if (!node.is_none() && run_.world->is_up(node)) {
+    servers_.collect_assertion(*run_.world, node);
+    if (run_.recorder != nullptr) record_turn(node);
+  }
+  if (const auto& earlier = servers_.failed_assertion())
+    violated = violation_by(*earlier);
+  else if (node.is_none())
+    violated.detail = is_assertion ? "this assertion of the simulator has failed" : "";
+  else if (is_assertion)
+    violated = violation_by({node, violated.sentence, violated.at});
+  else
+    violated.detail = "an exception in " + node_name(node, settings_.node.profile);
+}
+
 // A zero that was drawn from a range is no oversight.
 std::string StoreCluster::skipped_wait() const {
   return store_keys(*run_.scenario).doubt_timeout_ms.max == 0 ? servers_.skipped_waits().remark()
@@ -97,7 +140,7 @@ void StoreCluster::add_coverage(Coverage& to) const {
   const std::span<const std::uint64_t> counts = checker_.probes().counts();
   to.probe_counts.assign(counts.begin(), counts.end());
   if (std::string wait = skipped_wait(); !wait.empty())
-    to.observations[{Observation::Kind::remark, std::move(wait)}] = 1;
+    to.observations[{.text = std::move(wait), .is_minor = true}] = 1;
   // Such a run passes if its requests are over before the cluster has to serve.
   const AnswerCounts& answers = checker_.evidence().answers;
   const Scenario& scenario = *run_.scenario;
@@ -114,8 +157,12 @@ void StoreCluster::record_turn(NodeId node) {
   for (const Fact& fact : turn) {
     const std::string text = narrate(fact, settings_.node.profile);
     run_.recorder->note(node, text, caption_of(fact, turn, text),
-                        is_shown_by_message(fact) ? fact.peer : NodeId(), lesson_of(fact.kind));
+                        is_shown_by_message(fact) ? fact.peer : NodeId(), lesson_of(fact.kind),
+                        is_trouble(fact.kind));
   }
+  if (const auto& failed = servers_.failed_assertion();
+      failed && failed->node == node && failed->step == run_.world->happenings())
+    run_.recorder->note_as(RunEvent::Salience::high, node, "assertion failed: " + failed->text);
   const Node* const core = running_node(*run_.world, node);
   if (core != nullptr && !turn.empty() && !run_.world->is_cut_short(node))
     run_.recorder->state(node, standing_of(*core), /*is_shown=*/false);

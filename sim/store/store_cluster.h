@@ -27,6 +27,9 @@ class StoreCluster final : public Cluster {
   void equip(ClientsSettings& clients) override;
   FormatFaults* format_faults() override { return &faults_; }
   void happened(const Happening& happening) override;
+  // A failed assertion is the run's violation only if no check has more to say.
+  void passed() override;
+  void threw(Violated& violated, bool is_assertion) override;
   void add_coverage(Coverage& to) const override;
 
   void record_turn(NodeId node) override;
@@ -47,6 +50,8 @@ class StoreCluster final : public Cluster {
   }
 
  private:
+  Violated violation_by(const StoreServers::FailedAssertion& failed) const;
+
   const StoreKind& kind_;
   RunContext run_;
   StoreSettings settings_;

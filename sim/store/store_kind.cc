@@ -14,6 +14,7 @@
 #include "sim/store/store_cluster.h"
 #include "sim/store/store_format.h"
 #include "sim/store/store_runner.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim {
@@ -85,7 +86,22 @@ StoreKind::StoreKind(const Rules& rules, std::string mistake)
                 .remove_node = forget_when_it_stands,
                 .first_scenarios = kFirstScenarios,
                 .mistake = std::move(mistake)}),
-      rules_(&rules) {}
+      rules_(&rules),
+      reports_assertions_(&rules == &sound_rules()) {}
+
+StoreKind StoreKind::edited(const Rules& rules) {
+  StoreKind kind(rules);
+  kind.reports_assertions_ = true;
+  return kind;
+}
+
+std::string StoreKind::subject(std::span<const Scenario> scenarios) const {
+  std::vector<std::string> profiles;
+  for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log})
+    if (std::ranges::count(scenarios, profile, profile_of) > 0)
+      profiles.emplace_back(to_text(profile));
+  return "the built-in store (" + join(profiles, " and ") + ')';
+}
 
 std::unique_ptr<Cluster> StoreKind::make_cluster() const {
   return std::make_unique<StoreCluster>(*this);

@@ -17,8 +17,15 @@ class StoreKind final : public NodeKind {
   explicit StoreKind(const Mistake& mistake)
       : StoreKind(*mistake.rules, std::string(mistake.name)) {}
 
-  const Rules& rules() const { return *rules_; }
+  // Returns a store that is tested as if somebody had edited `rules` into its source.
+  static StoreKind edited(const Rules& rules);
 
+  const Rules& rules() const { return *rules_; }
+  // False for a planted bug: the checks must find that without the core's own assertions.
+  bool reports_assertions() const { return reports_assertions_; }
+
+  // For example: "the built-in store (ack_quorum)".
+  std::string subject(std::span<const Scenario> scenarios) const override;
   std::unique_ptr<Cluster> make_cluster() const override;
   // For example: "1 leader, 2 followers; quorum 3 of 3 nodes: the leader and 2 acks".
   std::string describe(const Scenario& scenario, std::uint32_t nodes) const override;
@@ -40,6 +47,7 @@ class StoreKind final : public NodeKind {
 
  private:
   const Rules* rules_;
+  bool reports_assertions_;
 };
 
 // Returns the command that replays the shortest of `scenarios`, each with its own seed, in which a

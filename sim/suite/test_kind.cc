@@ -169,6 +169,10 @@ std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
   return command_of(*this, {"run", "--test", file, "--seed", std::to_string(seed)}).line();
 }
 
+std::string TestKind::subject(std::span<const Scenario> /*scenarios*/) const {
+  return reports::ShellCommand{typed_words()}.line();
+}
+
 // Shards may have the project in different folders, and from different days.
 reports::SystemId TestKind::system_id() const {
   reports::ShellCommand command{{"test"}, typed_words()};

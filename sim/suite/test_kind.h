@@ -27,6 +27,7 @@ class TestKind final : public NodeKind {
 
   reports::ShellCommand arguments() const override;
   std::string repro(const std::string& file, std::uint64_t seed) const override;
+  std::string subject(std::span<const Scenario> scenarios) const override;
   reports::SystemId system_id() const override;
   std::unique_ptr<Cluster> make_cluster() const override;
   std::string remark_on(const Scenario& scenario, std::uint64_t seed,

@@ -51,10 +51,12 @@ jobs:
           sh -ec "$PREPARE"
       - name: Sweep
         env: {SHARD: "${{ matrix.shard }}/${{ strategy.job-total }}"}
+        # The number of the workflow's run gives new seeds each night, and the same to all shards.
         # A violation (exit code 1) is left for the next job to report.
         run: |
           .quorate/quorate sweep system.json --for "$DURATION" --shard "$SHARD" --results results \
-            --failures failures --pack failure.pack || [ $? = 1 ]
+            --first-seed "${GITHUB_RUN_NUMBER}000000000" --failures failures --pack failure.pack ||
+            [ $? = 1 ]
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with: {name: "shard-${{ matrix.shard }}", path: results}

@@ -1,5 +1,6 @@
 # A sweep as an indexed job. It needs an image with quorate and your programs, and a volume that all
 # pods can write.
+# Replace COMMIT with your commit, and DATE with the output of `date +%y%m%d`.
 # A pod that dies is started again, and a pod that finds a violation counts as complete.
 # Afterwards run `quorate merge /data/results` wherever the volume is mounted.
 apiVersion: batch/v1
@@ -18,7 +19,7 @@ spec:
           command: [sh, -c]
           args:
             - quorate sweep /app/system.json --for 1h --jobs 2 --commit COMMIT
-              --shard auto/16 --results /data/results
+              --first-seed DATE000000000 --shard auto/16 --results /data/results
               --pack /data/shard-$JOB_COMPLETION_INDEX.pack || [ $? = 1 ]
           resources: {requests: {cpu: "2"}}
           volumeMounts: [{name: data, mountPath: /data}]

@@ -29,7 +29,6 @@ struct Trial : SilentNodes {
     request.node = NodeId(1);
     request.nth = 1;
     request.number = begun++;
-    request.has_begun = true;
     checker.began(request);
     checker.sent(request);
     return *this;

@@ -49,7 +49,7 @@ class EventuallyServes : public Check {
   }
 
   void on(const event::RequestEnded& ended) {
-    Service* const service = ended.request.has_begun ? service_of(ended.request) : nullptr;
+    Service* const service = service_of(ended.request);
     if (service == nullptr) return;
     --service->open;
     service->has_last_failed = ended.answer.outcome != Outcome::ok;

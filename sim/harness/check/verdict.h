@@ -23,6 +23,9 @@
 
 namespace quorate::sim {
 
+// The check of a run that has broken an assertion in quorate's own code.
+inline constexpr const char* kInvariant = "invariant";
+
 // A further failure of the same run under the same check: another failed check or subtest, or the
 // way in which the process has ended. The fields mean the same as in Violated.
 struct FurtherFailure {

@@ -26,8 +26,7 @@ class ClientRecorder final : public ClientListener {
     append_history_line(lines_, history_event(request, nullptr, world_.now()));
   }
   void ended(const Request& request, const Answer& answer) override {
-    if (request.has_begun)
-      append_history_line(lines_, history_event(request, &answer, world_.now()));
+    append_history_line(lines_, history_event(request, &answer, world_.now()));
   }
 
  private:

@@ -10,7 +10,8 @@ namespace quorate::sim {
 
 namespace {
 
-constexpr Duration kAfterRefusal = milliseconds(15);  // the rest of a client that never retries
+// A check repeats its own request until that succeeds, but leaves this much time after a refusal.
+constexpr Duration kAfterRefusal = milliseconds(15);
 constexpr Duration kAfterAbort = microseconds(100);   // doubled for each failure in a row
 constexpr Duration kLongestWait = milliseconds(50);   // for an election, to test the old leader
 constexpr Duration kLookAgain = microseconds(200);  // at a new cluster, plus 1 % of the wait so far
@@ -79,7 +80,11 @@ void Clients::happened(const Happening& event) {
 void Clients::react(Client& client, const Happening& event) {
   switch (event.kind) {
     case Happening::Kind::alarm: return event.what % 2 == 0 ? woken(client) : check_timeout(client);
-    case Happening::Kind::connected: client.link = Link::connected; return send(client);
+    case Happening::Kind::connected:
+      client.link = Link::connected;
+      for (Place* request : client.line)
+        request->handshake = world_->now() - std::max(client.tried_at, request->began_at);
+      return send(client);
     case Happening::Kind::refused: choose_node(client); return pause(client);
     case Happening::Kind::writable: return flush(client);
     default: return read(client);
@@ -217,21 +222,16 @@ void Clients::open(Client& client) {
     request.session = ClientId(client.session.value() + place * settings_.clients);
   request.sequence = request.is_write() ? ++client.writes : 0;
   request.tries = 0;
+  request.handshake = Duration();
   request.is_open = true;
   request.stays = client.stays;
-  request.has_begun = request.is_excused = request.is_sent = request.may_have_happened = false;
+  request.is_excused = request.is_sent = request.may_have_happened = false;
   request.is_unknown_to_node = request.has_waited_in_vain = false;
   request.began_at = client.tried_at = world_->now();
   request.gives_up_at = world_->now() + client.timeout + settings_.manners.patience;
   watch(client);
   move_to(client, request.pinned);
-  if (retries()) announce(request);
-}
-
-void Clients::announce(Request& request) {
-  request.has_begun = true;
   request.number = begun_++;
-  request.began_at = world_->now();
   for (ClientListener* listener : listeners_) listener->began(request);
 }
 
@@ -249,8 +249,6 @@ void Clients::ask(Client& client) {
 bool Clients::waits_for_new_cluster(Client& client) {
   if (has_written_ || !settings_.is_forming || client.line.empty() || !settings_.is_forming())
     return false;
-  for (Place* request : client.line)
-    if (!request->has_begun) announce(*request);
   const Duration waited = world_->now() - client.line.back()->began_at;
   for (Place* request : client.line) {
     request->has_waited_in_vain = waited >= client.timeout;
@@ -277,7 +275,6 @@ void Clients::send(Client& client) {
     request->pipe = client.pipe;
     request->nth = ++client.sent;
     request->ends_at = client.sent_bytes += client.out.size() - before;
-    if (!request->has_begun) announce(*request);
     for (ClientListener* listener : listeners_) listener->sent(*request);
     if (settings_.carrier != nullptr) settings_.carrier->send(*request);
   }
@@ -468,7 +465,7 @@ void Clients::limit_overdue_writes() {
 
 Duration Clients::rest_after(Client& client, const Request& request, Outcome outcome) const {
   const Manners& manners = settings_.manners;
-  if (outcome == Outcome::error && !retries()) return kAfterRefusal;
+  if (request.is_added && outcome == Outcome::error && !retries()) return kAfterRefusal;
   if (request.is_final) return microseconds(1);
   Duration rest = settings_.think;
   if (client.script.watches()) rest = std::max(rest, manners.between_looks);

@@ -127,7 +127,6 @@ class Clients {
   NodeId old_leader() const;
   bool sees_two_leaders(Client& client);
   void open(Client& client);
-  void announce(Request& request);
   void ask(Client& client);
   bool waits_for_new_cluster(Client& client);
   void send(Client& client);

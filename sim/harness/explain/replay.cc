@@ -141,6 +141,7 @@ reports::ReplayResult summary_of(const NodeKind& kind, const Scenario& scenario,
   // Up to 0.6.0 a shrunk scenario quoted its failure with any secrets.
   result.about = kind.traits().secrets.hidden_in(scenario.about);
   result.seed = seed;
+  result.subject = kind.subject({&scenario, 1});
   result.mistake = kind.mistake();
   const Scenario& varied = draw_plan(scenario, seed, plan);
   result.cluster = kind.describe(varied, plan.world.nodes);

@@ -141,7 +141,10 @@ void Storyteller::add_of_client(RunEvent& event) {
   if (is_own_line(event) && !event.is_routine) lines_.add(event);
 
   const bool is_listed = std::ranges::count(violated_.requests, event.request - 1) > 0;
-  if (event.type == request && is_listed) unanswered_[event.request] = event;
+  // A try may have no words of its own.
+  if (event.type == request && is_listed &&
+      (!event.text.empty() || unanswered_[event.request].text.empty()))
+    unanswered_[event.request] = event;
   if (event.type != answer) return;
   if (event.outcome != Outcome::ok && !attempt.remark) refusals_[attempt.node] = {event};
   if (event.outcome == Outcome::ok && event.is_write) {

@@ -81,6 +81,9 @@ class Cluster {
   virtual bool continues_at_end(const Aftermath& /*aftermath*/) { return false; }
   // Called when the run ends without a violation. The nodes handle no further events.
   virtual void passed() {}
+  // Called if an exception has ended the run, to add where that happened to its violation.
+  // `is_assertion` says that it was an InvariantBroken.
+  virtual void threw(Violated& /*violated*/, bool /*is_assertion*/) {}
   // Called if the run ends without a verdict. Returns the node's ShortStory::Node::last_line.
   virtual std::string last_line_of(NodeId /*node*/) const { return {}; }
   // These two are called at the end of the run.

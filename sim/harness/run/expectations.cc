@@ -40,9 +40,9 @@ void Expectations::began(const Request& request) {
 void Expectations::ended(const Request& request, const Answer& answer) {
   if (request.is_added) return;
   const Time now = checker_.evidence().now();
-  ended_.push_back({request.has_begun ? std::optional(request.number) : std::nullopt,
-                    answer.outcome, request.is_write(),
-                    answer.outcome == Outcome::lost && !answer.reply, now, now - request.began_at});
+  ended_.push_back({request.number, answer.outcome, request.is_write(),
+                    answer.outcome == Outcome::lost && !answer.reply, now, now - request.began_at,
+                    request.handshake});
 }
 
 void Expectations::check(std::uint64_t seed) {
@@ -165,11 +165,20 @@ void Expectations::check_write_times() {
   if (writes.empty())
     return violate(kExpectAnswers,
                    expects_but("milliseconds of a write", *range) + "no write succeeded");
-  const auto [fastest, slowest] = std::ranges::minmax(writes, {}, &Ended::took);
-  for (const auto& [what, write] : {std::pair{"milliseconds of the fastest write", fastest},
-                                    {"milliseconds of the slowest write", slowest}})
-    if (const std::int64_t ms = write.took.us() / 1000; !is_in_range(*range, ms))
-      violate(kExpectAnswers, expects_but(what, *range) + "it was " + std::to_string(ms), &write);
+  const auto report = [&](const char* what, const Ended& write) {
+    violate(kExpectAnswers,
+            expects_but(what, *range) + "it was " + std::to_string(write.took.us() / 1000), &write);
+  };
+  // A scenario does not say whether its client has connected in advance, so either will do.
+  const auto connected = [](const Ended& write) {
+    return Duration(write.took.us() - write.handshake.us());
+  };
+  if (const Ended fastest = std::ranges::min(writes, {}, &Ended::took);
+      fastest.took.us() / 1000 < range->min || connected(fastest).us() / 1000 > range->max)
+    report("milliseconds of the fastest write", fastest);
+  if (const Ended slowest = std::ranges::max(writes, {}, connected);
+      connected(slowest).us() / 1000 > range->max)
+    report("milliseconds of the slowest write", slowest);
 }
 
 // Each role has its own leader.
@@ -202,7 +211,7 @@ void Expectations::check_digest(const std::string& wanted) {
 void Expectations::violate(const char* name, std::string sentence, const Ended* culprit) {
   Violated violated{name, "", std::move(sentence),
                     culprit != nullptr ? culprit->at : checker_.evidence().now()};
-  if (culprit != nullptr && culprit->number) violated.requests = {*culprit->number};
+  if (culprit != nullptr) violated.requests = {culprit->number};
   checker_.verdict().violate(std::move(violated));
 }
 

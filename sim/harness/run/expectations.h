@@ -38,12 +38,13 @@ class Expectations final : public ClientListener {
   };
   // A request of the workload.
   struct Ended {
-    std::optional<std::uint32_t> number;  // none: it was never sent
+    std::uint32_t number = 0;
     Outcome outcome = Outcome::ok;
     bool is_write = false;
     bool is_given_up = false;  // lost, without a reply
     Time at;
     Duration took;
+    Duration handshake;  // a part of `took`
   };
   struct Miss {
     const char* check;

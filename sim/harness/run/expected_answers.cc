@@ -45,7 +45,7 @@ void ExpectedAnswers::ended(const Request& request, const Answer& answer) {
       ": the scenario expects " + answer_words(request.listed->expected) + ", but the answer was " +
       answer_words(got);
   mismatch_ = {"expect_answers", "", sentence, world_.now()};
-  if (request.has_begun) mismatch_->requests = {request.number};
+  mismatch_->requests = {request.number};
 }
 
 void ExpectedAnswers::report(Verdict& verdict) const {

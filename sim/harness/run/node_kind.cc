@@ -9,6 +9,7 @@
 #include "sim/harness/run/warm_workers.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/scenario/scenario_json.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -28,6 +29,10 @@ KnownMistake mistake_of(const NodeKind& kind) {
 NodeKind::NodeKind(std::string program, KindTraits traits)
     : program_(std::move(program)), traits_(std::move(traits)) {
   if (traits_.clauses.empty()) traits_.clauses = black_box_clauses();
+}
+
+std::string NodeKind::subject(std::span<const Scenario> /*scenarios*/) const {
+  return without_folder(program_);
 }
 
 std::string NodeKind::describe(const Scenario& /*scenario*/, std::uint32_t nodes) const {

@@ -55,8 +55,7 @@ using ScenarioChange = std::function<void(Scenario&)>;
 // The properties in which kinds of node differ.
 struct KindTraits {
   enum class Code : std::uint8_t {
-    // The nodes are part of quorate, so a crash, a hang or a run that does not repeat is a bug of
-    // quorate. For other code these are violations, so it never runs in the process that reports.
+    // The nodes are part of quorate, so they print nothing, have no globals, and their runs repeat.
     trusted,
     // The nodes are linked into the worker, whose memory is restored after each run
     // (process_image.h).
@@ -113,6 +112,8 @@ class NodeKind {
   // Returns the command that replays the run of this scenario file and seed.
   virtual std::string repro(const std::string& file, std::uint64_t seed) const;
 
+  // Returns what `scenarios` test, for the verdict: a system file, or else the name of program().
+  virtual std::string subject(std::span<const Scenario> scenarios) const;
   // Identifies the system, to tell shards of different systems apart. Empty for compiled-in nodes.
   virtual reports::SystemId system_id() const { return {}; }
 

@@ -142,12 +142,13 @@ void Recorder::add_causes() {
 // ---- nodes
 
 void Recorder::note(NodeId node, std::string text, std::string caption, NodeId peer,
-                    std::string_view lesson) {
+                    std::string_view lesson, bool is_alarming) {
   RunEvent note = new_event(Type::note, node.value());
   note.peer = peer.value();
   note.text = std::move(text);
   note.caption = std::move(caption);
   note.lesson = lesson;
+  note.is_alarming = is_alarming;
   add_of_party(std::move(note));
 }
 
@@ -322,7 +323,7 @@ void Recorder::step_ended(const Happening& last) {
 RunEvent Recorder::event_of(Type type, const Request& request, std::string text) {
   RunEvent event = new_event(type, kFirstClient + request.client);
   event.text = std::move(text);
-  event.request = request.has_begun ? open_[{request.client, request.place}] : 0;
+  event.request = open_[{request.client, request.place}];
   event.is_write = request.is_write();
   if (request.has_value()) event.value = request.value.substr(0, RunEvent::kValueBytes);
   return event;

@@ -22,7 +22,7 @@ class Recorder final : public ClientListener {
 
   // Called by the cluster to record a note. The arguments set the RunEvent's fields.
   void note(NodeId node, std::string text, std::string caption, NodeId peer = {},
-            std::string_view lesson = {});
+            std::string_view lesson = {}, bool is_alarming = false);
   // Records the node's state if it has changed. With `is_shown` it appears in the usual trace and
   // the picture.
   void state(NodeId node, std::string words, bool is_shown);
@@ -53,6 +53,9 @@ class Recorder final : public ClientListener {
   // Records the node's membership and harm, if they have changed.
   void status(NodeId node, const std::string& words);
   void violated(const Violated& what);
+  // Records what has set off this step. The other functions do that as needed, so call this only
+  // before code that may crash.
+  void add_causes();
   void step_ended(const Happening& last);
 
   void began(const Request& request) override;
@@ -88,7 +91,6 @@ class Recorder final : public ClientListener {
   RunEvent event_of(RunEvent::Type type, const Request& request, std::string text);
   std::uint64_t add(RunEvent event);
   void add_of_party(RunEvent event);
-  void add_causes();
   void add_sync(NodeId node, ByteCount up_to, std::string text = {});
   void add_role(NodeId node);
   void add_stores(NodeId node);

@@ -16,7 +16,6 @@ namespace quorate::sim {
 
 namespace {
 
-constexpr const char* kInvariant = "invariant";
 constexpr std::uint32_t kIdleAlarm = Faults::kAlarms - 1;  // only makes time pass
 
 // Whether a pause ends just now, so that its node has yet to handle what arrived meanwhile.
@@ -43,14 +42,19 @@ RunResult aborted_by(const CannotRun& why, const NodeKind& kind) {
 template <class Act>
 void Runner::guarded(Act act) {
   if (!kind_.shares_process()) return act();
+  const auto report = [this](const std::exception& broken, bool is_assertion) {
+    Violated violated{kInvariant, "", broken.what(), world_.now()};
+    cluster_->threw(violated, is_assertion);
+    checker_->verdict().violate(std::move(violated));
+  };
   try {
     act();
   } catch (const InvariantBroken& broken) {
-    checker_->verdict().violate(kInvariant, "", broken.what(), world_.now());
+    report(broken, /*is_assertion=*/true);
   } catch (const std::out_of_range& broken) {
-    checker_->verdict().violate(kInvariant, "", broken.what(), world_.now());
+    report(broken, /*is_assertion=*/false);
   } catch (const std::length_error& broken) {
-    checker_->verdict().violate(kInvariant, "", broken.what(), world_.now());
+    report(broken, /*is_assertion=*/false);
   }
 }
 
@@ -526,6 +530,7 @@ bool Runner::is_over() {
 }
 
 void Runner::end() {
+  call_site->leave();                        // The run may end within a gathered turn.
   if (recorder_) recorder_->step_ended({});  // a last request, or the rest of a broken step
   if (!checker_->verdict().sound() || is_given_up_) return;
   has_reached_end_ = true;

@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstring>
-#include <new>
-#include <stdexcept>
 #include <utility>
 
+#include "sim/harness/run/own_death.h"
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/run/repeats.h"
 #include "sim/harness/run/runner.h"
@@ -20,11 +19,8 @@ namespace quorate::sim {
 
 namespace {
 
-[[noreturn]] void report_own_death(const Death& death, const RunOrder& run) {
-  if (death.last_words.find("std::bad_alloc") != std::string::npos) throw std::bad_alloc();
-  throw std::runtime_error(words(death) + ", in " + run.scenario.file + ", seed " +
-                           std::to_string(run.seed) + "; replay that seed under a debugger");
-}
+// A planted bug is known not to crash, and its searches need not pay for a fork.
+bool may_die(const NodeKind& kind) { return !kind.is_trusted() || kind.mistake().empty(); }
 
 RunResult result_told(const JobResult& job) {
   if (job.killed_by != 0 && !job.death) tell_of_kill(job.killed_by);
@@ -60,7 +56,8 @@ RunResult run_in_new_worker(const NodeKind& kind, const RunOrder& order) {
   };
   RunResult result = without_verdict(kCalledOff);
   const auto take = [&](JobResult&& job) {
-    result = result_told(job);
+    result =
+        job.death && kind.is_trusted() ? result_of_own_death(*job.death, order) : result_told(job);
     if (order.options.records_events && job.death && job.death->place.node != 0)
       for (RunEvent& note :
            output_notes(job.death->place.node, result.ended_at, job.untaken_output)) {
@@ -98,7 +95,7 @@ WorkerSettings worker_settings(const NodeKind& kind, const Jobs& jobs) {
   settings.jobs = static_cast<unsigned>(std::max(jobs.count, 1));
   settings.interrupted = jobs.interrupted;
   settings.restores_image = !kind.is_trusted() && kind.shares_process();
-  settings.records_stacks = settings.restores_image;
+  settings.records_stacks = kind.shares_process();
   if (kind.traits().code != KindTraits::Code::linked) {
     // These runs may be large, and sleep only for other processes, or if the machine swaps.
     settings.cpu_ms *= 10;
@@ -132,15 +129,16 @@ int run_all(const NodeKind& kind, std::size_t count,
     if (next.options.measures_cpu) result.cpu_us = cpu_us() - cpu_before_us;
     return result;
   };
-  if (jobs.count == 0 && kind.is_trusted()) {
+  if (jobs.count == 0 && !may_die(kind)) {
     for (std::size_t nth = 0; nth < count && !jobs.is_interrupted(); ++nth)
       if (RunResult result = run(nth); !take(nth, result)) break;
     return 1;
   }
   std::int64_t taken_at_us = wall_us();
   const auto take_result = [&](JobResult&& job) {
-    if (job.death && kind.is_trusted()) report_own_death(*job.death, order(job.item));
-    RunResult result = result_told(job);
+    RunResult result = job.death && kind.is_trusted()
+                           ? result_of_own_death(*job.death, order(job.item))
+                           : result_told(job);
     if (!kind.is_trusted()) check_sample(kind, order(job.item), result);
     const std::int64_t before_us = std::exchange(taken_at_us, wall_us());
     if (job.death)
@@ -154,14 +152,14 @@ int run_all(const NodeKind& kind, std::size_t count,
 
 RunResult run_one(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                   const RunOptions& options) {
-  if (kind.is_trusted()) return Runner(kind).run(scenario, seed, options);
+  if (!may_die(kind)) return Runner(kind).run(scenario, seed, options);
   std::vector<RunEvent> events;
   RunOrder order{scenario, seed, options};
   if (!options.on_event)
     order.options.on_event = [&events](const RunEvent& event) { events.push_back(event); };
   RunResult result =
       kind.shares_process() ? run_in_new_worker(kind, order) : run_in_warm_worker(kind, order);
-  if (!result.violated() && options.checks_repeats && !options.records_events)
+  if (!result.violated() && options.checks_repeats && !options.records_events && !kind.is_trusted())
     if (auto differs =
             check_repeats(kind, scenario, seed, result,
                           {.is_thorough = kind.shares_process(), .goes_on = options.goes_on}))

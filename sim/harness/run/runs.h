@@ -1,7 +1,7 @@
 // Runs in worker processes: the one way to make many runs, and to run code that may crash.
 //
 // If a run kills its worker, or a test framework or sanitizer reports an error, that is the run's
-// violation. If kind.is_trusted(), it is a bug in quorate instead, and these functions throw.
+// violation. If kind.is_trusted(), a death outside a node's turn throws instead (own_death.h).
 //
 // Nodes that are separate programs run in warm workers (warm_workers.h), where such a death leaves
 // the run without a verdict. If their set-up fails, these functions throw CannotRun.
@@ -33,8 +33,8 @@ struct RunOrder {
 };
 
 struct Jobs {
-  // The number of worker processes. 0, meant for a few short runs, uses no worker if
-  // kind.is_trusted(), and otherwise one.
+  // The number of worker processes. 0, meant for a few short runs, uses no worker for a trusted
+  // kind with a planted bug, and otherwise one.
   int count = 0;
   const std::atomic<bool>* interrupted = nullptr;
   // A run in a warm worker that takes more real time than this, its set-up aside, has no verdict.

@@ -122,6 +122,7 @@ std::string sweep_difference(const reports::SweepResult& one, const reports::Swe
 void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
   if (sum.version.empty()) sum.version = part.version;
   if (sum.system.fingerprint.empty() && sum.system.arguments.empty()) sum.system = part.system;
+  if (sum.subject.empty()) sum.subject = part.subject;
   if (sum.drills.empty()) sum.drills = part.drills;
   if (!sum.known_files) sum.known_files = part.known_files;
   sum.grouping = std::min(sum.grouping, part.grouping);

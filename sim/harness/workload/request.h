@@ -36,11 +36,11 @@ struct Request {
   std::uint32_t client = 0;  // from 0
   std::uint32_t place = 0;   // the slot in the client's pipeline; each open request has its own
   NodeId pinned = {};        // the only node that may be asked; none: any
-  bool has_begun = false;    // see ClientListener::began
   bool stays = false;        // its client keeps to one node, even one that is cut off
   bool is_excused = false;   // may fail: it was too long, hit an overload, or its client hung up
   Time began_at = {};
   Time gives_up_at = {};
+  Duration handshake = {};  // how long it has waited for its last connection to be established
   std::uint32_t tries = 0;
 
   // These four describe the latest try.
@@ -112,8 +112,7 @@ bool is_overload(const RespReply& reply);
 class ClientListener {
  public:
   virtual ~ClientListener() = default;
-  // If clients never retry, a request begins only when it is sent. So ended() may be called for a
-  // request that never began.
+  // A request begins before its client connects, so it may end without any try.
   virtual void began(const Request&) {}
   virtual void sent(const Request&) {}  // each try
   virtual void ended(const Request&, const Answer&) {}

@@ -26,6 +26,7 @@ enum class EventKind : std::uint8_t {
   resume,     // a: node: its pause is over
   alarm,      // a: whatever who set it makes of it
   turn_ends,  // a: node, b: its life: it has been told all that comes at this time
+  accept,     // a, b: a process that was paused at the dial_in sees the connection
 };
 
 struct Event {

@@ -95,7 +95,7 @@ std::uint32_t Network::open(Timeline& time, Party from, Party to, Port port) {
   pipe.sockets[0] = pipe.sockets[1] = SocketId();
   pipe.open[0] = true;
   pipe.open[1] = false;
-  pipe.vanished[0] = pipe.vanished[1] = pipe.refused = pipe.broken = false;
+  pipe.vanished[0] = pipe.vanished[1] = pipe.refused = pipe.awaits_accept = pipe.broken = false;
   pipe.to[0].clear();
   pipe.to[1].clear();
   pipe.to[0].heard_at = pipe.to[1].heard_at = time.now;

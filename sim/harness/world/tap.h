@@ -23,6 +23,8 @@ class Tap {
 
   virtual ~Tap() = default;
 
+  // Called before the node's server handles an event, or ends a gathered turn.
+  virtual void will_call(const World& /*world*/, NodeId /*node*/) {}
   // Called after Server::start() returns, and before end_turn().
   virtual void started(World& world, NodeId node);
   // Called at the end of a turn, in which the node handled one event, to report it to `observer`.

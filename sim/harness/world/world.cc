@@ -61,6 +61,7 @@ void World::start(NodeId id, Observer& observer) {
   observer.started(id);
   SimEnv sim_env(*this, id, observer);
   Env env{sim_env, sim_env, sim_env};
+  tap_->will_call(*this, id);
   node.server->start(env);
   tap_->started(*this, id);
   after_turn(node, observer);
@@ -123,6 +124,7 @@ void World::wake(NodeId id, Observer& observer) {
   SimEnv sim_env(*this, id, observer);
   Env env{sim_env, sim_env, sim_env};
   note({FaultKind::wake_up, id.value()});
+  tap_->will_call(*this, id);
   node.server->woken(env);
   if (node.gathers) return;
   after_turn(node, observer);
@@ -195,6 +197,7 @@ void World::elected(NodeId node) {
   switch (event.kind) {
     case EventKind::arrival: break;
     case EventKind::dial_in: return dial_in(event, observer);
+    case EventKind::accept: return accept(event, observer);
     case EventKind::dial_out: return dial_out(event, observer);
     case EventKind::reset: return reset_end(event, observer);
     case EventKind::sync_done: return sync_done(event, observer);
@@ -222,6 +225,7 @@ Happening World::take_turn(NodeId id, Observer& observer, std::uint32_t pipe, Tu
   SimNode& node = at(id);
   SimEnv sim_env(*this, id, observer);
   Env env{sim_env, sim_env, sim_env};
+  tap_->will_call(*this, id);
   if (settings_.gathers && !node.gathers) begin_gathering(node, env);
   turn(*node.server, env);
   if (node.gathers) return {};
@@ -243,6 +247,7 @@ Happening World::end_gathering(const Event& event, Observer& observer) {
   node.gathers = false;
   SimEnv sim_env(*this, id, observer);
   Env env{sim_env, sim_env, sim_env};
+  tap_->will_call(*this, id);
   tap_->end_gathering(*node.server, env);
   after_turn(node, observer);
   return {Happening::Kind::node_turn, event.a, 0, 0};
@@ -298,9 +303,11 @@ Happening World::timer(const Event& event, Observer& observer) {
   if (node.clock.shows(time_.now) >= deadline) {
     node.timers_in_a_row = node.timed_at == time_.now ? node.timers_in_a_row + 1 : 0;
     node.timed_at = time_.now;
-    QUORATE_CHECK(node.timers_in_a_row < settings_.most_timers_in_a_row,
-                  "a node gets over a deadline that has passed");
-    return take_turn(id, observer, 0, [](Server& server, Env& env) { server.time_passed(env); });
+    return take_turn(id, observer, 0, [&](Server& server, Env& env) {
+      QUORATE_CHECK(node.timers_in_a_row < settings_.most_timers_in_a_row,
+                    "a node clears or moves a deadline that has passed");
+      server.time_passed(env);
+    });
   }
   arm_timer(node, deadline);
   return {};
@@ -338,6 +345,13 @@ Happening World::sync_done(const Event& event, Observer& observer) {
 
 void World::put_off(const Event& event, Time until) {
   time_.queue.push(until, event.kind, event.a, event.b, event.side);
+}
+
+bool World::wait_for_reader(const Pipe& pipe, const Event& event) {
+  if (wait_for_resume(NodeId(pipe.ends[event.side]), event)) return true;
+  if (!pipe.awaits_accept || event.side == 0) return false;
+  put_off(event, time_.now);  // The accept is due at this instant, too.
+  return true;
 }
 
 bool World::wait_for_partition(Party from, Party to, const Event& event) {
@@ -378,7 +392,7 @@ Happening World::arrival(const Event& event, Observer& observer) {
     hold_up(stream, event, network_.through_partition(in));
     return {};
   }
-  if (!is_client(reader) && wait_for_resume(NodeId(reader), event)) return {};
+  if (!is_client(reader) && wait_for_reader(pipe, event)) return {};
   stream.arrive(time_.now);
   return tell_readable(event.a, end, observer);
 }
@@ -411,17 +425,23 @@ Happening World::tell_end(NodeId id, SocketId socket, Observer& observer) {
 Happening World::dial_in(const Event& event, Observer& observer) {
   Pipe& pipe = network_.pipe(event.a);
   if (pipe.use != event.b || !pipe.open[0]) return {};
-  const NodeId id(pipe.ends[1]);
-  SimNode& node = at(id);
   if (wait_for_partition(pipe.ends[0], pipe.ends[1], event)) return {};
-  if (node.is_up() && wait_for_resume(id, event)) return {};
   const Time answer_at = network_.draw_arrival(time_, pipe.ends[1], pipe.ends[0]);
-  pipe.refused = !node.is_up();
+  pipe.refused = !is_up(NodeId(pipe.ends[1]));
   pipe.to[0].last_at = answer_at;  // nothing reaches the dialer before it knows
   time_.queue.push(answer_at, EventKind::dial_out, event.a, event.b);
   if (pipe.refused) return {};
-  pipe.open[1] = true;
-  const SocketId socket = new_socket(node, event.a, 1);
+  pipe.open[1] = pipe.awaits_accept = true;
+  return accept({event.at, event.a, event.b, EventKind::accept}, observer);
+}
+
+// As on Linux, the machine of a paused process completes a dial, and queues what then arrives.
+Happening World::accept(const Event& event, Observer& observer) {
+  Pipe& pipe = network_.pipe(event.a);
+  const NodeId id(pipe.ends[1]);
+  if (pipe.use != event.b || !pipe.open[1] || wait_for_resume(id, event)) return {};
+  pipe.awaits_accept = false;
+  const SocketId socket = new_socket(at(id), event.a, 1);
   const bool from_client = pipe.port == Port::clients;
   return take_turn(id, observer, event.a, [socket, from_client](Server& server, Env& env) {
     if (from_client)
@@ -460,7 +480,7 @@ Happening World::reset_end(const Event& event, Observer& observer) {
   const Party party = pipe.ends[event.side];
   // What a cut has done is known at once, an end that has gone is a message like others.
   if (!pipe.broken && wait_for_partition(pipe.ends[1 - event.side], party, event)) return {};
-  if (!is_client(party) && wait_for_resume(NodeId(party), event)) return {};
+  if (!is_client(party) && wait_for_reader(pipe, event)) return {};
   pipe.to[event.side].drop_arrivals();
   pipe.to[event.side].ended = true;
   return tell_readable(event.a, event.side, observer);

@@ -258,6 +258,8 @@ class World {
     put_off(event, paused.paused_until);
     return true;
   }
+  // The same for the node that reads the end `event.side`, which must have accepted the pipe, too.
+  bool wait_for_reader(const Pipe& pipe, const Event& event);
   [[gnu::cold, gnu::noinline]] void put_off(const Event& event, Time until);
   bool wait_for_partition(Party from, Party to, const Event& event);
 
@@ -266,6 +268,7 @@ class World {
   Happening arrival(const Event& event, Observer& observer);
   [[gnu::cold, gnu::noinline]] void hold_up(Stream& stream, const Event& event, Time until);
   [[gnu::noinline]] Happening dial_in(const Event& event, Observer& observer);
+  Happening accept(const Event& event, Observer& observer);
   [[gnu::noinline]] Happening dial_out(const Event& event, Observer& observer);
   [[gnu::cold, gnu::noinline]] Happening reset_end(const Event& event, Observer& observer);
   Happening tell_readable(std::uint32_t pipe, std::uint32_t end, Observer& observer);

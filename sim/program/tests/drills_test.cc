@@ -123,7 +123,7 @@ TEST_CASE_FIXTURE(Drills, "drills: a role that no check needs is named, unless i
   CHECK(sweep(idle, "--need-drills") == 5);
   CHECK(sweep(kChecksOfRoles + R"("idle": {"run": "sleep 9999", "drills": [], "ready": "true"}})",
               "--need-drills") == 0);
-  CHECK(last_line().ends_with("no violation\n"));
+  CHECK(last_line().ends_with(".json\n"));
 }
 
 TEST_CASE_FIXTURE(Drills, "drills: the writes that follow a job's restarts cover up no loss") {

@@ -89,7 +89,7 @@ TEST_CASE("examples: the lesson's solution passes, and a sweep finds each of its
   programs.copy_example("lesson.json");
   const int seeds = is_thorough() ? 30 : 3;
   CHECK(programs.run("$Q sweep --system lesson.json --seeds " + std::to_string(seeds)) == 0);
-  CHECK(programs.says(" runs of 23 scenarios, no violation\n"));
+  CHECK(programs.says(" runs of 23 scenarios, no violation in lesson.json\n"));
   for (const auto& [mistake, scenario, check] :
        {std::array<const char*, 3>{"hasty", "leader_gone", "always_keeps_writes"},
         {"counts_crc", "leader_gone", "eventually_serves"},

@@ -99,10 +99,10 @@ TEST_CASE("generated systems: those of a night have every key of a system file" 
 
 TEST_CASE_FIXTURE(Sweeps, "generated systems: a sound one passes, and a gross bug is exposed") {
   const char* const chosen = std::getenv("QUORATE_SYSTEMS");
+  const std::uint64_t count = is_thorough() ? kSystemsPerNight : kSystemsPerChange;
   const cli::SeedRange seeds =
-      chosen != nullptr
-          ? cli::parse_seeds(chosen)
-          : cli::SeedRange{0, (is_thorough() ? kSystemsPerNight : kSystemsPerChange) - 1};
+      chosen != nullptr ? cli::parse_seeds(chosen)
+                        : cli::SeedRange{first_test_seed(), first_test_seed() + count - 1};
   for (std::uint64_t seed = seeds.first; seed <= seeds.last; ++seed) {
     std::cout << "generated system " << seed << '\n' << std::flush;  // where to resume
     try_out(seed);

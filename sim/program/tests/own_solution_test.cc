@@ -34,7 +34,7 @@ const std::string kOnlyLeaderServes = "/pthread_create/d;";
 TEST_CASE_FIXTURE(Student, "own solution: the correct build passes, and OK before quorum fails") {
   build("");
   CHECK(sweep(".") == 0);
-  CHECK(says("passed: 10 runs of 2 scenarios, no violation\n"));
+  CHECK(says("passed: 10 runs of 2 scenarios, no violation in system.json\n"));
   build(kOkBeforeQuorum);
   CHECK(sweep("waits.json") == 1);
   CHECK(sweep("leader_lost.json") == 1);

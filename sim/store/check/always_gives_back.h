@@ -74,6 +74,8 @@ class AlwaysGivesBack : public Diagnostic {
                                 ledger().base().value() +
                                 size.value() / cluster_config().step_bytes.value();
     const Duration work = milliseconds(3 * static_cast<std::int64_t>(steps));
+    // A turn in which only a part of a frame has arrived gives the protocol no step.
+    if (running->last_step_at() != world().clock(node).shows(now())) return;
     if (now() > evidence().after(node, since, work) + kInterval) must_be_done(node, *running);
   }
 

@@ -37,6 +37,12 @@ class AlwaysHearsSoundPeers : public Diagnostic {
       explain(fact.node, NodeId());
   }
   void on(const event::Decided<FactKind::stale_refused>& fact) { explain(fact.node, fact.peer); }
+  // The node may refuse a peer's new connection in the turn in which the old one ends by itself.
+  void on(const event::Decided<FactKind::place_taken>& fact) { explain(fact.node, fact.peer); }
+  void on(const event::ForeignerSaid& said) { foreigners_ |= bit(said.node); }
+  void on(const event::Decided<FactKind::foreign_cluster>& fact) {
+    if (contains(foreigners_, fact.peer)) explain(fact.node, fact.peer);
+  }
   void on(const event::Decided<FactKind::disk_refused>& fact) { explain(fact.node, NodeId()); }
   // A fixed leader may hang up when it overtakes a generation that damage has left on a follower.
   void on(const event::Decided<FactKind::generation_entered>& fact) {
@@ -75,6 +81,7 @@ class AlwaysHearsSoundPeers : public Diagnostic {
   }
 
   NodeSet forged_ = 0;
+  NodeSet foreigners_ = 0;  // the nodes that have run on the folder of another cluster
   PerPeer<NodeSet> corrupted_from_{};
   PerPeer<NodeSet> unexplained_{};  // the peers that the node has hung up on in this turn
   PerPeer<NodeSet> gone_{};         // those of `unexplained_` for which it has reported peer_gone

@@ -27,6 +27,10 @@ class AlwaysQuorumAnswers : public Diagnostic {
     if (evidence().is(kElectedLeader)) return must_commit(fact);
     counted_[fact.peer] = std::max(counted_[fact.peer], fact.lsn);
   }
+  // A fixed leader that overtakes a follower's generation needs new acks (S27).
+  void on(const event::Decided<FactKind::generation_entered>& fact) {
+    if (fact.node == kLeader) counted_ = {};
+  }
   // A follower's hello says where its log ends. Any acknowledged records after that are lost.
   void on(const event::Decided<FactKind::peer_connected>& fact) {
     if (fact.node == kLeader) counted_[fact.peer] = std::min(counted_[fact.peer], fact.lsn);

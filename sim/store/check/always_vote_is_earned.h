@@ -28,6 +28,7 @@ class AlwaysVoteIsEarned : public Diagnostic {
       takes_part(said.node, said.peer, said.frame);
   }
   void on(const event::LogShrank& shrank) { acked_[shrank.node] = {}; }
+  void on(const event::Damaged& damage) { acked_[damage.node] = {}; }
   // A vote that waits for a sync may leave after the winner has replaced the voter's log.
   void on(const event::Appended& appended) {
     if (appended.added.op == Op::snapshot && appended.added.installs) acked_[appended.node] = {};

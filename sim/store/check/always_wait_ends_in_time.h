@@ -4,8 +4,10 @@
 #pragma once
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/store/check/store_check.h"
+#include "sim/support/text/words.h"
 
 namespace quorate::sim {
 
@@ -20,13 +22,16 @@ class AlwaysWaitEndsInTime : public Guarantee {
     if (answered.line.blocked_since <= latest)
       latest = std::max(latest, answered.line.blocked_until);
     if (at > latest && is_timed(answered.exchange))
-      violate("a request was answered {} us after its deadline", (at - answered.deadline).us());
+      report(violation("a request was answered {} us after its deadline",
+                       (at - answered.deadline).us()),
+             answered.node, answered.request, answered.exchange);
     // With elections a timeout may come early: the leader may be deposed, or a follower may relay a
     // timeout that was measured on the leader's clock.
     if (answered.outcome == Outcome::timeout && at < answered.deadline &&
         evidence().is(kFixedLeader))
-      violate("a request was answered with a timeout {} us before its deadline",
-              (answered.deadline - at).us());
+      report(violation("a request was answered with a timeout {} us before its deadline",
+                       (answered.deadline - at).us()),
+             answered.node, answered.request, answered.exchange);
   }
 
   void on(const event::ExchangeEnded& ended) const {
@@ -38,11 +43,26 @@ class AlwaysWaitEndsInTime : public Guarantee {
     const Time deadline = evidence().deadline(node, *ended.unanswered);
     if (!line.is_blocked &&
         std::min(now(), line.closed_at) > std::max(deadline, world().paused_until(node)))
-      violate("{} has not answered client {}, whose deadline passed {} us ago", node,
-              ended.request.client + 1, (now() - deadline).us());
+      report(violation("{} has not answered client {}, whose deadline passed {} us ago", node,
+                       ended.request.client + 1, (now() - deadline).us()),
+             node, ended.request, *ended.unanswered);
   }
 
  private:
+  // Adds the request, its arrival and its deadline.
+  [[gnu::cold, gnu::noinline]] void report(Violated violated, NodeId node, const Request& request,
+                                           const Exchange& exchange) const {
+    if (!exchange.lsn.is_none()) violated.subject = format("{}", exchange.lsn);
+    violated.detail = format("{} {} of client-{}{} reached {} at {}, so its deadline was {}",
+                             verb_of(request), shown(request.key), request.client + 1,
+                             violated.subject.empty() ? "" : " (" + violated.subject + ')', node,
+                             reports::virtual_time(exchange.reached_at.us()),
+                             reports::virtual_time(evidence().deadline(node, exchange).us()));
+    violated.requests = {request.number};
+    violated.nodes = bit(node);
+    verdict().violate(std::move(violated));
+  }
+
   static bool is_timed(const Exchange& exchange) {
     return exchange.has_reached && !exchange.may_be_unread;
   }

@@ -213,10 +213,11 @@ void DiskLog::drop_last() {
 
 void DiskLog::crashed(ByteSpan file, ByteCount durable) {
   // What was not durable may be gone or torn, in any order: the log ends at the first such entry.
+  // Damage at rest is no such end, even where it has spread from a durable entry to the next ones.
   const auto is_left = [this, file](const Entry& entry) {
     if (entry.end() <= durable_bytes_) return true;
     if (entry.end().value() > file.size()) return false;
-    return sound(file, entry);
+    return entry.is_damaged || sound(file, entry);
   };
   for (auto gone = entries_.end() - std::ranges::find_if_not(entries_, is_left); gone > 0; --gone)
     drop_last();
@@ -241,8 +242,8 @@ void DiskLog::damaged(ByteSpan file) {
                          !size_of_damaged(file.subspan(entry.begin.value()));
   }
   // The search may also lead into the remains of a power loss.
-  has_lost_framing_ |= !entries_.empty() && entries_.back().is_damaged && whole_end() < size_;
-  while (!entries_.empty() && entries_.back().is_damaged) lose_last();
+  has_lost_framing_ |= ends_with_damage() && whole_end() < size_;
+  while (ends_with_damage()) lose_last();
   // An earlier attempt at the same snapshot may have left a copy of a damaged chunk.
   for (Note& note : notes_) {
     if (is_usable(note)) continue;

@@ -86,6 +86,7 @@ class DiskLog {
   bool has_lost_framing() const { return has_lost_framing_; }
   // Where the last record ends that is neither damaged nor dropped.
   ByteCount intact_end() const;
+  bool ends_with_damage() const { return !entries_.empty() && entries_.back().is_damaged; }
   // Whether a damaged record begins there.
   bool is_damaged_at(ByteCount offset) const;
 

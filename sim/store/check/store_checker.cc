@@ -155,6 +155,8 @@ void StoreChecker::crashed(NodeId node, ByteSpan file, ByteCount durable) {
   const Lsn before = log.durable_lsn();
   if (file.size() > log.durable_bytes().value()) probes_.saw(sometimes("unsynced_bytes_survived"));
   log.crashed(file, durable);
+  // Without the unsynced records that followed it, damage within the log is a lost tail.
+  if (log.ends_with_damage()) damaged(node, file);
   became_durable(node, before);  // what was not synced and is left, stays
   // Damage that an unsynced snapshot made harmless counts once that snapshot is lost.
   if (contains(evidence_.bit_flipped & ~evidence_.damaged, node)) count_if_broken(node);
@@ -173,6 +175,9 @@ void StoreChecker::halted(NodeId node) {
 void StoreChecker::damaged(NodeId node, ByteSpan file) {
   evidence_.logs[node].damaged(file);
   evidence_.bit_flipped |= bit(node);
+  if (evidence_.is(kFixedLeader) && node == kLeader && evidence_.ok_lsn.is_none())
+    for (const NodeId follower : std::span(evidence_.nodes).subspan(1))
+      evidence_.has_rival_origins |= evidence_.differing_from(follower) != 0;
   if (!evidence_.logs[node].is_broken()) evidence_.damaged &= ~bit(node);
   count_if_broken(node);
   tell(event::Damaged{node});

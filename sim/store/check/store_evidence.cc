@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "core/protocol/cluster_number.h"
 #include "sim/store/check/health.h"
 
 namespace quorate::sim {
@@ -75,6 +76,7 @@ bool StoreEvidence::may_refuse_for_ever(NodeSet gone) const {
   const NodeSet stuck = stuck_in_doubt(gone);
   if (stuck != 0 && !quorum_is_possible(gone | stuck)) return true;
   if (bit_flipped == 0) return false;
+  if (shut_out() != 0) return true;
   NodeSet tailless = 0;
   for (const NodeId node : EachOf{bit_flipped})
     if (logs[node].has_lost_tail() || servers->folder(node).mark().loss > TailLoss::possible)
@@ -88,6 +90,24 @@ bool StoreEvidence::may_refuse_for_ever(NodeSet gone) const {
   const bool needs_witnesses =
       contains(broken, kLeader) || servers->folder(kLeader).mark().loss == TailLoss::unknown;
   return needs_witnesses && std::popcount(gone | broken | bit(kLeader)) >= quorum;
+}
+
+NodeSet StoreEvidence::differing_from(NodeId node) const {
+  const std::uint64_t own = origin_of(servers->folder(node).cluster());
+  NodeSet differing = 0;
+  for (const NodeId follower : std::span(nodes).subspan(1)) {
+    const std::uint64_t other = origin_of(servers->folder(follower).cluster());
+    if (own != 0 && other != 0 && other != own) differing |= bit(follower);
+  }
+  return differing;
+}
+
+NodeSet StoreEvidence::shut_out() const {
+  if (!has_rival_origins) return 0;
+  NodeSet bound = 0;
+  for (const NodeId follower : EachOf{differing_from(kLeader)})
+    if (!logs[follower].last().is_none()) bound |= bit(follower);
+  return bound;
 }
 
 bool StoreEvidence::is_on_quorum(Lsn lsn) const {

@@ -36,6 +36,7 @@ struct RunTotals {
   NodeSet damaged = 0;           // nodes that lost records to damage at rest
   NodeSet uncounted = 0;         // nodes whose durable records the ledger counts at their next ack
   bool damages_overlap = false;  // a node was damaged before another had recovered its log
+  bool has_rival_origins = false;  // followers differed in them when a fixed leader lost its log
 };
 
 struct StoreEvidence : Evidence, RunTotals {
@@ -79,6 +80,10 @@ struct StoreEvidence : Evidence, RunTotals {
       count += logs[node].holds(lsn, chain) ? 1 : 0;
     return count;
   }
+  // Returns the followers whose folders have another origin than that of `node`.
+  NodeSet differing_from(NodeId node) const;
+  // Returns the followers that the leader rejects, because it has had to guess its origin (N4).
+  NodeSet shut_out() const;
   bool is_on_quorum(Lsn lsn) const;  // asks about the leader's record at `lsn`
 
   // Returns the key's value after record `lsn` of the leader's log. Valid until the next record is

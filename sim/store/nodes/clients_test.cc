@@ -55,15 +55,13 @@ struct Log final : ClientListener {
   void ended(const Request& request, const Answer& answer) override {
     const std::uint32_t client = request.client;
     const Outcome outcome = answer.outcome;
-    if (!request.has_begun) {  // it never got through to send it
-      unsent += std::string(to_text(outcome)) + " ";
-      return;
-    }
+    if (request.tries == 0) unsent += std::string(to_text(outcome)) + " ";
     --open[client];
     const auto line = std::find_if(lines.begin(), lines.end(),
                                    [&](const Line& l) { return l.client == client && !l.ended; });
     REQUIRE((line->key == request.key && line->value == request.value && !line->ended));
     line->ended = true;
+    line->sequence = request.nth;
     line->outcome = outcome;
     line->ended_at = world->now();
   }
@@ -309,15 +307,16 @@ TEST_CASE("client: no quorum, is told timeout at the deadline, and goes on") {
   play.world.pause(NodeId(2), Time() + milliseconds(10'000));
   play.until(1000);
   CHECK(play.log.outcomes() == "timeout timeout ");
-  for (const Log::Line& line : play.log.lines)
-    CHECK(line.ended_at - line.invoked_at == milliseconds(300) + microseconds(200));
+  const Log::Line &first = play.log.lines.at(0), &second = play.log.lines.at(1);
+  CHECK(first.ended_at - first.invoked_at == milliseconds(300) + microseconds(400));  // it dials
+  CHECK(second.ended_at - second.invoked_at == milliseconds(300) + microseconds(200));
 }
 
 TEST_CASE("client: a leader that is not up, is dialed again and again, until patience is over") {
   Play play(settings(1, 2));
   play.world.kill(kLeader, play.witness);
   play.until(2000);
-  CHECK((play.log.lines.empty() && play.log.unsent == ""));
+  CHECK((!play.log.lines.at(0).ended && play.log.unsent == ""));
   play.until(2400);
   CHECK(play.log.unsent == "error ");
   CHECK_FALSE(play.all_done());
@@ -357,13 +356,15 @@ TEST_CASE("client: a leader that stands still, is waited for so long, and its an
   CHECK(line.ended_at - line.invoked_at < milliseconds(2310));
 }
 
-TEST_CASE("client: refused for a full disk, pauses before it tries the next") {
-  Play play(settings(1, 5));
+TEST_CASE("client: refused for a full disk, thinks before it tries the next") {
+  Wanted wanted = settings(1, 5);
+  wanted.think = milliseconds(7);
+  Play play(wanted);
   play.world.disk(kLeader).full_until = Time() + milliseconds(60);
   REQUIRE(play.until(1000).all_done());
   for (std::size_t i = 1; i < play.log.lines.size(); ++i)
     if (play.log.lines[i - 1].outcome == Outcome::error)
-      CHECK(play.log.lines[i].invoked_at - play.log.lines[i - 1].ended_at == milliseconds(15));
+      CHECK(play.log.lines[i].invoked_at - play.log.lines[i - 1].ended_at == milliseconds(7));
   CHECK(play.log.outcomes().find("error ") != std::string::npos);
 }
 
@@ -439,7 +440,7 @@ TEST_CASE("client: explicit operations of one with a pipeline, are sent at their
   play.world.pause(NodeId(2), Time() + milliseconds(400));
   REQUIRE(play.until(1000).all_done());
   REQUIRE(play.log.lines.size() == 4);
-  CHECK(play.log.lines[0].invoked_at == Time() + milliseconds(20) + microseconds(200));  // dialed
+  CHECK(play.log.lines[0].invoked_at == Time() + milliseconds(20));
   CHECK(play.log.lines[1].invoked_at == play.log.lines[0].invoked_at);
   CHECK(play.log.lines[2].invoked_at == Time() + milliseconds(30));
   CHECK(play.log.lines[3].invoked_at == play.log.lines[0].ended_at);  // there was no place before

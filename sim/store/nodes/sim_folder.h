@@ -16,6 +16,7 @@ namespace quorate::sim {
 class SimFolder {
  public:
   const SyncMark& mark() const { return mark_; }
+  std::uint64_t cluster() const { return cluster_.value_or(0); }
 
   // Returns how a new process starts here, and stores what a real one would.
   Start open(const NodeConfig& config, ByteCount log_bytes, std::uint64_t random) {

@@ -56,10 +56,11 @@ NoEffect StoreFaults::obstacle_to(const World& world, const PlannedFault& fault)
   return is_alone ? NoEffect::no_link : NoEffect::none;
 }
 
-// As in Member::turn(), the node takes no further turn, but syncs its log and then its mark.
+// As in Member::turn(), the node takes no further turn, but syncs its log and then its mark. As in
+// FileDisk::sync_tail(), it syncs neither if a sync has failed without its knowledge.
 bool StoreFaults::stop_at_once(World& world, NodeId node, Observer& observer) {
-  if (servers_.is_foreign(node)) return true;
   SimDisk& disk = world.disk(node);
+  if (servers_.is_foreign(node) || disk.lost) return true;
   if (!disk.unsynced().is_none()) {
     disk.begin_sync();
     if (!disk.end_sync()) {

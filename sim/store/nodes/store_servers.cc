@@ -8,6 +8,7 @@
 #include "core/log/record_codec.h"
 #include "core/log/record_format.h"
 #include "core/protocol/cluster_number.h"
+#include "sim/support/workers/call_site.h"
 
 namespace quorate::sim {
 
@@ -80,7 +81,10 @@ void StoreServers::reset(const StoreSettings& settings, const Rules& rules, Stor
   observer_ = &observer;
   common_ = settings.node;
   common_.cluster = cluster_number(common_);
-  common_.asserts_invariants = &rules == &sound_rules();
+  common_.asserts_invariants = &rules == &sound_rules() && !settings.defers_assertions;
+  defers_assertions_ = settings.defers_assertions;
+  failed_assertion_.reset();
+  largest_file_ = ByteCount();
   base_ = settings.base;
   hides_damage_ = settings.hides_damage;
   skipped_waits_ = {};
@@ -107,7 +111,9 @@ HeldServer StoreServers::make(const ServerSettings& settings) {
   foreign_ &= ~bit(settings.id);
   if (auto folder = next_folders_.extract(settings.id)) {
     foreign_ |= bit(settings.id);
-    return std::make_unique<ForeignMember>(member.config, *rules_, std::move(folder.mapped()));
+    NodeConfig config = member.config;
+    config.asserts_invariants |= defers_assertions_;  // No check looks into such a node.
+    return std::make_unique<ForeignMember>(config, *rules_, std::move(folder.mapped()));
   }
   const Start start = member.folder.open(member.config, member.log_bytes, settings.seed);
   ++member.starts;
@@ -122,6 +128,25 @@ void StoreServers::apply(const Effect& effect) {
 
 // ---- turns
 
+void StoreServers::will_call(const World& world, NodeId node) {
+  constexpr ByteCount kSmallFile{4 << 20};  // Even a recovery of it takes only milliseconds.
+  if (before_call) [[unlikely]]
+    before_call();
+  largest_file_ = std::max(largest_file_, world.disk(node).size());
+  CallSite& site = *call_site;
+  site.node = node.value();
+  site.at_us = world.now().us();
+  site.is_brief = largest_file_ <= kSmallFile;
+  ++site.slices;
+}
+
+void StoreServers::collect_assertion(const World& world, NodeId node) {
+  const Node* const running = running_node(world, node);
+  if (running == nullptr || running->failed_assertion().empty()) return;
+  if (defers_assertions_ && !failed_assertion_)
+    failed_assertion_ = {node, running->failed_assertion(), world.now(), world.happenings()};
+}
+
 // A ForeignMember takes each event in a turn of its own.
 void StoreServers::begin_gathering(Server& server, Env& env) {
   if (typeid(server) == typeid(Driver)) static_cast<Driver&>(server).begin(env);
@@ -133,11 +158,14 @@ void StoreServers::end_gathering(Server& server, Env& env) {
 
 Tap::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
                                     Observer& /*observer*/) {
+  call_site->leave();
   if (is_foreign(node)) [[unlikely]] {
     said_.clear();
     return {server.halted(), server.next_deadline()};
   }
   const Driver& driver = static_cast<Driver&>(server);
+  if (driver.node() != nullptr && !driver.node()->failed_assertion().empty()) [[unlikely]]
+    collect_assertion(world, node);
   const bool is_cut_short = world.is_cut_short(node);
   if (is_cut_short) forget_undone(driver.facts(), nodes_[node.value() - 1].facts_done);
   said_.clear();

@@ -6,7 +6,10 @@
 
 #include <array>
 #include <cstring>
+#include <functional>
 #include <map>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -58,6 +61,16 @@ class StoreServers final : public Servers, public Tap {
     AckFrame older;           // the last ack of the generation before
   };
 
+  struct FailedAssertion {
+    NodeId node;
+    std::string text;
+    Time at;
+    std::uint64_t step = 0;  // World::happenings()
+  };
+
+  // Called before each call into a node, unless it is empty.
+  std::function<void()> before_call;
+
   // Starts a run, and fills in the store's part of `world`. `rules` and `observer` must outlive the
   // run.
   void reset(const StoreSettings& settings, const Rules& rules, StoreObserver& observer,
@@ -72,6 +85,10 @@ class StoreServers final : public Servers, public Tap {
   const SimFolder& folder(NodeId node) const { return nodes_[node.value() - 1].folder; }
   SimFolder& folder(NodeId node) { return nodes_[node.value() - 1].folder; }
   bool has_restarted(NodeId node) const { return nodes_[node.value() - 1].starts > 1; }
+  // The run's first one. Requires StoreSettings::defers_assertions.
+  const std::optional<FailedAssertion>& failed_assertion() const { return failed_assertion_; }
+  // Takes over what the node has noted. The end of each turn does that.
+  void collect_assertion(const World& world, NodeId node);
   const SkippedWaits& skipped_waits() const { return skipped_waits_; }
   const Acks& acks(NodeId from, NodeId to) const {
     return nodes_[from.value() - 1].acks[to.value() - 1];
@@ -89,6 +106,7 @@ class StoreServers final : public Servers, public Tap {
   void apply(const Effect& effect) override;
   HeldServer make(const ServerSettings& settings) override;
   Tap& tap() override { return *this; }
+  void will_call(const World& world, NodeId node) override;
   void started(World& /*world*/, NodeId /*node*/) override {}  // FactKind::started reports this
   TurnEnd end_turn(World& world, NodeId node, Server& server, Observer& observer) override;
   void sent(World& world, NodeId from, NodeId to, Stream& stream, ByteSpan bytes) override;
@@ -138,6 +156,9 @@ class StoreServers final : public Servers, public Tap {
   NodeConfig common_;
   Lsn base_;
   bool hides_damage_ = false;
+  bool defers_assertions_ = false;
+  std::optional<FailedAssertion> failed_assertion_;
+  ByteCount largest_file_;  // in this run so far
   SkippedWaits skipped_waits_;
   NodeSet foreign_ = 0;
   std::map<NodeId, ForeignFolder> next_folders_;

@@ -45,6 +45,9 @@ struct StoreSettings {
   Range election_timeout_ms{300, 300};  // each node draws its own
   bool gathers = false;
   bool hides_damage = false;
+  // A node survives a failed assertion, and StoreServers::failed_assertion() has it. Otherwise it
+  // throws under the sound rules, and is ignored under all others.
+  bool defers_assertions = false;
   Lsn base;  // every log begins after this LSN
 };
 

@@ -63,13 +63,17 @@ class CourseRecorder final : public ClientListener {
     return std::move(course_);
   }
 
+  void sent(const sim::Request& of) override { sent_at_[of.number] = now(); }
+
   void ended(const sim::Request& of, const Answer& answer) override {
     Request& request = requests_.emplace_back();
     request.asked = {of, ++ended_[of.client], Lsn()};
-    request.at = request.sent_at = of.has_begun ? of.began_at : now();
+    // A request without a session has one try, which must meet the same state of the real leader.
+    const Time tried_at = of.tries > 0 ? sent_at_[of.number] : now();
+    request.at = request.sent_at = of.session.is_none() ? tried_at : of.began_at;
     request.ended_at = now();
     request.outcome = answer.outcome;
-    if (of.session.is_none() && of.has_begun) {
+    if (of.session.is_none() && of.tries > 0) {
       const Exchange& only_try = runner_.evidence().lines[of.client].exchange(of.nth);
       request.asked.lsn = only_try.lsn;
       if (only_try.has_reached) request.at = std::max(request.at, only_try.reached_at);
@@ -198,6 +202,7 @@ class CourseRecorder final : public ClientListener {
   StoreRunner runner_;
   Decisions decisions_;
   std::map<std::uint32_t, std::uint64_t> ended_;  // requests, by client
+  std::map<std::uint32_t, Time> sent_at_;         // by Request::number
   std::vector<NodeState> nodes_;
   std::vector<Request> requests_;
   std::vector<std::pair<Time, Marks>> history_;

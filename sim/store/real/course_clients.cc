@@ -21,7 +21,6 @@ void CourseClients::ask(const sim::CourseRequest& request) {
   QUORATE_CHECK(is_idle(request.client), "a client has one request at a time");
   Client& client = clients_[request.client];
   client.request = request;
-  client.request.has_begun = false;
   client.is_idle = client.is_sent = client.may_have_happened = false;
   client.tries_at = moment();
   client.gives_up_at = client.tries_at + request.time_left.value_or(settings_.timeout);
@@ -70,7 +69,7 @@ void CourseClients::send(Client& client) {
   Buffer bytes;
   sim::encode(client.request, bytes);
   client.connection->send_encoded(bytes.bytes(), client.gives_up_at);
-  client.is_sent = client.request.has_begun = true;
+  client.is_sent = true;
 }
 
 void CourseClients::receive(Client& client, const RespAnswer& answer) {

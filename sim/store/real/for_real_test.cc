@@ -119,6 +119,7 @@ TEST_CASE("for real: the scenarios of the folder, these can be made") {
                                   "vote_over_an_own_snapshot",
                                   "votes_beyond_hidden_damage",
                                   "wake_ups_do_not_extend_the_deadline",
+                                  "witness_leaves_during_a_restore",
                                   "write_after_a_reconnect",
                                   "write_under_way_at_a_cut"};
   for (const auto& entry : std::filesystem::directory_iterator(QUORATE_SOURCE_ROOT "/scenarios")) {

@@ -1,6 +1,6 @@
 // Generates scenarios as people write them: round numbers, a few requests, long pauses, and one to
-// three faults. A small model predicts their answers from the manual alone, and shares no code with
-// the store or its checks.
+// three faults. A small model predicts their answers and times from the manual alone, and shares no
+// code with the store or its checks.
 #pragma once
 
 #include <algorithm>
@@ -26,6 +26,7 @@ class PlainScenario {
     draw_faults();
     one_of({true, true, false}) ? draw_operations() : draw_writes();
     file_["expect"]["ok"] = {{"min", sure_}, {"max", requests_ - hopeless_}};
+    if (has_sure_write_) file_["expect"]["write_ms"] = {{"min", fastest()}, {"max", slowest_}};
   }
 
   // The scenario, with all that the model expects.
@@ -40,19 +41,29 @@ class PlainScenario {
       all.emplace_back(file_)["expect"]["ok"] = requests_ - hopeless_ + 1;
     for (const auto& [index, operation] : wrong_operations_)
       all.emplace_back(file_)["workload"]["operations"][index] = operation;
+    if (has_sure_write_ && fastest() > 0)
+      all.emplace_back(file_)["expect"]["write_ms"] = {{"min", 0}, {"max", fastest() - 1}};
+    for (const auto& [index, wait] : waits_) {  // That write fails, or takes longer.
+      Json& file = all.emplace_back(file_);
+      file["workload"]["operations"][index]["expect"] = "ok";
+      file["expect"]["write_ms"] = {{"min", 0}, {"max", wait - 1}};
+    }
     return all;
   }
 
   int requests() const { return requests_; }
   int sure_requests() const { return sure_; }
   int hopeless_requests() const { return hopeless_; }
+  int waiting_writes() const { return static_cast<int>(waits_.size()); }
 
  private:
   // All times are in milliseconds.
   static constexpr int kForever = 1'000'000;
-  static constexpr int kWriteTimeout = 300;
+  // A fixed leader that runs has answered by then: one timeout for its start, and one for a quorum.
+  static constexpr int kPromptly = 2 * 300;
   static constexpr int kPatience = 3'600;  // a client has given up by then
   static constexpr int kRejoin = 1'000;    // a node that is back has caught up by then
+  static constexpr int kHandshake = 20;    // at most; `write_ms` need not include it
   static constexpr int kRealDoubt = 5'000;
   static constexpr int kElected = -1;  // in place of a node: the leader of that moment
 
@@ -106,14 +117,31 @@ class PlainScenario {
     return up < quorum_;
   }
 
+  // A write goes to the leader, to a follower, and back.
+  int fastest() const { return 4 * delay_; }
+
+  // Returns the least time for which a write lacks a quorum, if it begins in [earliest, latest].
+  int wait_for_quorum(int earliest, int latest) const {
+    int wait = 0;
+    for (const Outage& outage : outages_)
+      if (outage.until < kForever && quorum_is_down(earliest, outage.until - 1))
+        wait = std::max(wait, outage.until - latest - kHandshake);
+    return wait;
+  }
+
   // Predicts the client's next request, which begins between `earliest` and `latest_`.
   Fate predict(int earliest, bool is_write) {
     const bool leader_answers = !elects_ && std::ranges::count(outages_, 0, &Outage::node) == 0;
-    const int longest = leader_answers ? 2 * kWriteTimeout : kPatience;
-    latest_ = std::max(latest_, earliest) + longest;
+    latest_ = std::max(latest_, earliest);
+    const bool is_prompt =
+        leader_answers || (!elects_ && quorum_is_up(earliest, latest_ + kPromptly));
+    const int longest = is_prompt ? kPromptly : kPatience;
+    latest_ += longest;
+    if (is_write) slowest_ = std::max(slowest_, longest);
     ++requests_;
     if (quorum_is_up(earliest, latest_)) {
       ++sure_;
+      has_sure_write_ |= is_write;
       return Fate::succeeds;
     }
     // A fixed leader answers reads by itself.
@@ -139,7 +167,7 @@ class PlainScenario {
     }
     has_real_doubt_ = one_of({true, false, false, false});
     if (has_real_doubt_) cluster["doubt_timeout_ms"] = kRealDoubt;
-    if (one_of({true, false, false})) file_["network"]["delay_ms"] = one_of({1, 2, 5});
+    if (one_of({true, false, false})) file_["network"]["delay_ms"] = delay_ = one_of({1, 2, 5});
   }
 
   std::string name_of(int node) const {
@@ -174,8 +202,8 @@ class PlainScenario {
   void draw_writes() {
     const int writes = one_of({1, 3, 5, 10}), think = one_of({0, 100, 500, 1000});
     file_["workload"] = {{"writes", writes}, {"think_ms", think}};
-    for (int nth = 0, earliest = 0; nth < writes; ++nth, latest_ += think)
-      if (predict(earliest, true) == Fate::succeeds) earliest += think;
+    // The client pauses after each answer, whatever that is.
+    for (int nth = 0; nth < writes; ++nth, latest_ += think) predict(nth * think, true);
   }
 
   void draw_operations() {
@@ -189,6 +217,7 @@ class PlainScenario {
     Json right{{"at_ms", at}, {"op", is_write ? "set" : "get"}, {"key", key}};
     if (is_write) right["value"] = value;
     Json wrong = right;
+    const int wait = is_write ? wait_for_quorum(at, std::max(at, latest_)) : 0;
     const Fate fate = predict(at, is_write);
     if (fate == Fate::times_out) right["expect"] = "timeout";
     if (fate != Fate::succeeds) {
@@ -207,6 +236,7 @@ class PlainScenario {
     }
     Json& operations = file_["workload"]["operations"];
     if (fate != Fate::open) wrong_operations_[operations.size()] = wrong;
+    if (fate == Fate::open && wait > 0) waits_[operations.size()] = wait;
     operations.push_back(right);
   }
 
@@ -214,9 +244,13 @@ class PlainScenario {
   Json file_;
   bool elects_ = false, has_real_doubt_ = false;
   int nodes_ = 0, quorum_ = 0;
+  int delay_ = 0;  // of a message, rounded down
   std::vector<Outage> outages_;
   int latest_ = 0;  // when the client is done with its requests so far, at the latest
   int requests_ = 0, sure_ = 0, hopeless_ = 0;
+  bool has_sure_write_ = false;
+  int slowest_ = 0;                   // no write takes longer
+  std::map<std::size_t, int> waits_;  // for a quorum, by the index of the write
   std::map<std::string, std::string> values_;
   std::set<std::string> unsure_keys_;  // written with an unknown outcome
   std::map<std::size_t, Json> wrong_operations_;

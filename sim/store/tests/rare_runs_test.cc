@@ -441,4 +441,131 @@ TEST_CASE("rare runs: a new leader may wait for ever if its only follower has lo
     {"fault": "crash", "node": "follower-1", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: an emptied leader finds the origin of a write that one follower alone has") {
+  passes(R"(
+    {"seed": 777013569, "cluster": {"followers": 3}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 3000}, "page_sectors": 1}, "workload": {"writes": 1,
+    "key_bytes": {"min": 0, "max": 150}, "records_percent": 80, "think_us": 699,
+    "reads_percent": 20, "deletes_percent": 10}, "faults": [{"fault": "cut", "at_us": 2920,
+    "node": "follower-1", "peer": "leader"}, {"fault": "cut", "at_us": 2377, "node": "leader",
+    "peer": "follower-2"}, {"fault": "crash", "after": {"did": "start", "from_ms": 13},
+    "node": "follower-3", "restart_after_ms": 36, "kills": true}, {"fault": "wipe_disk",
+    "at_us": 12266, "node": "leader"}, {"fault": "crash", "at_us": 12266, "node": "leader",
+    "restart_after_ms": 5, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: an empty follower that reconnects is no second member") {
+  passes(R"(
+    {"seed": 31230001177, "cluster": {"followers": 1, "gathers_percent": 100},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0, "batch_us": 250,
+    "early_error_percent": 25}, "disk": {"page_sectors": 1}, "workload": {"clients": 3,
+    "writes": 3, "repeats_percent": 60, "think_us": 504, "reads_percent": 20,
+    "deletes_percent": 10}, "faults": [{"fault": "hold", "at_us": 12305, "node": "follower-1",
+    "by_us": 259775, "peer": "leader"}, {"fault": "pause", "at_us": 1689, "node": "leader",
+    "for_ms": 258}]})");
+}
+
+TEST_CASE("rare runs: damage becomes a lost tail when a failed sync loses the records after it") {
+  passes(R"(
+    {"seed": 41230018575, "cluster": {"followers": 1, "gathers_percent": 100},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1}, "workload": {"clients": 2,
+    "keys": 4, "writes": 7, "value_bytes": 146, "key_bytes": {"min": 0, "max": 150},
+    "varied_lengths_percent": 50, "records_percent": 80, "think_us": 200, "reads_percent": 20,
+    "deletes_percent": 10, "pipeline": 2, "pipelined_percent": 30},
+    "faults": [{"fault": "fail_sync", "at_us": 28671, "node": "follower-1",
+    "restart_after_ms": 9}, {"fault": "damage_disk", "at_us": 24559, "node": "follower-1",
+    "among_last": 3, "how": "zeros"}, {"fault": "crash", "at_us": 24559, "node": "follower-1",
+    "restart_after_ms": 73, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a stop does not repeat a sync that has failed unnoticed") {
+  passes(R"(
+    {"seed": 3, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000},
+    "page_sectors": 1}, "workload": {"writes": 1, "think_us": 536, "reads_percent": 10,
+    "deletes_percent": 10, "half_close_percent": 25}, "faults": [{"fault": "pause", "at_ms": 1,
+    "node": "leader", "for_ms": 24}, {"fault": "fail_sync", "at_ms": 2, "node": "leader",
+    "restart_after_ms": 9}, {"fault": "stop", "at_ms": 9, "node": "leader",
+    "restart_after_ms": 8}]})");
+}
+
+TEST_CASE("rare runs: a kill keeps an unsynced snapshot that follows damage") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 777053119,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100,
+    "snapshot_bytes": 3813}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 8},
+    "workload": {"writes": 1, "value_bytes": 5000, "think_us": 232561, "reads_percent": 35,
+    "deletes_percent": 10, "cas_percent": 30, "asks_leader_percent": 25},
+    "faults": [{"fault": "slow_disk", "after": {"did": "commit", "from_ms": 54},
+    "node": "actor", "for_ms": 536, "by_us": 3943130}, {"fault": "damage_disk", "at_us": 288612,
+    "node": "node-1", "how": "zeros"}, {"fault": "crash", "at_us": 288612, "node": "node-1",
+    "restart_after_ms": 92, "kills": true}, {"fault": "crash", "at_us": 413769,
+    "node": "node-1", "restart_after_ms": 78, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: a foreign hello comes in the turn in which that member's connection ends") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 9, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "gathers_percent": 100},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100, "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000,
+    "max": 200000}}, "workload": {"writes": 1, "think_us": 49520, "reads_percent": 35,
+    "deletes_percent": 10, "cas_percent": 30, "asks_leader_percent": 100, "stays_percent": 60,
+    "half_close_percent": 25, "hang_up_percent": 15}, "faults": [{"fault": "pause",
+    "at_us": 160269, "node": "leader", "for_ms": 711}, {"fault": "pause",
+    "after": {"did": "vote", "from_ms": 156}, "node": "actor", "for_ms": 150},
+    {"fault": "foreign_folder", "after": {"did": "append", "from_ms": 149, "wait_us": 816},
+    "node": "actor", "for_ms": 726}, {"fault": "crash", "after": {"did": "append",
+    "from_ms": 149, "wait_us": 816}, "node": "actor", "restart_after_ms": 1, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: acks from before an overtaken generation do not count") {
+  passes(R"(
+    {"seed": 14, "cluster": {"followers": 3, "write_timeout_ms": 60},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 4, "value_bytes": 100, "key_bytes": 100, "records_percent": 80,
+    "think_us": 10000, "reads_percent": 20}, "faults": [{"fault": "delay", "at_ms": 90,
+    "node": "follower-3", "for_ms": 5, "by_us": 13684, "peer": "leader"}, {"fault": "cut",
+    "at_ms": 73, "node": "leader", "peer": "follower-3"}, {"fault": "cut", "at_ms": 80,
+    "node": "follower-1", "peer": "leader"}, {"fault": "crash", "at_ms": 30, "node": "leader",
+    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 0, "node": "follower-2",
+    "among_last": 5, "how": "zeros"}, {"fault": "crash", "at_ms": 25, "node": "follower-2",
+    "restart_after_ms": 86, "kills": true}]})");
+}
+
+TEST_CASE("rare runs: damage after a clean stop takes back a voter's acks") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 49, "cluster": {"election": "adopt",
+    "doubt_timeout_ms": 3600000, "hides_damage": true}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 3000}, "page_sectors": 1}, "workload": {"writes": 1},
+    "faults": [{"fault": "crash", "at_ms": 200, "node": "node-2", "restart_after_ms": 0,
+    "kills": true}, {"fault": "damage_disk", "at_ms": 100, "node": "node-3", "how": "zeros"},
+    {"fault": "stop", "at_ms": 200, "node": "node-3", "restart_after_ms": 0}]})");
+}
+
+TEST_CASE("rare runs: a snapshot that was put off waits for the next step of its node") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 2033921, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 155, "max_sessions": 13, "write_timeout_ms": 200, "peer_silence_ms": 464,
+    "doubt_timeout_ms": 683, "ship_bytes": 194}, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100, "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000,
+    "max": 200000}}, "workload": {"writes": 7, "value_bytes": 13, "varied_lengths_percent": 50,
+    "think_us": 81195, "deletes_percent": 10, "cas_percent": 30, "pipeline": 6,
+    "pipelined_percent": 60, "asks_leader_percent": 100, "stays_percent": 50},
+    "faults": [{"fault": "partition", "after": {"did": "reply", "from_ms": 66, "wait_us": 212},
+    "node": "node-1", "for_ms": 846, "peer": "node-3", "direction": "to_peer"},
+    {"fault": "disk_full", "after": {"did": "ship", "from_ms": 76, "wait_us": 156},
+    "node": "node-1", "for_ms": 35, "room_bytes": 55}, {"fault": "churn", "at_us": 68809,
+    "node": "node-2", "for_ms": 1744, "by_us": 192676}]})");
+}
+
 }  // namespace rare_runs_test

@@ -136,6 +136,10 @@ const Catches kCatches[] = {
     {"pipeline_cut_by_a_crash", {"reads_ahead_of_writes", "answers_when_ready"}},
     {"leaders_messages_are_lost", {"ok_before_quorum"}},
     {"pipeline_given_up", {"reads_ahead_of_writes", "answers_when_ready"}},
+    {"first_record_lost_by_the_leader", {"keeps_older_tail"}},
+    {"witness_leaves_during_a_restore", {"takes_damage_for_the_end"}},
+    {"answer_and_full_disk_in_one_turn", {"ok_before_quorum"}},
+    {"full_disk_beside_a_full_window", {"quorum_is_one"}},
 };
 
 constexpr std::uint64_t kSeedsForAMistake = 200;

@@ -66,7 +66,7 @@ TEST_CASE("shrink: a run of a swarm, breaks the same with a fraction of it, once
     std::size_t most_faults;
     std::int64_t most_writes;
   };
-  const Case cases[] = {{"ok_before_quorum", 0, 0, 1},      {"keeps_torn_tail", 0, 2, 3},
+  const Case cases[] = {{"ok_before_quorum", 0, 0, 1},         {"keeps_torn_tail", 0, 2, 4},
                         {"takes_damage_for_the_end", 0, 2, 3}, {"votes_twice", 1, 1, 1},
                         {"elected_by_own_vote", 1, 2, 2},      {"adopts_nothing", 2, 2, 2}};
   for (const Case& tried : cases) {

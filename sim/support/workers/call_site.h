@@ -23,11 +23,13 @@ struct CallSite {
   const char* call = "";          // "on_message"
   const char* refused = nullptr;  // a forbidden thing that the node did (simulated_system.h)
   bool is_in_set_up = false;      // in Cluster::begin(), which is the same for every run
-  std::uint64_t slices = 0;       // how often a thread of a program has been run
+  bool is_brief = false;          // a correct node needs little time and memory for the call
+  std::uint64_t slices = 0;       // how often a program's thread, or a node of the store, has run
   std::uint64_t message_bytes = 0;
   char message[kMostMessage] = {};   // the beginning of the message or request
   char obstacle[kMostMessage] = {};  // what holds up the run, for the progress line
 
+  bool is_in_brief_call() const { return node != 0 && is_brief; }
   void set_obstacle(std::string_view words) {
     obstacle[words.copy(obstacle, kMostMessage - 1)] = 0;
   }

@@ -13,29 +13,6 @@ namespace quorate::sim {
 
 namespace {
 
-std::string why(const Death& death) {
-  const std::string& said = death.last_words;
-  switch (death.cause) {
-    case Death::Cause::signal: {
-      const std::string signal =
-          "killed by signal " + std::to_string(death.code) + " (" + ::strsignal(death.code) + ")";
-      return said.empty() ? signal : said + " [" + signal + "]";
-    }
-    case Death::Cause::exit: {
-      const std::string exit = "ended its process with exit code " + std::to_string(death.code);
-      return said.empty() ? exit : said + " [" + exit + "]";
-    }
-    case Death::Cause::endless:
-    case Death::Cause::slow:
-      return "no end after " + std::to_string(death.after_ms) + " ms of CPU time";
-    case Death::Cause::asleep:
-      return "waits in a system call, for " + std::to_string(death.after_ms) +
-             " ms so far: nothing in the real world will wake it";
-    case Death::Cause::refused: break;
-  }
-  return death.place.refused;
-}
-
 // No exit code of a worker in the middle of a run means success.
 endings::Termination termination_of(const Death& death) {
   return death.cause == Death::Cause::exit
@@ -59,9 +36,32 @@ endings::Finding finding_of_wait(const Death& death) {
 
 }  // namespace
 
+std::string cause_words(const Death& death) {
+  const std::string& said = death.last_words;
+  switch (death.cause) {
+    case Death::Cause::signal: {
+      const std::string signal =
+          "killed by signal " + std::to_string(death.code) + " (" + ::strsignal(death.code) + ")";
+      return said.empty() ? signal : said + " [" + signal + "]";
+    }
+    case Death::Cause::exit: {
+      const std::string exit = "ended its process with exit code " + std::to_string(death.code);
+      return said.empty() ? exit : said + " [" + exit + "]";
+    }
+    case Death::Cause::endless:
+    case Death::Cause::slow:
+      return "no end after " + std::to_string(death.after_ms) + " ms of CPU time";
+    case Death::Cause::asleep:
+      return "waits in a system call, for " + std::to_string(death.after_ms) +
+             " ms so far: nothing in the real world will wake it";
+    case Death::Cause::refused: break;
+  }
+  return death.place.refused;
+}
+
 std::string words(const Death& death) {
   const std::string where = words(death.place);
-  return where.empty() ? why(death) : where + ": " + why(death);
+  return where.empty() ? cause_words(death) : where + ": " + cause_words(death);
 }
 
 std::string last_words(const Death& death, std::string_view output) {

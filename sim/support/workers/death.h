@@ -36,6 +36,8 @@ struct Death {
 
 // In one line: "node-1 in on_timer() at 5.000 ms: log.cc:12: ... Assertion `n > 0' failed."
 std::string words(const Death& death);
+// The same without the place.
+std::string cause_words(const Death& death);
 
 // Returns what the worker's output says about its death: an assertion, a sanitizer's summary, or a
 // final error message. Sweeps group failures by the result, so in doubt it is empty.

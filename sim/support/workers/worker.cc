@@ -292,11 +292,15 @@ void Worker::bury(std::vector<JobResult>& outcomes) {
   death.last_words = last_words(death, outcome.output);
   if (death.place.refused != nullptr) death.cause = Death::Cause::refused;
   if (ended_for_) death.cause = *ended_for_;
-  death.after_ms = death.cause == Death::Cause::asleep ? asleep_limit_ms_ : settings_.cpu_ms;
+  death.after_ms = death.cause == Death::Cause::asleep ? asleep_limit_ms_ : cpu_limit_ms();
   if (death.cause == Death::Cause::slow) death.after_ms *= WorkerSettings::kSlowRun;
   outcome.death = std::move(death);
   outcome.died_after_others = slot_->begun > 1 && !settings_.is_trusted && !is_killed;
   outcomes.push_back(std::move(outcome));
+}
+
+std::int64_t Worker::cpu_limit_ms() const {
+  return slot_->place.is_in_brief_call() ? WorkerSettings::kBriefCallMs : settings_.cpu_ms;
 }
 
 void Worker::look(std::int64_t since_ms) {
@@ -322,7 +326,7 @@ void Worker::look(std::int64_t since_ms) {
   if (!settings_.may_be_slow &&
       usage.cpu_ms - cpu_before_ms_ >= WorkerSettings::kSlowRun * settings_.cpu_ms)
     end(Death::Cause::slow);
-  if (usage.cpu_ms - cpu_at_progress_ms_ >= settings_.cpu_ms) end(Death::Cause::endless);
+  if (usage.cpu_ms - cpu_at_progress_ms_ >= cpu_limit_ms()) end(Death::Cause::endless);
   // A certain deadlock need not cost the whole limit, which each failing run would pay.
   constexpr std::int64_t kDeadlockMs = 50;
   const bool is_deadlocked = settings_.asleep_ms != INT64_MAX && usage.is_asleep &&
@@ -334,8 +338,9 @@ void Worker::look(std::int64_t since_ms) {
 void Worker::end(Death::Cause cause) {
   ended_for_ = cause;
   asleep_ms_ = 0;
-  // The stack of a loop would depend on the moment, but that of a wait does not.
-  ::kill(process_, cause == Death::Cause::asleep && settings_.records_stacks ? SIGABRT : SIGKILL);
+  // Only the loops of quorate's own code are reported with a stack, which depends on the moment.
+  const bool wants_stack = cause == Death::Cause::asleep || settings_.is_trusted;
+  ::kill(process_, wants_stack && settings_.records_stacks ? SIGABRT : SIGKILL);
 }
 
 }  // namespace quorate::sim

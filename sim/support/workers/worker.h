@@ -66,6 +66,7 @@ class Worker {
   std::string output(std::size_t from = 0) const;
   void take_records(std::vector<JobResult>& outcomes);
   void bury(std::vector<JobResult>& outcomes);
+  std::int64_t cpu_limit_ms() const;
   void end(Death::Cause cause);
 
   const WorkerSettings settings_;

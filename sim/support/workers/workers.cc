@@ -46,7 +46,7 @@ class Pool {
       restart_dead();
       for (JobResult& result : wait()) {
         if (result.killed_by != 0 && is_run_again(result)) continue;
-        if (result.death && settings_.is_trusted) return void(take(std::move(result)));
+        if (result.death && settings_.is_trusted) start_over();
         receive(std::move(result));
       }
       while (auto next = waiting_.extract(progress_->taken)) {
@@ -90,14 +90,18 @@ class Pool {
     if (++kills.count > kMostKills)
       throw std::runtime_error("something keeps killing the worker processes, with signal " +
                                std::to_string(killed.killed_by));
-    if (is_in_job && !settings_.is_trusted) {
+    if (is_in_job && !settings_.is_trusted)
       again_.insert(killed.item);
-    } else {  // nobody knows which items it had claimed, or had not yet handed over
-      for (const auto& worker : workers_) worker->stop();
-      again_.clear();
-      progress_->begun = progress_->taken.load();
-    }
+    else
+      start_over();
     return true;
+  }
+
+  // For a dead worker of which nobody knows which items it had claimed, or had not yet handed over.
+  void start_over() {
+    for (const auto& worker : workers_) worker->stop();
+    again_.clear();
+    progress_->begun = progress_->taken.load();
   }
 
   void restart_dead() {
@@ -121,6 +125,7 @@ class Pool {
     const auto run_next = [&] {
       const std::uint64_t item = progress_->begun++;
       if (item >= count_) return false;
+      if (item < progress_->taken || waiting_.contains(item)) return true;  // after start_over()
       for (; item >= progress_->taken + kWindow; ::poll(nullptr, 0, 1)) self.flush();
       self.run(item, job_);
       return true;

@@ -44,13 +44,15 @@ struct WorkerSettings {
   // machine affects neither limit.
   static constexpr std::int64_t kSlowRun = 10;
   std::int64_t cpu_ms = kInstrumented ? 60'000 : 3'000;  // sanitized code is slower
+  // Replaces `cpu_ms` in a call with CallSite::is_brief, so that a loop that allocates is stopped
+  // before it has filled the machine's memory.
+  static constexpr std::int64_t kBriefCallMs = kInstrumented ? 10'000 : 1'000;
   // If true, no run counts as slow. Use it for runs that already have a limit on their work.
   bool may_be_slow = false;
   // How long a run may sleep in system calls, as measured by sampling. INT64_MAX: for ever.
   std::int64_t asleep_ms = 3'000;
-  // For code that is not expected to die or to print. Its output is ignored, and the first death is
-  // reported at once and ends all jobs. Its outcomes travel in batches, which saves a third of the
-  // time of very short runs.
+  // For code that is not expected to die or to print. Its output is ignored. Its outcomes travel in
+  // batches, which saves a third of the time of very short runs, but makes each death costly.
   bool is_trusted = false;
   // If true, each job starts with the memory as it was at the fork (process_image.h).
   bool restores_image = false;
