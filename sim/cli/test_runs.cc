@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <iostream>
+#include <stdexcept>
 
 #include "reports/text/violation_text.h"
 #include "sim/cli/packing.h"
@@ -10,8 +11,8 @@
 #include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/explain/stack_lines.h"
+#include "sim/harness/run/brancher.h"
 #include "sim/harness/run/packed_result.h"
-#include "sim/harness/run/runner.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/suite/build_tool.h"
@@ -48,13 +49,15 @@ sim::RunResult run_in_new_process(const TestKind& kind, const sim::Scenario& tes
   settings.on_part = [](std::string_view part) { print_to(part.front(), part.substr(1)); };
   sim::RunResult result;
   const auto run = [&](std::uint64_t) {
-    return packed(sim::Runner(kind).run(test, seed, {.wants_failure_details = true}));
+    return packed(sim::Brancher(kind).run({test, seed, {.wants_failure_details = true}}));
   };
   const auto take = [&result](sim::JobResult&& job) {
     result = sim::result_or_no_verdict(job);
     return false;
   };
   sim::run_in_workers(1, run, take, settings);
+  if (result.aborted() && result.aborted()->blame == sim::RunResult::Aborted::Blame::own_bug)
+    throw std::runtime_error(result.cannot_run());
   return result;
 }
 

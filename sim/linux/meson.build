@@ -1,4 +1,4 @@
-# sim/linux: the simulated Linux. It knows no test; sim/program/tests runs programs on it.
+# sim/linux: the simulated Linux. It knows no test; sim/program/tests has its suite, sim_linux.
 subdir('host')
 subdir('image')
 subdir('interface')

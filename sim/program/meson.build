@@ -31,4 +31,5 @@ program_dep = declare_dependency(dependencies: linux_dep, link_with: [
 
 test_runners += {
   'program': {'tests': program_tests, 'dependencies': program_dep},
+  'linux': {'tests': linux_tests, 'suite': 'sim_linux', 'dependencies': program_dep, 'runs': []},
   'end_to_end': {'tests': end_to_end_tests, 'dependencies': program_dep, 'runs': []}}

@@ -4,6 +4,7 @@
 #   tests                    {folder: [name, ...]}; each name_test.cc is a test, and is run alone
 #   dependencies, link_with  the code under test
 #   runs                     only if the tests run quorate: the other targets that they use
+#   suite                    only if the tests' suite is not named after their folder
 # An entry of `script_tests` is a test in Python, with the `args`, `depends` and `suite` of test().
 #
 # The tiers:
@@ -68,7 +69,7 @@ foreach subsystem, entry : test_runners
     foreach name : names
       path = folder / name
       args = [runner.full_path(), '--source-file=*@0@_test.cc'.format(path), stamp[0]]
-      suite = path in tests_of_pages ? 'readme' : folder.underscorify()
+      suite = path in tests_of_pages ? 'readme' : entry.get('suite', folder.underscorify())
       suites = [suite] + (tier == 'quick' ? [] : [tier])
       noted = {'QUORATE_SKIPS': skips / tier / path.underscorify()}
       if name in slow_tests.get(folder, [])

@@ -15,6 +15,7 @@ namespace {
 
 // For a message that passes them.
 void hold(const Call& call, const std::vector<FileNumber>& files) {
+  call.machine.has_loose_references |= !files.empty();
   for (const FileNumber file : files) ++call.machine.files.at(file).descriptors;
 }
 

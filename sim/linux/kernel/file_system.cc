@@ -6,8 +6,10 @@
 #include <optional>
 #include <set>
 
+#include "core/base/check.h"
 #include "core/base/mix.h"
 #include "sim/harness/world/cannot_run.h"
+#include "sim/linux/kernel/invariants.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim::program {
@@ -498,11 +500,16 @@ void FileSystem::sync(const Mark& up_to) {
     commit(up_to.journal);
   else if (S_ISDIR(at(up_to.file).mode))
     sync_directory(up_to.file, up_to.journal);
+  const std::vector<Inode::Change>& left = at(up_to.file).unsynced;
+  if (up_to.scope.begin == 0 && up_to.scope.end == UINT64_MAX)
+    QUORATE_CHECK(left.empty() || left.front().number > up_to.changes || left.front().bytes.empty(),
+                  "a sync covers all earlier writes to its file");
 }
 
 void FileSystem::fail_sync(const Mark& up_to) {
   settle(up_to, true);
   Inode& file = edit(up_to.file);
+  file.has_failed_sync = true;
   for (Inode::Change& later : file.unsynced) add_failed_pages(file, later);
 }
 
@@ -591,6 +598,7 @@ std::vector<Loss> FileSystem::lose_power(const PowerLoss& loss, Time now) {
   commit(committed);
   flush_drive(committed);  // as each commit does
   drive_cache_.clear();
+  assert_synced_names();
   std::vector<Loss> lost;
   for (InodeId id = kRoot; id < inodes_.size(); ++id) lose_data(id, loss, now, lost);
   for (const Record& record : std::exchange(journal_, {})) {
@@ -636,6 +644,7 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
   for (const Inode::Change& change : file.unsynced)
     if (change.at + kWriteBack <= now) written_back = change.number;
   settle(Mark{id, written_back});
+  const SyncedBytes promised(file);
   const auto is_uncommitted = [&](const Inode::Change& change) {
     return change.is_journaled && change.number >= journal_.front().number;
   };
@@ -650,6 +659,7 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
   } else {
     keep_in_any_order(file, id, loss, committed);
   }
+  promised.assert_kept(file.data, file.durable_data);
   const bool was_on_disk = file.links > 0 && file.parent != 0 && !file.is_in_memory;
   if (const std::string words = was_on_disk ? damage_of(file.data, file.durable_data) : "";
       !words.empty())
@@ -658,8 +668,26 @@ void FileSystem::lose_data(InodeId id, const PowerLoss& loss, Time now, std::vec
   file.data = file.durable_data;
   file.unsynced.clear();
   file.failed_pages.clear();
+  file.has_failed_sync = false;
   for (const auto& [offset, page] : file.data.pages())  // a removal or truncation may be undone
     file.extents.add(offset, std::min(offset + kPage, file.data.size()));
+}
+
+// Requires that the journal has just the changes that a power loss undoes.
+void FileSystem::assert_synced_names() const {
+  std::set<InodeId> unsynced;
+  for (const Record& record : journal_) unsynced.insert({record.from, record.to});
+  for (InodeId id = kRoot; id < inodes_.size(); ++id) {
+    const Inode& file = at(id);
+    if (file.links == 0 || !file.is_stored() || file.parent == 0 || unsynced.contains(file.parent))
+      continue;
+    const auto is_in = [&](const Inode::Entries& entries) {
+      const auto found = entries.find(file.name);
+      return found != entries.end() && found->second == id;
+    };
+    QUORATE_CHECK(is_in(at(file.parent).entries) == is_in(at(file.parent).durable_entries),
+                  "a synced name survives a power loss");
+  }
 }
 
 void FileSystem::reopen(InodeId directory) {

@@ -73,6 +73,7 @@ struct Inode {
   Contents data, durable_data;
   std::vector<Change> unsynced;
   std::set<std::uint64_t> failed_pages;  // marked clean by a failed sync, but not on the disk
+  bool has_failed_sync = false;          // since the last power loss
   std::int64_t changed_in_tick = -1;
   bool is_rewritten = false;  // truncated to nothing, and not closed since
   Extents extents;
@@ -275,6 +276,7 @@ class FileSystem {
   void sync_directory(InodeId id, std::uint64_t up_to);
   void keep_names_by_directory(const PowerLoss& loss);
   void lose_data(InodeId id, const PowerLoss& loss, Time now, std::vector<Loss>& lost);
+  void assert_synced_names() const;
   void reopen(InodeId directory);
 
   std::vector<std::shared_ptr<Inode>> inodes_;

@@ -11,8 +11,10 @@
 #include <climits>
 #include <csignal>
 
+#include "core/base/check.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/errors.h"
+#include "sim/linux/kernel/invariants.h"
 #include "sim/linux/kernel/limits.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/watches.h"
@@ -484,12 +486,16 @@ void Kernel::bury(Machine& machine) {
 }
 
 void Kernel::kill_all(Machine& machine) {
+  assert_references(machine);
   for (auto& [pid, process] : machine.processes) {
     process.is_main = process.is_heir = false;
     process.parent = Process::kInit;
   }
   for (auto& [pid, process] : machine.processes) end_process(machine, process, SIGKILL);
   bury(machine);
+  QUORATE_CHECK(machine.threads.empty() && machine.processes.empty(), "nothing survives a kill");
+  QUORATE_CHECK(machine.has_loose_references || (machine.files.empty() && machine.locks.empty()),
+                "files and locks end with their processes");
   // Sockets that were passed through each other keep each other open.
   while (!machine.files.empty()) close_file(machine, machine.files.begin()->second);
   machine.last_pid = kFirstPid + machine.pid_offset - 1;

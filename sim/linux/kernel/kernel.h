@@ -64,6 +64,8 @@ struct Machine {
   std::map<int, Thread> threads;
   ThreadList thread_list;
   std::map<FileNumber, OpenFile> files;
+  // Something other than descriptors and waiting calls may keep a file open, such as a message.
+  bool has_loose_references = false;
   std::map<std::uint64_t, Pipe> pipes;
   std::vector<FileLock> locks;
   std::map<int, FileLock> wanted_locks;  // by thread: the last lock that it has waited for

@@ -4,6 +4,6 @@ kernel_hot_sources = files(
   'paths.cc')
 kernel_sources = files(
   'build_id.cc', 'contents.cc', 'copy_on_write.cc', 'extents.cc', 'file_system.cc',
-  'fresh_disk.cc', 'functions.cc', 'go_table.cc', 'installed_files.cc', 'limits.cc', 'loader.cc',
-  'mirror.cc', 'processor_model.cc', 'signals.cc', 'trapped_instructions.cc',
+  'fresh_disk.cc', 'functions.cc', 'go_table.cc', 'installed_files.cc', 'invariants.cc',
+  'limits.cc', 'loader.cc', 'mirror.cc', 'processor_model.cc', 'signals.cc', 'trapped_instructions.cc',
   'unwinder.cc', 'watches.cc')

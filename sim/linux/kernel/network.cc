@@ -9,6 +9,7 @@
 #include <bit>
 #include <cstring>
 
+#include "core/base/check.h"
 #include "core/base/mix.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/support/text/words.h"
@@ -572,8 +573,10 @@ void Network::consume(Socket& socket, std::size_t count) {
     if (socket.datagrams.size() == kMostDatagrams) agenda_->stir(socket.machine);
     if (!socket.is_unix) socket.charged -= charge_for(socket.datagrams.front());
     socket.datagrams.erase(socket.datagrams.begin());
+    QUORATE_CHECK(!socket.datagrams.empty() || socket.charged == 0, "queued datagrams add up");
     return;
   }
+  QUORATE_CHECK(count <= socket.in.size(), "a read takes only what has arrived");
   Socket& writer = sockets_.at(socket.peer);
   const bool was_full = room(writer) == 0;
   if (hooks_.trace->is_traced) note_part(socket, writer, count);

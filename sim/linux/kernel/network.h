@@ -48,6 +48,7 @@ struct Socket {
     std::size_t offset = 0, write_size = 0;  // where `bytes` begin in their write, and its size
     bool is_on_link = true;                  // false: it has not left its machine yet
     bool is_urgent = false;                  // the last byte was sent with MSG_OOB
+    std::uint64_t position = 0;              // where `bytes` begin in the stream
   };
 
   // The last byte that was sent with MSG_OOB, until the reader has gone past it.
@@ -91,6 +92,7 @@ struct Socket {
 
   std::vector<Segment> sent;  // the segments in flight, oldest first
   std::size_t sent_bytes = 0;
+  std::uint64_t total_sent = 0, total_received = 0;  // bytes, since the connection was made
   Time held_since = Time::never();   // since when the oldest segment can't get through
   Time resumes_at;                   // when that segment is retransmitted after a partition
   Time unacknowledged_since;         // since when data arrives but its ACKs are blocked

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <span>
 
+#include "core/base/check.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/network.h"
 
@@ -42,6 +43,7 @@ Duration keepalive_option(const Socket& socket, int name) {
 void Network::transmit(Socket& from, Kind kind, std::string bytes, bool is_urgent) {
   Socket::Segment segment{kind, agenda_->now, std::move(bytes)};
   segment.is_urgent = is_urgent;
+  segment.position = std::exchange(from.total_sent, from.total_sent + segment.bytes.size());
   if (kind == Kind::end && from.is_accepted && !from.has_peer_ended) keep_port(from);
   if (kind == Kind::reset) kept_ports_.erase(from.number);
   const bool is_local = from.machine == from.remote_machine;
@@ -91,6 +93,7 @@ void Network::deliver_oldest(Socket& from) {
   const Socket::Segment segment = std::move(from.sent.front());
   from.sent.erase(from.sent.begin());
   from.sent_bytes -= segment.bytes.size();
+  QUORATE_CHECK(!from.sent.empty() || from.sent_bytes == 0, "the bytes in flight add up");
   from.held_since = Time::never();
   if (segment.kind == Kind::data) await_acknowledgement(from);
   if (from.is_lingering) agenda_->stir(from.machine);
@@ -165,6 +168,10 @@ void Network::receive(Socket& from, const Socket::Segment& segment) {
     return;
   }
   to.heard_at = from.heard_at = agenda_->now;
+  if (segment.kind == Kind::data || segment.kind == Kind::end)
+    QUORATE_CHECK(segment.position == to.total_received,
+                  "a stream delivers each byte once and in order, and then its end");
+  to.total_received += segment.bytes.size();
   switch (segment.kind) {
     case Kind::dial:
     case Kind::confirm: break;

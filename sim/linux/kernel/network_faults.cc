@@ -31,9 +31,11 @@ std::size_t divide_after(Socket& from, std::size_t bytes) {
   Socket::Segment head{.arrives_at = rest.arrives_at,
                        .bytes = rest.bytes.substr(0, bytes),
                        .offset = rest.offset,
-                       .write_size = rest.write_size};
+                       .write_size = rest.write_size,
+                       .position = rest.position};
   rest.bytes.erase(0, bytes);
   rest.offset += bytes;
+  rest.position += bytes;
   from.sent.insert(from.sent.begin() + static_cast<std::ptrdiff_t>(whole), std::move(head));
   return whole + 1;
 }

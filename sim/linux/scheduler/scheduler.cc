@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/base/check.h"
 #include "sim/linux/calls/table.h"
 #include "sim/linux/calls/timers.h"
 #include "sim/linux/kernel/limits.h"
@@ -71,7 +72,8 @@ class Turn {
       : kernel_(kernel),
         machine_(machine),
         now_(kernel.agenda.now),
-        ends_at_(now_ + kLongestTurn) {}
+        ends_at_(now_ + kLongestTurn),
+        latest_(machine.busy_until) {}
 
   // Returns when the machine wants its next turn.
   Time take() {
@@ -94,6 +96,7 @@ class Turn {
     }
     Kernel::bury(machine_);
     check_output_and_files(machine_);
+    assert_time_advances();
     machine_.busy_until = now_;
     return next;
   }
@@ -210,7 +213,23 @@ class Turn {
     }
   }
 
+  void assert_time_advances() {
+    QUORATE_CHECK(now_ >= latest_, "a machine's time never goes back");
+    latest_ = now_;
+  }
+
+  void assert_may_act(const Process& process, const Thread& thread) {
+    assert_time_advances();
+    QUORATE_CHECK(thread.state != ThreadState::ended && !process.status,
+                  "a dead thread never runs");
+    QUORATE_CHECK(!process.is_stopped && thread.held_until <= now_,
+                  "a stopped or held thread never runs");
+  }
+
   void run(Process& process, Thread& thread, std::uint64_t readings) {
+    assert_may_act(process, thread);
+    QUORATE_CHECK(thread.state == ThreadState::runs && !thread.wait.has_begun,
+                  "a blocked thread never runs");
     if (const auto met = kernel_.counting_loops.find(++kernel_.slices);
         met != kernel_.counting_loops.end())
       add_counting_loop(kernel_, process, met->second);
@@ -298,6 +317,7 @@ class Turn {
 
   // Returns whether the thread wants to go on at once.
   bool try_call(Process& process, Thread& thread) {
+    assert_may_act(process, thread);
     Call call(kernel_, machine_, process, thread);
     const auto number = static_cast<long>(thread.registers.rax);
     const std::string words = kernel_.trace().traces_calls ? words_of_call(call) : std::string();
@@ -309,6 +329,8 @@ class Turn {
         thread.waits_after = kernel_.trace().last_event(machine_.party);
       return false;
     }
+    if (thread.wait.is_sleep && result == 0 && is_nanosleep(thread))
+      QUORATE_CHECK(now_ >= thread.wait.deadline, "only a signal ends a sleep early");
     if (kernel_.trace().traces_calls) trace(thread, words, result);
     kernel_.digest.add(now_.us() ^ number << 48 ^ (result < 0 ? result << 36 : 0));
     Activity activity = result <= 0 || call.is_idle ? Activity::idle : Activity::progress;
@@ -404,6 +426,7 @@ class Turn {
   Machine& machine_;
   Time& now_;
   const Time ends_at_;
+  Time latest_;  // when a thread of this machine last acted
 };
 
 }  // namespace

@@ -24,6 +24,7 @@ Epilogue::Epilogue(Kernel& kernel, KernelObserver& observer)
           kernel.links().blocked_until(party, peer) > began_at_)
         blocked_.emplace(party, peer);
   }
+  for (auto& [party, machine] : kernel.machines) machine.has_loose_references = true;
   kernel.attach({.links = this, .timing = this, .observer = &observer});
 }
 

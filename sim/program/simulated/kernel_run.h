@@ -11,10 +11,10 @@ struct KernelRun {
   Time in_world(Time of_kernel) const { return Time() + (of_kernel - origin); }
   Time in_kernel(Time of_world) const { return of_world + (origin - Time()); }
 
-  // Sets the kernel's clock to the world's, and returns the kernel. A kernel hook must use `kernel`
-  // directly, since a running machine's clock is ahead of the world's.
+  // Sets the kernel's clock to the world's, and returns the kernel. During a step, as in a kernel
+  // hook, the clock stays: that of a running machine is ahead of the world's.
   Kernel& kernel_now() {
-    kernel.agenda.now = in_kernel(world.now());
+    if (!is_in_step) kernel.agenda.now = in_kernel(world.now());
     return kernel;
   }
   Machine& machine_now(Party party) { return kernel_now().machines.at(party); }
@@ -35,6 +35,7 @@ struct KernelRun {
   const Time origin = kernel.now();  // the kernel's time at the world's time 0
   SiteWatcher sites{world};
   std::uint64_t draws = 0;
+  bool is_in_step = false;
 };
 
 inline bool runs_for_node(const Process& process) {

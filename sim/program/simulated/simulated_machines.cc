@@ -8,6 +8,23 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+// Like step(). A run that ends at a limit throws from there, and is still examined.
+Party step_kernel(KernelRun& run) {
+  run.is_in_step = true;
+  try {
+    const Party turned = step(run.kernel);
+    run.is_in_step = false;
+    return turned;
+  } catch (...) {
+    run.is_in_step = false;
+    throw;
+  }
+}
+
+}  // namespace
+
 SimulatedMachines::SimulatedMachines(Testbed& bed, const RunContext& context, MachineEvents& events,
                                      RunRecorder* recorder, bool shows_calls)
     : bed_(bed),
@@ -46,7 +63,7 @@ void SimulatedMachines::run_due() {
   }
   while (run_.kernel.agenda.next_at() <= now && run_.world.fired().empty()) {
     const std::uint64_t calls = run_.kernel.calls;
-    const Party turned = step(run_.kernel);
+    const Party turned = step_kernel(run_);
     if (turned == 0) continue;
     if (!is_client(turned) && run_.kernel.calls > calls)
       processors_.keep_busy(NodeId(turned), calls);

@@ -169,11 +169,12 @@ TEST_CASE_FIXTURE(Printers, "log lines: a file that a start or a stop removes is
   CHECK(!is_untested("snapshots"));
 }
 
-TEST_CASE_FIXTURE(Printers, "log lines: a snapshot in a new file leaves only removal untested") {
+TEST_CASE_FIXTURE(Printers, "log lines: after a snapshot in a new file, removal is untested") {
   system.erase("log_lines");
   sweep("sleep 0.5; echo state >snapshot-1; sync");
   CHECK(is_untested("the removal of old logs and snapshots: "));
-  CHECK(!is_untested("snapshots and compaction: "));
+  sweep(": >log-1; sleep 0.5; echo state >snapshot-1; sync; rm log-1");
+  CHECK(!is_untested("the removal of old logs and snapshots: "));
 }
 
 TEST_CASE_FIXTURE(Printers, "log lines: they do not hide that the user's checks miss a drill") {

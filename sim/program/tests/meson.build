@@ -1,15 +1,18 @@
 # sim/program/tests: tests that put real programs under the executable.
 end_to_end_tests += {'sim/program/tests': [
-  'aftermath', 'applications', 'assertions', 'bench', 'bug_reports', 'calls', 'catch_ups', 'causes',
-  'choices', 'clients', 'compose', 'conformance', 'containers', 'crashes', 'disks', 'drills',
-  'elsewhere', 'examples', 'ext4', 'fault_effects', 'file_system', 'first_runs', 'first_starts',
-  'generated_systems', 'hangs', 'holds', 'http', 'image_archives', 'init', 'inside',
-  'installed_files', 'instruction_length', 'job_queues', 'known', 'limits', 'lives', 'log_lines',
-  'lost_processes', 'machines', 'network', 'own_checks', 'own_solution', 'own_store', 'packs',
-  'printed_commands', 'program_format', 'programs', 'projects', 'real', 'recovery', 'request_kinds',
-  'results', 'roles', 'runtimes', 'sabotage', 'screens', 'searches', 'sites', 'starts', 'streams',
-  'stuck_nodes', 'swarms', 'system_file', 'tours', 'varied_machines', 'verdicts', 'warm_up',
-  'working_nodes', 'workloads']}
+  'aftermath', 'applications', 'assertions', 'bench', 'bug_reports', 'catch_ups', 'causes',
+  'choices', 'clients', 'compose', 'containers', 'crashes', 'disks', 'drills', 'elsewhere',
+  'examples', 'fault_effects', 'first_runs', 'first_starts', 'generated_systems', 'hangs', 'holds',
+  'http', 'image_archives', 'init', 'inside', 'job_queues', 'known', 'limits', 'lives', 'log_lines',
+  'lost_processes', 'own_checks', 'own_solution', 'own_store', 'packs', 'printed_commands',
+  'program_format', 'programs', 'projects', 'real', 'recovery', 'request_kinds', 'results', 'roles',
+  'runtimes', 'sabotage', 'screens', 'searches', 'sites', 'starts', 'streams', 'stuck_nodes',
+  'swarms', 'system_file', 'tours', 'varied_machines', 'verdicts', 'warm_up', 'working_nodes',
+  'workloads']}
+# These test sim/linux, and are its suite. Most need a program, and so the fixtures of this folder.
+linux_tests = {'sim/program/tests': [
+  'calls', 'conformance', 'ext4', 'file_system', 'installed_files', 'instruction_length',
+  'kernel_invariants', 'machines', 'network']}
 slow_tests += {'sim/program/tests': [
   'applications', 'bench', 'bug_reports', 'catch_ups', 'clients', 'conformance', 'crashes', 'disks',
   'drills', 'elsewhere', 'examples', 'generated_systems', 'hangs', 'holds', 'image_archives',

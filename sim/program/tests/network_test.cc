@@ -8,6 +8,8 @@
 
 #include <set>
 
+#include "core/base/check.h"
+#include "core/base/mix.h"
 #include "sim/linux/calls/call.h"
 
 namespace quorate::sim::program {
@@ -333,6 +335,39 @@ TEST_CASE_FIXTURE(TwoMachines, "network: a partition loses datagrams") {
   REQUIRE(receiver.datagrams.size() == 1);
   CHECK(receiver.datagrams[0].bytes == "kept");
   CHECK(receiver.datagrams[0].from.ip == address_of(1));
+}
+
+TEST_CASE_FIXTURE(TwoMachines, "network: segments out of order trip an assertion") {
+  Socket& near = connection().first;
+  network.send(near, "one");
+  network.send(near, "two");
+  std::swap(near.sent[0], near.sent[1]);
+  CHECK_THROWS_AS(pass(1), InvariantBroken);
+}
+
+TEST_CASE("network: under any faults a stream delivers a prefix, and trips no assertion") {
+  for (std::uint64_t seed = 0; seed < 2000; ++seed) {
+    auto below = [state = mix(seed)](std::uint32_t bound) mutable {
+      return static_cast<std::uint32_t>(mix(++state) % bound);
+    };
+    TwoMachines two;
+    two.segment = 3;
+    auto [near, far] = two.connection();
+    std::string sent;
+    for (int step = 0; step < 30; ++step) {
+      if (below(4) == 0) two.pass(below(500));
+      if (below(8) == 0) two.silence(1 + below(2), 300);
+      if (near.is_write_shut || near.has_lost_power) continue;
+      const std::string bytes(1 + below(10), static_cast<char>('A' + step));
+      two.network.send(near, bytes);
+      sent += bytes;
+      if (below(30) == 0) two.network.shut_down(near, /*reading=*/false, /*writing=*/true);
+      if (below(30) == 0) two.network.cut(1, 2);
+      if (below(30) == 0) two.network.lose_power(1);
+    }
+    two.pass(10'000);
+    REQUIRE_MESSAGE(sent.starts_with(TwoMachines::received(far)), seed);
+  }
 }
 
 }  // namespace quorate::sim::program
