@@ -10,6 +10,7 @@ log=$out/log
 mkdir -p "$log"
 passed=0
 failed=0
+skipped=0
 # Each run of a replica is a new process. A small stack for use-after-return spares it page faults.
 export ASAN_OPTIONS=detect_stack_use_after_return=1:max_uar_stack_size_log=16:strict_string_checks=1
 export UBSAN_OPTIONS=print_stacktrace=1
@@ -29,7 +30,8 @@ packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-
   catch2 junit5 python3-pytest-xdist libarchive-dev nettle-dev busybox-static zstd strace curl
   nginx haproxy tini make libdw-dev)
 
-# attempt NAME COMMAND...: one line for the step, and the end of what it printed if it fails.
+# attempt NAME COMMAND...: one line for the step, and the end of what it printed if it fails. A
+# command that lacks something exits with 77, and says why. Sets `outcome`.
 attempt() {
   local name=$1 start=$SECONDS status=0
   local file=$log/${name//[^a-z0-9]/-}.txt
@@ -38,18 +40,30 @@ attempt() {
   (set -euo pipefail; "$@") >"$file" 2>&1
   status=$?
   set -e
-  if ((status != 0)); then
+  if ((status == 77)); then
+    echo "SKIPPED: $name: $(grep -im 1 skipped "$file" || tail -n 1 "$file")"
+    outcome=skipped
+  elif ((status != 0)); then
     tail -n 80 "$file"
     echo "FAILED: $name ($((SECONDS - start)) s, exit code $status); the whole of it: $file"
-    failed=$((failed + 1))
+    outcome=failed
   else
     echo "$name ($((SECONDS - start)) s)"
-    passed=$((passed + 1))
+    outcome=passed
   fi
+  count
+}
+
+count() {
+  case $outcome in
+    passed) passed=$((passed + 1)) ;;
+    skipped) skipped=$((skipped + 1)) ;;
+    *) failed=$((failed + 1)) ;;
+  esac
 }
 
 conclude() {
-  echo "$passed passed, $failed failed"
+  echo "$passed passed, $failed failed$( ((skipped == 0)) || echo ", $skipped skipped")"
   ((failed == 0)) || exit 1
 }
 
@@ -70,7 +84,13 @@ meanwhile() {
   background=$!
   set +m
 }
-trap '[[ -z $background ]] || kill -- "-$background" 2>/dev/null' EXIT
+
+# end_groups GROUP...: an empty one is ignored.
+end_groups() {
+  local group
+  for group; do [[ -z $group ]] || kill -- "-$group" 2>/dev/null || true; done
+}
+trap 'end_groups "$background"' EXIT
 
 finish() {
   [[ -n $background ]] || return 0

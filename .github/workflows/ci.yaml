@@ -1,11 +1,15 @@
 # Runs .ci/run on each push. For a tag, it then builds the Debian package and the static program.
+# Each night it runs .ci/nightly.
 # This file passes actionlint, but has not been run on GitHub.
 name: ci
-on: push
+on:
+  push:
+  schedule: [{cron: "0 1 * * *"}]
 permissions: {contents: read}
 
 jobs:
   test:
+    if: github.event_name == 'push'
     runs-on: ubuntu-latest
     # The tests of --real need namespaces and loop devices, and --init reaps orphaned processes.
     container: {image: "debian:12", options: --privileged --init}
@@ -19,6 +23,36 @@ jobs:
         run: |
           git config --system --add safe.directory "$PWD"
           bash .ci/run
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with: {name: logs, path: build-ci/log}
+
+  nightly:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    container: {image: "debian:12", options: --privileged --init}
+    timeout-minutes: 330
+    steps:
+      - name: Install git, without which the checkout has no history
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v6
+        with: {fetch-depth: 0, persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none}
+      - name: Fetch the list of what has passed at this commit
+        uses: actions/cache/restore@v5
+        id: ledger
+        with:
+          path: build-ci/nightly.tsv
+          key: nightly-${{ github.sha }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: nightly-${{ github.sha }}-
+      - name: Run tonight's checks
+        run: |
+          git config --system --add safe.directory "$PWD"
+          bash .ci/nightly --until '5 hours'
+      - uses: actions/cache/save@v5
+        if: always()
+        with: {path: build-ci/nightly.tsv, key: "${{ steps.ledger.outputs.cache-primary-key }}"}
       - uses: actions/upload-artifact@v7
         if: failure()
         with: {name: logs, path: build-ci/log}

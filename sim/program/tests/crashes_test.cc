@@ -302,15 +302,15 @@ TEST_CASE("crashes: Java, by the root cause of its exception") {
 
 TEST_CASE("crashes: Python, by its exception; a thread's death is named in a hang") {
   Crasher node;
-  if (!node.prepare("/usr/bin/python3", "a.py",
+  if (!node.prepare("python3", "a.py",
                     "import sys, threading, time\ndef load():\n    {}['log']\n"
                     "if sys.argv[1:]:\n    threading.Thread(target=load).start()\n    "
                     "time.sleep(9999)\nload()\n"))
     return;
-  node.crash("/usr/bin/python3 ./a.py");
+  node.crash("python3 ./a.py");
   CHECK(node.sentence.starts_with("KeyError: 'log' (python3 on node-1 has exited with code 1)"));
   CHECK(node.stack == "load at a.py:3");
-  node.crash("/usr/bin/python3 ./a.py thread");
+  node.crash("python3 ./a.py thread");
   CHECK(node.says("node-1: a thread has died of KeyError: 'log'"));
 }
 

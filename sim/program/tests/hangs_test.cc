@@ -113,8 +113,7 @@ TEST_CASE_FIXTURE(Hang, "hangs: Java" * Needs{"javac"}) {
   CHECK(says("is BLOCKED"));
 }
 
-TEST_CASE_FIXTURE(Hang,
-                  "hangs: Python" * doctest::test_suite("smoke") * Needs{"/usr/bin/python3"}) {
+TEST_CASE_FIXTURE(Hang, "hangs: Python" * doctest::test_suite("smoke") * Needs{"python3"}) {
   write("a.py", R"(import socket, threading, time
 guard = threading.Lock()
 def follow(): threading.Event().wait()
@@ -123,11 +122,10 @@ def listen(): socket.create_server(("", 1)).accept()
 guard.acquire()
 for work in follow, write, listen: threading.Thread(target=work).start()
 time.sleep(9999))");
-  CHECK(places_of("/usr/bin/python3 ./a.py") ==
-        json::array({"write at a.py:4", "follow at a.py:3"}));
+  CHECK(places_of("python3 ./a.py") == json::array({"write at a.py:4", "follow at a.py:3"}));
 }
 
-TEST_CASE_FIXTURE(Hang, "hangs: a match sees the runtime's frames" * Needs{"/usr/bin/python3"}) {
+TEST_CASE_FIXTURE(Hang, "hangs: a match sees the runtime's frames" * Needs{"python3"}) {
   copy_example("stall.py");
   copy_example("stall.json");
   write_scenario(R"({"at_ms": 15, "fault": "pause", "node": "node-2", "for_ms": 500})");

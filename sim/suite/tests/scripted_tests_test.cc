@@ -72,7 +72,7 @@ TEST_CASE_FIXTURE(Suites,
   CHECK(says("together with the other tests"));
 }
 
-TEST_CASE_FIXTURE(Suites, "unittest: modules and scripts" * Needs{"/usr/bin/python3"}) {
+TEST_CASE_FIXTURE(Suites, "unittest: modules and scripts" * Needs{"python3"}) {
   write("test_sums.py", R"(import unittest
 class Sums(unittest.TestCase):
     def test_rows(self):
@@ -86,11 +86,11 @@ class Stored(unittest.TestCase):
 if __name__ == "__main__": unittest.main()
 )");
   CHECK(
-      outcomes("--seeds 2 -- /usr/bin/python3 -m unittest") ==
+      outcomes("--seeds 2 -- python3 -m unittest") ==
       "exit 1; test_sums.Stored.test_load skipped (no database); test_sums.Sums.test_right passed; "
       "test_sums.Sums.test_rows failed; (all together) failed");
   CHECK(nlohmann::json::parse(out).at("failures").size() == 1);
-  CHECK(outcomes("-- /usr/bin/python3 -W error test_sums.py Stored") ==
+  CHECK(outcomes("-- python3 -W error test_sums.py Stored") ==
         "exit 4; Stored.test_load skipped (no database)");
   write("cycle.py", R"(import gc, unittest, weakref
 class Cycle(unittest.TestCase): pass
@@ -101,9 +101,9 @@ class Frees(unittest.TestCase):
         del globals()["cycle"]; gc.collect(); self.assertIsNone(seen())
 unittest.main()
 )");
-  CHECK(sweep("--seeds 2 -- /usr/bin/python3 cycle.py") == 0);
+  CHECK(sweep("--seeds 2 -- python3 cycle.py") == 0);
   write("plain.py", "# unittest.main()\n");
-  CHECK(outcomes("--seeds 1 -- /usr/bin/python3 plain.py") == "exit 0; python3 passed");
+  CHECK(outcomes("--seeds 1 -- python3 plain.py") == "exit 0; python3 passed");
 }
 
 TEST_CASE_FIXTURE(Suites, "node:test: files, suites and subtests" * Needs{"node"}) {
