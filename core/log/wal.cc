@@ -41,8 +41,9 @@ bool is_sound_after(ByteSpan tail, std::size_t lost) {
 }
 
 // Does the unsound record at `offset`, with which `tail` begins, touch a sector that the disk never
-// got? That reads as zeros: all of it, or from where the file ended when it was written last.
-bool lacks_sector(ByteSpan tail, ByteCount offset) {
+// got? That reads as zeros: all of it, or from where the file ended when it was written last. If the
+// record's size is lost, it is taken to be at most `longest_guess`.
+bool lacks_sector(ByteSpan tail, ByteCount offset, std::size_t longest_guess) {
   using namespace record_format;
   constexpr std::size_t kSector = 512;
   const std::size_t first = kSector - offset.value() % kSector;
@@ -50,8 +51,8 @@ bool lacks_sector(ByteSpan tail, ByteCount offset) {
   // A CRC may begin with zeros by chance.
   if (is_zeros(tail.first(first)) && (first >= kLength || is_sound_after(tail, first))) return true;
   // Where the record's size is lost, the sector holds one of its three lengths.
-  const std::size_t size =
-      size_of_damaged(tail).value_or(kFixed + load_le<std::uint16_t>(tail.data() + kKeyLength));
+  const std::size_t guess = kFixed + load_le<std::uint16_t>(tail.data() + kKeyLength);
+  const std::size_t size = size_of_damaged(tail).value_or(std::min(guess, longest_guess));
   for (std::size_t at = first; at < size && at + kSector <= tail.size(); at += kSector)
     if (is_zeros(tail.subspan(at, kSector))) return true;
   return false;
@@ -129,11 +130,13 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
       at += scan.size;
       continue;
     }
-    const bool is_unwritten = offset >= std::max(known_durable, wal.snapshot_end()) &&
-                              lacks_sector(bytes.subspan(at), offset);
-    is_begin = is_begin && skips_damaged;
-    const std::size_t next = is_unwritten ? bytes.size() : next_sound(wal.mirror_, at, is_begin);
-    if (next == bytes.size()) {
+    const bool was_begin = std::exchange(is_begin, is_begin && skips_damaged);
+    const std::size_t next = next_sound(wal.mirror_, at, is_begin);
+    // The middle of a value has no lengths, so what they seem to be must not span intact records.
+    const bool is_unwritten =
+        offset >= std::max(known_durable, wal.snapshot_end()) &&
+        lacks_sector(bytes.subspan(at), offset, (was_begin ? bytes.size() : next) - at);
+    if (is_unwritten || next == bytes.size()) {
       found.torn_bytes = ByteCount(bytes.size() - at);
       break;
     }

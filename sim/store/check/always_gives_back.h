@@ -74,9 +74,12 @@ class AlwaysGivesBack : public Diagnostic {
                                 ledger().base().value() +
                                 size.value() / cluster_config().step_bytes.value();
     const Duration work = milliseconds(3 * static_cast<std::int64_t>(steps));
+    if (now() <= evidence().after(node, since, work) + kInterval) return;
     // A turn in which only a part of a frame has arrived gives the protocol no step.
-    if (running->last_step_at() != world().clock(node).shows(now())) return;
-    if (now() > evidence().after(node, since, work) + kInterval) must_be_done(node, *running);
+    if (running->last_step_at() == world().clock(node).shows(now()))
+      must_be_done(node, *running);
+    else
+      seen.next_look = now();
   }
 
   void look_at_sockets(NodeId node) const {

@@ -568,4 +568,16 @@ TEST_CASE("rare runs: a snapshot that was put off waits for the next step of its
     "node": "node-2", "for_ms": 1744, "by_us": 192676}]})");
 }
 
+TEST_CASE("rare runs: the middle of a value is not taken for a record that lacks a sector") {
+  passes(R"(
+    {"seed": 12, "cluster": {"followers": 3}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 4, "value_bytes": 93, "key_bytes": {"min": 0, "max": 150},
+    "records_percent": 80}, "faults": [{"fault": "crash", "at_ms": 20, "node": "follower-2",
+    "restart_after_ms": 0, "survives_percent": 50, "at_next_append": true},
+    {"fault": "slow_disk", "at_ms": 1, "node": "follower-2", "for_ms": 1, "by_us": 5000},
+    {"fault": "damage_disk", "at_ms": 0, "node": "follower-2", "among_last": 7, "how": "zeros"},
+    {"fault": "crash", "at_ms": 6, "node": "follower-2", "restart_after_ms": 5, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
