@@ -58,6 +58,12 @@ class AlwaysVoteIsEarned : public Diagnostic {
       near_miss("{} would take part in an election before it has recovered its damaged log", id);
   }
 
+  // Whether another record is committed in its place. A node drops such a founding record by
+  // itself, and its pre-vote does not wait for the disk, which may refuse that cut.
+  bool is_doomed(const DiskLog& own, Lsn lsn) const {
+    return !ledger().all_in(own, std::min(lsn, ledger().committed()));
+  }
+
   [[gnu::noinline]] void takes_part(NodeId node, NodeId peer, const TappedFrame& frame) {
     const DiskLog& own = log(node);
     const Position claimed{frame.log_generation, frame.log_end};
@@ -71,7 +77,7 @@ class AlwaysVoteIsEarned : public Diagnostic {
     Position least = frame.is_pre ? claimed : Position();
     const auto [acked_in, acked] = acked_[node];
     if (frame.generation == own.generation() && acked_in < frame.generation &&
-        own.base() <= acked && acked <= own.last())
+        own.base() <= acked && acked <= own.last() && !(frame.is_pre && is_doomed(own, acked)))
       least = std::max(least, {own.record(acked).generation, acked});
     if (claimed < least)
       near_miss("{} voted with a log up to {} of {}, but had acknowledged {} of {}", node,

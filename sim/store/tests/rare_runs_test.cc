@@ -580,4 +580,20 @@ TEST_CASE("rare runs: the middle of a value is not taken for a record that lacks
     {"fault": "crash", "at_ms": 6, "node": "follower-2", "restart_after_ms": 5, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: a pre-vote omits a failed founding record, whose cut the disk refuses") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 270102320005670,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "doubt_timeout_ms": 750}, "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 40000},
+    "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"writes": 1}, "faults": [{"fault": "disk_full", "after": {"did": "election"},
+    "node": "node-3", "for_ms": 1}, {"fault": "disk_full", "after": {"did": "election",
+    "from_ms": 200}, "node": "node-2", "for_ms": 185, "room_bytes": 52}, {"fault": "disk_full",
+    "after": {"did": "ship"}, "node": "actor", "for_ms": 1}, {"fault": "disk_full",
+    "after": {"did": "election"}, "node": "actor", "for_ms": 1}, {"fault": "power_cut",
+    "at_ms": 200, "node": "node-3", "for_ms": 1, "peer": "node-1"}, {"fault": "churn",
+    "at_ms": 300, "node": "node-2", "for_ms": 1000, "by_us": 279639}]})");
+}
+
 }  // namespace rare_runs_test
