@@ -12,8 +12,8 @@ namespace {
 
 // A check repeats its own request until that succeeds, but leaves this much time after a refusal.
 constexpr Duration kAfterRefusal = milliseconds(15);
-constexpr Duration kAfterAbort = microseconds(100);   // doubled for each failure in a row
-constexpr Duration kLongestWait = milliseconds(50);   // for an election, to test the old leader
+constexpr Duration kAfterAbort = microseconds(100);  // doubled for each failure in a row
+constexpr Duration kLongestWait = milliseconds(50);  // for an election, to test the old leader
 constexpr Duration kLookAgain = microseconds(200);  // at a new cluster, plus 1 % of the wait so far
 
 // The number that ends the text; 0: there is none.

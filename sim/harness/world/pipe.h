@@ -120,8 +120,8 @@ struct Pipe {
   bool vanished[2] = {false, false};  // that end lost power and told nobody
   bool refused = false;
   bool awaits_accept = false;  // end 1 is open on its machine, but its process has not seen it yet
-  bool broken = false;  // cut: what is written goes nowhere
-  Stream to[2];         // to[e] is read by end e
+  bool broken = false;         // cut: what is written goes nowhere
+  Stream to[2];                // to[e] is read by end e
 };
 
 struct Link {
