@@ -276,12 +276,16 @@ void Node::learn_followers_origin(const PeerConnected& event, Effects& out) {
   const bool was_open = search.is_open();
   std::uint64_t learned = event.hello.cluster;
   if (origin_of(learned) == 0) return;
+  // No hint is newer than the leader's own generation. But if a crash has interrupted its restore,
+  // it may have stored that generation without the origin that it had just learned.
+  const bool knows_origin =
+      !state_.log.generation().is_none() && state_.doubt.loss() <= TailLoss::possible;
   if (!has_only_hint(event.hello))
     search.close();
-  else if (was_open && state_.log.generation().is_none())
+  else if (was_open && !knows_origin)
     learned = search.take_hint(learned, event.generation);
   else
-    return;  // No hint is newer than the leader's own generation.
+    return;
   if (std::exchange(state_.config.cluster, learned) == learned || !was_open) return;
   // The followers that came earlier were told another origin. Those of release 0.8.0 and before
   // learn it only as they connect.

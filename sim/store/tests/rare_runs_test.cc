@@ -596,4 +596,16 @@ TEST_CASE("rare runs: a pre-vote omits a failed founding record, whose cut the d
     "at_ms": 300, "node": "node-2", "for_ms": 1000, "by_us": 279639}]})");
 }
 
+TEST_CASE("rare runs: a leader is killed between its new generation and storing its origin") {
+  passes(R"(
+    {"cluster": {"followers": 1}, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 1}, "faults": [{"fault": "slow_disk", "at_us": 612,
+    "node": "follower-1", "for_ms": 1, "by_us": 50000}, {"fault": "crash",
+    "after": {"node": "leader", "did": "append", "from_ms": 1}, "node": "leader",
+    "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk", "at_ms": 0, "node": "leader"},
+    {"fault": "crash", "at_ms": 10, "node": "leader", "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
