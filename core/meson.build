@@ -23,7 +23,7 @@ core_hot = [
   static_library('driver', env_hot_sources,
     kwargs: hot, cpp_args: line_tables, dependencies: common_dep)]
 core_lib = static_library('core', protocol_sources, env_sources, posix_sources,
-  kwargs: warm, dependencies: [common_dep, threads_dep])
+  kwargs: warm, cpp_args: line_tables, dependencies: [common_dep, threads_dep])
 replica_lib = static_library('replica', replica_sources, kwargs: hot, dependencies: common_dep)
 serve_lib = static_library('serve', serve_sources, kwargs: warm, dependencies: common_dep)
 core_dep = declare_dependency(link_with: [core_hot, core_lib, replica_lib],

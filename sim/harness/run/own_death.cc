@@ -17,12 +17,7 @@ namespace {
 
 // Returns the frames above the world's call into the node, without those of the C++ library.
 endings::Frames frames_of_turn(const Death& death) {
-  endings::Frames frames = endings::symbolize(death.stack);
-  // Unlike users_frames(), this keeps frames without a line: only the hot files have tables of
-  // them.
-  std::erase_if(frames, [](const endings::Frame& frame) {
-    return frame.origin != endings::Origin::user || !has_name(frame);
-  });
+  endings::Frames frames = users_frames(endings::symbolize(death.stack));
   const auto is_world = [](const endings::Frame& frame) {
     return frame.function.starts_with("quorate::sim::World::");
   };

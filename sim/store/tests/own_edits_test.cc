@@ -41,9 +41,9 @@ class AtThirdAck final : public Rules {
   void (*harm_)();
 };
 
-[[gnu::noinline]] void crash_here() { std::raise(SIGABRT); }
+void crash_here() { std::raise(SIGABRT); }
 
-[[gnu::noinline]] void loop_here() {
+void loop_here() {
   for (volatile bool goes_on = true; goes_on;) {
   }
 }
@@ -91,15 +91,16 @@ TEST_CASE("own edits: an assertion that ends a turn names its node, and shows th
 }
 
 TEST_CASE("own edits: a crash or an endless loop has its node, its stack and its last message") {
-  for (const auto& [harm, function] :
-       {std::pair{&crash_here, "crash_here"}, std::pair{&loop_here, "loop_here"}}) {
+  for (const auto harm : {&crash_here, &loop_here}) {
     const AtThirdAck rules(harm);
     const TracedReplay run = traced(StoreKind::edited(rules), five_writes(), 1);
     REQUIRE(run.violations.size() == 1);
     const reports::Violation& violation = run.violations[0];
     CHECK(violation.check == "always_alive");
     CHECK(violation.sentence.starts_with("follower-"));
-    CHECK(violation.finding.frames.at(0).function.ends_with(function));
+    CHECK(std::ranges::any_of(violation.finding.frames, [](const endings::Frame& frame) {
+      return frame.source && frame.source->file.ends_with("core/protocol/follower.cc");
+    }));
     CHECK(has_row(run, "receives from leader: LSN=3"));
   }
 }
