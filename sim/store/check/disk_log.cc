@@ -24,6 +24,7 @@ void DiskLog::clear() {
   log_.clear();
   base_ = {};
   notes_.clear();
+  remains_ = {};
   in_force_ = 0;
   partial_ = {};
   size_ = durable_bytes_ = dropped_ = ByteCount();
@@ -219,8 +220,12 @@ void DiskLog::crashed(ByteSpan file, ByteCount durable) {
     if (entry.end().value() > file.size()) return false;
     return entry.is_damaged || sound(file, entry);
   };
-  for (auto gone = entries_.end() - std::ranges::find_if_not(entries_, is_left); gone > 0; --gone)
-    drop_last();
+  const auto hole = std::ranges::find_if_not(entries_, is_left);
+  remains_ = {};
+  for (const Note& note : notes_)
+    if (note.index > hole - entries_.begin()) remains_.notes.push_back(note);
+  if (!remains_.notes.empty()) remains_.entries.assign(hole, entries_.end());
+  for (auto gone = entries_.end() - hole; gone > 0; --gone) drop_last();
   size_ = ByteCount(file.size());
   durable_bytes_ = durable;
   rebuild();
@@ -230,6 +235,22 @@ void DiskLog::crashed(ByteSpan file, ByteCount durable) {
 bool DiskLog::sound(ByteSpan file, const Entry& entry) {
   const ByteSpan bytes = file.subspan(entry.begin.value(), (entry.end() - entry.begin).value());
   return load_le<std::uint32_t>(bytes.data() + kCrc) == crc32(bytes.subspan(kLength));
+}
+
+// Damage just before the hole of a power loss hides that hole. A node then reads on up to the next
+// one, and rightly begins its log with any whole snapshot that it finds there.
+void DiskLog::revive_snapshot(ByteSpan file) {
+  Remains remains = std::exchange(remains_, {});
+  if (remains.entries.empty() || remains.entries.front().begin != whole_end()) return;
+  const std::size_t entries = entries_.size(), notes = notes_.size();
+  for (Entry& entry : remains.entries) {
+    entry.is_damaged = entry.end() > size_ || !sound(file, entry);
+    if (entry.is_damaged && !ends_with_damage()) break;
+    entries_.push_back(entry);
+  }
+  for (const Note& note : remains.notes)
+    if (is_usable(note)) notes_.push_back(note);
+  if (notes_.size() == notes) entries_.resize(entries);
 }
 
 void DiskLog::damaged(ByteSpan file) {
@@ -243,6 +264,7 @@ void DiskLog::damaged(ByteSpan file) {
   }
   // The search may also lead into the remains of a power loss.
   has_lost_framing_ |= ends_with_damage() && whole_end() < size_;
+  if (ends_with_damage()) revive_snapshot(file);
   while (ends_with_damage()) lose_last();
   // An earlier attempt at the same snapshot may have left a copy of a damaged chunk.
   for (Note& note : notes_) {

@@ -161,6 +161,13 @@ class DiskLog {
     ByteCount follows_at;
   };
 
+  // What followed the first entry that the last power loss has taken, if that includes a snapshot.
+  // Pages reach the disk in any order, so some of it may still be in the file.
+  struct Remains {
+    std::vector<Entry> entries;
+    std::vector<Note> notes;
+  };
+
   // Every record says in which generation its node lived.
   void live_in(const DiskRecord& record) {
     if (record.generation <= generation_) return;
@@ -183,6 +190,7 @@ class DiskLog {
   void take(std::uint32_t index);
   void drop_last();
   void lose_last();
+  void revive_snapshot(ByteSpan file);
   void forget_chunks(std::uint64_t from);
   void read_partial(ByteSpan file);
   void read_chunks(ByteSpan file, std::uint32_t first, std::size_t end);  // of these entries
@@ -210,6 +218,7 @@ class DiskLog {
   std::vector<std::uint32_t> partial_chunks_;
   Bytes partial_bytes_;
   Added added_;
+  Remains remains_;
   ByteCount size_;
   ByteCount durable_bytes_;
   ByteCount dropped_;

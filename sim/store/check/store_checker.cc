@@ -173,6 +173,7 @@ void StoreChecker::halted(NodeId node) {
 }
 
 void StoreChecker::damaged(NodeId node, ByteSpan file) {
+  const Lsn before = evidence_.logs[node].durable_lsn();
   evidence_.logs[node].damaged(file);
   evidence_.bit_flipped |= bit(node);
   if (evidence_.is(kFixedLeader) && node == kLeader && evidence_.ok_lsn.is_none())
@@ -180,6 +181,9 @@ void StoreChecker::damaged(NodeId node, ByteSpan file) {
       evidence_.has_rival_origins |= evidence_.differing_from(follower) != 0;
   if (!evidence_.logs[node].is_broken()) evidence_.damaged &= ~bit(node);
   count_if_broken(node);
+  // The damage may have uncovered a snapshot.
+  if (!evidence_.logs[node].is_broken() && evidence_.logs[node].durable_lsn() > before)
+    became_durable(node, before);
   tell(event::Damaged{node});
 }
 

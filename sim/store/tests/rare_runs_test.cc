@@ -608,4 +608,18 @@ TEST_CASE("rare runs: a leader is killed between its new generation and storing 
     {"fault": "crash", "at_ms": 10, "node": "leader", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: damage uncovers a snapshot behind the hole of a power loss") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 12, "cluster": {"election": "adopt",
+    "eager_percent": 100, "snapshot_bytes": 224}, "network": {"delay": {"min": 50, "max": 8000},
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"writes": 10, "value_bytes": 96, "reads_percent": 35,
+    "cas_percent": 30}, "faults": [{"fault": "cut", "at_ms": 300, "node": "node-1",
+    "peer": "node-2"}, {"fault": "inject_ack", "at_ms": 400, "node": "node-1", "peer": "node-3",
+    "ack": "foreign"}, {"fault": "crash", "after": {"did": "transfer", "from_ms": 463},
+    "node": "actor", "restart_after_ms": 100, "survives_percent": 83}, {"fault": "slow_disk",
+    "at_ms": 200, "node": "node-3", "for_ms": 2, "by_us": 383157}, {"fault": "damage_disk",
+    "at_ms": 600, "node": "node-3", "how": "zeros"}]})");
+}
+
 }  // namespace rare_runs_test
