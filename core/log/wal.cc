@@ -41,8 +41,8 @@ bool is_sound_after(ByteSpan tail, std::size_t lost) {
 }
 
 // Does the unsound record at `offset`, with which `tail` begins, touch a sector that the disk never
-// got? That reads as zeros: all of it, or from where the file ended when it was written last. If the
-// record's size is lost, it is taken to be at most `longest_guess`.
+// got? That reads as zeros: all of it, or from where the file ended when it was written last. If
+// the record's size is lost, it is taken to be at most `longest_guess`.
 bool lacks_sector(ByteSpan tail, ByteCount offset, std::size_t longest_guess) {
   using namespace record_format;
   constexpr std::size_t kSector = 512;
