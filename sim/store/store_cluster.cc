@@ -113,7 +113,7 @@ void StoreCluster::passed() {
 }
 
 // An exception is mostly the consequence of an earlier failed assertion, if there is one.
-void StoreCluster::threw(Violated& violated, bool is_assertion) {
+void StoreCluster::explain_exception(Violated& violated, bool is_assertion) {
   const NodeId node(call_site->node);
   call_site->leave();
   if (!node.is_none() && run_.world->is_up(node)) {

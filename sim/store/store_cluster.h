@@ -29,7 +29,7 @@ class StoreCluster final : public Cluster {
   void happened(const Happening& happening) override;
   // A failed assertion is the run's violation only if no check has more to say.
   void passed() override;
-  void threw(Violated& violated, bool is_assertion) override;
+  void explain_exception(Violated& violated, bool is_assertion) override;
   void add_coverage(Coverage& to) const override;
 
   void record_turn(NodeId node) override;

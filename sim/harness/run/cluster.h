@@ -83,7 +83,7 @@ class Cluster {
   virtual void passed() {}
   // Called if an exception has ended the run, to add where that happened to its violation.
   // `is_assertion` says that it was an InvariantBroken.
-  virtual void threw(Violated& /*violated*/, bool /*is_assertion*/) {}
+  virtual void explain_exception(Violated& /*violated*/, bool /*is_assertion*/) {}
   // Called if the run ends without a verdict. Returns the node's ShortStory::Node::last_line.
   virtual std::string last_line_of(NodeId /*node*/) const { return {}; }
   // These two are called at the end of the run.

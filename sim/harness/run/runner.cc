@@ -44,7 +44,7 @@ void Runner::guarded(Act act) {
   if (!kind_.shares_process()) return act();
   const auto report = [this](const std::exception& broken, bool is_assertion) {
     Violated violated{kInvariant, "", broken.what(), world_.now()};
-    cluster_->threw(violated, is_assertion);
+    cluster_->explain_exception(violated, is_assertion);
     checker_->verdict().violate(std::move(violated));
   };
   try {
