@@ -23,7 +23,10 @@ void FinalReads::on(const event::Settling& settling) {
   if (!settings_.are_wanted || settling.next != event::Settling::Next::end) return;
   if (settling.faults_over_at != faults_over_at_ || !probed_keys_.empty()) plan(settling);
   if (tasks_.empty()) return;
-  next_.read.pinned = tasks_.back().sampled.is_none() ? nodes_[node_] : tasks_.back().sampled;
+  const Task& task = tasks_.back();
+  next_.read.pinned = !task.sampled.is_none() ? task.sampled
+                      : task.is_of_each_node  ? nodes_[node_]
+                                              : asked_[node_];
   next_.read.is_final = true;
   settling.next = event::Settling::Next::final_read;
   settling.final_read = &next_;
@@ -46,9 +49,10 @@ void FinalReads::plan(const event::Settling& settling) {
   verdict().waited_for_writes = {};
   tasks_.clear();
   nodes_ = evidence().nodes;
-  const NodeSet asked =
-      Voters(world(), asked_nodes(world().roles())).current() & ~(settling.gone | settling.leaving);
-  std::erase_if(nodes_, [&](NodeId node) { return !contains(asked, node); });
+  const NodeSet voters = Voters(world(), asked_nodes(world().roles())).current() & ~settling.gone;
+  std::erase_if(nodes_, [&](NodeId node) { return !contains(voters & ~settling.leaving, node); });
+  asked_ = nodes_;
+  for (const NodeId node : EachOf{voters & settling.leaving}) asked_.push_back(node);
   excused_ = settling.excused;
   must_be_answered_ = settings_.must_be_answered && (settling.may_write || excused_ == 0);
   if (nodes_.empty() || !(settling.may_write || settings_.need_no_majority || excused_ != 0))
@@ -77,7 +81,7 @@ void FinalReads::add_tasks(const std::vector<Request>& reads, bool must_all_serv
   std::ranges::reverse(tasks_);
 }
 
-// A client program is restarted for each change of its node. Samples are taken node by node, so
+// A client program may be restarted for each change of its node. Samples are taken node by node, so
 // they cost far less than a round of all nodes for each key.
 bool FinalReads::is_settled_by_samples(const Task& task) const {
   const auto found = samples_.find(task.read.key);
@@ -111,6 +115,9 @@ void FinalReads::next_task() {
 void FinalReads::on(const event::RequestEnded& ended) {
   if (ended.answer.outcome == Outcome::ok && !ended.request.node.is_none())
     have_served_ |= bit(ended.request.node);
+  if (const Request& write = ended.request;
+      settings_.replicas_agree && write.is_write() && !write.key.empty())
+    writes_[{write.key, write.value}] = write.number;
   if (ended.request.is_probe)
     probed_keys_.insert(ended.request.key);
   else if (!ended.request.is_final)
@@ -130,11 +137,11 @@ void FinalReads::on(const event::RequestEnded& ended) {
 
 void FinalReads::hear_of_any(const Answer& answer) {
   if (answer.outcome != Outcome::ok) {
-    node_ = (node_ + 1) % nodes_.size();
+    node_ = (node_ + 1) % asked_.size();
     if (must_be_answered_ && misses_ == 0 && now() > overdue_at_)
       report(EventuallyServes::kAbout, "no read succeeds for", EventuallyServes::kGroup,
              hint_on_silent_nodes());
-    else if (must_be_answered_ ? now() > overdue_at_ : failures_ >= kTriesPerNode * nodes_.size())
+    else if (must_be_answered_ ? now() > overdue_at_ : failures_ >= kTriesPerNode * asked_.size())
       give_up();
     return;
   }
@@ -152,13 +159,13 @@ void FinalReads::hear_of_any(const Answer& answer) {
 }
 
 void FinalReads::hear_of_miss() {
-  const bool has_tried_all = ++misses_ >= kMissesPerVisit * kVisitsPerNode * nodes_.size();
+  const bool has_tried_all = ++misses_ >= kMissesPerVisit * kVisitsPerNode * asked_.size();
   if (has_tried_all && !is_worth_waiting()) return give_up();
   next_.at = std::max(
       now() + (has_tried_all ? pause() : microseconds(settings_.failover.us() / 16)), settled_at_);
   // A new start is costly for a client program, and a lone node needs only a few.
-  next_.reconnects = misses_ % kMissesPerVisit == 0 && (!has_tried_all || nodes_.size() > 1);
-  if (next_.reconnects) node_ = (node_ + 1) % nodes_.size();
+  next_.reconnects = misses_ % kMissesPerVisit == 0 && (!has_tried_all || asked_.size() > 1);
+  if (next_.reconnects) node_ = (node_ + 1) % asked_.size();
 }
 
 bool FinalReads::is_worth_waiting() {
@@ -268,12 +275,18 @@ Violated FinalReads::disagreement(std::size_t first) const {
   for (std::size_t i = 0; i < nodes_.size(); ++i)
     if (2 * std::ranges::count(answers_, answers_[i]) <= std::ssize(answers_))
       minority |= bit(nodes_[i]);
+  std::vector<std::uint32_t> writes;
+  for (const std::string_view value : both)
+    if (const auto write = writes_.find({next_.read.key, std::string(value)});
+        write != writes_.end())
+      writes.push_back(write->second);
   return {.check = kAgree.name,
           .clause = kAgree.clause,
           .sentence = format("{} answers {} with {}, and {} with {}, even {} ms {}", nodes_[first],
                              shown(text_of(next_.read)), words(both[0]), nodes_[first + 1],
                              words(both[1]), (now() - faults_over_at_).us() / 1000, kAfterFaults),
           .at = now(),
+          .requests = writes,
           .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
                                                         : "the nodes have different values",
           .missed_value = std::string(next_.read.key.empty() ? "" : std::max(both[0], both[1])),
@@ -304,7 +317,7 @@ void FinalReads::add_to(reports::EvidenceByPromise& to) const {
 // Empty unless all nodes that have served clients are gone.
 std::string FinalReads::hint_on_silent_nodes() const {
   const auto has_served = [this](NodeId node) { return contains(have_served_, node); };
-  if (have_served_ == 0 || std::ranges::any_of(nodes_, has_served)) return {};
+  if (have_served_ == 0 || std::ranges::any_of(asked_, has_served)) return {};
   return format(
       "; {} is gone, and the nodes that are left have never served a client: followers must answer "
       "{}, too, to show which writes they have",

@@ -104,7 +104,11 @@ class FinalReads : public Check {
   // The keys of the final writes since the reads were planned. A TextWorkload's key is empty.
   std::set<std::string> probed_keys_;
   Time settled_at_;  // a read that fails or misses a write before this time is retried at this time
-  std::vector<NodeId> nodes_;  // the voters that are not gone
+  std::vector<NodeId> nodes_;  // the voters that are neither gone nor leaving
+  // Also the leaving ones. They need not answer, but after a failed removal one of them may lead.
+  std::vector<NodeId> asked_;
+  // With `replicas_agree`: the number of each write or delete, by key and value.
+  std::map<std::pair<std::string, std::string>, std::uint32_t> writes_;
   NodeSet excused_ = 0;
   NodeSet have_served_ = 0;  // the nodes that have served any request of the run
   bool must_be_answered_ = false;
