@@ -48,7 +48,8 @@ void PromiseCounter::on(const event::RequestEnded& ended) {
 void PromiseCounter::add_to(reports::EvidenceByPromise& to, bool is_decided) const {
   for (const auto& [promise, times] : by_promise_) {
     reports::PromiseEvidence& one = to[std::string(promise.name)];
-    one = {promise.unit, times.size(), count_since(times, evidence_.faults_from), promise.why_none};
+    one = {promise.unit, times.size(), count_since(times, evidence_.faults_from), promise.why_none,
+           promise.is_needed};
     if (!is_decided && one.judged > 0) one = {promise.unit, 0, 0, kTooManyOrders};
   }
 

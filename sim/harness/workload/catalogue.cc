@@ -40,7 +40,8 @@ std::vector<Entry>& catalogue() {
        {kKeepsWrites},
        [](const Promises& promises) -> std::unique_ptr<Workload> {
          if (!promises.contains("keeps_writes")) return std::make_unique<Registers>();
-         return std::make_unique<KeptWrites>(promises.contains("linearizable"));
+         return std::make_unique<KeptWrites>(promises.contains("linearizable"),
+                                             promises.contains("replicas_agree"));
        }},
       {"transactions",
        promises_of_transactions(),

@@ -29,7 +29,7 @@ TEST_CASE("registers: first_key renames the keys, within the first twenty") {
 }
 
 TEST_CASE("registers: with first_key a write's own key is still its own") {
-  const auto keys = keys_written(KeptWrites(true), 7);
+  const auto keys = keys_written(KeptWrites(true, false), 7);
   for (const std::string& key : keys) CHECK((keys.count(key) > 1) == (key == "k7" || key == "k8"));
 }
 

@@ -27,7 +27,6 @@ struct Demand {
   std::size_t value_bytes = 16;
   bool has_del = true;
   bool has_cas = true;
-  bool compares_replicas = false;       // the final reads must give the same on every node
   bool keeps_values_short = false;      // values stay at `value_bytes`, even if their ids need more
   const ValueFormat* values = nullptr;  // null: nothing is known of how values are stored
 };
@@ -49,6 +48,7 @@ struct Promise {
   std::string_view name;
   const char* unit = "answer";
   const char* why_none = "no request has succeeded";
+  bool is_needed = true;  // a sweep without evidence is undecided
 };
 inline constexpr Promise kKeptWrites{"keeps_writes", "final read",
                                      "no confirmed write was read at the end of a run"};
