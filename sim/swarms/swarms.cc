@@ -66,13 +66,18 @@ struct SwarmRow {
   std::string_view salt = name;  // a renamed swarm keeps its runs
 };
 
-// Simple ones come first: what they find is quickly read. Shares divide the cost of a sweep, not
-// its runs; sim/swarms/benchmark has what the mix of a cluster finds.
+// A slow system gets only the first few, so those cover the main families of faults. Simple ones
+// follow: what they find is quickly read. Shares divide the cost of a sweep, not its runs;
+// sim/swarms/benchmark has what the mix of a cluster finds.
 constexpr SwarmRow kSwarmRows[] = {
     {"calm"},
     {"small", 0, 0, true},
     {"early_crashes", 3, 2},
+    {"power_cuts", 1, 1},
+    {"partitions", 1, 4},
     {"struck_sites", 10, 9},
+    {"deposed_leaders", 3, 4},
+    {"bad_disks", 1, 2},
     {"slow_links", 2, 2},
     {"suffering_clients", 2, 2},
     {"contention", 14, 14},
@@ -80,7 +85,6 @@ constexpr SwarmRow kSwarmRows[] = {
     {"busy_operators", 3, 2},
     {"troubled_actions", 3, 6},
     {"lost_processes", 3, 3, false, true},
-    {"deposed_leaders", 3, 4},
     {"crashes", 3, 2},
     {"full_pipelines", 0, 6},
     {"broken_streams", 0, 4},
@@ -90,15 +94,12 @@ constexpr SwarmRow kSwarmRows[] = {
     {"idle_clusters", 0, 2},
     {"dense", 4, 4},
     {"quorums", 2, 4},
-    {"partitions", 1, 4},
     {"late_threads", 1, 1},
     {"crashes_in_repairs", 1, 1},
-    {"power_cuts", 1, 1},
     {"damaged_disks", 3, 3},
     {"upgrades", 1, 1},
     {"changing_members", 2, 2},
     {"replaced_members", 0, 4},
-    {"bad_disks", 1, 2},
     {"leader_gone", 1, 4},
     {"damaged_bytes", 1, 1},
     {"long_runs", 3, 3},

@@ -65,11 +65,15 @@ int weight_of(DrillOutcome outcome, bool is_known_failure) {
 }
 
 // A further seed might have been noticed, so the earlier ones do not decide against the checks.
-void leave_out(reports::Drill& drill, std::string repro) {
+void leave_out(reports::Drill& drill, std::string repro, const Deadline& deadline) {
+  constexpr std::int64_t kFactor =
+      4;  // the drills get the second half, and the start may be unfinished
+  const std::int64_t seconds = kFactor * deadline.elapsed_us() / 1'000'000 + 1;
   if (drill.is_known_failure) return;
   drill.outcome = DrillOutcome::not_made;
-  drill.detail = "the time ran out; raise --for";
-  drill.is_needed = false;
+  drill.detail =
+      "the time ran out; sweep with --for " +
+      (seconds < 60 ? std::to_string(seconds) + 's' : std::to_string((seconds + 59) / 60) + 'm');
   drill.repro = std::move(repro);
 }
 
@@ -124,7 +128,7 @@ std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<Planne
     });
     for (; taken < round.size(); ++taken) {
       const RunOrder left_out = order(taken);
-      leave_out(drills[round[taken]], kind.repro(left_out.scenario.file, left_out.seed));
+      leave_out(drills[round[taken]], kind.repro(left_out.scenario.file, left_out.seed), deadline);
     }
     for (const std::size_t one : need_full_wait) {
       scenarios[one] = find_scenario(kind, std::exchange(planned[one].full_wait_scenario, {}));

@@ -14,7 +14,7 @@ namespace quorate::sim {
 
 // Runs each drill's scenario with a few seeds, until a check fails. A `known` failure counts only
 // if no seed shows a different one. The result is meaningless if the jobs are interrupted. A drill
-// that the deadline cuts short is reported as not made, and is then not needed for a verdict.
+// that the deadline cuts short is reported as not made.
 std::vector<reports::Drill> make_drills(const NodeKind& kind, std::vector<PlannedDrill> planned,
                                         const KnownFailures& known, const Jobs& jobs,
                                         const Deadline& deadline);

@@ -53,6 +53,7 @@ class Scaler {
                                : system_.survives_minority && system_.sizes.max > 2;
     // Most programs send no datagrams. Unlike this fault, `lost_percent` leaves their runs alone.
     if (word == "drop") return false;
+    if (word == "first_data") return system_.why_no_data().empty();
     if (word == "no_registers") return !system_.has_registers();
     if (word == "reads") return system_.is_linearizable;
     if (word == "members") return offers_.has_action("add") || offers_.has_action("remove");
