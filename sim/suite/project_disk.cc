@@ -38,6 +38,11 @@ FileSystem project_disk(const Invocation& given, const SystemCommand& command) {
   for (const char* const name : {"TMPDIR", "XDG_RUNTIME_DIR", "HOME"})
     if (variables.contains(name) && variables.at(name).starts_with('/'))
       make_folder(made, host::resolved(variables.at(name)).string());
+  made.users_folders = {project_of(given.folder), "/var/tmp", "/run/lock"};
+  if (given.declared) made.users_folders.push_back(given.declared->project);
+  for (const auto& [name, value] : variables)  // such as HOME, CARGO_HOME or GOCACHE
+    if (name != "PATH" && value.starts_with('/') && value != "/")
+      made.users_folders.push_back(host::resolved(value));
   return made;
 }
 

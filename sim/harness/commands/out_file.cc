@@ -135,10 +135,7 @@ void check_is_svg(const std::string& path) {
 
 void make_folder(const std::string& option, const std::string& path) {
   std::error_code error, none;
-  fs::path outermost = fs::absolute(path, none);
-  while (outermost.has_relative_path() && !fs::exists(outermost.parent_path(), none))
-    outermost = outermost.parent_path();
-  if (fs::create_directories(path, error)) sim::mark_as_result(outermost);
+  sim::create_result_folder(path, error);
   if (!fs::is_directory(path, none))
     throw BadInput(option + ": can't make the folder " + path + ": " + error.message());
   if (::access(path.c_str(), W_OK | X_OK) != 0)

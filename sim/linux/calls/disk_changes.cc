@@ -9,6 +9,7 @@
 #include <bit>
 
 #include "sim/linux/calls/mapping.h"
+#include "sim/linux/interface/machine_paths.h"
 #include "sim/linux/kernel/watches.h"
 #include "sim/support/text/words.h"
 
@@ -114,6 +115,14 @@ void bytes_changed(Call& call, InodeId file) {
   call.did(Moment::append);
 }
 
+bool is_only_for_root(const FileSystem& disk, FileRef file) {
+  if (disk.users_folders.empty()) return false;
+  const std::string path = path_of(disk, file) + '/';
+  const auto has_it = [&path](const std::string& folder) { return path.starts_with(folder + '/'); };
+  return (file.inode == FileSystem::kRoot || std::ranges::any_of(kSystemFolders, has_it)) &&
+         std::ranges::none_of(disk.users_folders, has_it);
+}
+
 }  // namespace
 
 // Runtimes and start scripts write scratch files even for a program that keeps no data: the JVM
@@ -139,6 +148,7 @@ std::string path_in(const Call& call, const Found& found) {
 
 void require_writable(const Call& call, FileRef file) {
   require(file.installed == nullptr || call.disk.may_change(*file.installed), EROFS);
+  require(!is_only_for_root(call.disk, file), EACCES);
   require(call.process.credentials.may_write(owner_of(call.disk, file), mode_of(call.disk, file)) ||
               (file.inode != 0 && call.disk.at(file.inode).special != Special::none),
           EACCES);

@@ -17,6 +17,10 @@ inline constexpr std::string_view kHereFolder = "/here";
 inline constexpr const char* kAssertionsFile = "/dev/antithesis/sdk.jsonl";
 
 inline constexpr std::array kDiskFolders{"/data", "/tmp", "/var/lib", "/var/log", "/var/tmp"};
+// On Linux, only root may change these.
+inline constexpr std::array kSystemFolders{"/bin",   "/boot",  "/etc", "/home", "/lib",
+                                           "/lib64", "/media", "/mnt", "/opt",  "/root",
+                                           "/run",   "/sbin",  "/srv", "/usr",  "/var"};
 inline constexpr std::array kMemoryFolders{"/run", "/dev/shm"};
 
 inline constexpr std::pair<std::string_view, std::string_view> kSettingsFiles[] = {

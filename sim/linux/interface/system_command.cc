@@ -247,7 +247,7 @@ void add_folders_of(const fs::path& file, std::vector<std::string>& to) {
 void add_with_linked_folders(const fs::path& folder, std::vector<std::string>& to) {
   std::set<std::string> targets;  // sorted, unlike a directory
   for (const std::string& name : host::names_in(folder == "/" ? "" : folder)) {
-    if (is_marked_as_result(folder / name)) continue;  // a pack must not get its name
+    if (has_only_results(folder / name)) continue;  // a pack must not get its name
     const std::optional<host::Status> status = host::status_of(folder / name);
     if (!status || !S_ISLNK(status->mode) || !host::is_folder(folder / name)) continue;
     const fs::path target = host::resolved(folder / name);

@@ -245,6 +245,8 @@ class FileSystem {
 
   // Where the commands of a system with a Project start; otherwise empty.
   std::string project_folder;
+  // Unless this is empty, programs can't change / and kSystemFolders, except within these folders.
+  std::vector<std::string> users_folders;
   bool is_strict = false;  // change it only while all is synced
 
  private:

@@ -174,7 +174,7 @@ std::vector<std::string_view> InstalledFile::names(std::size_t most) const {
   std::string_view rest = first_seen().get(kNamesKey + path, [&] { return real_names(path); });
   for (; !rest.empty() && all.size() < most; rest.remove_prefix(rest.find('/') + 1))
     if (const std::string_view name = rest.substr(0, rest.find('/'));
-        !is_marked_as_result(path + '/' + std::string(name)))
+        !has_only_results(path + '/' + std::string(name)))
       all.push_back(name);
   return all;
 }

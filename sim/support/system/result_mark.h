@@ -6,6 +6,7 @@
 #pragma once
 
 #include <string>
+#include <system_error>
 
 namespace quorate::sim {
 
@@ -13,6 +14,13 @@ namespace quorate::sim {
 void mark_as_result(const std::string& path);
 void unmark_as_result(const std::string& path);
 
+// Marks a folder with all that is in it.
+void mark_tree_as_result(const std::string& folder);
+// Like create_directories(), and marks each new folder.
+bool create_result_folder(const std::string& path, std::error_code& error);
+
 bool is_marked_as_result(const std::string& path);
+// Returns whether the path is marked and, if it is a folder, has none of the user's files in it.
+bool has_only_results(const std::string& path);
 
 }  // namespace quorate::sim
