@@ -25,7 +25,8 @@ constexpr KindRow kKindRows[] = {  // by Observation::Kind
     {"site", ""},
     {"caveat", ""},
     {"log_pattern", ""},
-    {"nearest_line", ""}};
+    {"nearest_line", ""},
+    {"first_data", ""}};
 
 std::string by_frequency(const Observations& all, Observation::Kind kind,
                          const std::string& title) {

@@ -31,6 +31,8 @@ struct Observation {
     log_pattern,  // text: a key of `log_lines`, and its pattern
     // The line that is most like an unmatched pattern. Its count says how near it is.
     nearest_line,  // text: as for log_pattern; last_words: the line
+    // Counted for each run that began with data.
+    first_data,  // text: how much
   };
 
   Kind kind = Kind::remark;

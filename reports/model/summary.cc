@@ -63,6 +63,9 @@ std::vector<std::string> what_was_checked(const SweepResult& sweep) {
   std::uint64_t events = 0, noticed = 0;
   for (const SweptScenario& scenario : sweep.scenarios) events += scenario.events;
   if (sweep.evidence.empty() && events > 0) items.push_back(counted(events, "event"));
+  for (const auto& [one, runs] : sweep.observations)
+    if (one.kind == Observation::Kind::first_data)
+      items.push_back(counted(runs, "run") + " began with " + one.text);
   for (const Drill& drill : sweep.drills) noticed += drill.outcome == Drill::Outcome::noticed;
   if (noticed > 0) items.push_back("the checks caught " + counted(noticed, "deliberate failure"));
   return items;
@@ -100,7 +103,10 @@ std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
 
 // Returns "1,000 runs of 2 scenarios, no violation in cluster.json". Scripts read its beginning.
 std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
-  std::string scenarios = counted(sweep.scenarios.size(), sweep.scenario_noun);
+  if (sweep.runs == 0) return counted(sweep.scenarios.size(), sweep.scenario_noun);
+  const auto not_run =
+      static_cast<std::size_t>(std::ranges::count(sweep.scenarios, 0U, &SweptScenario::runs));
+  const std::string scenarios = counted(sweep.scenarios.size() - not_run, sweep.scenario_noun);
   const std::uint64_t known = known_runs(sweep);
   if (sweep.violations > known) {
     std::uint64_t violated = 0;
@@ -110,7 +116,6 @@ std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
            grouped(violated) + " of " + scenarios +
            (known == 0 ? "" : "; known failures in " + grouped(known) + " more");
   }
-  if (sweep.runs == 0) return scenarios;
   const std::string runs = counted(sweep.runs, "run") + " of " + scenarios;
   if (verdict == SweepVerdict::violated) return "by a saved failure, and by none of " + runs;
   return runs + ", no violation" + (sweep.subject.empty() ? "" : " in " + sweep.subject) +

@@ -26,7 +26,13 @@ constexpr std::string_view kWhyProgramsMayDiffer =
     "nor unwind tables: there the real CPU answers";
 
 bool draws_large_values(const Scenario& scenario) {
-  return std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0;
+  return std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0 ||
+         scenario.cluster.warm_up == kWarmUpWithData ||
+         std::ranges::any_of(scenario.variations, [](const Variation& variation) {
+           Scenario alone;
+           variation.apply(alone);
+           return alone.cluster.warm_up == kWarmUpWithData;
+         });
 }
 
 std::string in_ms_or_s(std::int64_t ms) {
@@ -68,7 +74,8 @@ void ProgramKind::load(System system, ProgramOptions options) {
   if (system_.finally) checks_.push_back(kFinallyPasses);
   if (system_.has_agree()) checks_.push_back(kAgreesAtEnd);
   if (system_.has_log_lines(LogKind::leads)) checks_.push_back(AlwaysOneLeader::kAbout);
-  if (system_.has_log_lines(LogKind::applied)) checks_.push_back(AlwaysAppliedAlike::kAbout);
+  if (system_.has_log_lines(LogKind::applied))
+    checks_.insert(checks_.end(), {AlwaysAppliedAlike::kAbout, kCatchesUp});
   checks_.insert(checks_.end(), {kEventuallyUp, kAssertionsHold});
   plan_drills();
 }
@@ -214,6 +221,23 @@ const ValueSizes& ProgramKind::find_value_sizes() const {
   return value_sizes_.emplace(all);
 }
 
+NodeSet ProgramKind::find_applying_nodes() const try {
+  if (applying_nodes_) return *applying_nodes_;
+  const PreflightCache entry = cache("applying nodes");
+  if (const std::optional<std::string> stored = entry.load())
+    return applying_nodes_.emplace(unpacked<NodeSet>(*stored));
+  NodeSet nodes = first_nodes(kMaxNodes);
+  for (const Scenario& scenario : with_each_choice(calm())) {
+    const RunResult run = run_one(*this, scenario, scenario.seed, {.checks_repeats = false});
+    if (run.is_given_up()) return applying_nodes_.emplace();
+    nodes &= run.coverage.applying_nodes;
+  }
+  entry.store(packed(nodes));
+  return applying_nodes_.emplace(nodes);
+} catch (const CannotRun&) {
+  return applying_nodes_.emplace();  // the next run says why
+}
+
 void ProgramKind::fit(Scenario& scenario) const {
   if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
   if (aims_at_sites(scenario)) {
@@ -225,6 +249,9 @@ void ProgramKind::fit(Scenario& scenario) const {
     if (const std::optional<std::int64_t> bytes = find_value_sizes().crashing)
       scenario.workload.value_bytes = {*bytes, *bytes};
   if (draws_large_values(scenario)) scenario.offers.most_value_bytes = find_value_sizes().longest;
+  if (extras_of(scenario).checks_each_node && system_.has_client() &&
+      system_.has_log_lines(LogKind::applied))
+    scenario.offers.applying_nodes = find_applying_nodes();
 }
 
 // ---- runs

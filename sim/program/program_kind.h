@@ -74,6 +74,7 @@ class ProgramKind final : public NodeKind {
   Scenario calm() const;
   // These two make trial runs, unless the result is already in memory or in the PreflightCache.
   const ValueSizes& find_value_sizes() const;
+  NodeSet find_applying_nodes() const;
   const std::vector<Site>& find_sites() const;
   PreflightCache cache(const std::string& question) const;
   PreflightCache cache_of_sites() const;
@@ -92,6 +93,7 @@ class ProgramKind final : public NodeKind {
   std::vector<Swarm> scenarios_;
   std::vector<About> checks_;
   std::vector<PlannedDrill> drills_;
+  mutable std::optional<NodeSet> applying_nodes_;
   mutable std::optional<ValueSizes> value_sizes_;  // set by find_value_sizes()
   mutable std::optional<std::vector<Site>> sites_;
   mutable std::shared_ptr<const std::vector<Tour>> tours_;

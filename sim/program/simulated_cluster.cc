@@ -60,7 +60,11 @@ Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   simulated_.reset();
   searches_left_ = kSearchesPerNode * static_cast<int>(run().plan->world.nodes);
   const std::uint64_t seed = run().plan->world.seed - run().scenario->salt;
-  const WarmUps::Chosen chosen = warm_ups_(run()).choose(warm_up_for(*run().scenario, seed));
+  const std::int64_t number = warm_up_for(*run().scenario, seed);
+  WarmUps& warm_ups = warm_ups_(run());
+  const WarmUps::Chosen chosen =
+      number == kWarmUpWithData ? warm_ups.choose_with_data(run().scenario->offers.most_value_bytes)
+                                : warm_ups.choose(number);
   bed_ = &chosen.testbed;
   remark_on_warm_up_ = chosen.remark;
   simulated_ = std::make_unique<SimulatedMachines>(*bed_, run(), events, run_recorder_,
@@ -189,6 +193,7 @@ FailureDetails SimulatedCluster::failure_details() const {
   if (const auto& trail = simulated_->trace().trail()) trail->add_to(found);
   found.holds = simulated_->kernel().named_holds;
   found.has_lossy_datagrams = simulated_->links().has_lossy_datagrams();
+  if (const FirstData& data = bed_->warm_up().data; data.keys > 0) found.first_data = data.words();
   if (has_stuck_nodes())
     add_waits(*simulated_, output(), checker().verdict().violated()->nodes, found);
   return found;
@@ -210,8 +215,8 @@ std::vector<CommandOutcome> SimulatedCluster::run_command(const std::string& lin
 }
 
 void SimulatedCluster::copy_files(const std::string& folder) const {
-  if (std::error_code none; std::filesystem::create_directories(folder, none))
-    mark_as_result(folder);
+  std::error_code none;
+  const bool is_new = create_result_folder(folder, none);
   for (const auto& [party, machine] : simulated_->kernel().machines) {
     if (is_client(party)) continue;
     const std::filesystem::path own = std::filesystem::path(folder) / machine.name;
@@ -219,6 +224,7 @@ void SimulatedCluster::copy_files(const std::string& folder) const {
       export_data(machine.disk, own);
     else
       export_changes(machine.disk, bed_->first_new_file(party), own);
+    if (is_new || is_marked_as_result(folder)) mark_tree_as_result(own);
   }
 }
 

@@ -64,9 +64,11 @@ struct Restriction {
 const std::vector<Restriction> kRestrictions{
     // No simulated code reaches the real clock, sockets or disk.
     {{"core/posix/"}, {"core/replica/serve", "sim/store/real/", "sim/cli/"}},
-    // The test of a system and its backends meet only in sim/program/machines.
+    // The test of a system and its backends meet only in sim/program/machines, and where a warm-up
+    // writes data.
     {{"sim/program/clients/"},
-     {"sim/program/cluster/", "sim/program/preflight/", "sim/program/tests/"}},
+     {"sim/program/cluster/", "sim/program/preflight/", "sim/program/tests/",
+      "sim/program/simulated/testbed.cc", "sim/program/real/real_machines.cc"}},
     {{"sim/linux/cpu/", "sim/linux/kernel/", "sim/linux/calls/", "sim/linux/scheduler/"},
      {"sim/linux/", "sim/program/simulated", "sim/program/preflight/", "sim/program/program_kind",
       "sim/program/bench", "sim/program/reproduce/", "sim/program/tests/", "sim/suite/",

@@ -50,6 +50,8 @@ struct Coverage {
   std::optional<std::string> skip_reason;  // set if the run has skipped its test; may be empty
   DrillFate drill = DrillFate::pending;
   std::vector<Site> sites;  // filled only for programs, and on request
+  NodeSet applying_nodes =
+      0;  // the programs that applied a new entry after the first confirmed write
 };
 
 }  // namespace quorate::sim

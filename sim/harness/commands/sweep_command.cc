@@ -181,9 +181,10 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
                       const sim::Deadline& deadline, reports::SweepResult& result) {
   const auto confirm = [&](reports::ReplayResult& story, const std::string& shrunk) {
     if (interrupted()) return;
-    const sim::Scenario scenario = shrunk.empty()
-                                       ? sim::find_scenario(kind, story.scenario)
-                                       : sim::read_scenario(kind.format(), shrunk, story.scenario);
+    sim::Scenario scenario = shrunk.empty()
+                                 ? sim::find_scenario(kind, story.scenario)
+                                 : sim::read_scenario(kind.format(), shrunk, story.scenario);
+    if (!shrunk.empty()) kind.fit(scenario);
     story.real = confirmer(scenario, shrunk.empty() ? story.seed : scenario.seed, deadline);
     if (interrupted()) story.real.reset();
   };

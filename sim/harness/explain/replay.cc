@@ -84,6 +84,8 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
     Plan plan;
     draw_plan(scenario, result.seed, plan);
     story.conditions = conditions_of(plan, recorded.failure_details.has_lossy_datagrams);
+    if (const std::string& data = recorded.failure_details.first_data; !data.empty())
+      story.conditions.push_back(data);
     if (std::string scale = clock_scale_of(scenario); !scale.empty())
       story.conditions.push_back(std::move(scale));
     result.short_story = std::move(story);

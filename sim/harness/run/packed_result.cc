@@ -88,13 +88,13 @@ void members(Packing& each, Hold& of) {
 void members(Packing& each, MadeHold& of) { each.all_of(of, of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {
   each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus, of.have_value, of.had_value,
-              of.all_stacks, of.is_deadlock, of.has_lossy_datagrams, of.nodes);
+              of.all_stacks, of.is_deadlock, of.has_lossy_datagrams, of.nodes, of.first_data);
 }
 
 void members(Packing& each, Coverage& of) {
   each.all_of(of, of.probe_counts, of.reached, of.requests, of.observations, of.evidence,
               of.settings, of.not_looked_at, of.excused_errors, of.build_ids, of.costs, of.work,
-              of.skip_reason, of.drill, of.sites);
+              of.skip_reason, of.drill, of.sites, of.applying_nodes);
 }
 void members(Packing& each, RunEvent& of) {
   each.all_of(of, of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged,

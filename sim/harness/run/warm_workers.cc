@@ -27,7 +27,8 @@ namespace quorate::sim {
 struct WarmOrder {
   std::string file;
   std::string scenario;               // as JSON
-  std::int64_t most_value_bytes = 0;  // these three are from NodeKind::fit(), and have no key
+  std::int64_t most_value_bytes = 0;  // these four are from NodeKind::fit(), and have no key
+  NodeSet applying_nodes = 0;
   std::vector<Site> sites;
   std::vector<Tour> tours;
   std::uint64_t seed = 0;
@@ -35,8 +36,8 @@ struct WarmOrder {
 };
 
 void members(Packing& each, WarmOrder& of) {
-  each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.sites, of.tours, of.seed,
-              of.options);
+  each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.applying_nodes, of.sites, of.tours,
+              of.seed, of.options);
 }
 
 namespace {
@@ -48,6 +49,7 @@ std::string faithful_text(const ScenarioFormat& format, const Scenario& scenario
   std::string text = write_scenario(format, scenario);
   Scenario read = read_scenario(format, text, scenario.file);
   read.offers.most_value_bytes = scenario.offers.most_value_bytes;
+  read.offers.applying_nodes = scenario.offers.applying_nodes;
   read.offers.sites = scenario.offers.sites;
   read.offers.tours = scenario.offers.tours;
   QUORATE_CHECK(read == scenario, "a worker gets all of a scenario");
@@ -80,6 +82,7 @@ void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<boo
     const auto [entry, is_new] = known.try_emplace({order.file, order.scenario});
     if (is_new) entry->second = read_scenario(kind.format(), order.scenario, order.file);
     entry->second.offers.most_value_bytes = order.most_value_bytes;
+    entry->second.offers.applying_nodes = order.applying_nodes;
     entry->second.offers.sites = std::move(order.sites);
     // A paused run points into the tours, which are the same in every order.
     if (!entry->second.offers.tours && !order.tours.empty())
@@ -197,7 +200,7 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
     known = texts_.emplace(known, order.scenario, faithful_text(kind_.format(), order.scenario));
   return std::make_shared<Task>(
       Task{{order.scenario.file, known->second, order.scenario.offers.most_value_bytes,
-            order.scenario.offers.sites,
+            order.scenario.offers.applying_nodes, order.scenario.offers.sites,
             order.scenario.offers.tours ? *order.scenario.offers.tours : std::vector<Tour>(),
             order.seed, order.options}});
 } catch (const ScenarioError& error) {  // a search has left the limits of a key

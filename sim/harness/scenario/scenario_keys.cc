@@ -335,9 +335,9 @@ Fields<ClusterSpec> common_cluster_keys(std::int64_t most_nodes) {
              kActions}),
       field("distinct_pids", &ClusterSpec::has_distinct_pids, of_kind(ShapeKind::flag),
             {"whether each node begins with a different process id", kProcesses}),
-      field("warm_up", &ClusterSpec::warm_up, whole(0, kMostWarmUps - 1),
-            {"which warm-up the run continues; each has different random bytes, and without this "
-             "key the seed decides",
+      field("warm_up", &ClusterSpec::warm_up, whole(0, kWarmUpWithData),
+            {"which warm-up the run continues; 0 to 3 differ in their random bytes, and without "
+             "this key the seed picks one of them; 4 also writes data",
              kProcesses}),
       field("write_timeout_ms", &ClusterSpec::write_timeout_ms, whole(1, kLongestMs),
             "how long a write waits for its quorum before its client gets a timeout"),

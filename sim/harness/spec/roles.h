@@ -30,9 +30,10 @@ struct Offers {
   std::int64_t slowness_percent = 100;  // the nodes' failover time, relative to the swarms'
   bool may_keep_cache =
       true;  // with `has_files`: a restart after a failed sync need not be a reboot
-  // The next three fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
+  // The next four fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
   std::int64_t most_value_bytes = INT64_MAX;
-  std::vector<Site> sites = {};                         // sorted by name
+  NodeSet applying_nodes = 0;    // those that report new entries in a run without faults
+  std::vector<Site> sites = {};  // sorted by name
   std::shared_ptr<const std::vector<Tour>> tours = {};  // the runs that discovered `sites`
 
   bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }

@@ -28,6 +28,7 @@ namespace quorate::sim {
 inline constexpr std::int64_t kMostEvents = 20'000'000;  // the limit for one run
 inline constexpr std::int64_t kMostVariations = 64;      // one bit each
 inline constexpr std::int64_t kMostWarmUps = 4;  // each costs time and memory in each worker
+inline constexpr std::int64_t kWarmUpWithData = kMostWarmUps;  // a scenario must ask for this one
 
 struct Range {
   std::int64_t min = 0;

@@ -485,6 +485,15 @@ void Kernel::bury(Machine& machine) {
   });
 }
 
+void Kernel::kill_command(Machine& machine, CommandId command) {
+  for (auto& [pid, process] : machine.processes) {
+    if (process.command != command) continue;
+    process.is_main = process.is_heir = false;
+    end_process(machine, process, SIGKILL);
+  }
+  bury(machine);
+}
+
 void Kernel::kill_all(Machine& machine) {
   assert_references(machine);
   for (auto& [pid, process] : machine.processes) {

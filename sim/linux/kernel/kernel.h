@@ -208,6 +208,8 @@ class Kernel {
   static void bury(Machine& machine);
   // Ends all processes of the machine at once; none of them is reported to the observer.
   void kill_all(Machine& machine);
+  // Kills the processes of one command, and reports no exit.
+  void kill_command(Machine& machine, CommandId command);
   void lose_power(Machine& machine, const PowerLoss& loss);
   // Moves the deadlines that refer to the machine's wall clock, which has just jumped by `step`.
   void follow_wall_clock(Machine& machine, Duration step);

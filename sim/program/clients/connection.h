@@ -7,7 +7,7 @@ namespace quorate::sim::program {
 
 class Connection {
  public:
-  Connection(Machines& machines, Party client) : machines_(machines), client_(client) {}
+  Connection(ClientAccess& machines, Party client) : machines_(machines), client_(client) {}
 
   // Begins a request. Connects, unless there is a usable connection to `to`.
   void send(const Endpoint& to, std::string request);
@@ -26,7 +26,7 @@ class Connection {
   }
 
  private:
-  Machines& machines_;
+  ClientAccess& machines_;
   Party client_;
   std::unique_ptr<Channel> channel_;  // null while not connected
   Endpoint server_;

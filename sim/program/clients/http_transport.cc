@@ -24,7 +24,7 @@ Reply as_list_of_jobs(Reply reply) {
 // as unknown, and a server with one thread would serve no other client.
 class HttpTransport final : public ClientTransport {
  public:
-  HttpTransport(Machines& machines, Party client)
+  HttpTransport(ClientAccess& machines, Party client)
       : system_(machines.system()),
         journal_(machines.journal()),
         client_(client),
@@ -95,7 +95,7 @@ class HttpTransport final : public ClientTransport {
 
 }  // namespace
 
-std::unique_ptr<ClientTransport> make_http_transport(Machines& machines, Party client) {
+std::unique_ptr<ClientTransport> make_http_transport(ClientAccess& machines, Party client) {
   return std::make_unique<HttpTransport>(machines, client);
 }
 

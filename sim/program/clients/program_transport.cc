@@ -7,38 +7,25 @@ namespace quorate::sim::program {
 
 namespace {
 
-class ProgramTransport final : public ClientTransport {
+// One start of the user's client.
+class ClientProcess {
  public:
-  ProgramTransport(Machines& machines, Party client) : machines_(machines), client_(client) {}
+  explicit ClientProcess(std::unique_ptr<Channel> program) : program_(std::move(program)) {}
 
-  void ask(const Request& request) override {
-    const NodeId node = machines_.system().aims_clients() ? request.node : NodeId();
-    if (program_ && (node != node_ || program_->state() != Channel::State::open)) hang_up();
-    node_ = node;
-    if (!program_) program_ = machines_.start_client(client_, node);
+  void ask(const Request& request) {
     op_ = request.op;
     program_->send(line_of(request) + '\n');
   }
-
-  std::optional<Reply> reply() override {
-    if (!take_answer()) {
-      if (program_->state() == Channel::State::open) return {};
-      hang_up();
-      return Reply{Reply::Kind::unknown, "the client has ended"};
-    }
+  std::optional<Reply> reply() {
+    if (!take_answer()) return {};
     std::string line = std::exchange(line_, {});
     line.erase(line.find_last_not_of(" \r\n") + 1);
     Reply answer = meaning_of(line);
     answer.literal = std::move(line);
     return answer;
   }
-
-  bool hang_up() override {
-    if (program_) std::exchange(program_, {})->close();
-    line_.clear();
-    has_announced_ = false;
-    return true;
-  }
+  bool is_running() const { return program_->state() == Channel::State::open; }
+  void kill() { program_->close(); }
 
  private:
   Reply meaning_of(const std::string& line) const {
@@ -77,18 +64,83 @@ class ProgramTransport final : public ClientTransport {
     return line_.ends_with('\n');
   }
 
-  Machines& machines_;
-  Party client_;
-  std::unique_ptr<Channel> program_;  // null: it does not run
-  NodeId node_;                       // that it was started for
+  std::unique_ptr<Channel> program_;
   std::string line_;
   bool has_announced_ = false, may_be_empty_ = false;
   OperationKind op_ = OperationKind::get;
 };
 
+// Keeps a process for each node, since a start in Node.js or with a large library costs as much as
+// a whole run of a small cluster.
+class ProgramTransport final : public ClientTransport {
+ public:
+  ProgramTransport(ClientAccess& machines, Party client) : machines_(machines), client_(client) {}
+
+  void ask(const Request& request) override {
+    const NodeId node = machines_.system().aims_clients() ? request.node : NodeId();
+    if (kept_.contains(node_)) kept_.at(node_).used_at = machines_.now();
+    node_ = node;
+    end_if([node](NodeId of, const Kept& one) {
+      return !one.process.is_running() || (of != node && one.failures >= kMostFailures);
+    });
+    if (!kept_.contains(node)) {
+      if (!kept_.empty() && !machines_.has_room_for_client(client_)) hang_up();
+      kept_.emplace(node, Kept{ClientProcess(machines_.start_client(client_, node))});
+    }
+    kept_.at(node).process.ask(request);
+  }
+
+  std::optional<Reply> reply() override {
+    Kept& asked = kept_.at(node_);
+    std::optional<Reply> answer = asked.process.reply();
+    if (answer) asked.failures = answer->kind <= Reply::Kind::no ? 0 : asked.failures + 1;
+    if (answer || asked.process.is_running()) return answer;
+    end_if([this](NodeId of, const Kept& /*one*/) { return of == node_; });
+    return Reply{Reply::Kind::unknown, "the client has ended"};
+  }
+
+  bool hang_up() override {
+    end_if([](NodeId /*of*/, const Kept& /*one*/) { return true; });
+    return true;
+  }
+  void doubt() override {
+    if (kept_.contains(node_)) kept_.at(node_).failures = kMostFailures;
+  }
+  void end_idle_programs() override {
+    const Duration longest = milliseconds(kIdleFailovers * machines_.system().failover_ms);
+    end_if([&](NodeId of, const Kept& one) {
+      return of != node_ && machines_.now() > one.used_at + longest;
+    });
+  }
+
+ private:
+  // A process that fails this often in a row may have lost its session for good.
+  static constexpr int kMostFailures = 8;
+  // An idle connection may block a server that handles one at a time.
+  static constexpr std::int64_t kIdleFailovers = 10;
+
+  struct Kept {
+    ClientProcess process;
+    Time used_at = {};
+    int failures = 0;
+  };
+
+  void end_if(const std::function<bool(NodeId, const Kept&)>& is_meant) {
+    for (auto one = kept_.begin(); one != kept_.end();) {
+      const auto current = one++;
+      if (is_meant(current->first, current->second)) kept_.extract(current).mapped().process.kill();
+    }
+  }
+
+  ClientAccess& machines_;
+  Party client_;
+  std::map<NodeId, Kept> kept_;
+  NodeId node_;  // that was asked last
+};
+
 }  // namespace
 
-std::unique_ptr<ClientTransport> make_program_transport(Machines& machines, Party client) {
+std::unique_ptr<ClientTransport> make_program_transport(ClientAccess& machines, Party client) {
   return std::make_unique<ProgramTransport>(machines, client);
 }
 

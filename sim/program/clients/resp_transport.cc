@@ -58,7 +58,7 @@ std::optional<Endpoint> redirect_of(const RespReply& reply, const Endpoint& aske
 
 class RespTransport final : public ClientTransport {
  public:
-  RespTransport(Machines& machines, Party client)
+  RespTransport(ClientAccess& machines, Party client)
       : system_(machines.system()),
         journal_(machines.journal()),
         client_(client),
@@ -137,7 +137,7 @@ class RespTransport final : public ClientTransport {
 
 }  // namespace
 
-std::unique_ptr<ClientTransport> make_resp_transport(Machines& machines, Party client) {
+std::unique_ptr<ClientTransport> make_resp_transport(ClientAccess& machines, Party client) {
   return std::make_unique<RespTransport>(machines, client);
 }
 

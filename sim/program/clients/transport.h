@@ -46,17 +46,23 @@ class ClientTransport {
   virtual void ask(const Request& request) = 0;
   // Returns the reply once there is one. Call it whenever the client's machine has run.
   virtual std::optional<Reply> reply() = 0;
-  // Ends the connection or the client program. Returns whether the open request may have been sent.
+  // Ends the connection or the client programs. Returns whether the open request may have been
+  // sent.
   virtual bool hang_up() = 0;
+  // Notes that the last request has failed without reaching its node, although that is up. A client
+  // program may be unable to reconnect, so it is ended once another node is asked.
+  virtual void doubt() {}
+  // Ends the client programs for nodes that have not been asked for a long time.
+  virtual void end_idle_programs() {}
   // Returns whether the last request was redirected to an address that a node has named.
   virtual bool was_redirected() const { return false; }
 };
 
-std::unique_ptr<ClientTransport> make_resp_transport(Machines& machines, Party client);
-std::unique_ptr<ClientTransport> make_http_transport(Machines& machines, Party client);
-std::unique_ptr<ClientTransport> make_program_transport(Machines& machines, Party client);
+std::unique_ptr<ClientTransport> make_resp_transport(ClientAccess& machines, Party client);
+std::unique_ptr<ClientTransport> make_http_transport(ClientAccess& machines, Party client);
+std::unique_ptr<ClientTransport> make_program_transport(ClientAccess& machines, Party client);
 
-inline std::unique_ptr<ClientTransport> make_transport(Machines& machines, Party client) {
+inline std::unique_ptr<ClientTransport> make_transport(ClientAccess& machines, Party client) {
   if (machines.system().has_client_program()) return make_program_transport(machines, client);
   if (machines.system().speaks_http()) return make_http_transport(machines, client);
   return make_resp_transport(machines, client);

@@ -66,7 +66,6 @@ void ClientMachines::equip(ClientsSettings& clients) {
   clients.clients = std::min(clients.clients, static_cast<std::uint32_t>(system().max_clients));
   clients.has_del = system().has_deletes;
   clients.has_cas = system().has_cas;
-  clients.compares_replicas = system().promises.contains("replicas_agree");
   clients.manners = {.retry = Retry::if_harmless,
                      .patience = failover + failover,
                      .pause = part(16),
@@ -106,6 +105,8 @@ void ClientMachines::send(const Request& request) {
   if (system().aims_clients()) asked_.add(request.node, request.is_write(), client.tried_at);
   run_.journal.note_try(machine, request);
   client.transport->ask(request);
+  for (const Client& any : clients_)
+    if (any.transport) any.transport->end_idle_programs();
   run_.machines.arm();
 }
 
@@ -160,6 +161,9 @@ void ClientMachines::look(Party machine) {
   client.pieces = 0;
   has_replied_ = has_replied_ || !reply->literal.empty();
   const Request& request = *client.request;
+  if (reply->kind > Reply::Kind::no && !client.is_answered &&
+      run_.status.state(request.node) == NodeState::up)
+    client.transport->doubt();
   accept_written_value(*reply);
   check_value_path(request, *reply);
   client.words_on_answer = words_on(client, *reply);

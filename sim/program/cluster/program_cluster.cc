@@ -30,7 +30,8 @@ class ProgramCluster::NodeStub final : public IdleServer {
 
 ProgramCluster::ProgramCluster(const System& system)
     : BlackBoxCluster(workload::entry_named(system.workload).make(system.promises)),
-      log_reader_(system) {}
+      log_reader_(system),
+      calm_roles_(system.roles) {}
 
 Checker& ProgramCluster::begin(const RunContext& run) {
   BlackBoxCluster::begin(run);
@@ -57,6 +58,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   drill_.emplace(shared, *lives_);
   own_checks_.emplace(shared, *lives_, *drill_, may_idle());
   replica_logs_.emplace(shared, checker());
+  catch_up_.emplace(shared, calm_roles_);
   late_elections_.emplace(shared);
   final_actions_.emplace(shared, *operator_);
   exits_.clear();
@@ -77,6 +79,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   for (const LogFact& fact : machines_->warm_up().log_facts) {
     if (fact.aims_faults) printed_terms_[fact.node] = fact.number;
     replica_logs_->compare(fact);
+    catch_up_->applied(fact, Time(-1));
   }
   return checker();
 }
@@ -199,7 +202,7 @@ ExtraLoad ProgramCluster::extra_load(Time faults_over_at) {
   const bool begins_round = !own_checks_->has_extra_requests();
   const ExtraLoad load = own_checks_->extra_load(faults_over_at);
   if (begins_round && load.next > ExtraLoad::Next::wait) clients_->hang_up_all();
-  return load;
+  return load.next == ExtraLoad::Next::none ? catch_up_->extra_load(faults_over_at) : load;
 }
 
 // The fault `stop` is not over before its node has ended.
@@ -211,6 +214,8 @@ bool ProgramCluster::continues_at_end(const Aftermath& aftermath) {
     return false;
   // Repeated actions may cause elections.
   if (!final_actions_->has_acted() && late_elections_->must_continue(aftermath.faults_over_at))
+    return true;
+  if (!final_actions_->has_acted() && catch_up_->must_continue(aftermath.faults_over_at))
     return true;
   return final_actions_->must_continue(aftermath.faults_over_at);
 }
@@ -241,6 +246,7 @@ void ProgramCluster::logged(NodeId node, const std::string& line) {
     if (fact.aims_faults && (is_drilled || !replica_logs_->is_outdated(fact))) status_->leads(node);
     if (fact.aims_faults) printed_terms_[node] = fact.number;
     if (is_drilled) continue;
+    catch_up_->applied(fact, run().world->now());
     const bool is_first = replica_logs_->compare(fact);
     if (is_first && fact.kind == LogKind::leads) late_elections_->elected(node, fact.log);
   }
@@ -334,6 +340,11 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
   add(system.starts_early,
       "the first start: " +
           (system.may_skip_warm_up() ? "no run has skipped the warm-up" : system.why_always_warm));
+  const std::string why_no_data = system.why_no_data();
+  add(system.has_client() && system.first_data.keys == 0,
+      "much data: " + (why_no_data.empty()
+                           ? R"(no run has begun with any, as with "cluster": {"warm_up": 4})"
+                           : why_no_data + "; `init` can load some"));
   const std::int64_t longest = run().scenario->offers.most_value_bytes;
   add(longest < kLargeValueBytes,
       "values of more than " + reports::counted(longest, "byte") +
@@ -400,6 +411,9 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   clients_->add_coverage(to);
   own_checks_->add_coverage(to);
   replica_logs_->add_coverage(to);
+  catch_up_->add_coverage(to);
+  if (const FirstData& data = machines_->warm_up().data; data.keys > 0)
+    to.observations[{Observation::Kind::first_data, data.words()}] = 1;
   to.drill = drill_->fate();
   to.settings = words_of_choice(system().chosen);
 }

@@ -8,6 +8,7 @@
 
 #include "sim/harness/fault/fault.h"
 #include "sim/harness/run/black_box_cluster.h"
+#include "sim/program/cluster/catch_up.h"
 #include "sim/program/cluster/client_machines.h"
 #include "sim/program/cluster/final_actions.h"
 #include "sim/program/cluster/late_elections.h"
@@ -20,7 +21,7 @@ namespace quorate::sim::program {
 
 class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEvents {
  public:
-  // `system` may have any number of nodes.
+  // `system` has the nodes of the scenario `calm`. A run may have others.
   explicit ProgramCluster(const System& system);
 
   Checker& begin(const RunContext& run) override;
@@ -107,6 +108,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void add_what_was_left_out(std::vector<std::string>& to) const;
 
   const LogReader log_reader_;
+  const std::vector<Role> calm_roles_;
   Machines* machines_ = nullptr;
   ObservedOutput output_;
   Assertions assertions_;
@@ -118,6 +120,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::optional<Drill> drill_;
   std::optional<OwnChecks> own_checks_;
   std::optional<ReplicaLogs> replica_logs_;
+  std::optional<CatchUp> catch_up_;
   std::optional<LateElections> late_elections_;
   std::optional<FinalActions> final_actions_;
   // These two queue events until after_turn().

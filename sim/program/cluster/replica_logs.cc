@@ -26,7 +26,7 @@ bool ReplicaLogs::compare(const LogFact& fact) {
     if (is_first) run_.count(own.evidence);
   } else {
     checker_.compare(event::CarriedOut{fact.node, fact.number, fact.entry, source});
-    if (!is_first) run_.count(own.evidence);
+    if (!is_first && !fact.entry.empty()) run_.count(own.evidence);
   }
   return is_first;
 }

@@ -40,8 +40,11 @@ class ReplicaLogs {
   BlackBoxChecker& checker_;
   NearestLines nearest_lines_;
   Seen terms_{{}, 0, {.unit = "term", .why_none = "no line has matched", .is_needed = false}};
-  Seen entries_{
-      {}, 0, {.unit = "comparison", .why_none = "no index was printed twice", .is_needed = false}};
+  Seen entries_{{},
+                0,
+                {.unit = "comparison",
+                 .why_none = "no index was printed twice with an {entry}",
+                 .is_needed = false}};
 };
 
 }  // namespace quorate::sim::program

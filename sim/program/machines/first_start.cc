@@ -50,10 +50,17 @@ void FirstStart::start_roles() {
   }
 }
 
-void FirstStart::warm_up() {
-  const Time end = now() + milliseconds(system_.warm_up_ms);
+void FirstStart::wait(Duration longest, const std::function<bool()>& is_done) {
+  const Time end = now() + longest;
+  is_done_ = is_done;
   if (!has_failed()) pass_time(end);
-  while (now() < end && !has_failed()) pass_time(end);
+  while (now() < end && !has_failed() && !is_done()) pass_time(end);
+  is_done_ = nullptr;
+}
+
+void FirstStart::warm_up(const std::function<FirstData()>& write_data) {
+  pause(milliseconds(system_.warm_up_ms));
+  reported_.data = write_data();
   settle();
   for (const auto& [party, node] : nodes_)
     if (node.restarts_at != Time::never()) start(party);
@@ -226,6 +233,7 @@ void FirstStart::complain(Party node, const std::string& problem) {
 // ---- what the programs do
 
 void FirstStart::exited(Party machine, const Exit& exit) {
+  if (is_client(machine)) return;
   if (!exit.is_child) return void(ended_.emplace_back(machine, exit));
   const Ending ending = nodes_[machine].output.process_end(machine, exit).ending;
   if (exit.crash.signal != 0 || ending == Ending::memory_fault ||
@@ -235,6 +243,7 @@ void FirstStart::exited(Party machine, const Exit& exit) {
 
 void FirstStart::printed(Party machine, CommandId command, std::string_view process,
                          std::string_view line) {
+  if (is_client(machine)) return;
   if (log_reader_.is_leader_line(role_of(system_.roles, NodeId(machine)), line))
     reported_.leaders.emplace_back(machine);
   Node& node = nodes_[machine];

@@ -12,7 +12,7 @@ namespace quorate::sim::program {
 // A backend derives from this class, and reports to it what the programs do. The functions throw
 // CannotRun, or FaultySystem if a step never succeeds. If a node ends and may not restart, they
 // return early, and set WarmUp::failure.
-class FirstStart : public ProgramEvents {
+class FirstStart : public ProgramEvents, public CalmMachines {
  public:
   // `system` must outlive this object.
   explicit FirstStart(const System& system);
@@ -21,8 +21,12 @@ class FirstStart : public ProgramEvents {
   void finish_setup(Party node, const SystemCommand& command);
   // Starts all nodes except the spares, and returns when they are ready.
   void start_roles();
-  // Lets `warm_up_ms` pass, and then as much as the backend needs.
-  void warm_up();
+  // Lets `warm_up_ms` pass, calls `write_data`, and then lets as much pass as the backend needs.
+  void warm_up(const std::function<FirstData()>& write_data);
+
+  const System& system() const override { return system_; }
+  void wait(Duration longest, const std::function<bool()>& is_done) override;
+  bool has_failed() const { return !reported_.failure.empty(); }
 
   const WarmUp& reported() const { return reported_; }
   void transmitted(Party from, Party to) { reported_.partners.add(from, to); }
@@ -36,18 +40,16 @@ class FirstStart : public ProgramEvents {
  protected:
   static constexpr Duration kLongestSetup = milliseconds(600'000);  // the limit for one command
 
-  virtual Time now() const = 0;
   virtual void start_node(Party node, const std::vector<SystemCommand>& commands) = 0;
   virtual void start_step(Party node, const SystemCommand& command) = 0;
   virtual void kill(Party node) = 0;
-  // Runs the programs until `end`, or until has_exit() is true.
+  // Runs the programs until `end`, or until must_stop() is true.
   virtual void run_until(Time end) = 0;
   // Called at the end of the warm-up. It may call pass_time().
   virtual void settle() {}
   virtual std::string caveat() const { return {}; }  // as in MachineFacts
 
-  bool has_failed() const { return !reported_.failure.empty(); }
-  bool has_exit() const { return !ended_.empty(); }
+  bool must_stop() const { return !ended_.empty() || (is_done_ && is_done_()); }
   // Runs the programs until `end`, or until a command ends or a node is restarted.
   void pass_time(Time end);
 
@@ -99,6 +101,7 @@ class FirstStart : public ProgramEvents {
   std::vector<Stage> stages_;  // the stages that are not over
   NodeSet ready_ = 0;
   std::vector<std::pair<Party, Exit>> ended_;
+  std::function<bool()> is_done_;  // set during wait()
   WarmUp reported_;
 };
 

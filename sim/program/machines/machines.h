@@ -2,8 +2,7 @@
 //
 // cluster/ and clients/ use only this interface. The run's World holds the time and the state of
 // lasting faults (partitions, pauses, slow or full disks), which a backend must apply to its
-// machines. A Party is the number of a node's or a client's machine. Each function may throw
-// CannotRun.
+// machines. Each function may throw CannotRun.
 #pragma once
 
 #include <map>
@@ -12,7 +11,7 @@
 #include <string_view>
 
 #include "sim/harness/fault/fault.h"
-#include "sim/program/machines/journal.h"
+#include "sim/program/machines/client_access.h"
 #include "sim/program/machines/machine_facts.h"
 #include "sim/program/output/assertions.h"
 #include "sim/program/output/log_reader.h"
@@ -20,29 +19,6 @@
 #include "sim/program/system/system.h"
 
 namespace quorate::sim::program {
-
-// A byte stream between the test and a program: a TCP connection, or a command's standard input and
-// output. No function blocks.
-class Channel {
- public:
-  enum class State : std::uint8_t {
-    open,    // or still connecting
-    closed,  // by the program; no more will arrive
-    broken,  // refused, reset, or closed because the node has crashed
-  };
-
-  virtual ~Channel() = default;
-
-  // Returns how many bytes were accepted. A command's standard input always accepts all of them.
-  virtual std::size_t send(std::string_view bytes) = 0;
-  // Returns the bytes that have arrived and are not consumed yet.
-  virtual std::string_view received() const = 0;
-  virtual void consume(std::size_t count) = 0;
-  virtual State state() const = 0;
-  // Closes the connection, or kills all processes of the command's machine. The channel must not be
-  // used afterwards.
-  virtual void close() = 0;
-};
 
 enum class DiskError : std::uint8_t { full, failed_sync, failed_call, failed_transfer };
 
@@ -118,17 +94,14 @@ struct WarmUp {
   bool has_crashed = false;  // that exit was a failed assertion or a memory fault
   Partners partners;
   std::vector<std::string> alarms;  // the first errors and warnings that the nodes have printed
+  FirstData data;                   // what a client has written
 };
 
-class Machines {
+// At time 0 the nodes are set up. With System::starts_early, all but the spares are running.
+class Machines : public ClientAccess {
  public:
-  virtual ~Machines() = default;
-
-  // At time 0 the nodes are set up. With System::starts_early, all but the spares are running.
-  virtual const System& system() const = 0;
   virtual const WarmUp& warm_up() const = 0;
   virtual const MachineFacts& facts() const = 0;
-  virtual Journal& journal() = 0;
 
   // ---- time
 
@@ -136,16 +109,12 @@ class Machines {
   virtual void arm() = 0;
   // Runs everything that is due. Call it when World::kBackendAlarm fires.
   virtual void run_due() = 0;
-  // Asks for a MachineEvents::after_turn().
-  virtual void wake(Party machine) = 0;
 
   // ---- processes
 
   // Starts the node's own commands, which are numbered from 0.
   virtual void start_node(NodeId node, const std::vector<SystemCommand>& commands) = 0;
-  // Starts System::client on an empty machine. `node` is the value of {node}, or none.
-  virtual std::unique_ptr<Channel> start_client(Party client, NodeId node) = 0;
-  // Starts any other command; a client's machine is emptied first. Returns null unless the
+  // Starts a command of another kind; a client's machine is emptied first. Returns null unless the
   // command's traits ask for a channel.
   virtual std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                          CommandId id) = 0;
@@ -156,7 +125,6 @@ class Machines {
 
   // ---- network
 
-  virtual std::unique_ptr<Channel> connect(Party client, const Endpoint& to) = 0;
   // Puts the client on the same side of every partition as the machine `beside`.
   virtual void place_client(Party client, Party beside) = 0;
   // Returns whether a client has a network socket open, or has made one since the previous call.

@@ -28,6 +28,7 @@ class ScriptedMachines : public Machines, MachineFacts, Journal {
   const WarmUp& warm_up() const override { return warm_up_; }
   const MachineFacts& facts() const override { return *this; }
   Journal& journal() override { return *this; }
+  Time now() const override { return time; }
   void arm() override {}
   void run_due() override {}
   void wake(Party /*machine*/) override {}
@@ -39,6 +40,7 @@ class ScriptedMachines : public Machines, MachineFacts, Journal {
   std::unique_ptr<Channel> start_client(Party client, NodeId /*node*/) override {
     return connect(client, {});
   }
+  bool has_room_for_client(Party /*client*/) const override { return keeps_clients; }
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& /*command*/,
                                  CommandId /*id*/) override {
     return connect(machine, {});
@@ -72,6 +74,8 @@ class ScriptedMachines : public Machines, MachineFacts, Journal {
 
   std::deque<Peer> peers;  // in the order in which they were opened
   std::set<Party> running;
+  Time time;
+  bool keeps_clients = false;
   std::vector<std::string> log;  // "node-1 is wiped"
 
  private:

@@ -83,6 +83,7 @@ std::string CalmCluster::ask_client(Party node, const std::string& request) {
   wait(timeout, [&] { return output().ends_with('\n'); });
   std::string line(output().substr(0, output().find('\n')));
   kernel_.kill_all(machine);
+  machine.pipes.clear();
   return line;
 }
 

@@ -56,6 +56,32 @@ bool has_one_node_per_term(const std::string& pattern, std::span<const NodeLine>
   return !leaders.empty();
 }
 
+// Returns the part of the line from its verb to its index, as a pattern.
+std::string applied_pattern_of(const std::string& line) {
+  static const LinePattern applies(R"((appl(y|ied|ying|ies)|committ(ed|ing)|execut(e|ed|ing)))"
+                                   R"((.*(index|idx|slot|seq|lsn)| entry| log)?[] =:"#([]+(\d+))",
+                                   kAnyCase);
+  const auto found = applies.groups_in(line);
+  if (found.empty()) return {};
+  return with_varying_words({found.front()->begin(), found.back()->begin()}) + "{index}";
+}
+
+// Returns how often a node prints the index of another, or 0 if their entries ever differ.
+std::size_t shared_indexes(const std::string& pattern, std::span<const NodeLine> lines) {
+  const LogPattern compiled(LogKind::applied, pattern);
+  std::map<std::uint64_t, NodeLine> first;
+  std::set<std::pair<std::uint64_t, Party>> shared;
+  for (const auto& [node, text] : lines) {
+    const auto match = compiled.match(text);
+    if (!match) continue;
+    const NodeLine& earlier =
+        first.emplace(match->number, NodeLine{node, std::string(match->entry)}).first->second;
+    if (earlier.text != match->entry) return 0;
+    if (earlier.node != node) shared.emplace(match->number, node);
+  }
+  return first.size() < 2 ? 0 : shared.size();
+}
+
 }  // namespace
 
 std::vector<NodeLine> telling_lines(std::span<const NodeLine> lines) {
@@ -81,6 +107,21 @@ std::string propose_leads(std::span<const NodeLine> lines) {
         tried.insert(pattern).second && has_one_node_per_term(pattern, lines))
       return pattern;
   return {};
+}
+
+std::string propose_applied(std::span<const NodeLine> lines) {
+  constexpr std::size_t kMostForms = 50;  // each costs a pass over all lines
+  std::set<std::string> tried{""};
+  std::string best;
+  std::size_t most_shared = 0;
+  for (const NodeLine& line : lines) {
+    const std::string start = applied_pattern_of(line.text);
+    if (tried.size() > kMostForms || !tried.insert(start).second) continue;
+    for (const std::string& pattern : {start + "[ :,]+{entry}", start})
+      if (const std::size_t shared = shared_indexes(pattern, lines); shared > most_shared)
+        std::tie(best, most_shared) = std::pair(pattern, shared);
+  }
+  return best;
 }
 
 }  // namespace quorate::sim::program

@@ -141,6 +141,7 @@ class Surveyor {
       measure_failover();
     } catch (const CannotRun&) {  // as when a node spins without its peer, which a sweep will show
     }
+    propose_log_lines();
   }
 
  private:
@@ -473,13 +474,26 @@ class Surveyor {
                   " ms." + (lines.empty() ? "" : " Meanwhile the others printed:"));
       for (const auto& [node, line] : lines) survey_.quote(system_.name_of(node) + "  " + line);
     }
+  }
+
+  void propose_log_lines() const {
+    if (count_of(asked_) == 1) return;
+    JsonObject patterns;
     if (const std::string leads = propose_leads(cluster_.lines);
-        !leads.empty() && !system_.has_log_lines()) {
+        !leads.empty() && !system_.has_log_lines(LogKind::leads)) {
       survey_.say(
-          "If only a node that has itself become leader prints such a line, add this key. "
-          "quorate then checks that no term has two leaders:");
-      survey_.quote(R"("log_lines": )" + json_line(JsonObject{{"leads", leads}}));
+          "If only a node that has itself become leader prints such a line, add `leads`. "
+          "quorate then checks that no term has two leaders.");
+      patterns.push_back({"leads", leads});
     }
+    if (const std::string applied = propose_applied(cluster_.lines);
+        !applied.empty() && !system_.has_log_lines(LogKind::applied)) {
+      survey_.say(
+          "If a node prints such a line for each committed entry, add `applied`. "
+          "quorate then checks that every member catches up.");
+      patterns.push_back({"applied", applied});
+    }
+    if (!patterns.empty()) survey_.quote(R"("log_lines": )" + json_line(patterns));
   }
 
   Survey& survey_;

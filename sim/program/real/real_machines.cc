@@ -5,6 +5,7 @@
 #include <csignal>
 
 #include "sim/harness/world/cannot_run.h"
+#include "sim/program/clients/data_writer.h"
 #include "sim/program/machines/first_start.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/system/drill_keys.h"
@@ -36,8 +37,16 @@ class RealFirstStart final : public FirstStart {
     rack_.start(node, command, command_id(CommandKind::step));
   }
   void kill(Party node) override { rack_.kill(node); }
+  std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override {
+    return channel_of(rack_.connect(client, to), [] {});
+  }
+  std::unique_ptr<Channel> start_client(Party client, NodeId node) override {
+    return channel_of(
+        rack_.start(client, system().client_command(node.value()), command_id(CommandKind::client)),
+        [this, client] { kill(client); });
+  }
   void run_until(Time end) override {
-    while (!has_exit() && now() < end) {
+    while (!must_stop() && now() < end) {
       rack_.wait(end);
       rack_.report(*this);
       if (now() < rivals_start_at_) continue;
@@ -85,7 +94,7 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
   }
   if (system.starts_early) {
     first.start_roles();
-    first.warm_up();
+    first.warm_up([&first] { return write_first_data(first, [] { return false; }); });
   }
   if (!first.reported().failure.empty() && !plan.recorded->has_failed_warm_up)
     throw CannotRun(first.reported().failure);
@@ -185,6 +194,7 @@ void RealMachines::note_end(Party client, TryEnd end) {
 }
 
 void RealMachines::channel_changed(Party machine, bool is_input) {
+  if (!is_warm_ && is_client(machine)) return;
   if (!is_input || !is_client(machine)) return wake(machine);
   clients_.on_answer(machine);
   answered_.insert(machine);

@@ -62,7 +62,7 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
   void channel_changed(Party machine, bool is_input) override;
   std::set<pid_t> held_threads() const override { return calls_.held_threads(); }
 
-  Time now() const { return world_.now(); }
+  Time now() const override { return world_.now(); }
   Time blocked_until(Party from, Party to) const;
   State state_of(Party machine) const;
   void follow_pauses();

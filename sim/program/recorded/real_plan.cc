@@ -373,11 +373,15 @@ bool has_real_form(const System& system, FaultKind kind) {
   return !(is_of_links && system.shares_localhost) && row_of(kind).applies_to_real_programs;
 }
 
-System system_of(const System& system, const Scenario& scenario) {
+System system_of(const System& system, const Scenario& scenario, const RecordedRun& recorded) {
   Plan plan;
   draw_plan(scenario, scenario.seed, plan);
   const System sized = system.resized(plan.world.nodes - plan.world.spares, plan.world.spares,
                                       chosen_in(system.choices, scenario, plan.world.seed));
+  // If a node has failed amid the data, a real one may need a few more writes for that.
+  if (const FirstData& data = recorded.first_data; data.keys > 0)
+    return sized.with_data(
+        {recorded.has_failed_warm_up ? FirstData::kMostKeys : data.keys, data.longest_value});
   return extras_of(scenario).first_start && sized.may_skip_warm_up() ? sized.at_first_start()
                                                                      : sized;
 }

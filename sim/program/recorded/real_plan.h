@@ -58,8 +58,9 @@ struct RealPlan {
 // Returns whether a real run of the system can inject such a fault.
 bool has_real_form(const System& system, FaultKind kind);
 
-// Returns `system` with the node count and the settings of `scenario`, a result of pinned().
-System system_of(const System& system, const Scenario& scenario);
+// Returns `system` with the node count and the settings of `scenario`, a result of pinned(), and
+// with the data of its run.
+System system_of(const System& system, const Scenario& scenario, const RecordedRun& recorded);
 
 // `scenario` must be a result of pinned(), and `system`, `recorded` and `events` must come from its
 // run. `recorded` must outlive the plan. `nth` is the number of the try, from 0.

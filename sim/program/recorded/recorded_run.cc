@@ -34,6 +34,7 @@ std::uint32_t& count_in(CallCounts& counts, const CallClass& call) {
 
 void RunRecorder::warmed_up(const WarmUp& warm_up, const System& system) {
   recorded.first_leaders = warm_up.leaders;
+  recorded.first_data = warm_up.data;
   recorded.has_failed_warm_up = !warm_up.failure.empty();
   for (const std::string& line : warm_up.alarms) known_alarms_.insert(without_digits(line));
   for (const Role& role : system.roles)

@@ -156,6 +156,7 @@ struct RecordedRun {
   LogLines alarms;
   bool has_idled = false;  // the run has reached the quiet period that some seeds end with
   bool has_failed_warm_up = false;
+  FirstData first_data;
   std::vector<std::string> changed_paths;  // see changed_host_paths()
 
   // Returns the machine's first change of `kind` at or after `from`, or null.
@@ -208,6 +209,7 @@ class RunRecorder {
 
 // For sim/support/workers/packing.h.
 void members(auto& each, CallClass& of) { each.all_of(of, of.number, of.object, of.pattern); }
+void members(auto& each, FirstData& of) { each.all_of(of, of.keys, of.longest_value); }
 void members(auto& each, FileDamage& of) {
   each.all_of(of, of.path, of.offset, of.bytes, of.amount, of.words);
 }
@@ -246,7 +248,7 @@ void members(auto& each, RecordedRun::Change& of) {
 void members(auto& each, RecordedRun& of) {
   each.all_of(of, of.first_leaders, of.tries, of.calls, of.opens, of.refusals, of.failed_calls,
               of.holds, of.changes, of.commands, of.lives, of.alarms, of.has_idled,
-              of.has_failed_warm_up, of.changed_paths);
+              of.has_failed_warm_up, of.first_data, of.changed_paths);
 }
 
 }  // namespace quorate::sim::program

@@ -137,8 +137,8 @@ PlainRun plain_run(const ProgramKind& kind, const Scenario& given, std::uint64_t
   const Scenario scenario = with_plainest_faults(
       kind, with_faults_in_time(kind, shrunk_scenario(kind, given, seed, options)));
   Simulated simulated = simulate(kind, scenario);
-  return {scenario, system_of(kind.system(), scenario), std::move(simulated.result),
-          std::move(simulated.recorded)};
+  return {scenario, system_of(kind.system(), scenario, simulated.recorded),
+          std::move(simulated.result), std::move(simulated.recorded)};
 }
 
 bool is_outage(const Violated& violated) { return violated.check == EventuallyServes::kAbout.name; }

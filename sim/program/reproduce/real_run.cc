@@ -19,8 +19,8 @@ namespace {
 
 class RealCluster final : public ProgramCluster {
  public:
-  RealCluster(const System& system, const RealPlan& plan)
-      : ProgramCluster(system), system_(system), plan_(plan) {}
+  RealCluster(const ProgramKind& kind, const System& system, const RealPlan& plan)
+      : ProgramCluster(kind.system()), system_(system), plan_(plan) {}
 
   std::optional<real::RealMachines> machines;
 
@@ -44,9 +44,9 @@ class RealCluster final : public ProgramCluster {
 
 // Returns a packed RealRun, or nothing if another node leads than in the simulated run.
 std::string run_here(const ProgramKind& kind, const RealPlan& plan, bool needs_same_leader) {
-  System system = system_of(kind.system(), plan.scenario);
+  System system = system_of(kind.system(), plan.scenario, *plan.recorded);
   if (system.project) system.project->changed = plan.recorded->changed_paths;
-  auto cluster = std::make_unique<RealCluster>(system, plan);
+  auto cluster = std::make_unique<RealCluster>(kind, system, plan);
   const std::optional<real::RealMachines>& machines = cluster->machines;
   Runner runner(kind, std::move(cluster));
   runner.begin(plan.scenario, plan.scenario.seed, {.records_events = true});

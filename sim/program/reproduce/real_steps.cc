@@ -249,6 +249,7 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
     steps.push_back(
         "wait until the system serves" +
         (leaders.empty() ? "" : " (here " + system.name_of(leaders.back().value()) + " leads)") +
+        (system.first_data.keys > 0 ? ", write " + system.first_data.words() : "") +
         ", and sync all disks");
   }
   if (std::ranges::count(run.scenario.faults, FaultKind::upgrade, &FaultEntry::fault) > 0)

@@ -525,6 +525,7 @@ std::string obstacle_to_script(const PlainRun& run) {
   if (!run.result.violated()) return "the run has no failure";
   if (run.system.nodes.size() > 1) return "the failure needs several machines";
   if (run.system.has_containers()) return "the programs are in images";
+  if (run.system.first_data.keys > 0) return "the run begins with " + run.system.first_data.words();
   if (run.recorded.lives.empty()) return "the node has never started";
   const RecordedRun::End* const end = fatal_end_of(run);
   if (end != nullptr && end->is_of_child) return "a script can't see the crash of a child process";

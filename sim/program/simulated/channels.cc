@@ -12,12 +12,12 @@ namespace {
 
 class SocketChannel final : public Channel {
  public:
-  SocketChannel(KernelRun& run, Party client, const Endpoint& to)
-      : run_(run), number_(network().open(client, false, true).number) {
+  SocketChannel(KernelNow kernel, Party client, const Endpoint& to)
+      : kernel_(std::move(kernel)), number_(network().open(client, false, true).number) {
     // An answer stays in the socket until it is whole, so the buffer is as large as it can be.
     socket().options[{SOL_SOCKET, SO_RCVBUF}] = std::string(sizeof(int), '\x7f');
     network().connect(socket(), to);
-    for (const auto& [party, machine] : run.kernel_now().machines)
+    for (const auto& [party, machine] : kernel_().machines)
       if (!is_client(party)) starts_[NodeId(party)] = machine.starts;
   }
 
@@ -33,25 +33,25 @@ class SocketChannel final : public Channel {
     const Socket& own = socket();
     if (!own.is_read_shut) return State::open;
     if (own.state != Socket::State::open || is_client(own.remote_machine)) return State::broken;
-    const Machine& node = run_.machine_now(own.remote_machine);
+    const Machine& node = kernel_().machines.at(own.remote_machine);
     const bool has_crashed = node.starts != starts_[NodeId(node.party)] || node.processes.empty();
     return has_crashed ? State::broken : State::closed;
   }
   void close() override { network().close(socket()); }
 
  private:
-  Network& network() const { return run_.kernel_now().network; }
+  Network& network() const { return kernel_().network; }
   Socket& socket() const { return network()[number_]; }
 
-  KernelRun& run_;
+  KernelNow kernel_;
   SocketNumber number_;
   PerNode<int> starts_{};  // Machine::starts, when it connected
 };
 
 class PipeChannel final : public Channel {
  public:
-  PipeChannel(KernelRun& run, Party machine, const Started& command)
-      : run_(run), party_(machine), command_(command) {}
+  PipeChannel(KernelNow kernel, Party machine, const Started& command)
+      : kernel_(std::move(kernel)), party_(machine), command_(command) {}
 
   std::size_t send(std::string_view bytes) override {
     Pipe& input = machine().pipes.at(command_.input);
@@ -70,29 +70,34 @@ class PipeChannel final : public Channel {
     output().bytes.consume(count);
   }
   State state() const override { return output().writers > 0 ? State::open : State::closed; }
-  void close() override { run_.kernel_now().kill_all(machine()); }
+  void close() override {
+    kernel_().kill_command(machine(), id_);
+    machine().pipes.erase(command_.input);
+    machine().pipes.erase(command_.output);
+  }
 
  private:
-  Machine& machine() const { return run_.machine_now(party_); }
+  Machine& machine() const { return kernel_().machines.at(party_); }
   Pipe& output() const { return machine().pipes.at(command_.output); }
   void tell_of(Pipe& pipe) {
     ++pipe.news;
-    run_.kernel_now().agenda.stir(party_);
+    kernel_().agenda.stir(party_);
   }
 
-  KernelRun& run_;
+  KernelNow kernel_;
   Party party_;
   Started command_;
+  CommandId id_ = machine().processes.at(command_.pid).command;
 };
 
 }  // namespace
 
-std::unique_ptr<Channel> socket_channel(KernelRun& run, Party client, const Endpoint& to) {
-  return std::make_unique<SocketChannel>(run, client, to);
+std::unique_ptr<Channel> socket_channel(KernelNow kernel, Party client, const Endpoint& to) {
+  return std::make_unique<SocketChannel>(std::move(kernel), client, to);
 }
 
-std::unique_ptr<Channel> pipe_channel(KernelRun& run, Party machine, const Started& command) {
-  return std::make_unique<PipeChannel>(run, machine, command);
+std::unique_ptr<Channel> pipe_channel(KernelNow kernel, Party machine, const Started& command) {
+  return std::make_unique<PipeChannel>(std::move(kernel), machine, command);
 }
 
 }  // namespace quorate::sim::program

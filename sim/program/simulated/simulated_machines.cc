@@ -86,7 +86,7 @@ void SimulatedMachines::start_node(NodeId node, const std::vector<SystemCommand>
 }
 
 std::unique_ptr<Channel> SimulatedMachines::start_client(Party client, NodeId node) {
-  return pipe_channel(run_, client, bed_.start_client(kernel(), client, node.value()));
+  return pipe_channel(kernel_now_, client, bed_.start_client(kernel(), client, node.value()));
 }
 
 std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCommand& command,
@@ -94,17 +94,11 @@ std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCom
   observer_.remember_files_of_tests(bed_, machine, id);
   if (run_.recorder != nullptr) run_.recorder->started(run_.world.now(), machine, command, id);
   const Started started = bed_.start_own(kernel(), machine, command, id);
-  return started.output == 0 ? nullptr : pipe_channel(run_, machine, started);
+  return started.output == 0 ? nullptr : pipe_channel(kernel_now_, machine, started);
 }
 
 void SimulatedMachines::restart_command(NodeId node, const SystemCommand& command, CommandId id) {
-  Machine& machine = run_.machine_now(node.value());
-  for (auto& [pid, process] : machine.processes) {
-    if (process.command != id) continue;
-    process.is_main = process.is_heir = false;
-    kernel().end_process(machine, process, SIGKILL);
-  }
-  Kernel::bury(machine);
+  kernel().kill_command(run_.machine_now(node.value()), id);
   bed_.start_own(kernel(), node.value(), command, id);
 }
 
@@ -116,7 +110,7 @@ void SimulatedMachines::kill(Party machine) {
 // ---- network
 
 std::unique_ptr<Channel> SimulatedMachines::connect(Party client, const Endpoint& to) {
-  return socket_channel(run_, client, to);
+  return socket_channel(kernel_now_, client, to);
 }
 
 bool SimulatedMachines::is_trying_network(Party machine) {

@@ -1,6 +1,7 @@
 // Machines on the simulated Linux. This class joins a kernel to the world of one run.
 #pragma once
 
+#include "sim/program/simulated/channels.h"
 #include "sim/program/simulated/run_disks.h"
 #include "sim/program/simulated/run_links.h"
 #include "sim/program/simulated/simulated_facts.h"
@@ -28,12 +29,16 @@ class SimulatedMachines final : public Machines {
   const MachineFacts& facts() const override { return facts_; }
   Journal& journal() override { return journal_; }
 
+  Time now() const override { return run_.world.now(); }
   void arm() override;
   void run_due() override;
   void wake(Party machine) override { kernel().agenda.stir(machine); }
 
   void start_node(NodeId node, const std::vector<SystemCommand>& commands) override;
   std::unique_ptr<Channel> start_client(Party client, NodeId node) override;
+  bool has_room_for_client(Party client) const override {
+    return bed_.has_room_for_client(kernel_now_(), client);
+  }
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                  CommandId id) override;
   void restart_command(NodeId node, const SystemCommand& command, CommandId id) override;
@@ -50,6 +55,7 @@ class SimulatedMachines final : public Machines {
 
   Testbed& bed_;
   KernelRun run_;
+  const KernelNow kernel_now_ = [this]() -> Kernel& { return kernel(); };
   RunTrace trace_;
   RunProcessors processors_{run_};
   RunLinks links_{run_, trace_, processors_};

@@ -1,14 +1,20 @@
 #include "sim/program/simulated/testbed.h"
 
+#include <sys/syscall.h>
+
 #include <algorithm>
 
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/kernel/build_id.h"
 #include "sim/linux/kernel/fresh_disk.h"
+#include "sim/linux/kernel/loader.h"
 #include "sim/linux/scheduler/scheduler.h"
+#include "sim/program/clients/data_writer.h"
 #include "sim/program/machines/first_start.h"
 #include "sim/program/output/command_kinds.h"
+#include "sim/program/simulated/channels.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/workers/call_site.h"
 
 namespace quorate::sim::program {
@@ -58,10 +64,21 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
     return std::move(lines_);
   }
 
+  // The bytes count, too, since some stores write all their data anew for each request.
+  FirstData write_data() {
+    constexpr std::uint64_t kMostWork = 250'000;  // a few seconds
+    constexpr std::uint64_t kBytesPerCall = 1024;
+    const std::uint64_t last =
+        work_in(kernel_) + kMostWork / combinations_of(system().choices).size();
+    watches_calls = system().first_data.keys > 0;
+    return write_first_data(
+        *this, [&] { return work_in(kernel_) + bytes_written_ / kBytesPerCall > last; });
+  }
+
  private:
   void keep_line(Party machine, CommandId command, std::string_view process,
                  std::string_view line) {
-    if (!line.empty())
+    if (!line.empty() && !is_client(machine))
       lines_.push_back({now(), machine, command, std::string(process), std::string(line)});
   }
 
@@ -84,6 +101,18 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
     FirstStart::asserted(machine, process, line);
   }
   void sent(Party from, Party to, std::size_t /*size*/) override { transmitted(from, to); }
+  void called(const Call& /*call*/, long number, long result) override {
+    for (const long one :
+         {SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_sendto, SYS_sendmsg})
+      if (number == one && result > 0) bytes_written_ += result;
+  }
+
+  std::unique_ptr<Channel> connect(Party client, const Endpoint& to) override {
+    return socket_channel(kernel_now_, client, to);
+  }
+  std::unique_ptr<Channel> start_client(Party client, NodeId node) override {
+    return pipe_channel(kernel_now_, client, bed_.start_client(kernel_, client, node.value()));
+  }
 
   Time now() const override { return kernel_.now(); }
   void start_node(Party node, const std::vector<SystemCommand>& commands) override {
@@ -94,11 +123,11 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   }
   void kill(Party node) override { kernel_.kill_all(kernel_.machines.at(node)); }
   void run_until(Time end) override {
-    while (!has_exit() && kernel_.agenda.next_at() <= end) {
+    while (!must_stop() && kernel_.agenda.next_at() <= end) {
       step(kernel_);
       call_site->at_us = now().us();
     }
-    if (!has_exit()) kernel_.agenda.now = end;
+    if (!must_stop()) kernel_.agenda.now = end;
   }
   void settle() override {
     const Time end = now();
@@ -114,7 +143,9 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
 
   Testbed& bed_;
   Kernel& kernel_;
+  const KernelNow kernel_now_ = [this]() -> Kernel& { return kernel_; };
   std::vector<EarlyLine> lines_;
+  std::uint64_t bytes_written_ = 0;
 };
 
 void empty_folder(Kernel& kernel, Machine& machine, InodeId folder) {
@@ -182,6 +213,19 @@ Kernel Testbed::begin_run() {
   return kernel;
 }
 
+void Testbed::check_room_for_run() {
+  for (std::map<std::uint64_t, Address> loops;;) {
+    try {
+      Kernel kernel = begin_run();
+      kernel.counting_loops.insert(loops.begin(), loops.end());
+      SimulatedFirstStart machines(*this, kernel);
+      return program::check_room_for_run(machines, warm_up_.data);
+    } catch (const CountingLoop& loop) {
+      loops[loop.slice] = loop.address;
+    }
+  }
+}
+
 Kernel Testbed::make_warm_kernel() {
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
@@ -230,7 +274,7 @@ void Testbed::set_up(Kernel& kernel) {
   }
   if (system.starts_early) {
     first.start_roles();
-    first.warm_up();
+    first.warm_up([&first] { return first.write_data(); });
   }
   for (auto& [party, machine] : kernel.machines) machine.disk.sync_all(kernel.now());
   warm_up_ = first.reported();
@@ -283,11 +327,41 @@ Started Testbed::start_own(Kernel& kernel, Party party, const SystemCommand& com
   return launcher_.start(kernel, machine, command_on(system, party, command, id.is_of_node()), id);
 }
 
+// A process image depends on its pid, so the program for each node always gets the same one.
 Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
-  Machine& machine = fresh_client(kernel, client);
+  const bool has_others =
+      kernel.machines.contains(client) && !kernel.machines.at(client).pipes.empty();
+  Machine& machine = has_others ? kernel.machines.at(client) : fresh_client(kernel, client);
+  const int nth = node == 0 ? 0 : static_cast<int>(node) - 1;
+  const int last_reserved =
+      Kernel::kFirstPid + (node == 0 ? 0 : static_cast<int>(system.nodes.size()) - 1);
+  const int last_pid = std::exchange(machine.last_pid, Kernel::kFirstPid + nth - 1);
   const SystemCommand command = system.client_command(node);
-  return launcher_.start(kernel, machine, command_on(system, client, command),
-                         command_id(CommandKind::client), node);
+  const Started started = launcher_.start(kernel, machine, command_on(system, client, command),
+                                          command_id(CommandKind::client, nth), node);
+  machine.last_pid = std::max(last_pid, last_reserved);
+  return started;
+}
+
+// A client may count on an empty machine, for a lock file or for the port of its replies.
+bool Testbed::has_room_for_client(Kernel& kernel, Party client) const {
+  constexpr std::size_t kSpareWindows = 4;  // without one, a process is much slower
+  constexpr std::uint16_t kFirstEphemeralPort = 32'768;
+  Machine& machine = kernel.machines.at(client);
+  for (InodeId id = client_disk_.end(); id < machine.disk.end(); ++id)
+    if (const Inode& file = machine.disk.at(id);
+        file.links > 0 && file.under == nullptr &&
+        !contains_any(machine.disk.path_of(id), {"/__pycache__", "/tmp/hsperfdata_"}))
+      return false;
+  for (auto& [number, file] : machine.files) {
+    const auto* const end = file.as<SocketEnd>();
+    if (end == nullptr) continue;
+    const Socket& socket = kernel.network[end->socket];
+    if (socket.state == Socket::State::listening ||
+        (socket.local.port != 0 && (!socket.is_stream || socket.local.port < kFirstEphemeralPort)))
+      return false;
+  }
+  return machine.locks.empty() && free_windows(kernel, machine).size() > kSpareWindows;
 }
 
 std::vector<std::string> Testbed::build_ids(const Kernel& kernel) const {

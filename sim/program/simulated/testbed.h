@@ -36,6 +36,8 @@ class Testbed {
   // Runs the set-up and the warm-up on the first call, and returns their cost, as work_in() counts
   // it. Requires that no kernel of a run exists.
   std::uint64_t prepare();
+  // Throws unless the data of the warm-up leaves room for the requests of a run. Requires the same.
+  void check_room_for_run();
 
   // Returns the kernel at time 0, which still needs Kernel::attach(). Its nodes run if the system
   // starts early. Requires that the previous run's kernel is gone.
@@ -51,8 +53,9 @@ class Testbed {
   InodeId first_new_file(Party machine) const {
     return is_client(machine) ? client_disk_.end() : first_new_files_.at(machine);
   }
-  // Starts System::client on a fresh machine. `node` is the value of {node}, or 0.
+  // These two are as in ClientAccess. `node` is the value of {node}, or 0.
   Started start_client(Kernel& kernel, Party client, Party node);
+  bool has_room_for_client(Kernel& kernel, Party client) const;
   // Starts any other command. On a client's machine, the processes and the disk are reset first.
   Started start_own(Kernel& kernel, Party party, const SystemCommand& command, CommandId id);
   // Returns "ID PATH" for each program that was started or runs now, and for each of their

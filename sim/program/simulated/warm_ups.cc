@@ -35,6 +35,39 @@ WarmUps::Chosen WarmUps::choose(std::uint64_t number) {
   return {testbed(0), failures_.at(number)};
 }
 
+// A node that ends amid the data may just have run out of slots. But if it takes as many short
+// values, its end is a bug, which the run reports.
+WarmUps::Chosen WarmUps::choose_with_data(std::int64_t longest_value) {
+  if (system_.skips_warm_up || !system_.why_no_data().empty()) return choose(0);
+  if (system_.max_value_bytes > 0) longest_value = system_.max_value_bytes;
+  WithData& large = with_data(longest_value);
+  if (large.problem.empty()) return {*large.testbed, {}};
+  WithData& small = with_data(std::min(longest_value, FirstData::kShortestValue));
+  if (!small.problem.empty())
+    return {choose(0).testbed, "the run could not begin with data: " + small.problem};
+  if (!large.testbed->warm_up().failure.empty()) return {*large.testbed, {}};
+  return {*small.testbed, "the run could begin only with short values: " + large.problem};
+}
+
+WarmUps::WithData& WarmUps::with_data(std::int64_t longest_value) {
+  if (with_data_.contains(longest_value)) return with_data_.at(longest_value);
+  WithData& made = with_data_[longest_value];
+  made.system = system_.with_data({FirstData::kMostKeys, longest_value});
+  Testbed& bed = made.testbed.emplace(made.system, launcher_, mechanics_, has_distinct_pids_);
+  try {
+    bed.prepare();
+    made.problem = bed.warm_up().failure;
+    if (made.problem.empty()) bed.check_room_for_run();
+  } catch (const CannotRunAny&) {
+    with_data_.erase(longest_value);
+    throw;
+  } catch (const CannotRun& why) {
+    made.problem = why.what();
+  }
+  made.problem = made.problem.substr(0, made.problem.find('\n'));
+  return made;
+}
+
 bool WarmUps::is_prepared(std::uint64_t number) try {
   if (failures_.contains(number)) return false;
   testbed(number).prepare();

@@ -33,8 +33,17 @@ class WarmUps {
   // Requires that no kernel of a run exists. Throws CannotRun if a step of warm-up 0 fails, or if
   // a node can't start at all. Any other end of a node is left for the run to report.
   Chosen choose(std::uint64_t number);
+  // Like choose(), but for kWarmUpWithData. No value is longer than `longest_value`.
+  Chosen choose_with_data(std::int64_t longest_value);
 
  private:
+  struct WithData {
+    System system;
+    std::optional<Testbed> testbed = {};
+    std::string problem = {};  // empty if the system has taken the data
+  };
+
+  WithData& with_data(std::int64_t longest_value);
   Testbed& testbed(std::uint64_t number);
   std::uint64_t affordable_count();
   bool is_prepared(std::uint64_t number);
@@ -46,6 +55,7 @@ class WarmUps {
   bool has_distinct_pids_;
   std::map<std::uint64_t, Testbed> testbeds_;
   std::map<std::uint64_t, std::string> failures_;  // the remarks on warm-ups that have failed
+  std::map<std::int64_t, WithData> with_data_;     // by the longest value
 };
 
 }  // namespace quorate::sim::program

@@ -70,8 +70,6 @@ LogPattern::LogPattern(LogKind kind, std::string_view pattern)
     problem_ = "this is not a POSIX extended regular expression: " + why;
   else if (number_.empty())
     problem_ = std::string("this needs the placeholder {") + name_of_number() + '}';
-  else if (kind == LogKind::applied && entry_.empty())
-    problem_ = "this needs the placeholder {entry}";
 }
 
 void LogPattern::add_placeholder(std::string_view placeholder, std::string& expression) {
@@ -124,7 +122,7 @@ std::optional<LogPattern::Match> LogPattern::match(const std::string& line) cons
       digits.starts_with("0x") ? parse_number<std::uint64_t>(digits.substr(2), 16)
                                : parse_number<std::uint64_t>(digits);
   const std::optional<std::string_view> entry = text_of(entry_);
-  if (!number || (kind_ == LogKind::applied && !entry)) return {};
+  if (!number || (!entry_.empty() && !entry)) return {};
   return Match{*found.front(), *number, entry.value_or(""), text_of(group_).value_or("")};
 }
 

@@ -23,6 +23,7 @@ TEST_CASE("log pattern: placeholders pick their fields, whatever groups stand ar
   CHECK(fields(leads, R"(\[{group}\] \{{term}\})", "[shard-2] {9}") == "9||shard-2");
   CHECK(fields(applied, "apply {index}: {entry}", "apply 5: SET a 1") == "5|SET a 1|");
   CHECK(fields(applied, "apply {index}: {entry}", "apply 5: ") == "5||");
+  CHECK(fields(applied, "apply {index}", "apply 5: SET a 1") == "5||");
   CHECK(fields(applied, R"({entry:(\w){2}}\w* at {index})", "abcd at 5 in 3 ms") == "5|ab|");
 }
 
@@ -50,7 +51,6 @@ TEST_CASE("log pattern: each mistake is named") {
     return LogPattern(kind, text).problem().find(cause) != std::string::npos;
   };
   CHECK(names(leads, "", "needs the placeholder {term}"));
-  CHECK(names(applied, "apply {index}", "needs the placeholder {entry}"));
   CHECK(names(leads, "{term} {entry}", R"(no placeholder "entry")"));
   CHECK(names(leads, "{term:.*}", "takes no expression"));
   CHECK(names(leads, "[term {term}]", "set of characters"));

@@ -38,7 +38,8 @@ std::vector<Field<Scenario>> scenario_keys_of_programs() {
                 "whether a client ends the run by reading the written keys and a missing one"),
           inside<Scenario>(
               field("checks_each_node", &ScenarioExtras::checks_each_node, of_kind(ShapeKind::flag),
-                    "whether a client ends the run by writing at each node that has taken writes"),
+                    "whether the run ends with checks of each node: that it still takes writes, "
+                    "and that it applies new entries"),
               extras),
           inside<Scenario>(field("drill", &ScenarioExtras::drill, text(0, kUnlimited),
                                  "breaks the system on purpose: `cut_off` or `data_loss`"),
@@ -97,6 +98,8 @@ std::string ProgramFormat::why_ignored(std::string_view key, const Scenario& sce
     return "slow calls could break `answers_within_ms`";
   if (key == "cluster.first_start" && !system_.may_skip_warm_up())
     return system_.starts_early ? system_.why_always_warm : "the system has no warm-up";
+  if (key == "cluster.warm_up" && scenario.cluster.warm_up == kWarmUpWithData)
+    return system_.why_no_data();
   if (key == "cluster.spares" && system_.most_spares == 0) return "the system has no `spares`";
   if ((key == "network.lost_percent" || key == "network.late_percent" ||
        key == "network.twice_percent") &&

@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/system/placeholders.h"
@@ -63,6 +64,20 @@ System System::at_first_start() const {
   cold.starts_early = false;
   cold.skips_warm_up = true;
   return cold;
+}
+
+std::string System::why_no_data() const {
+  if (!has_client() || !has_registers()) return "the system has no client of registers";
+  if (max_writes < 2 * FirstData::kMostKeys) return "`max_writes` is below 2,000";
+  return {};
+}
+
+System System::with_data(FirstData data) const {
+  System loaded = *this;
+  loaded.first_data = data;
+  if (!std::exchange(loaded.starts_early, true))
+    loaded.why_always_warm = "the run begins with data";
+  return loaded;
 }
 
 std::set<std::string> hints_for(const System& system, const std::string& report) {

@@ -22,6 +22,7 @@
 #include "sim/linux/interface/system_command.h"
 #include "sim/program/system/choices.h"
 #include "sim/program/system/drill_keys.h"
+#include "sim/program/system/first_data.h"
 #include "sim/program/system/http.h"
 #include "sim/program/system/log_pattern.h"
 #include "sim/program/system/system_secrets.h"
@@ -177,6 +178,7 @@ struct System {
   // Why no run may skip the warm-up; empty if some may.
   std::string why_always_warm;
   bool skips_warm_up = false;               // this is a result of at_first_start()
+  FirstData first_data;                     // without keys, unless this is a result of with_data()
   std::set<std::string> warnings;           // for the file's author, a sentence each
   std::set<std::string> hints;              // shown only if the system does not work
   std::set<std::string> hints_on_versions;  // see hints_for()
@@ -189,6 +191,10 @@ struct System {
   bool may_skip_warm_up() const { return starts_early && why_always_warm.empty(); }
   // Returns this system without its warm-up. Requires may_skip_warm_up().
   System at_first_start() const;
+  // Returns why no run can begin with data, or an empty string.
+  std::string why_no_data() const;
+  // Returns this system with a warm-up that writes `data`.
+  System with_data(FirstData data) const;
   std::string name_of(Party machine) const { return host_name_of(machine, roles); }
   // Returns the name by which the machine calls itself.
   std::string own_name_of(Party machine) const;

@@ -1,0 +1,18 @@
+// Writes System::first_data at the end of a warm-up, through the system's own client.
+//
+// Both functions throw CannotRun if the system does not take the writes.
+#pragma once
+
+#include "sim/program/machines/first_start.h"
+
+namespace quorate::sim::program {
+
+// Writes until all is stored, `is_enough` returns true, or a node has failed. The replicas then get
+// time to catch up. Returns what was written.
+FirstData write_first_data(FirstStart& machines, const std::function<bool()>& is_enough);
+
+// Checks that the keys of a run are still free, and that there is room for its writes. It fills
+// that room, so the machines are of no further use.
+void check_room_for_run(FirstStart& machines, const FirstData& stored);
+
+}  // namespace quorate::sim::program
