@@ -53,6 +53,8 @@ struct ShortStory {
   bool is_partly_shrunk = false;             // a limit or an interrupt has ended the shrink
   std::vector<std::string> conditions = {};  // the run's unusual settings: "syncs take up to 9 ms"
   std::uint64_t faults = 0;                  // how many were injected before the violation
+  std::uint64_t named_rows = 0;  // the first ranks are the events that the sentence names
+  std::string anomaly = {};      // set if the sentence names it more exactly than its group does
 };
 
 }  // namespace quorate::reports

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "sim/support/text/words.h"
+
 namespace quorate::reports {
 
 namespace {
@@ -79,6 +81,13 @@ std::string abbreviated(std::string_view value, std::span<const std::string_view
   for (const std::string_view other : all)
     if (other != value && excerpt.also_fits(other)) excerpt.show_around(difference(other));
   return excerpt.text();
+}
+
+std::string telling_size(std::string_view value, std::span<const std::string_view, 2> both) {
+  const auto [lesser, greater] = std::minmax(both[0], both[1]);
+  return lesser.ends_with('.') && greater.starts_with(lesser)
+             ? " (" + counted(value.size(), "byte") + ')'
+             : "";
 }
 
 }  // namespace quorate::reports

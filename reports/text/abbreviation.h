@@ -14,4 +14,8 @@ namespace quorate::reports {
 std::string abbreviated(std::string_view value, std::span<const std::string_view> all,
                         std::size_t width);
 
+// Returns " (6,135 bytes)" if one of the two values is the other, cut off within its padding. A
+// screen omits that padding, so they would look alike. Otherwise returns an empty string.
+std::string telling_size(std::string_view value, std::span<const std::string_view, 2> both);
+
 }  // namespace quorate::reports

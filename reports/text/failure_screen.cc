@@ -5,10 +5,12 @@
 
 #include "reports/model/summary.h"
 #include "reports/text/violation_text.h"
+#include "sim/support/endings/symbolizer.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
+#include "sim/support/text/wording.h"
 
 namespace quorate::reports {
 
@@ -41,6 +43,22 @@ std::vector<std::string> own_frame_lines(const sim::endings::Finding& finding) {
   return lines;
 }
 
+// Returns "trim at log.cc:12 < compact at log.cc:40 < run < main". The innermost frames are often
+// mere wrappers, so many short names say more than a few whole frames.
+std::string chain_of(const std::vector<std::string>& stack) {
+  constexpr std::size_t kFramesWithLines = 3;
+  std::vector<std::string> names;
+  for (const std::string& frame : stack) {
+    if (frame.starts_with("(compile ")) return sim::join(names, " < ") + ' ' + frame;
+    const std::size_t end = std::min(frame.rfind(" at "), frame.size());
+    std::string name = frame.substr(0, end);
+    if ((name.ends_with(')') || name.ends_with(") const")) && name.find(" (") == name.npos)
+      name = sim::endings::bare_function(name);
+    names.push_back(name + (names.size() < kFramesWithLines ? frame.substr(end) : ""));
+  }
+  return sim::join(names, " < ");
+}
+
 // Returns the clue with its innermost frame. If both do not fit, the words are cut first.
 std::string brief_words(const Clue& clue, std::size_t columns) {
   const std::string frame = clue.stack.empty() ? "" : ": " + clue.stack.front();
@@ -49,29 +67,27 @@ std::string brief_words(const Clue& clue, std::size_t columns) {
 
 // Returns where the run has crashed, hangs or races, or the transactions that have no order.
 Screen clue_lines(const ShortStory& story, std::size_t columns) {
-  constexpr std::size_t kMostFrames = 4, kFramesOfThread = 2, kEnoughLines = 5, kMostClueLines = 12;
+  constexpr std::size_t kLinesOfCrash = 4, kLinesOfThread = 3, kEnoughLines = 5,
+                        kMostClueLines = 12;
   // Each further clue gets one line, since the first may be mere victims.
   constexpr std::size_t kBriefLines = 4;
   Screen lines(columns);
   // The innermost frames are often those of a library, and would take all the room.
   const std::vector<std::string> own = own_frame_lines(story.finding);
-  for (const std::string& frame : own.empty() ? story.stack : own)
-    lines.row(frame.starts_with("(compile ") ? "  " : "  in ", frame);
-  lines.truncate(kMostFrames);
+  lines.row("  in ", chain_of(own.empty() ? story.stack : own), kLinesOfCrash);
   lines.wrap("  ", symbols_advice(story.stack));
   for (const std::vector<Clue>* const threads : {&story.holds, &story.waits})
     for (const Clue& thread : *threads) {
       if (lines.size() >= kEnoughLines) {
         // Any of the threads that wait for a lock may be the one that also holds it.
         if (thread.waits_for_lock && !thread.stack.empty() && lines.size() < kMostClueLines)
-          lines.row("  another waits in ", thread.stack.front());
+          lines.row("  another waits in ", chain_of(thread.stack));
         else if (lines.size() < kEnoughLines + kBriefLines)
           lines.row("  ", brief_words(thread, columns - 2));
         continue;
       }
       lines.wrap("  ", thread.words);
-      for (std::size_t i = 0; i < std::min(thread.stack.size(), kFramesOfThread); ++i)
-        lines.row("    ", thread.stack[i]);
+      lines.row("    ", chain_of(thread.stack), kLinesOfThread);
     }
   for (std::size_t i = 0; i < story.cycle.size() && lines.size() < kMostClueLines; ++i) {
     const CycleStep& step = story.cycle[i];
@@ -110,17 +126,10 @@ Screen event_lines(const std::vector<ShortStory::Row>& rows, std::uint64_t fault
 
 Screen events_that_fit(const ShortStory& story, std::size_t most_lines, std::size_t columns) {
   std::vector<ShortStory::Row> rows = story.rows;
-  while (rows.size() > kFewestRows && event_lines(rows, story.faults, columns).size() > most_lines)
+  const std::size_t fewest = std::max<std::size_t>(kFewestRows, story.named_rows + 2);
+  while (rows.size() > fewest && event_lines(rows, story.faults, columns).size() > most_lines)
     rows.erase(std::ranges::max_element(rows, {}, &ShortStory::Row::rank));
   return event_lines(rows, story.faults, columns);
-}
-
-// Cuts the text within the quotes, so that the count after them stays.
-std::string fitted_quote(const std::string& last_line, std::size_t columns) {
-  const std::size_t end = std::min(last_line.rfind('"'), last_line.size());
-  const std::string count = last_line.substr(end);
-  return fitted("last: " + last_line.substr(0, end), columns - std::min(columns, count.size())) +
-         count;
 }
 
 Screen last_lines_of(const Violation& violation, std::size_t most_lines, std::size_t columns) {
@@ -132,7 +141,7 @@ Screen last_lines_of(const Violation& violation, std::size_t most_lines, std::si
 }
 
 std::string remark_on_shrinking(const ShortStory& story, std::uint64_t original_seed) {
-  if (story.shrunk_to.empty()) return {};
+  if (story.shrunk_to.empty()) return story.is_partly_shrunk ? " (not shrunk)" : "";
   return (story.is_partly_shrunk ? " (partly shrunk to " : " (shrunk to ") +
          printable(story.shrunk_to) +
          (story.seed == original_seed ? "" : ", with seed " + std::to_string(story.seed)) + ')';
@@ -155,10 +164,11 @@ Screen node_lines(const std::vector<ShortStory::Node>& nodes, std::size_t column
     const std::string facts =
         cell(node, &Node::state) + cell(node, &Node::status) + cell(node, &Node::value);
     const std::size_t indent = std::min(columns_of(name), columns), room = columns - indent;
-    const std::string last = node.last_line.empty() ? "" : fitted_quote(node.last_line, room);
+    const std::string last =
+        node.last_line.empty() ? "" : "last: " + sim::reading::both_ends(node.last_line, 2 * room);
     const bool fits_beside = columns_of(facts + last) <= room;
     lines.wrap(name, sim::trimmed(fits_beside ? facts + last : facts));
-    if (!fits_beside) lines.row(std::string(indent, ' '), last);
+    if (!fits_beside) lines.wrap(std::string(indent, ' '), last);
   }
   return lines;
 }
@@ -187,7 +197,7 @@ std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
 
 void add_next_steps(const ReplayResult& run, Screen& to) {
   const ShortStory story = story_to_show(run);
-  to.wrap("with", sim::join(story.conditions, ", "));
+  to.wrap(story.shrunk_to.empty() ? "run has" : "with", sim::join(story.conditions, ", "));
   to.wrap("advice", story.advice);
   if (const std::size_t others = run.violations.size() - 1; others > 0)
     to.wrap("also",

@@ -13,7 +13,7 @@ namespace quorate::reports {
 // The width of the labels below a story, such as "replay".
 inline constexpr std::size_t kLabelColumns = 9;
 
-// Returns the table of nodes. A last line that does not fit beside its node gets one row below it.
+// Returns the table of nodes. A last line that does not fit beside its node is wrapped below it.
 Screen node_lines(const std::vector<ShortStory::Node>& nodes, std::size_t columns);
 
 // Returns the headline, the violation, its story (the events that led to it), a line for each node,

@@ -35,6 +35,7 @@ class AlwaysAppliedAlike : public Check {
     Violated differs = violation("command {} is {} on {} and {} on {}", done.index,
                                  shown(done.command), done.node, shown(first.text), first.by);
     differs.subject = first.text;
+    differs.events = {{first.by, shown(first.text)}, {done.node, shown(done.command)}};
     verdict().violate(std::move(differs));
   }
 

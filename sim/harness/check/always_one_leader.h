@@ -31,8 +31,9 @@ class AlwaysOneLeader : public Check {
     const Claim& first = claims_.try_emplace({std::string(log), leads.term}, claim).first->second;
     if (first.node == leads.node) return;
     if (line.empty())
-      violate("{} leads term {}, but {} is the leader of that term", leads.node, leads.term,
-              first.node);
+      violate_by_elections(violation("{} leads term {}, but {} is the leader of that term",
+                                     leads.node, leads.term, first.node),
+                           leads.term);
     else
       violate_by_lines("two leaders in one term", format("two nodes lead in term {}", leads.term),
                        first.node, first.line, leads.node, line);

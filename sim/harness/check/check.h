@@ -73,14 +73,22 @@ class Check {
                                                      NodeId first, std::string_view first_line,
                                                      NodeId second,
                                                      std::string_view second_line) const {
-    verdict_->violate({.check = about_->name,
-                       .clause = about_->clause,
-                       .sentence = format(R"({}: {} printed "{}", and then {} printed "{}")", what,
-                                          first, reports::printable(first_line), second,
-                                          reports::printable(second_line)),
-                       .at = now(),
-                       .anomaly = anomaly,
-                       .nodes = bit(first) | bit(second)});
+    verdict_->violate(
+        {.check = about_->name,
+         .clause = about_->clause,
+         .sentence =
+             format(R"({}: {} printed "{}", and then {} printed "{}")", what, first,
+                    reports::printable(first_line), second, reports::printable(second_line)),
+         .at = now(),
+         .anomaly = anomaly,
+         .nodes = bit(first) | bit(second),
+         .events = {{first, std::string(first_line)}, {second, std::string(second_line)}}});
+  }
+  // Reports `violated`, which is about the elections of its nodes in `term`.
+  [[gnu::cold, gnu::noinline]] void violate_by_elections(Violated violated,
+                                                         std::uint64_t term) const {
+    for (const NodeId node : EachOf{violated.nodes}) violated.events.push_back({node, {}, term});
+    verdict_->violate(std::move(violated));
   }
   // A violation that lets the run go on (verdict.h).
   // NOLINTNEXTLINE(performance-unnecessary-value-param)

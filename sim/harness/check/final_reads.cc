@@ -269,7 +269,9 @@ void FinalReads::compare() {
 Violated FinalReads::disagreement(std::size_t first) const {
   const std::string_view both[] = {answers_[first], answers_[first + 1]};
   const auto words = [&](std::string_view one) {
-    return one.empty() ? "nothing" : shown(reports::abbreviated(one, both, 60));
+    return one.empty()
+               ? "nothing"
+               : shown(reports::abbreviated(one, both, 60)) + reports::telling_size(one, both);
   };
   NodeSet minority = 0;
   for (std::size_t i = 0; i < nodes_.size(); ++i)

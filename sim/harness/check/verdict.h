@@ -34,6 +34,13 @@ struct FurtherFailure {
   endings::Finding finding = {};  // its signature is named
 };
 
+// An event of a node that a violation's sentence names.
+struct NamedEvent {
+  NodeId node;
+  std::string line = {};   // a part of the line in which the node has reported it
+  std::uint64_t term = 0;  // without a line: the event is the node's election in this term
+};
+
 struct Violated {
   std::string check;     // always_..., eventually_..., expect_..., or invariant
   std::string clause;    // of the fault model, on which that rests; empty for the last two
@@ -61,6 +68,7 @@ struct Violated {
   // add_users_frames() turns these two into fields of `finding`.
   std::vector<std::vector<CodeAddress>> stuck_stacks = {};
   std::optional<std::vector<CodeAddress>> throw_stack = {};
+  std::vector<NamedEvent> events = {};  // those that it names besides `requests`
 
   // Returns whether the check has waited for something that did not come.
   bool is_overdue() const { return waited > Duration() || reports::is_liveness_check(check); }

@@ -11,14 +11,14 @@ namespace quorate::sim {
 namespace {
 
 std::string last_line_of(Party node, const DistinctLines& printed) {
-  constexpr std::size_t kLongestQuote = 120;
+  constexpr std::size_t kLongestQuote = 150;
   for (const DistinctLines::Line* const line : printed.latest_first()) {
     const RunEvent& event = line->event;
     if (event.party != node || event.type != RunEvent::Type::note ||
         event.salience != RunEvent::Salience::usual)
       continue;
     const std::string words = with_short_words(event.is_logged ? event.detail : event.text);
-    return '"' + reading::shown(words, kLongestQuote) + '"' + line->count_text();
+    return '"' + reading::both_ends(words, kLongestQuote) + '"' + line->count_text();
   }
   return {};
 }

@@ -14,6 +14,7 @@
 #include "sim/harness/run/repeats.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_names.h"
+#include "sim/harness/workload/history.h"
 
 namespace quorate::sim {
 
@@ -28,6 +29,16 @@ void copy_to_story(const reports::Violation& violation, reports::ShortStory& sto
   story.holds = violation.holds;
   story.finding = violation.finding;
   story.advice = violation.advice;
+}
+
+// A run ends at its first wrong answer, so the checker seldom sees that a value is gone for good.
+// The group keeps the checker's name, by which saved failures know it.
+void name_loss(const Violated& violated, const FailureDetails& disks, reports::ShortStory& story) {
+  if (violated.anomaly != workload::kStaleRead || !violated.is_loss) return;
+  const bool is_gone = !story.cause.empty() && disks.have_value == 0 &&
+                       (disks.had_value != 0 || story.nodes.size() == 1);
+  story.anomaly = (is_gone ? "" : violated.anomaly + " or ") + workload::kLostWrite;
+  story.sentence.replace(0, violated.anomaly.size(), story.anomaly);
 }
 
 endings::Finding reported(endings::Finding finding) {
@@ -81,6 +92,7 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
     copy_to_story(first, story);
     story.cause =
         (run.violated()->cause_of_loss.empty() ? recorded : run).violated()->cause_of_loss;
+    name_loss(*run.violated(), recorded.failure_details, story);
     Plan plan;
     draw_plan(scenario, result.seed, plan);
     story.conditions = conditions_of(plan, recorded.failure_details.has_lossy_datagrams);
@@ -195,7 +207,7 @@ std::vector<reports::Violation> violations_of(const NodeKind& kind, const Violat
 }
 
 std::vector<reports::Clue> clues_of(const std::vector<ThreadWait>& waits) {
-  constexpr std::size_t kFrames = 4;
+  constexpr std::size_t kFrames = 8;
   std::vector<reports::Clue> clues;
   for (const ThreadWait& wait : waits)
     clues.push_back({.words = wait.words,

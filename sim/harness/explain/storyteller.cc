@@ -103,13 +103,33 @@ void Storyteller::add_damage(const RunEvent& event) {
   }
 }
 
+// A long line is quoted only in part, with dots at the cuts.
+void Storyteller::add_if_named(const RunEvent& event) {
+  for (std::size_t nth = 0; nth < violated_.events.size(); ++nth) {
+    const auto& [node, line, term] = violated_.events[nth];
+    if (node.value() != event.party) continue;
+    std::string part = line.substr(0, line.find_last_not_of('.') + 1);
+    part.erase(0, part.find_first_not_of('.'));
+    if (line.empty()
+            ? event.type == RunEvent::Type::lead && event.term == term && term != 0
+            : event.type == RunEvent::Type::note &&
+                  (event.is_logged ? event.printed : event.words()).find(part) != part.npos)
+      named_[nth] = {event};
+  }
+}
+
 void Storyteller::add_of_node(const RunEvent& event) {
   using enum RunEvent::Type;
   Node& node = nodes_[event.party];
   add_damage(event);
+  add_if_named(event);
+  if (event.type == down && !faults_.empty() &&
+      contains(faults_.back().event.affected, NodeId(event.party)))
+    node.downed_by = faults_.back().event.number;
   if (event.type == lead && event.term != 0 && event.step > 0) keep(leads_, {event});
   if (event.type == up) {
     ++node.starts;
+    node.downed_by = 0;
     node.last_message.reset();
   }
   if (event.type == receive || event.type == delivery) node.last_message = event;
@@ -234,6 +254,28 @@ Storyteller::Rows Storyteller::about_lagging_nodes(Rows rows) const {
   return rows;
 }
 
+// A headline names three or four requests. A longer contradiction has its own paragraph.
+Storyteller::Rows Storyteller::named_events() const {
+  constexpr std::size_t kMost = 6;
+  Rows rows;
+  for (const auto& [nth, row] : named_) rows.push_back(row);
+  for (auto row = disputed_.rbegin(); row != disputed_.rend(); ++row)
+    if (row->event.type == RunEvent::Type::answer) rows.push_back(*row);
+  for (const auto& [request, event] : unanswered_) rows.push_back({event});
+  rows.resize(std::min(rows.size(), kMost));
+  return rows;
+}
+
+Storyteller::Rows Storyteller::faults() const {
+  Rows rows(faults_.rbegin(), faults_.rend());
+  std::stable_partition(rows.begin(), rows.end(), [this](const Row& row) {
+    return row.event.at + row.event.lasts >= violated_.at ||
+           std::ranges::any_of(
+               nodes_, [&](const auto& one) { return one.second.downed_by == row.event.number; });
+  });
+  return rows;
+}
+
 // For a crash, that is the node's last message. For a stall, it is the last write that has
 // succeeded, and each node's refusal since then.
 Storyteller::Rows Storyteller::requests() const {
@@ -330,8 +372,8 @@ Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds)
     Rows rows;
   };
   const bool has_failed_at_step = !is_stall_ && disputed_.empty() && !follows_id_;
-  List lists[] = {{2, Rows(member_changes_.rbegin(), member_changes_.rend())},
-                  {4, nearest_first(faults_)},
+  List lists[] = {{4, faults()},
+                  {2, Rows(member_changes_.rbegin(), member_changes_.rend())},
                   {2, nearest_first(about_lagging_nodes(damage_))},
                   {2, requests()},
                   {2, has_failed_at_step ? steps_up_to(last_line()) : steps_of_answer_},
@@ -340,8 +382,9 @@ Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds)
                   {1, printed(is_error)},
                   {2, printed(is_rare)},
                   {1, printed(is_news)}};
-  Rows taken;
+  Rows taken = named_events();
   std::set<std::uint64_t> numbers;
+  for (const Row& row : taken) numbers.insert(row.event.number);
   for (int round = 0; round < rounds; ++round)
     for (auto& [rows_per_round, rows] : lists)
       for (int left = rows_per_round; left > 0 && !rows.empty(); rows.pop_front()) {
@@ -389,6 +432,7 @@ reports::ShortStory Storyteller::tell(const FailureDetails& details,
   reports::ShortStory story;
   if (recent_.empty()) return story;
   story.faults = injected_.size();
+  story.named_rows = named_events().size();
   story.nodes = standings_.lines(scenario_, lines_, value_, details);
   violation.standings = standings_.sentences(story.nodes);
   for (const auto& [event, suffix] : ranked(details, kRoundsOnScreen)) {
@@ -399,7 +443,7 @@ reports::ShortStory Storyteller::tell(const FailureDetails& details,
                      [number = event.number](const auto& one) { return one.event == number; });
     reports::ShortStory::Row row =
         story_row(event, step == details.trail.rend() ? event.words() : step->words, scenario_);
-    row.what = reading::shown(row.what, kLongestRow) + suffix +
+    row.what = reading::both_ends(row.what, kLongestRow) + suffix +
                (event.before_start > Duration() ? " (in the warm-up)" : "");
     row.rank = story.rows.size();
     story.rows.push_back(std::move(row));
@@ -411,7 +455,7 @@ reports::ShortStory Storyteller::tell(const FailureDetails& details,
   full.resize(std::min(full.size(), kRowsInFull));
   std::ranges::sort(full, {}, [](const Row& row) { return row.event.number; });
   for (const auto& [event, suffix] : full) {
-    violation.last_lines.push_back(reading::shown(trace_line(event, scenario_), kLongestRow) +
+    violation.last_lines.push_back(reading::both_ends(trace_line(event, scenario_), kLongestRow) +
                                    suffix);
     violation.story_events.push_back(event.number);
   }

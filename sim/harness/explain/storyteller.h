@@ -3,10 +3,11 @@
 // The Storyteller knows no protocol and computes no scores. It sorts the candidate events into a
 // few lists, and takes rows from them in a fixed order ("disputed" means named by the violation):
 //
-//   1. membership changes, other faults and actions, and their damage;
-//   2. the disputed requests, and the step at which the check has failed;
-//   3. changes of leader, and the trail of the disputed value;
-//   4. the nodes' own words: errors, rare lines, and lines that repeat.
+//   1. all events that the violation names;
+//   2. faults and actions, first those in effect and then the latest; membership changes; damage;
+//   3. other requests, and the step at which the check has failed;
+//   4. changes of leader, and the trail of the disputed value;
+//   5. the nodes' own words: errors, rare lines, and lines that repeat.
 //
 // Each round takes a few rows from every list, so that no list crowds out the later ones. The
 // screen, the picture, the page and the full report all show a prefix of this one ranking.
@@ -56,6 +57,7 @@ class Storyteller {
     std::optional<RunEvent> last_message;  // the last message that it has received
     std::string last_harm;
     std::uint64_t starts = 0;
+    std::uint64_t downed_by = 0;      // while it is down: the event of the fault
     std::uint64_t end_of_banner = 0;  // its last event before its first send, and before any fault
     bool has_restarted = false;       // since `state`
     bool has_sent = false, prints_crash = false;
@@ -64,6 +66,7 @@ class Storyteller {
   void add_of_client(RunEvent& event);
   void add_damage(const RunEvent& event);
   void add_of_node(const RunEvent& event);
+  void add_if_named(const RunEvent& event);
   void add_sighting(const RunEvent& event);
   const RunEvent* recent(std::uint64_t number) const;
   Rows steps_up_to(const RunEvent& last) const;
@@ -72,6 +75,8 @@ class Storyteller {
   std::uint64_t turning_point() const;
   Rows nearest_first(Rows rows) const;
   Rows about_lagging_nodes(Rows rows) const;
+  Rows named_events() const;
+  Rows faults() const;
   Rows requests() const;
   Rows trail(const std::vector<reports::Clue>& on_disks) const;
   bool may_matter(const DistinctLines::Line& line) const;
@@ -91,6 +96,7 @@ class Storyteller {
   std::set<std::uint32_t> injected_;  // by index into the plan; a fault may have several events
   Rows faults_, member_changes_, damage_, disputed_, steps_of_answer_, leads_, sightings_;
   std::map<std::uint32_t, RunEvent> unanswered_;  // the last try of each open disputed request
+  std::map<std::size_t, Row> named_;              // by index into Violated::events
   std::map<Party, Try> tries_;
   std::map<Party, Node> nodes_;
   std::map<Party, Row> refusals_;  // each node's latest failed request since `last_write_`

@@ -57,11 +57,13 @@ namespace quorate::sim {
 void members(Packing& each, FurtherFailure& of) {
   each.all_of(of, of.sentence, of.test, of.finding);
 }
+void members(Packing& each, NamedEvent& of) { each.all_of(of, of.node, of.line, of.term); }
 void members(Packing& each, Violated& of) {
   each.all_of(of, of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly,
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
               of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy,
-              of.nodes, of.subject, of.detail, of.caveat, of.stuck_stacks, of.throw_stack);
+              of.nodes, of.subject, of.detail, of.caveat, of.stuck_stacks, of.throw_stack,
+              of.events);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);

@@ -291,7 +291,10 @@ void Recorder::used_disk(NodeId node, bool is_sync, std::string text) {
 void Recorder::injected(const PlannedFault& fault) {
   RunEvent event = new_event(Type::fault, 0);
   const bool names_leader = fault.kind != FaultKind::churn || cluster_.names_leader(fault.node);
-  event.text = event.caption = describe(fault, topology_of(scenario_), names_leader);
+  event.text = describe(fault, topology_of(scenario_), names_leader);
+  PlannedFault brief = fault;  // a picture has room for the site's call, and for one frame
+  brief.site = fault.site.substr(0, fault.site.find(" < ", fault.site.find(" < ") + 1));
+  event.caption = describe(brief, topology_of(scenario_), names_leader);
   event.fault = fault.index;
   event.changes_members =
       fault.action == "add" || fault.action == "promote" || fault.action == "remove";

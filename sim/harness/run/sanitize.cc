@@ -32,6 +32,7 @@ class Sanitizer {
     clean_failure(violated.sentence, violated.finding);
     clean(violated.caveat);
     clean(violated.subject);
+    for (NamedEvent& event : violated.events) clean(event.line);
     clean(violated.detail);
     for (FurtherFailure& one : violated.also) clean_failure(one.sentence, one.finding);
     for (reports::CycleStep& step : violated.cycle) {

@@ -38,6 +38,9 @@ struct Operation {
 
 using History = std::vector<Operation>;  // in the order of their beginnings
 
+// Two values of Finding::name.
+inline constexpr const char *kStaleRead = "a stale read", *kLostWrite = "a lost write";
+
 struct Finding {
   std::string check = {};     // the violated check, such as "always_isolated"; empty: none
   std::string name = {};      // the anomaly in plain words: "write skew"

@@ -15,7 +15,8 @@ constexpr Promise kConflicts{"replicas_agree (conflicts)", "final read",
 std::string difference(std::string_view read, std::string_view written, std::string_view key) {
   const std::string_view both[] = {read, written};
   const auto words = [&](std::string_view one) {
-    return reading::in_quotes(reports::abbreviated(one, both, 40));
+    return reading::in_quotes(reports::abbreviated(one, both, 40)) +
+           reports::telling_size(one, both);
   };
   return words(read) + " for " + reading::in_quotes(key) + ", in place of " + words(written);
 }

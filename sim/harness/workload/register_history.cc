@@ -116,8 +116,7 @@ Finding RegisterHistory::check() const {
 }
 
 void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) const {
-  constexpr std::array kNames{"a stale read", "a lost write",
-                              "a write that came back, or was done twice",
+  constexpr std::array kNames{kStaleRead, kLostWrite, "a write that came back, or was done twice",
                               "a refused write that has happened", "a value that nobody wrote"};
   const auto when = [](Time at) { return reports::virtual_time(at.us()); };
   const auto client = [&](linear::OpId op) {
@@ -139,6 +138,15 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
   if (anomaly.found == linear::kNone && *read.seen() != linear::kNull) text += damage_to(read);
   if (anomaly.newer == linear::kNone) return;
   const linear::Operation& newer = history_.operations[anomaly.newer];
+  // If a read has seen the value, its write is the last such one that began before that read ended.
+  for (auto op = static_cast<linear::OpId>(spans_.size());
+       newer.kind == OperationKind::get && op-- > 0;)
+    if (const linear::Operation& one = history_.operations[op];
+        one.kind != OperationKind::get && one.key == newer.key && one.value == newer.value &&
+        spans_[op].began_at <= spans_[anomaly.newer].ended_at) {
+      add_once(finding.operations, op);
+      break;
+    }
   const std::string write =
       newer.value == linear::kNull ? "the deletion" : "the write of " + shown(newer.value);
   text += ", although " +

@@ -22,15 +22,18 @@ class AlwaysOneLeaderByVotes : public Guarantee {
     led_[node] = generation;
     const auto [leader, is_new] = leaders_.try_emplace(generation, node);
     if (leader->second != node)
-      violate("{} leads {}, but {} is the leader of that generation", node, generation,
-              leader->second);
+      violate_by_elections(violation("{} leads {}, but {} is the leader of that generation", node,
+                                     generation, leader->second),
+                           generation.value());
     if (!is_new) return;
     int votes = 0;
     for (const NodeId voter : evidence().nodes)
       votes += log(voter).has_vote(generation, node) ? 1 : 0;
     if (votes < evidence().quorum)
-      violate("{} leads {}, but only {} of {} nodes have a vote for it on disk", node, generation,
-              votes, world().node_count());
+      violate_by_elections(
+          violation("{} leads {}, but only {} of {} nodes have a vote for it on disk", node,
+                    generation, votes, world().node_count()),
+          generation.value());
   }
 
   PerPeer<Generation> led_{};  // the last generation that each node has led

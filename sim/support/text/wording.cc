@@ -65,6 +65,17 @@ std::string shown(std::string_view text, std::size_t at_most) {
   return result;
 }
 
+std::string both_ends(std::string_view text, std::size_t at_most) {
+  std::string whole = shown(text, SIZE_MAX / 2);
+  if (whole.size() <= at_most) return whole;
+  const auto start_of_character = [&whole](std::size_t at) {
+    while ((whole[at] & 0xC0) == 0x80) ++at;
+    return at;
+  };
+  return whole.substr(0, start_of_character(at_most * 2 / 5)) + "..." +
+         whole.substr(start_of_character(whole.size() - at_most * 3 / 5));
+}
+
 std::string spelled_out(std::string_view bytes) {
   constexpr std::size_t kShortestText = 3;
   constexpr std::string_view kDigits = "0123456789abcdef";

@@ -16,6 +16,9 @@ using Words = std::vector<std::string_view>;
 // within a character, with "..." at the cut.
 std::string shown(std::string_view text, std::size_t at_most);
 
+// Like shown(), but cuts out the middle. A logger's message may be at either end of its line.
+std::string both_ends(std::string_view text, std::size_t at_most);
+
 // Bytes with a zero byte among them in hexadecimal, with zeros counted and text kept:
 // `01 00*7 "SET k" 00`. Other bytes stay as they are.
 std::string spelled_out(std::string_view bytes);
