@@ -262,10 +262,12 @@ void map_short_story(const JsonMapping& json, ShortStory& story) {
   if (json.has("cycle", !story.cycle.empty())) map_cycle(json["cycle"], story.cycle);
   if (json.has("waits", !story.waits.empty())) map_clues(json["waits"], story.waits);
   if (json.has("holds", !story.holds.empty())) map_clues(json["holds"], story.holds);
-  if (!json.has("shrunk_to", !story.shrunk_to.empty())) return;
-  json["shrunk_to"].text(story.shrunk_to);
+  if (json.has("anomaly", !story.anomaly.empty())) json["anomaly"].text(story.anomaly);
+  if (json.has("named_rows", story.named_rows > 0)) json["named_rows"].count(story.named_rows);
   if (json.has("partly_shrunk", story.is_partly_shrunk))
     json["partly_shrunk"].flag(story.is_partly_shrunk);
+  if (!json.has("shrunk_to", !story.shrunk_to.empty())) return;
+  json["shrunk_to"].text(story.shrunk_to);
   json["scenario"].text(story.scenario);
   json["seed"].count(story.seed);
 }
@@ -705,6 +707,7 @@ JsonValue why_json(const Why& why) {
                                    {"failed_with", fault.failed.with},
                                    {"failed_without", fault.failed.without},
                                    {"needed", fault.is_needed},
+                                   {"unclear", fault.is_unclear},
                                    {"group", fault.group > 0 ? fault.group : JsonValue()}});
   for (const FaultGroup& group : why.groups)
     groups.emplace_back(JsonObject{{"kinds", group.kinds},

@@ -36,6 +36,8 @@ struct FaultNeed {
   FailureCounts failed = {};
   bool is_needed = false;
   std::size_t group = 0;  // its position in Why::groups, from 1; 0 if it is in no group
+  // The failed run passes without it, but no similar run has failed, even with it.
+  bool is_unclear = false;
 };
 
 // Faults that can replace each other: the failure needs at least one, but no particular one.

@@ -130,6 +130,7 @@ Page::Need Page::need_of(std::uint64_t fault) const {
   for (const FaultNeed& found : why->faults) {
     if (found.event != fault) continue;
     if (found.is_needed) return Need::needed;
+    if (found.is_unclear) return Need::unknown;
     return found.group != 0 ? Need::replaceable : Need::unneeded;
   }
   return why->fails_without_faults ? Need::unneeded : Need::unknown;

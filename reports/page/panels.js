@@ -25,7 +25,7 @@ function heading(title, remark = '') {
 /** @param {Why['faults'][number]} fault */
 function evidenceFor(fault) {
   if (fault.runs === 0) return '';
-  if (fault.needed && fault.failed_with <= fault.failed_without) {
+  if (fault.unclear) {
     return ' (without it, this very run does not fail in this way)';
   }
   return ` (of ${fault.runs} similar runs, ${fault.failed_with} failed with it` +
@@ -161,7 +161,8 @@ class Panels {
     }
     if (why.faults.length > 0) byId('why').append(heading('The faults'));
     for (const fault of why.faults) {
-      const need = fault.needed ? 'needed' : fault.group ? 'replaceable' : 'not needed';
+      const other = fault.unclear ? 'unclear' : 'not needed';
+      const need = fault.needed ? 'needed' : fault.group ? 'replaceable' : other;
       byId('why').append(line(fault.event, time(fault.at_us),
         element(fault.needed || fault.group ? 'strong' : 'span', 'who', need),
         element('span', 'words', fault.words, element('small', '', evidenceFor(fault)))));

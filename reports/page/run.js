@@ -7,7 +7,8 @@
  * @typedef {{at_us: number, failed: number, event: number, words: string, rises: boolean,
  *   sudden: boolean}} Chance
  * @typedef {{at_us: number, event: number, words: string, failed_with: number,
- *   failed_without: number, runs: number, needed: boolean, group: number | null}} FaultNeed
+ *   failed_without: number, runs: number, needed: boolean, unclear: boolean,
+ *   group: number | null}} FaultNeed
  * @typedef {{runs: number, chances: Chance[], faults: FaultNeed[], groups: {words: string}[],
  *   fails_without_faults: boolean, cut_short: boolean}} Why
  * @typedef {{operation: number, name: string, origin: string, words: string, edge: string,

@@ -35,20 +35,19 @@ std::string needs_text(const Why& why) {
   Table table({Align::left, Align::right, Align::right, Align::right, Align::left}, false);
   table.row({{""}, {"with"}, {"without"}});
   for (const FaultNeed& fault : why.faults)
-    table.row({{fault.is_needed   ? "needed"
-                : fault.group > 0 ? "replaceable"
-                                  : "not needed"},
+    table.row({{fault.is_needed    ? "needed"
+                : fault.group > 0  ? "replaceable"
+                : fault.is_unclear ? "unclear"
+                                   : "not needed"},
                percent_text(fault.failed.with, fault.failed.runs),
                percent_text(fault.failed.without, fault.failed.runs),
                virtual_time(fault.at_us),
                fault.words});
-  const bool is_rare = std::ranges::any_of(why.faults, [](const FaultNeed& fault) {
-    return fault.is_needed && fault.failed.runs > 0 && fault.failed.with == 0;
-  });
   std::string text =
       "\nThe chance of this failure with and without each fault, from just before that fault:\n" +
       table.text(2);
-  if (is_rare) text += "  At 0 %, a fault is needed if this very run does not fail without it.\n";
+  if (std::ranges::any_of(why.faults, &FaultNeed::is_unclear))
+    text += "  Unclear: this very run passes without it, but no similar run has failed at all.\n";
   for (const FaultGroup& group : why.groups)
     text += '\n' + wrapped(group_sentences(group), 0, kTextColumns);
   if (why.fails_without_faults) text += "\nIt needs no fault: it also fails without all of them.\n";

@@ -39,7 +39,9 @@ struct Suspect {
   reports::FailureCounts failed = {};
 
   // They are cleared if the runs near that one fail more than half as often without them.
-  bool is_needed() const { return is_decisive && 2 * failed.without <= failed.with; }
+  bool is_suspected() const { return is_decisive && 2 * failed.without <= failed.with; }
+  // Leaving out any fault shifts a race, so that one run is no evidence.
+  bool is_needed() const { return is_suspected() && failed.with > 0; }
 };
 
 std::string kind_word(const PlannedFault& fault) {
@@ -92,6 +94,7 @@ class WhySearch {
     find_groups();
     compare_rates(/*decisive=*/true, turns().front());
     find_groups();
+    compare_rates(/*decisive=*/true, turns().front());  // of any new groups
     if (options_.only_faults) return result();
     if (options_.on_faults && !is_cut_short_) options_.on_faults(result());
     for (const std::uint64_t runs : turns()) {
@@ -233,7 +236,7 @@ class WhySearch {
   // Whether the fault is needed, alone or in a group.
   bool is_accounted_for(std::size_t fault) const {
     const auto needs = [fault](const Suspect& suspect) {
-      return suspect.is_needed() && std::ranges::binary_search(suspect.faults, fault);
+      return suspect.is_suspected() && std::ranges::binary_search(suspect.faults, fault);
     };
     return std::ranges::any_of(faults_, needs) ||
            std::ranges::any_of(groups_, [&](const Suspect* group) { return needs(*group); });
@@ -258,7 +261,7 @@ class WhySearch {
       tried_[faults] = {faults, /*is_decisive=*/!*fails};
     }
     Suspect& group = tried_[faults];
-    return group.is_needed() ? &group : nullptr;
+    return group.is_suspected() ? &group : nullptr;
   }
 
   // Faults that can replace each other are not needed one by one. So this leaves out all of one
@@ -311,8 +314,12 @@ class WhySearch {
       why.faults.push_back(fault.shown);
       why.faults.back().failed = fault.failed;
       why.faults.back().is_needed = fault.is_needed();
+      why.faults.back().is_unclear = fault.is_suspected() && !fault.is_needed();
     }
     for (const Suspect* const suspect : groups_) {
+      for (std::size_t nth = 0; nth < faults_.size(); ++nth)
+        if (std::ranges::includes(suspect->faults, faults_[nth].faults))
+          why.faults[nth].is_unclear = suspect->is_suspected() && !suspect->is_needed();
       if (!suspect->is_needed()) continue;
       reports::FaultGroup& group = why.groups.emplace_back();
       for (const std::size_t fault : suspect->faults) {
