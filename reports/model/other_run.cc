@@ -31,7 +31,7 @@ std::string other_run_text(const OtherRun& run) {
     return fact + "; it passes, but a similar run has the saved failure, and takes its place";
   if (run.similar_runs == 0) return "passed, but " + fact;
   return "passed, but " + fact + "; " + counted(run.similar_runs, "similar run") +
-         " did not have the saved failure either. Sweep again, since a partial fix fails elsewhere";
+         " did not have the saved failure either. A sweep would also show a partial fix";
 }
 
 }  // namespace quorate::reports

@@ -40,6 +40,8 @@ std::string cause_of_failure(const Named& failure, const std::string& group,
   const std::vector<std::string>& functions = finding.signature.functions;
   if (!finding.message.empty())
     return finding.message + (functions.empty() ? "" : ", in " + functions.front());
+  if (story && !story->anomaly.empty())
+    return story->anomaly + (story->cause.empty() ? "" : " (" + story->cause + ')');
   // The name of an outage assumes a fault, and that of an expectation is its scenario.
   const bool is_calm_outage = first.check == "eventually_serves" && run->faults == 0;
   if (group == failure.place && has_telling_name(failure, first) && !is_expectation(first.check) &&
@@ -128,11 +130,36 @@ std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
   if (!summary.warnings.empty()) text += ", " + counted(summary.warnings.size(), "warning");
   if (summary.verdict != SweepVerdict::violated)
     return summary.has_passed_so_far() ? text : text + "; " + summary.objections.front().text;
-  const auto failures = std::ranges::count(summary.failures, false, &FailureSummary::is_known);
+  const auto failures = std::ranges::count_if(summary.failures, &FailureSummary::is_told);
   if (failures == 0 || is_of_tests(sweep)) return text;
   return text + ": " +
-         (failures == 1 ? summary.failures.front().cause
+         (failures == 1 ? std::ranges::find_if(summary.failures, &FailureSummary::is_told)->cause
                         : std::to_string(failures) + " different failures");
+}
+
+// These checks compare the clients' answers. Chance decides which answer is the first to show a
+// bug.
+bool checks_answers(const std::string& check) {
+  return check == "always_linearizable" || check == "always_keeps_writes" ||
+         check == "always_isolated" || check == "always_one_log";
+}
+
+// A form that was shrunk stays the one that is told, even if another has become more frequent.
+void mark_other_forms(std::vector<FailureSummary>& all) {
+  std::vector<const FailureSummary*> earlier;
+  for (const bool are_shrunk : {true, false})
+    for (FailureSummary& one : all) {
+      const bool is_shrunk = (one.failure != nullptr && !one.failure->shrunk.empty()) ||
+                             (one.kept != nullptr && one.kept->story);
+      if (one.is_known || one.run == nullptr || is_shrunk != are_shrunk) continue;
+      for (const FailureSummary* const other : earlier) {
+        one.shares_file = one.shares_file || (one.failure != nullptr && other->failure != nullptr &&
+                                              are_one_group(*one.failure, *other->failure));
+        one.is_other_form = one.is_other_form || one.shares_file ||
+                            (one.check == other->check && checks_answers(one.check));
+      }
+      if (!one.shares_file) earlier.push_back(&one);
+    }
 }
 
 }  // namespace
@@ -165,6 +192,7 @@ std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
   std::ranges::stable_sort(all, std::greater(), [](const FailureSummary& one) {
     return std::pair(!one.is_known, one.failure == nullptr ? 0 : runs_of(*one.failure));
   });
+  mark_other_forms(all);
   return all;
 }
 
@@ -177,7 +205,12 @@ std::vector<std::reference_wrapper<const Failure>> new_failures_of(const Summary
 
 bool adds_failure(const KeptFailure& kept, const SweepResult& sweep) {
   if (!kept.story) return false;
-  if (!kept.shows_another) return failure_of(kept, sweep) == nullptr;
+  const auto precedes = [&kept](const KeptFailure& other) {
+    return &other < &kept && other.fails_sweep() && !other.shows_another &&
+           are_one_group(other, kept);
+  };
+  if (!kept.shows_another)
+    return failure_of(kept, sweep) == nullptr && std::ranges::none_of(sweep.kept, precedes);
   if (kept.other_place.empty()) return true;
   for (const Failure& failure : sweep.failures)
     if (failure.place == kept.other_place) return false;

@@ -28,6 +28,10 @@ struct FailureSummary {
   const Failure* failure = nullptr;   // null if only the kept file has shown it
   const KeptFailure* kept = nullptr;  // null if it has no file
   bool is_tolerated = false;          // it counts as known because it needs an extreme speed
+  bool is_other_form = false;         // of a failure that is told; the screen only lists it
+  bool shares_file = false;           // the file of another form covers it
+
+  bool is_told() const { return !is_known && !is_other_form; }
 };
 
 struct Summary {

@@ -64,6 +64,16 @@ std::optional<double> bound_for_each_test(const SweepResult& sweep) {
   return seeds < kFewestTellingSeeds ? std::nullopt : std::optional(rate_bound_after(seeds));
 }
 
+bool shows_its_failure(const KeptFailure& kept) {
+  return kept.is_new || (kept.story && !kept.shows_another);
+}
+
+// A sweep has already given the failures that a known file covers its place.
+bool file_covers(const KeptFailure& kept, const Failure& failure) {
+  return kept.is_known ? kept.check == failure.check && kept.place == failure.place
+                       : are_one_group(kept, failure);
+}
+
 }  // namespace
 
 bool is_whole(const SweepResult& sweep) {
@@ -133,14 +143,12 @@ KeptState state_of(const KeptFailure& kept, const SweepResult& sweep) {
   if (kept.story || failure_of(kept, sweep) != nullptr)
     return kept.was_mended ? KeptState::failing_again : KeptState::still_failing;
   if (!kept.is_played) return KeptState::not_played;
+  if (other_failing_file(kept, sweep) != nullptr) return KeptState::changed;
   if (kept.was_mended) return KeptState::still_mended;
-  if (kept.is_rare || kept.missing_parts > 0) return KeptState::changed;
-  if (!kept.is_cut_short) return KeptState::mended;
-  // The sweep's own runs show the fix if the recorded rates would be a jump from them.
-  const Rates now = rates_of(nullptr, sweep);
-  return sweep.violations == 0 && jump_between(now, named_as_in(now, kept.rates))
-             ? KeptState::mended
-             : KeptState::changed;
+  // Nobody expects the fix of a known failure, so a short search does not announce one.
+  return kept.missing_parts > 0 || (kept.is_known && (kept.is_cut_short || kept.is_rare))
+             ? KeptState::changed
+             : KeptState::mended;
 }
 
 std::string_view to_text(KeptState state) {
@@ -167,16 +175,33 @@ std::string_view words_for(KeptState state) {
   }
 }
 
-const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep) {
-  for (const Failure& failure : sweep.failures)
-    if (failure.check == kept.check && failure.place == kept.place) return &failure;
+const KeptFailure* other_failing_file(const KeptFailure& kept, const SweepResult& sweep) {
+  for (const KeptFailure& other : sweep.kept)
+    if (other.file != kept.file && shows_its_failure(other) && !other.is_known &&
+        are_one_group(kept, other))
+      return &other;
   return nullptr;
 }
 
+const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep) {
+  if (!kept.is_known && !shows_its_failure(kept) && other_failing_file(kept, sweep) != nullptr)
+    return nullptr;
+  const Failure* found = nullptr;
+  for (const Failure& failure : sweep.failures)
+    if (file_covers(kept, failure) && (found == nullptr || failure.place == kept.place))
+      found = &failure;
+  return found;
+}
+
 const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep) {
+  const auto rank = [&failure](const KeptFailure& one) {
+    return std::tuple(one.is_known, shows_its_failure(one), one.nearby_runs == 0,
+                      one.place == failure.place);
+  };
+  const KeptFailure* best = nullptr;
   for (const KeptFailure& kept : sweep.kept)
-    if (failure.check == kept.check && failure.place == kept.place) return &kept;
-  return nullptr;
+    if (file_covers(kept, failure) && (best == nullptr || rank(kept) > rank(*best))) best = &kept;
+  return best;
 }
 
 bool is_told_by_file(const Failure& failure, const SweepResult& sweep) {
@@ -185,6 +210,14 @@ bool is_told_by_file(const Failure& failure, const SweepResult& sweep) {
 }
 
 std::uint64_t runs_of(const Failure& failure) { return runs_in(failure, {}); }
+
+std::pair<std::string, std::uint64_t> told_run_of(const Failure& failure,
+                                                  const SweepResult& sweep) {
+  if (failure.first && !failure.shrunk.empty())
+    return {failure.first->scenario, failure.first->seed};
+  return {sweep.scenarios[failure.broken.front().scenario].file,
+          failure.broken.front().told_seed()};
+}
 
 const Violation* first_violation(const std::optional<ReplayResult>& story) {
   return story && !story->violations.empty() ? &story->violations.front() : nullptr;

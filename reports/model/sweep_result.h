@@ -123,8 +123,9 @@ struct Failure {
   // The name of the group: the place_text() of its signature, or the place of the known file that
   // covers it.
   std::string place;
-  std::vector<BrokenSeeds> broken = {};    // in the order of the scenarios; never empty
-  std::optional<ReplayResult> first = {};  // the story of broken.front().told_seed()
+  std::vector<BrokenSeeds> broken = {};  // in the order of the scenarios; never empty
+  // The story of broken.front().told_seed(), or of an earlier find that was shrunk meanwhile.
+  std::optional<ReplayResult> first = {};
   QuickestRun quickest = {};
   std::string shrunk = {};    // the run of `first` as the text of a small scenario; may be empty
   std::string unshrunk = {};  // the same run with all its faults written out; set with `shrunk`
@@ -170,14 +171,14 @@ struct KeptFailure {
   // `story` is set, the search ended at the first run that failed.
   std::uint64_t nearby_runs = 0;
   bool is_rare = false;           // see FailureFile
-  std::string shrunk = {};        // a minimal failing scenario, if the file had none
+  std::string shrunk = {};        // the scenario of `story`, unless the file has it
   bool is_given_up = false;       // its own run has no verdict; `is_played` is then false
   std::string reason = {};        // why the run has no verdict; may be empty if it reached a limit
   bool is_known = false;          // the user has marked it as known, so it does not fail a sweep
   bool shows_another = false;     // `story` shows a different failure, which is not a known one
   std::string known_reason = {};  // the user's reason for marking it as known
   Rates rates = {};               // the failure rates in earlier sweeps
-  bool is_cut_short = false;      // time ran out before enough similar runs passed to show a fix
+  bool is_cut_short = false;      // a deadline has ended the search of similar runs
   std::string message = {};  // the violation's sentence, if a run has shown the file's own failure
   // These have the same meaning as in FailureFile. Only a known failure has a `match`, and its
   // `place` is then named after that pattern.
@@ -297,7 +298,7 @@ SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
 
 // How a kept failure has changed since the previous sweep. `changed` means that it passes now, but
-// that this does not show a fix, because the search of similar runs was too short for it.
+// that this does not show a fix: another file of its group fails, or its search is incomplete.
 enum class KeptState {
   is_new,
   still_failing,
@@ -311,15 +312,29 @@ KeptState state_of(const KeptFailure& kept, const SweepResult& sweep);
 std::string_view to_text(KeptState state);  // for JSON
 std::string_view words_for(KeptState state);
 
-// These two return the counterpart with the same check and place, or null.
+// Returns whether a known file of either would cover both. Each is a Failure or a KeptFailure.
+template <class One, class Other>
+bool are_one_group(const One& one, const Other& other) {
+  return one.check == other.check &&
+         (one.place == other.place || (one.signature && other.signature &&
+                                       is_same_group(compare(*one.signature, *other.signature))));
+}
+
+// These two return the counterpart of the same group, or null. If a group has several files, its
+// failure belongs to those that show it.
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);
 const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
+
+// Returns another file of the same group that fails in this sweep, or null.
+const KeptFailure* other_failing_file(const KeptFailure& kept, const SweepResult& sweep);
 
 // Returns whether the failure's file has a run that still shows it, and fails the sweep. Reports
 // then show that run.
 bool is_told_by_file(const Failure& failure, const SweepResult& sweep);
 
 std::uint64_t runs_of(const Failure& failure);
+// Returns the scenario and the seed of the run that reports and files have.
+std::pair<std::string, std::uint64_t> told_run_of(const Failure& failure, const SweepResult& sweep);
 
 // Returns the violation that a story is about, or null.
 const Violation* first_violation(const std::optional<ReplayResult>& story);

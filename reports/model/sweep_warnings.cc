@@ -106,17 +106,6 @@ void add_known_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   }
 }
 
-void add_vanished_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
-  for (const KeptFailure& kept : sweep.kept)
-    if (state_of(kept, sweep) == KeptState::changed && is_whole(sweep))
-      to.push_back(
-          {WarningName::vanished_failure,
-           "the failure of " + sim::without_folder(kept.file) +
-               " no longer shows, but does not count as fixed",
-           std::string(kept.is_cut_short ? "Sweep once with a higher --for, or without it. " : "") +
-               R"(If the bug is fixed, set "mended": true in the file.)"});
-}
-
 void add_time_warning(const SweepResult& sweep, std::vector<Warning>& to) {
   if (sweep.limit_seconds == 0 || is_of_tests(sweep) || !is_whole(sweep)) return;
   std::vector<std::string> names;
@@ -192,7 +181,6 @@ std::vector<Warning> warnings_of(const SweepResult& sweep) {
   add_known_warnings(sweep, all);
   add_scenario_warnings(sweep, all);
   add_seed_warnings(sweep, all);
-  add_vanished_warnings(sweep, all);
   add_time_warning(sweep, all);
   for (const Failure& failure : sweep.failures) {
     if (!is_tolerated(failure)) continue;

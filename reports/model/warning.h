@@ -23,7 +23,7 @@ enum class WarningName : std::uint8_t {
   known_covers_more,
   known_gone,
   known_again,
-  vanished_failure,
+  vanished_failure,  // never raised, but users may name it
   unobserved_role,
   tolerated_abort,
   printed_failure,

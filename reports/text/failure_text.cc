@@ -3,6 +3,7 @@
 #include "reports/text/failure_screen.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -47,14 +48,13 @@ std::string nearby_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (kept.story) return "no longer the same run; the failure was found again near it";
   if (failure_of(kept, sweep) != nullptr)
     return "no longer the same run; the sweep found the failure again";
-  const std::string pass = counted(kept.nearby_runs, "run") + " near it pass";
-  if (state_of(kept, sweep) != KeptState::changed) return "its own run and " + pass;
-  if (kept.missing_parts > 0) return "its own run and " + pass + "; other shards have the rest";
-  if (kept.is_cut_short)
-    return "its own run and " + pass +
-           "; then the time was up. A sweep with --seeds searches them all";
-  return "no longer the same run; " + pass +
-         ", but the failure was too rare for that to show a fix";
+  const std::string passes = "passes, and so " +
+                             std::string(kept.nearby_runs == 1 ? "does " : "do ") +
+                             counted(kept.nearby_runs, "similar run");
+  if (const KeptFailure* const other = other_failing_file(kept, sweep))
+    return passes + ", but " + printable(sim::without_folder(other->file)) +
+           " fails in the same way";
+  return passes + (kept.missing_parts > 0 ? "; other shards have the rest" : "");
 }
 
 std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "reports/model/match.h"
 #include "reports/text/failure_screen.h"
@@ -21,7 +22,7 @@ class SweepScreen {
   SweepScreen(const SweepResult& sweep, const Summary& summary, const TextOptions& options)
       : sweep_(sweep), summary_(summary), options_(options) {
     for (const FailureSummary& failure : summary.failures)
-      if (!failure.is_known) failures_.push_back(failure);
+      if (failure.is_told()) failures_.push_back(failure);
   }
 
   std::string with_failures() const {
@@ -73,6 +74,7 @@ class SweepScreen {
   std::string story(const FailureSummary& failure, std::size_t lines_below) const {
     Screen rows(options_.screen_columns, kLabelColumns);
     add_next_steps(*failure.run, rows);
+    add_other_forms(failure, rows);
     if (const KeptFailure* const kept = failure.kept) {
       rows.verbatim("saved", kept->file + " (" + std::string(words_for(state_of(*kept, sweep_))) +
                                  (kept->is_new ? R"(; "known": true accepts it))" : ")"));
@@ -88,6 +90,24 @@ class SweepScreen {
     return failure_screen(*failure.run, kScreenLines - used, options_) + rows.text();
   }
 
+  void add_other_forms(const FailureSummary& told, Screen& rows) const {
+    const char* label = "also as";
+    for (const FailureSummary& one : summary_.failures) {
+      if (!one.is_other_form || one.check != told.check || one.cause == told.cause) continue;
+      const bool has_own_file = one.kept != nullptr && one.kept != told.kept;
+      rows.wrap(std::exchange(label, ""),
+                one.cause + " (" + one.rate + "): " +
+                    (has_own_file ? one.kept->file
+                                  : one.run->scenario + ", seed " + std::to_string(one.run->seed)));
+    }
+  }
+
+  // Returns "fixed: passes, and so do 31 similar runs".
+  std::string state_text(const KeptFailure& kept) const {
+    const std::string nearby = nearby_text(kept, sweep_);
+    return std::string(words_for(state_of(kept, sweep_))) + (nearby.empty() ? "" : ": " + nearby);
+  }
+
   std::string list_of_failures() const {
     Table table({Align::right, Align::left, Align::left}, false);
     for (const FailureSummary& one : failures_) {
@@ -95,10 +115,9 @@ class SweepScreen {
         table.row({one.rate, sim::without_folder(one.kept->file), {"|"}});
         continue;
       }
-      const BrokenSeeds& first = one.failure->broken.front();
+      const auto [scenario, seed] = told_run_of(*one.failure, sweep_);
       table.row({counted(runs_of(*one.failure), "run"),
-                 sim::without_folder(sweep_.scenarios[first.scenario].file) + ", seed " +
-                     std::to_string(first.told_seed()),
+                 sim::without_folder(scenario) + ", seed " + std::to_string(seed),
                  {"|"}});
     }
     // The causes take the place of the last column, so that a long one wraps within it.
@@ -111,13 +130,14 @@ class SweepScreen {
 
   std::string ending_of_failures() const {
     Screen rows(options_.screen_columns, kLabelColumns);
-    std::vector<std::string> fixed_files, warnings;
+    std::vector<std::string> warnings;
     for (const KeptFailure& kept : sweep_.kept)
-      if (state_of(kept, sweep_) == KeptState::mended) fixed_files.push_back(kept.file);
+      if (const KeptState state = state_of(kept, sweep_);
+          state == KeptState::mended || state == KeptState::changed)
+        rows.wrap("saved", kept.file + " (" + state_text(kept) + ')');
     for (const KeptFailure& kept : sweep_.kept)
       if (kept.shows_another && !adds_failure(kept, sweep_))
         rows.verbatim("saved", kept.file + " (its run now fails in another way, as above)");
-    rows.wrap("fixed", sim::join(fixed_files, ", "));
     for (const Objection& objection : summary_.objections) rows.wrap("besides", objection.text);
     for (const Warning& warning : summary_.warnings)
       if (std::ranges::count(warnings, to_text(warning.name)) == 0)
@@ -132,18 +152,23 @@ class SweepScreen {
   }
 
   void add_kept(Screen& rows) const {
-    std::uint64_t still_fixed = 0;
+    std::uint64_t still_fixed = 0, similar_runs = 0;
     for (const KeptFailure& kept : sweep_.kept) {
       const KeptState state = state_of(kept, sweep_);
       if (state == KeptState::still_mended && !kept.is_known) {
         ++still_fixed;
+        similar_runs += kept.nearby_runs;
         continue;
       }
       const std::string known = known_text(kept, sweep_);
-      rows.verbatim("saved", kept.file + " (" + std::string(words_for(state)) + ')');
-      rows.row("", known.empty() ? nearby_text(kept, sweep_) : kept.place + ": " + known, 3);
+      rows.verbatim("saved",
+                    kept.file + " (" +
+                        (known.empty() ? state_text(kept) : std::string(words_for(state))) + ')');
+      if (!known.empty()) rows.row("", kept.place + ": " + known, 3);
     }
-    if (still_fixed > 0) rows.row("saved", counted(still_fixed, "failure") + " (still fixed)");
+    if (still_fixed > 0)
+      rows.row("saved", counted(still_fixed, "failure") + " (still fixed, also in " +
+                            counted(similar_runs, "similar run") + ')');
   }
 
   void add_aborts(Screen& rows) const {
@@ -190,7 +215,7 @@ class SweepScreen {
   const SweepResult& sweep_;
   const Summary& summary_;
   const TextOptions& options_;
-  std::vector<FailureSummary> failures_;  // those that fail the sweep
+  std::vector<FailureSummary> failures_;  // those that fail the sweep, each in one form
 };
 
 }  // namespace

@@ -21,7 +21,11 @@ constexpr const char* kFailuresOption = "--failures";
 // A run that something else has ended might have shown the failure, too, so it does not count.
 reports::Rates rates_to_keep(const FailureFile& file, const reports::Failure* failure,
                              const reports::SweepResult& result) {
-  reports::Rates rates = rates_of(failure, result);
+  reports::Failure forms{file.check, file.place};  // all that the file covers once it is known
+  for (const reports::Failure& one : result.failures)
+    if (&one == failure || (failure != nullptr && !file.is_known && are_one_group(one, *failure)))
+      forms.broken.insert(forms.broken.end(), one.broken.begin(), one.broken.end());
+  reports::Rates rates = rates_of(failure == nullptr ? nullptr : &forms, result);
   if (file.check == reports::kTestCheck)
     std::erase_if(rates, [&file](const auto& one) { return one.first != file.scenario; });
   const bool ends_runs = failure != nullptr && !is_passed_over(*failure, result);
@@ -77,11 +81,12 @@ void set_known_assertions(FailureFile& file, const reports::SweepResult& result)
 }
 
 FailureFile file_of(const reports::Failure& failure, const reports::SweepResult& result) {
+  const auto [scenario, seed] = told_run_of(failure, result);
   FailureFile file{
       .check = failure.check,
       .place = failure.place,
-      .scenario = result.scenarios[failure.broken.front().scenario].file,
-      .seed = failure.broken.front().told_seed(),
+      .scenario = scenario,
+      .seed = seed,
       .mistake = result.mistake,
       .commit = result.commit,
       .version = result.version,
@@ -100,12 +105,38 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
   return file;
 }
 
-// What a file that is there already should hold after this sweep.
+// Gives the file the run of `kept.story`.
+void set_run(FailureFile& file, const reports::KeptFailure& kept,
+             const reports::SweepResult& result) {
+  if (kept.shrunk.empty() || kept.shows_another) return;
+  file.shrunk = kept.shrunk;
+  if (!kept.unshrunk.empty()) file.unshrunk = kept.unshrunk;
+  file.digest = kept.story->digest;
+  file.build_ids = kept.story->build_ids;
+  file.is_rare = kept.is_rare;
+  file.version = result.version;
+}
+
+// Returns whether the failure gets a file. If those of its group pass, it may be a second bug. But
+// it may also be their own, which eludes them in each new build, so their number is limited.
+bool needs_file(const reports::Failure& failure, const reports::SweepResult& result) {
+  constexpr std::ptrdiff_t kMostUnfixedFiles = 3;
+  const reports::KeptFailure* const kept = kept_of(failure, result);
+  if (kept == nullptr) return !is_tolerated(failure);
+  const auto is_unfixed = [&](const reports::KeptFailure& one) {
+    return !one.was_mended && are_one_group(one, failure);
+  };
+  return !kept->is_known && !kept->is_new && !kept->story && !is_tolerated(failure) &&
+         std::ranges::count_if(result.kept, is_unfixed) < kMostUnfixedFiles;
+}
+
+// What a file that is there already should hold after this sweep. It keeps its run.
 FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
                     const reports::SweepResult& result) {
   if (kept.shows_another) return file;
   if (kept.story) {
-    const bool stays_old = file.rates.empty() && !file.is_known && kept.shrunk.empty();
+    const bool stays_old =
+        file.rates.empty() && !file.is_known && (kept.shrunk.empty() || kept.nearby_runs > 0);
     const bool has_moved = kept.place != file.place && kept.place != kept.check;
     if (kept.match.empty() && (has_moved || (!kept.message.empty() && !stays_old))) {
       set_identity(file, kept, result);
@@ -121,35 +152,11 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     if (kept.story->real) file.real = kept.story->real;
     file.rates = updated_rates(file, kept, result);
     file.rates_match = kept.match;
-    if (kept.shrunk.empty()) return file;
-    file.shrunk = kept.shrunk;
-    if (!kept.unshrunk.empty()) file.unshrunk = kept.unshrunk;
-    file.digest = kept.story->digest;
-    file.build_ids = kept.story->build_ids;
-    file.is_rare = kept.is_rare;
-    file.version = result.version;
-  } else if (const reports::Failure* failure = failure_of(kept, result)) {
-    FailureFile renewed = file_of(*failure, result);
-    if (renewed.shrunk.empty()) renewed.shrunk = file.shrunk;
-    renewed.is_known = file.is_known;
-    renewed.reason = file.reason;
-    renewed.match = file.match;
-    renewed.rates_match = kept.match;
-    renewed.listed_messages = file.listed_messages;
-    if (!renewed.role.empty()) renewed.former_place = kept.former_place;
-    if (!kept.match.empty()) {
-      renewed.place = file.place;
-      renewed.role = kept.role;
-    } else if (file.is_known && renewed.signature && renewed.signature->line == 0) {
-      if (kept.is_released && file.signature && file.signature->functions.empty())
-        std::tie(renewed.signature, renewed.place, renewed.grouping) =
-            std::tie(file.signature, file.place, file.grouping);
-      renewed.released_place = file.signature ? file.released_place : file.place;
-      if (file.signature) renewed.signature->wording = file.signature->wording;
-    }
-    renewed.other_keys = file.other_keys;
-    renewed.rates = updated_rates(renewed, kept, result);
-    return renewed;
+    if (kept.nearby_runs == 0) set_run(file, kept, result);
+  } else if (failure_of(kept, result) != nullptr) {
+    file.is_mended = false;
+    file.rates = updated_rates(file, kept, result);
+    file.rates_match = kept.match;
   } else if (!result.interrupted && result.shards.missing.empty()) {
     file.is_mended = file.is_mended || state_of(kept, result) == reports::KeptState::mended;
   }
@@ -161,11 +168,13 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
 std::optional<FirstFailure> first_failure_of(const reports::SweepResult& result,
                                              const FailureFiles& files) {
   for (const reports::FailureSummary& one : summarize_failures(result)) {
-    if (one.is_known || one.run == nullptr) continue;
+    if (!one.is_told() || one.run == nullptr) continue;
     if (one.failure != nullptr && !is_told_by_file(*one.failure, result))
       return FirstFailure{file_of(*one.failure, result), one.run};
-    if (files.contains(one.kept->file))
-      return FirstFailure{updated(files.at(one.kept->file), *one.kept, result), one.run};
+    if (!files.contains(one.kept->file)) continue;
+    FailureFile file = updated(files.at(one.kept->file), *one.kept, result);
+    set_run(file, *one.kept, result);
+    return FirstFailure{file, one.run};
   }
   return {};
 }
@@ -184,10 +193,11 @@ FailureFolder::FailureFolder(std::string path) : path_(std::move(path)) {
   on_disk_ = files_;
 }
 
+std::string FailureFolder::path_of(const std::string& name) const {
+  return (std::filesystem::path(path_) / name).lexically_normal().string();
+}
+
 bool FailureFolder::record(reports::SweepResult& result) {
-  const auto path_of = [this](const std::filesystem::path& name) {
-    return (path_ / name).lexically_normal().string();
-  };
   // A shard may have had its copy of the folder in another place, or none at all.
   for (reports::KeptFailure& kept : std::exchange(result.kept, {})) {
     const std::string here = path_of(std::filesystem::path(kept.file).filename());
@@ -196,7 +206,6 @@ bool FailureFolder::record(reports::SweepResult& result) {
   }
   for (const auto& [path, file] : files_) add_kept(result, kept_entry(path, file));
 
-  bool is_written = true;
   for (reports::KeptFailure& kept : result.kept) {
     const auto before = files_.find(kept.file);
     if (before == files_.end()) continue;
@@ -205,20 +214,36 @@ bool FailureFolder::record(reports::SweepResult& result) {
     kept.listed_messages = before->second.listed_messages;
     if (kept.place == before->second.place || !kept.match.empty())
       kept.rates = rates_in(before->second);
-    is_written = write(kept.file, updated(before->second, kept, result)) && is_written;
   }
-  for (const reports::Failure& failure : result.failures) {
-    if (kept_of(failure, result) != nullptr || is_tolerated(failure)) continue;
-    std::string name = reports::failure_id(failure.check, failure.place);
-    while (files_.contains(path_of(name + ".json"))) name += '_';  // somebody has edited that one
-    const std::string path = path_of(name + ".json");
-    if (!failure.first && !on_disk_.contains(path)) continue;
-    const FailureFile file = file_of(failure, result);
+  bool is_written = add_new_files(result);
+  for (const reports::KeptFailure& kept : result.kept)
+    if (files_.contains(kept.file))
+      is_written = write(kept.file, updated(files_.at(kept.file), kept, result)) && is_written;
+  return is_written;
+}
+
+bool FailureFolder::add_new_files(reports::SweepResult& result) {
+  bool is_written = true;
+  for (const reports::FailureSummary& one : summarize_failures(result)) {
+    if (one.failure == nullptr || one.shares_file || !needs_file(*one.failure, result)) continue;
+    const std::string id = reports::failure_id(one.check, one.failure->place);
+    std::string path = path_of(id + ".json");
+    for (int nth = 2; files_.contains(path); ++nth)
+      path = path_of(id + '_' + std::to_string(nth) + ".json");
+    if (!one.failure->first && !on_disk_.contains(path)) continue;
+    const FailureFile file = file_of(*one.failure, result);
     reports::KeptFailure kept = kept_entry(path, file);
     kept.is_new = true;
     is_written = write(path, file) && is_written;
     if (on_disk_.contains(path)) add_kept(result, kept);
   }
+  // Earlier in this sweep, another form of a failure may have had the file.
+  std::erase_if(on_disk_, [&](const auto& one) {
+    std::error_code none;
+    return is_written &&
+           std::ranges::count(result.kept, one.first, &reports::KeptFailure::file) == 0 &&
+           std::filesystem::remove(one.first, none);
+  });
   return is_written;
 }
 

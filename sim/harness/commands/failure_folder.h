@@ -1,8 +1,9 @@
-// The failures that earlier sweeps found, with one file for each group of similar failures.
+// The failures that earlier sweeps found, each in a file.
 //
 // A sweep runs them before anything else, and records each failure when it is found. Shards only
 // run them: what they find travels in their results, and the merge records it. So there is one
-// writer, whether the shards share the folder or each has a copy. No file is ever deleted.
+// writer, whether the shards share the folder or each has a copy. No sweep deletes the file of
+// an earlier one, or replaces its run.
 #pragma once
 
 #include <optional>
@@ -22,13 +23,15 @@ class FailureFolder {
   // Returns the files as they were before this sweep.
   const FailureFiles& files() const { return files_; }
 
-  // Writes the new failures and adds them to `result.kept`, and marks the fixed ones. Rewrites a
-  // file if its own run passes but another run showed its failure. May be called again with a later
+  // Writes the new failures and adds them to `result.kept`, and marks the fixed ones.
+  // May be called again with a later
   // result of the same sweep. The folder must exist. If a file can't be written, prints an error
   // and returns false.
   bool record(reports::SweepResult& result);
 
  private:
+  std::string path_of(const std::string& name) const;
+  bool add_new_files(reports::SweepResult& result);
   bool write(const std::string& path, const FailureFile& file);
 
   std::string path_;

@@ -47,20 +47,28 @@ sim::SoughtFailure sought_by_name(const sim::NodeKind& kind, const sim::ShrunkNa
 
 KeptReplay::KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given,
                        const RunArguments& run)
-    : scenario(given), seed(run.seed_of(given)), kind_(kind), file_(run.file), kept_seed_(seed) {
+    : scenario(given), seed(run.seed_of(given)), kind_(kind), file_(run.file) {
   std::error_code none;
   const std::optional<sim::FailureFile> kept = sim::read_if_failure_file(file_);
   const std::optional<sim::ShrunkName> name =
       std::filesystem::exists(file_, none) ? std::nullopt : sim::ShrunkName::parse(file_);
-  if (kept && seed != given.seed) {
+  if (!kept && !name) return;
+  const auto sought = [&] {
+    return kept ? sim::sought_by(kind, file_, *kept)
+                : sought_by_name(kind, *name, sim::with_seed(given, seed));
+  };
+  if (const std::uint64_t typed = run.seed.empty() ? seed : parse_seed("--seed", run.seed);
+      typed != given.seed && sim::is_nearby_seed(typed)) {
+    scenario = sim::nearby_scenario(kind, sought(), typed).value_or(given);
+    named_seed_ = seed = typed;
+  } else if (kept && seed != given.seed) {
     complain("the saved run has the seed " + std::to_string(given.seed) +
              "; omit --seed to look for its failure");
     return;
   }
-  if (!kept && !name) return;
   WaitProgress progress(/*is_reticent=*/true);
   const sim::RunResult own =
-      sim::run_one(kind, given, seed, {.checks_repeats = false, .lists_build_ids = true});
+      sim::run_one(kind, scenario, seed, {.checks_repeats = false, .lists_build_ids = true});
   reports::OtherRun other{Outcome::fails, {}, {}};
   if (kept) other.other_builds = other_builds(kept->build_ids, own.coverage.build_ids);
   if (kept && kept->version != QUORATE_VERSION) other.other_version = kept->version;
@@ -70,17 +78,15 @@ KeptReplay::KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given,
   if (!own.violated()) {
     end_progress();
     if (!kept || !reports::is_expectation(kept->check))
-      complain("the failure's own run passes now; searching up to " +
-               reports::counted(sim::kNearbyRuns, "similar run"));
-    sim::NearbySearch search =
-        sim::search_nearby(kind,
-                           kept ? sim::sought_by(kind, file_, *kept)
-                                : sought_by_name(kind, *name, sim::with_seed(given, seed)),
-                           {}, [&](const std::string& what) { progress.doing(what); });
+      complain("the failure's own run passes now; trying some similar runs");
+    sim::NearbySearch search = sim::search_nearby(
+        kind, sought(), {jobs_for(kind)}, [&](const std::string& what) { progress.doing(what); });
     other.similar_runs = search.runs;
     other.outcome = search.found ? Outcome::fails_nearby : Outcome::passes;
     if (search.found) {
       scenario = std::move(search.found->scenario);
+      // The unshrunk run needs no name, since each search begins with it.
+      named_seed_ = sim::is_nearby_seed(scenario.seed) ? scenario.seed : seed;
       seed = scenario.seed;
     }
   }
@@ -97,9 +103,8 @@ void KeptReplay::add_to(reports::ReplayResult& result) const {
     complain(
         "this is only one run of a shrunk scenario, and any edit may make it miss its failure; `" +
         shown_command(command_of(kind_, {"sweep", file_})) + "` tries other seeds");
-  // The same search leads to it again, and a plain seed could pass in silence after the next edit.
-  if (other_ && other_->outcome == Outcome::fails_nearby)
-    sim::set_commands(kind_, file_, kept_seed_, result);
+  // Unlike a plain scenario, the failure's name can't pass in silence after the next edit.
+  if (named_seed_) sim::set_commands(kind_, file_, *named_seed_, result);
 }
 
 std::string KeptReplay::caveat() const {

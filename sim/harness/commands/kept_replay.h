@@ -13,8 +13,8 @@ namespace quorate::cli {
 class KeptReplay {
  public:
   // `given` is the scenario of `run`. Uses it unchanged, unless `run` names a shrunk scenario, or a
-  // failure file with its own seed. Then tries that run, and searches similar ones if it passes.
-  // Prints a notice if the failing run differs from the kept one.
+  // failure file with its own seed or one of a search. Then tries that run, and searches similar
+  // ones if it passes. Prints a notice if the failing run differs from the kept one.
   KeptReplay(const sim::NodeKind& kind, const sim::Scenario& given, const RunArguments& run);
 
   // Adds the outcome of the search to `result`, and corrects its replay commands.
@@ -28,7 +28,7 @@ class KeptReplay {
  private:
   const sim::NodeKind& kind_;
   const std::string file_;
-  const std::uint64_t kept_seed_;
+  std::optional<std::uint64_t> named_seed_;  // with `file_`, it names a similar run
   std::optional<reports::OtherRun> other_;
 };
 

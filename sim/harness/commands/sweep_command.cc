@@ -279,6 +279,23 @@ reports::SweepResult sweep_and_drill(sim::Sweeper& sweeper, const sim::FailureSh
   return result;
 }
 
+// Gives the seeds the time until `end` that the shrinks have not needed.
+void sweep_spare_time(sim::Sweeper& sweeper, const sim::FailureShrinker& shrinker,
+                      const std::vector<sim::Scenario>& scenarios, const sim::Deadline& end,
+                      const std::int64_t& reserve_us, reports::SweepResult& result) {
+  const sim::SweepOptions& options = shrinker.options;
+  const std::int64_t spare_us = end.left_us().value_or(0);
+  if (spare_us <= 0 || !options.keep_going || options.jobs.is_interrupted() ||
+      verdict_of(result) != reports::SweepVerdict::violated)
+    return;
+  const std::int64_t most_reserve_us = *options.deadline.left_us() - spare_us / 2;
+  reports::SweepResult later = sweeper.run([&] { return std::min(reserve_us, most_reserve_us); });
+  later.kept = std::move(result.kept);
+  sim::keep_shrunk_runs(result.failures, later);
+  result = std::move(later);
+  if (!sweeper.is_spoiled()) shrinker.shrink_all(scenarios, sweeper, end, result);
+}
+
 // Estimates the time that the failures in `result` need after they are shrunk, for their stories,
 // pages and pack. `start_us` is the time until the first run, which packing takes twice more.
 std::int64_t time_for_outputs_us(const SweepRequest& request, const reports::SweepResult& result,
@@ -394,8 +411,10 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   const sim::FailureShrinker shrinker{tested.kind, options, doing, !request.report.failures.empty(),
                                       !request.no_shrink && !request.report.details};
   std::int64_t reserve_us = 0;  // for the failures so far
+  std::vector<reports::Failure> shrunk;
   options.checkpoint = [&](reports::SweepResult so_far) {
     so_far.kept = kept;
+    sim::keep_shrunk_runs(shrunk, so_far);
     reserve_us =
         std::min(shrinker.expected_us(so_far) + time_for_outputs_us(request, so_far, start_us),
                  options.most_reserve_us());
@@ -414,15 +433,19 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result =
       sweep_and_drill(sweeper, shrinker, start.prepared.drills, kept, reserve_us);
-  add_next_commands(tested, request, result);
   const sim::Deadline searches = deadline.leaving(time_for_outputs_us(request, result, start_us));
   bool has_pages = true;
   if (!sweeper.is_spoiled()) {
     shrinker.shrink_all(start.scenarios, sweeper, searches.share(confirmer ? 2 : 1), result);
-    if (confirmer) confirm_failures(tested.kind, confirmer, searches, result);
+    shrunk = result.failures;
+    if (confirmer)
+      confirm_failures(tested.kind, confirmer, searches, result);
+    else
+      sweep_spare_time(sweeper, shrinker, start.scenarios, searches, reserve_us, result);
     if (!request.report.pages.empty()) outputs.save_failures(result);  // the pages name the files
     has_pages = write_pages(request.report.pages, tested.kind, result, is_reticent, searches);
   }
+  add_next_commands(tested, request, result);
   end_progress();
   const bool is_written = histories.write(result) && has_pages;
   result.seconds = static_cast<double>(earlier_us + deadline.elapsed_us()) / 1e6;

@@ -9,6 +9,7 @@
 #include "reports/formats/junit_report.h"
 #include "reports/formats/sarif_report.h"
 #include "reports/page/index_page.h"
+#include "sim/harness/search/nearby.h"
 #include "sim/harness/search/repository_path.h"
 
 namespace quorate::cli {
@@ -61,7 +62,7 @@ std::set<std::string> file_names_in(const std::string& folder) {
   return names;
 }
 
-// The commands have no --seed, so that they stay valid when a later sweep renews the file.
+// The commands have no --seed, so that they stay valid when a later sweep shrinks the file's run.
 void name_saved_file(const sim::NodeKind& kind, const std::string& file,
                      reports::ReplayResult& story) {
   const auto line = [&](const char* verb) {
@@ -139,10 +140,12 @@ bool SweepOutputs::save_failures(reports::SweepResult& result) {
       std::filesystem::path(kind_.program()).filename() != result.program)
     return true;
   for (reports::KeptFailure& kept : result.kept)
-    if (kept.story) name_saved_file(kind_, kept.file, *kept.story);
+    if (kept.story && !sim::is_nearby_seed(kept.story->seed))
+      name_saved_file(kind_, kept.file, *kept.story);
   for (reports::Failure& failure : result.failures)
     if (const reports::KeptFailure* const kept = kept_of(failure, result);
-        failure.first && kept != nullptr && (!kept->story || is_told_by_file(failure, result)))
+        failure.first && kept != nullptr &&
+        ((kept->is_new && kept->place == failure.place) || is_told_by_file(failure, result)))
       name_saved_file(kind_, kept->file, *failure.first);
   return true;
 }

@@ -458,7 +458,7 @@ TEST_CASE("costly runs: the longer they are, the fewer are searched near a failu
   sought.shrunk->faults.clear();
   sought.shrunk->workload.writes = {1, 1};
   const NearbySearch search =
-      search_nearby(kind, sought, {}, [](const std::string&) {}, {}, {2, 4});
+      search_nearby(kind, sought, {}, [](const std::string&) {}, {.shard = {2, 4}});
   CHECK((search.runs == expected_runs / 4 && !search.is_cut_short));
 }
 

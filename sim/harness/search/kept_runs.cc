@@ -19,9 +19,10 @@ namespace quorate::sim {
 
 namespace {
 
-// All searches and shrinks together take at most the time of --for, divided by this number.
-// Fixed failures pile up over the years, and must leave most of it to new seeds.
-constexpr std::size_t kPartForUnfixed = 2, kPartForFixed = 4;
+// The files that have just begun to pass share the time of --for, divided by the first number.
+// Those that were fixed before pile up over the years, and share less.
+constexpr std::size_t kPartForUnfixed = 6, kPartForFixed = 12;
+constexpr std::size_t kPartForShrinks = 2;
 
 // The system, or one of its roles, is now tested without a fault of this scenario.
 bool has_left_out_fault(const ScenarioFormat& format, const reading::JsonValue& scenario) {
@@ -71,7 +72,9 @@ class KeptRuns {
     has_failing_shrunk_ = own_ && sought_.shrunk;
   }
 
-  bool needs_time() const { return can_run() && !has_failing_shrunk_; }
+  bool shares_time_with(const KeptRuns& other) const {
+    return can_run() && !has_failing_shrunk_ && file_.is_mended == other.file_.is_mended;
+  }
 
   // Its place is settled after replay() if this is 0, and may still move if it is 1.
   int turn() const { return own_ ? 0 : others_.empty() ? 1 : 2; }
@@ -79,9 +82,7 @@ class KeptRuns {
   // A known failure in its run must not keep a fixed one failing, nor a known one hide a new one.
   // `files` share the time.
   void conclude(const KnownFailures& known, std::size_t files) {
-    const auto deadline = [&](std::size_t part) { return options_.deadline.share(files * part); };
-    if (!own_ && !new_failure(known) && can_run() && !kept_.is_given_up)
-      search_near(known, deadline(file_.is_mended ? kPartForFixed : kPartForUnfixed));
+    if (!own_ && !new_failure(known) && can_run() && !kept_.is_given_up) search_near(known, files);
     if (own_ && !file_.is_known)
       kept_.covered_by =
           known.file_at(kept_.check, known.place_of(own_->failure, own_->run.scenario));
@@ -95,7 +96,7 @@ class KeptRuns {
     if (other) {
       kept_.other_place = place_text(signature_of(other->failure, other->run.scenario));
       tell(*other);
-    } else if (!shrink_own(deadline(kPartForUnfixed))) {
+    } else if (!shrink_own(options_.deadline.share(files * kPartForShrinks))) {
       tell(*own_);
     }
   }
@@ -114,7 +115,7 @@ class KeptRuns {
   void run(const Scenario& scenario) {
     const auto order = [&](std::size_t) { return RunOrder{scenario, scenario.seed}; };
     run_all(kind_, 1, order, options_.jobs, [&](std::size_t, const RunResult& run) {
-      if (run.violated()) add({scenario, run, true, sought_.shrunk.has_value()});
+      if (run.violated()) add({scenario, run, sought_.shrunk.has_value()});
       kept_.is_given_up = kept_.is_given_up || run.is_given_up();
       if (run.is_given_up()) kept_.reason = run.cannot_run();
       return false;
@@ -173,11 +174,26 @@ class KeptRuns {
     return {};
   }
 
-  void search_near(const KnownFailures& known, const Deadline& deadline) {
+  void search_near(const KnownFailures& known, std::size_t files) {
     sought_.known = known;
     // All shards must learn where a known failure has moved, to count it under the same place.
     const Shard shard = file_.is_known ? Shard() : options_.plan.shard;
-    NearbySearch search = search_nearby(kind_, sought_, options_.jobs, doing_, deadline, shard);
+    NearbyOptions how{
+        .deadline =
+            options_.deadline.share(files * (file_.is_mended ? kPartForFixed : kPartForUnfixed)),
+        .shard = shard,
+        .variant = file_.is_known
+                       ? 0
+                       : reports::fingerprint_of(options_.commit) + options_.plan.first_seed,
+        .divisor = file_.is_mended ? 2 * files : 1};
+    NearbySearch search = search_nearby(kind_, sought_, options_.jobs, doing_, how);
+    if (search.found && !search.found->is_shrunk && !file_.is_known) {  // for a shorter story
+      how.shard = {};
+      how.is_only_of_shrunk = true;
+      const auto smaller = search_nearby(kind_, sought_, options_.jobs, doing_, how).found;
+      if (smaller && record().find_in(*smaller->result.violated(), smaller->scenario))
+        search.found = smaller;
+    }
     kept_.is_played = search.found || !options_.jobs.is_interrupted();
     if (!kept_.is_played) return;
     kept_.nearby_runs = search.runs;
@@ -186,10 +202,10 @@ class KeptRuns {
     if (search.found) add(std::move(*search.found));
   }
 
-  // True if the file gets a new shrunk run, whose story is then told.
+  // True if the file gets the shrunk form of its own run, whose story is then told.
   bool shrink_own(const Deadline& deadline) {
     // Before 0.2.0 an interrupted sweep wrote as `shrunk` whatever it had by then.
-    if (!own_ || (has_failing_shrunk_ && !file_.version.empty())) return false;
+    if (kept_.nearby_runs > 0 || (has_failing_shrunk_ && !file_.version.empty())) return false;
     const Scenario& failing = own_->run.scenario;
     std::optional<Shrunk> shrunk =
         FailureShrinker{kind_, options_, doing_}.shrink_run(failing, file_.check, deadline);
@@ -208,8 +224,7 @@ class KeptRuns {
         story_about(kind_, scenario, failure, file_.is_known,
                     story_of(kind_, scenario, scenario.seed, shrunk->run, options_.history));
     if (std::optional<reports::ShortStory>& story = kept_.story->short_story) {
-      story->shrunk_to = load_and_faults(*shrunk);
-      story->is_partly_shrunk = shrunk->is_partial;
+      describe_shrink(*shrunk, *story);
       story->scenario = scenario.file;
       story->seed = scenario.seed;
     }
@@ -221,9 +236,11 @@ class KeptRuns {
     reports::ReplayResult& story = kept_.story.emplace(
         story_about(kind_, scenario, shown.failure, kept_.is_accepted(),
                     story_of(kind_, scenario, scenario.seed, shown.run.result, options_.history)));
-    if (shown.run.is_in_file) return;
-    story.repro = story.shrink = "";
-    if (story.short_story) story.short_story->replay.clear();
+    if (kept_.nearby_runs == 0) return;
+    kept_.shrunk = write_scenario(kind_.format(), pinned(kind_, scenario, scenario.seed));
+    const std::uint64_t own_seed = (sought_.shrunk ? sought_.shrunk : sought_.original)->seed;
+    set_commands(kind_, kept_.file, is_nearby_seed(scenario.seed) ? scenario.seed : own_seed,
+                 story);
   }
 
   const NodeKind& kind_;
@@ -310,7 +327,6 @@ std::vector<reports::KeptFailure> run_kept(
     files.emplace_back(kind, folder.at(one.file), one, options, doing);
   for (KeptRuns& file : files) file.find_twins(files);
   for (KeptRuns& file : files) file.replay();
-  const auto busy = static_cast<std::size_t>(std::ranges::count_if(files, &KeptRuns::needs_time));
 
   // Whether a run has a new failure depends on the places of all files, so these are settled first.
   std::multimap<int, std::size_t> by_turn;
@@ -318,7 +334,9 @@ std::vector<reports::KeptFailure> run_kept(
   KnownFailures known(kept);
   for (const auto& [turn, i] : by_turn) {
     const std::string place = kept[i].place;
-    files[i].conclude(known, std::max<std::size_t>(busy, 1));
+    const auto rivals = std::ranges::count_if(
+        files, [&own = files[i]](const KeptRuns& one) { return one.shares_time_with(own); });
+    files[i].conclude(known, std::max<std::size_t>(rivals, 1));
     if (kept[i].place != place) known = KnownFailures(kept);
     if (kept[i].fails_sweep()) on_failure(kept);
   }

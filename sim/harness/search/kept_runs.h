@@ -21,7 +21,7 @@ std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder);
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file);
 
 // Replays each file's run and, if the failure does not recur, searches similar runs (nearby.h).
-// Shrinks the failing run unless the file already contains it. Calls `on_failure` with the entries
+// Shrinks the file's own run if it fails and was never shrunk. Calls `on_failure` with the entries
 // so far whenever another one fails the sweep. Throws ScenarioError for an invalid shrunk scenario.
 std::vector<reports::KeptFailure> run_kept(
     const NodeKind& kind, const FailureFiles& folder, const SweepOptions& options,

@@ -16,13 +16,15 @@ namespace {
 // The WorkBudget of a search: some ten seconds, but enough long runs to meet most failures again.
 // A unit of work takes programs several times as long as linked nodes.
 constexpr std::uint64_t kLinkedNearbyWork = 10'000'000, kCostlyNearbyWork = 1'500'000;
-constexpr std::uint64_t kLeastNearbyRuns = 120;
+constexpr std::uint64_t kLeastNearbyRuns = 32;
+
+// Searches have their own range of seeds, which people do not type.
+constexpr std::uint64_t kFirstNearbySeed = 7'100'000'000, kSeedsPerVariant = 10'000,
+                        kNearbyVariants = 49'999;
 
 struct Sort {
   Scenario scenario;
-  bool is_in_file;
-  bool is_shrunk;
-  std::uint64_t first_seed;
+  bool is_shrunk = false;
 };
 
 Scenario with_holds_anywhere_in_functions(Scenario scenario) {
@@ -43,35 +45,33 @@ Scenario with_drawn_holds(Scenario scenario) {
   return scenario;
 }
 
+// The seed N belongs to the sort N modulo their number.
 std::vector<Sort> sorts_near(const NodeKind& kind, const SoughtFailure& failure) {
   std::vector<Sort> sorts;
-  if (const std::optional<Scenario>& original = failure.original)
-    sorts.push_back({*original, true, false, original->seed});
-  if (failure.unshrunk)
-    sorts.push_back({*failure.unshrunk, false, false, failure.unshrunk->seed});
-  else if (const std::optional<Scenario>& original = failure.original)
-    sorts.push_back({pinned(kind, *original, original->seed), false, false, original->seed + 1});
   if (const std::optional<Scenario>& shrunk = failure.shrunk) {
-    sorts.push_back({*shrunk, true, true, shrunk->seed + 1});
+    sorts.push_back({*shrunk, true});
     for (const auto loosened : {with_holds_anywhere_in_functions, with_drawn_holds})
       if (Scenario form = loosened(*shrunk); form != *shrunk)
-        sorts.push_back({std::move(form), false, true, shrunk->seed + 1});
+        sorts.push_back({std::move(form), true});
   }
+  if (failure.unshrunk)
+    sorts.push_back({*failure.unshrunk});
+  else if (const std::optional<Scenario>& original = failure.original)
+    sorts.push_back({pinned(kind, *original, original->seed)});
   for (Sort& sort : sorts) drop_expectations(sort.scenario);
   return sorts;
 }
 
-// Returns the runs of the whole search in their order, each as an index into `sorts` and a seed.
-std::vector<PlannedRun> runs_near(const std::vector<Sort>& sorts) {
-  // The original scenario draws other faults, and seldom hits. Sweeps try it anyway.
-  constexpr std::uint64_t kTurnsPerOriginal = 4;
-  std::vector<PlannedRun> runs;
-  for (std::uint64_t turn = 0; !sorts.empty() && runs.size() < kNearbyRuns; ++turn)
-    for (std::size_t i = 0; i < sorts.size() && runs.size() < kNearbyRuns; ++i) {
-      const Sort& sort = sorts[i];
-      const std::uint64_t every = sort.is_in_file && !sort.is_shrunk ? kTurnsPerOriginal : 1;
-      if (turn % every == 0) runs.push_back({i, sort.first_seed + turn / every});
-    }
+// Returns the unshrunk run, and the original seed if that now draws other faults.
+std::vector<Sort> unshrunk_runs(const NodeKind& kind, const SoughtFailure& failure) {
+  std::vector<Sort> runs;
+  const auto& original = failure.original;
+  if (failure.unshrunk) runs.push_back({*failure.unshrunk});
+  if (original &&
+      (runs.empty() || hash_without_seed(kind, pinned(kind, *original, original->seed)) !=
+                           hash_without_seed(kind, *failure.unshrunk)))
+    runs.push_back({*original});
+  for (Sort& run : runs) drop_expectations(run.scenario);
   return runs;
 }
 
@@ -96,35 +96,59 @@ bool SoughtFailure::is_as_shrunk(const NodeKind& kind, const Violated& violated)
          record.released.is_as_shrunk(violated, *shrunk);
 }
 
-NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
-                           const Doing& doing, const Deadline& deadline, Shard shard) {
-  if (reports::is_expectation(failure.record.check)) return {};
-  if (deadline.has_passed()) return {.found = {}, .is_cut_short = true};
+bool is_nearby_seed(std::uint64_t seed) {
+  return seed - kFirstNearbySeed < kNearbyVariants * kSeedsPerVariant;
+}
+
+std::optional<Scenario> nearby_scenario(const NodeKind& kind, const SoughtFailure& failure,
+                                        std::uint64_t seed) {
   const std::vector<Sort> sorts = sorts_near(kind, failure);
-  const std::vector<PlannedRun> all = runs_near(sorts);
+  if (sorts.empty()) return {};
+  return with_seed(sorts[seed % sorts.size()].scenario, seed);
+}
+
+NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
+                           const Doing& doing, const NearbyOptions& options) {
+  if (reports::is_expectation(failure.record.check)) return {};
+  const std::vector<Sort> sorts = sorts_near(kind, failure);
+  const std::vector<Sort> own =
+      options.is_only_of_shrunk ? std::vector<Sort>() : unshrunk_runs(kind, failure);
+  std::vector<std::pair<const Sort*, std::uint64_t>> all;  // each with its seed
+  for (const Sort& run : own) all.emplace_back(&run, run.scenario.seed);
+  const std::uint64_t first_seed =
+      kFirstNearbySeed + options.variant % kNearbyVariants * kSeedsPerVariant;
+  for (std::uint64_t nth = 0; !sorts.empty() && nth + own.size() < kNearbyRuns / options.divisor;
+       ++nth)
+    if (const Sort& sort = sorts[(first_seed + nth) % sorts.size()];
+        sort.is_shrunk || !options.is_only_of_shrunk)
+      all.emplace_back(&sort, first_seed + nth);
+
+  const Shard shard = options.shard;
   const auto part_of = [&](std::uint64_t whole) {
     return (whole + shard.count - shard.number) / shard.count;
   };
   const auto index_of = [&](std::size_t nth) { return nth * shard.count + shard.number - 1; };
   const auto order = [&](std::size_t nth) {
-    const PlannedRun& run = all[index_of(nth)];
-    return RunOrder{sorts[run.scenario].scenario, run.seed};
+    const auto [sort, seed] = all[index_of(nth)];
+    return RunOrder{sort->scenario, seed};
   };
-  WorkBudget work(part_of(kind.shares_process() ? kLinkedNearbyWork : kCostlyNearbyWork),
-                  part_of(kLeastNearbyRuns));
-  NearbySearch search;
-  run_all(kind, part_of(all.size()), order, jobs, [&](std::size_t nth, const RunResult& result) {
+  WorkBudget work(
+      part_of((kind.shares_process() ? kLinkedNearbyWork : kCostlyNearbyWork) / options.divisor),
+      part_of(kLeastNearbyRuns / options.divisor));
+  NearbySearch search{.found = {}, .is_cut_short = options.deadline.has_passed()};
+  const std::uint64_t runs = part_of(search.is_cut_short ? own.size() : all.size());
+  run_all(kind, runs, order, jobs, [&](std::size_t nth, const RunResult& result) {
     doing("searching near a failure whose run has changed: run " + std::to_string(++search.runs));
-    const auto [index, seed] = all[index_of(nth)];
-    const Sort& sort = sorts[index];
-    if (result.violated() && is_hit(kind, failure, sort, *result.violated())) {
-      search.found = {with_seed(sort.scenario, seed), result, sort.is_in_file, sort.is_shrunk};
+    const auto [sort, seed] = all[index_of(nth)];
+    if (result.violated() && is_hit(kind, failure, *sort, *result.violated())) {
+      search.found = {with_seed(sort->scenario, seed), result, sort->is_shrunk};
       search.runs = index_of(nth) + 1;
       return false;
     }
     work.add(result);
-    if (work.is_spent() || search.runs == part_of(all.size())) return false;
-    search.is_cut_short = deadline.has_passed();
+    if (search.runs < part_of(own.size())) return true;
+    if (work.is_spent() || search.runs == runs) return false;
+    search.is_cut_short = options.deadline.has_passed();
     return !search.is_cut_short;
   });
   return search;

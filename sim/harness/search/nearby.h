@@ -1,9 +1,9 @@
 // Searches the runs near a failing one for the same failure.
 //
 // Any change to the code may change the run of a seed, which then passes although the bug is still
-// there. The search begins with the original seed. Then three sorts of run take turns: the
-// unshrunk run's cluster and faults with other delays, the shrunk scenario with other seeds, and
-// the following seeds of the original scenario.
+// there. The search begins with the unshrunk run. Then its cluster and faults, and the shrunk
+// scenario, take turns with other seeds. Each of those seeds tells its scenario, so that a command
+// can name the run by the failure and --seed.
 // In another build, the shrunk scenario's holds may be in the wrong places, so some of its runs
 // move them within their functions, and some draw them again.
 #pragma once
@@ -45,7 +45,6 @@ struct SoughtFailure {
 struct FailingRun {
   Scenario scenario;  // with the seed of the run
   RunResult result;
-  bool is_in_file = true;  // `scenario.file` has this scenario, so a command can repeat the run
   bool is_shrunk = false;
 };
 
@@ -55,9 +54,23 @@ struct NearbySearch {
   bool is_cut_short = false;  // the deadline has ended the search
 };
 
+struct NearbyOptions {
+  Deadline deadline = {};  // the unshrunk run is made however late it is
+  Shard shard = {};
+  std::uint64_t variant = 0;  // each value gives other seeds
+  std::uint64_t divisor = 1;  // of the usual amount of work
+  bool is_only_of_shrunk = false;
+};
+
 // Makes the shard's part of a fixed amount of work. Unless the deadline ends it, the result depends
 // neither on the machine nor on the number of jobs.
 NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
-                           const Doing& doing, const Deadline& deadline = {}, Shard shard = {});
+                           const Doing& doing, const NearbyOptions& options = {});
+
+// Returns whether a search may have chosen this seed.
+bool is_nearby_seed(std::uint64_t seed);
+// Returns the scenario that a search runs with such a seed, or nothing if the failure has no run.
+std::optional<Scenario> nearby_scenario(const NodeKind& kind, const SoughtFailure& failure,
+                                        std::uint64_t seed);
 
 }  // namespace quorate::sim

@@ -105,7 +105,9 @@ void ask_less(const NodeKind&, const Scenario& from, const Attempt& attempt) {
       if (offer_changed(from, attempt, [&](Scenario& copy) {
             WorkloadSpec& work = copy.workload;
             work.writes = part_of(work.writes, percent);
-            if (keeps_time) work.think_us = part_of(work.think_us, 100 * 100 / percent);
+            if (!keeps_time) return;
+            work.think_us = part_of(work.think_us, 100 * 100 / percent);
+            work.period_us = part_of(work.period_us, 100 * 100 / percent);
           }))
         return;
   offer_changed(from, attempt, [](Scenario& copy) {
@@ -118,7 +120,32 @@ void only_other_seeds(const NodeKind&, const Scenario& from, const Attempt& atte
   attempt(copy);
 }
 
+void begin_empty(const NodeKind&, const Scenario& from, const Attempt& attempt) {
+  if (from.cluster.warm_up == kWarmUpWithData)
+    offer_changed(from, attempt, [](Scenario& copy) { copy.cluster.warm_up = 0; });
+}
+
+// Without the earlier faults, another node may lead. So each set is also aimed at the leader.
+void last_faults_alone(const NodeKind&, const Scenario& from, const Attempt& attempt) {
+  using Faults = std::vector<FaultEntry>;
+  if (from.faults.size() < 2) return;
+  Faults all = from.faults;
+  std::ranges::stable_sort(all, {}, start_us);
+  const FaultEntry &last = all.back(), &before = all.end()[-2];
+  for (Faults faults : {Faults{last}, Faults{before}, Faults{before, last}})
+    for (const bool aims_at_leader : {false, true}) {
+      FaultEntry& first = faults.front();
+      if (aims_at_leader && first.node.starts_with("node-") && first.peer.empty() && !first.after)
+        first.node = "leader";
+      if (offer_changed(from, attempt, [&](Scenario& copy) { copy.faults = faults; })) return;
+    }
+}
+
 }  // namespace
+
+const Simplification kWithoutData{begin_empty, 3};
+const Simplification kLighterLoad{ask_less, 0};
+const Simplification kLastFaultsAlone{last_faults_alone, kUsualOtherSeeds};
 
 // A shortening that offers many copies tries fewer seeds with each.
 const std::vector<Simplification> kShortenings{{compress_time, kUsualOtherSeeds},

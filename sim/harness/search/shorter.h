@@ -14,4 +14,9 @@ namespace quorate::sim {
 // The shortening that usually gains most comes first.
 extern const std::vector<Simplification> kShortenings;
 
+// These two come first, since they make each later try cheaper.
+extern const Simplification kWithoutData, kLighterLoad;
+// For a race, which each removal of a fault shifts out of the run.
+extern const Simplification kLastFaultsAlone;
+
 }  // namespace quorate::sim

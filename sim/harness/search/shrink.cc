@@ -38,6 +38,10 @@ constexpr std::uint64_t kBreadthFactor = 4, kMostBreadth = 256;
 constexpr std::uint64_t kOtherSeedsByRound[] = {0, 3, kUsualOtherSeeds};
 // From this number on, faults are first removed in bulk.
 constexpr std::size_t kManyFaults = 9;
+// A run of this size is small enough to read.
+constexpr std::int64_t kFewFaults = 2, kFewWrites = 5;
+// Under a deadline, a larger run gets this many budgets to become smaller.
+constexpr std::uint64_t kBudgetsOfLargeRun = 5;
 // While a stall is shrunk, the nodes get only this part of their time to recover.
 constexpr std::int64_t kPartOfWait = 8;
 
@@ -85,6 +89,7 @@ class Shrinker {
     best_ = {scenario, sought_, size_of(scenario), {}, 0, events, events, failed};
     best_.name = {scenario.file, scenario.seed};
     remember_best();
+    note_progress();
   }
 
   Shrunk go() {
@@ -173,13 +178,11 @@ class Shrinker {
   // Most changes that work at all work with the run's own seed. Other seeds get their turn only
   // while the scenario is large, or while they still make it smaller.
   void reduce() {
-    constexpr std::int64_t kFewFaults = 2, kFewWrites = 5;
-    const auto size = [this] {
-      return std::pair(std::ssize(best_.scenario.faults), load_of(best_.scenario));
-    };
-    const auto is_within = [&](std::int64_t faults, std::int64_t writes) {
-      return size().first <= faults && size().second <= writes;
-    };
+    constexpr std::int64_t kLightLoad = 20;  // with less, faults would seldom meet a request
+    most_other_seeds_ = kWithoutData.other_seeds;
+    if (!is_over()) step(kWithoutData, most_events());
+    while (size().second > kLightLoad && !is_over() && step(kLighterLoad, most_events())) {
+    }
     if (best_.scenario.faults.size() >= kManyFaults) thin_out();
     for (const std::uint64_t seeds : kOtherSeedsByRound) {
       const auto before = size();
@@ -188,9 +191,28 @@ class Shrinker {
       if (!is_within(1, 1)) shorten();
       if (is_within(1, 1) || (seeds > 0 && size() == before && is_within(kFewFaults, kFewWrites)))
         break;
+      most_other_seeds_ = kLastFaultsAlone.other_seeds;
+      if (size().first > kFewFaults + 1 && !is_over()) step(kLastFaultsAlone, most_events());
     }
     if (is_within(1, 1)) most_other_seeds_ = 0;
     best_.is_partial = is_over() && !is_within(kFewFaults, kFewWrites);
+  }
+
+  // The numbers of faults and of writes.
+  std::pair<std::int64_t, std::int64_t> size() const {
+    return {std::ssize(best_.scenario.faults), load_of(best_.scenario)};
+  }
+  bool is_within(std::int64_t faults, std::int64_t writes) const {
+    return size().first <= faults && size().second <= writes;
+  }
+
+  void note_progress() {
+    if (options_.deadline.left_us() && !is_thorough_)
+      renew_budget(is_within(kFewFaults, kFewWrites) ? 1 : kBudgetsOfLargeRun);
+  }
+  void renew_budget(std::uint64_t times) {
+    work_ = {times * work_of_shrink(kind_, options_), times * options_.costly_runs};
+    spent_ = 0;
   }
 
   void thin_out() {
@@ -204,15 +226,22 @@ class Shrinker {
   }
 
   void drop_needless_conditions() {
-    const auto has_conditions = [this] {
+    const auto conditions = [](const Scenario& scenario) {
       Plan plan;
-      draw_plan(best_.scenario, best_.scenario.seed, plan);
-      return !conditions_of(plan).empty();
+      draw_plan(scenario, scenario.seed, plan);
+      return conditions_of(plan);
     };
-    const std::uint64_t most = std::max(best_.events + worthwhile_events(), kReadable);
+    const auto is_wanted = [&](const Scenario& copy) {
+      return conditions(copy) != conditions(best_.scenario);
+    };
+    if (!best_.is_partial) renew_budget(1);
+    most_other_seeds_ = UINT64_MAX;
+    const std::uint64_t most = most_events();
+    if (!is_over()) step(kWithoutData, most);
     for (const Simplification& plainer : kPlainerConditions)
-      for (std::size_t first = 0; !is_over() && has_conditions() && step(plainer, most, first);)
+      for (std::size_t first = 0; !is_over() && step(plainer, most, first, is_wanted);)
         first = best_.name.steps.back().copy;
+    best_.has_tested_conditions = !is_over();
   }
 
   void shorten() {
@@ -245,10 +274,11 @@ class Shrinker {
   }
 
   // Takes the first of the copies, from the number `first` on, that fails in the same way.
-  bool step(const Simplification& simplification, std::uint64_t most_events,
-            std::size_t first = 0) {
+  bool step(const Simplification& simplification, std::uint64_t most_events, std::size_t first = 0,
+            const std::function<bool(const Scenario&)>& is_wanted = {}) {
     constexpr std::size_t kBatch = 16;  // scenarios for one worker process
     std::vector<Scenario> batch;
+    std::vector<std::size_t> numbers;  // of its copies
     std::size_t offered = 0;
     std::optional<std::size_t> taken;
     const auto try_batch = [&] {
@@ -256,13 +286,16 @@ class Shrinker {
       const std::uint64_t seeds =
           simplification.other_seeds * (has_effort() ? breadth_ : least_breadth);
       taken = take_first(batch, std::min(seeds, most_other_seeds_), most_events);
-      if (taken) best_.name.steps.push_back({&simplification, offered - batch.size() + *taken});
+      if (taken) best_.name.steps.push_back({&simplification, numbers[*taken]});
       batch.clear();
+      numbers.clear();
       return taken || is_over();
     };
     const Scenario from = best_.scenario;
     simplification.offer(kind_, from, [&](Scenario& candidate) {
-      if (offered++ >= first) batch.push_back(std::move(candidate));
+      if (offered++ < first || (is_wanted && !is_wanted(candidate))) return false;
+      numbers.push_back(offered - 1);
+      batch.push_back(std::move(candidate));
       return batch.size() == kBatch && try_batch();
     });
     if (!batch.empty()) try_batch();
@@ -333,7 +366,9 @@ class Shrinker {
     if (events > most_events || (is_readable_ && !can_be_read(candidate))) return false;
     if (is_the_mistakes_ && run(*kind_.without_mistake(), candidate).violated()) return false;
     if (is_the_faults_ && !passes_without_faults(candidate)) return false;
+    const auto before = size();
     best_.scenario = std::move(candidate);
+    if (size() < before) note_progress();
     best_.violated = *result.violated();
     best_.events = events;
     best_.run = result;

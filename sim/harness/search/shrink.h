@@ -36,6 +36,7 @@ struct Shrunk {
   // shrink.
   ShrunkName name = {};
   bool is_partial = false;  // a limit or an interrupt has ended the removal of faults and requests
+  bool has_tested_conditions = false;  // the run was tried without each of its conditions_of()
 };
 
 // How far a shrink goes. Each depth continues where the one before it ends.
@@ -56,7 +57,7 @@ struct ShrinkOptions {
   ShrinkDepth depth = ShrinkDepth::thorough;
   int jobs = 0;  // as in Jobs; only costly runs are worth more than one
   // With warm workers, the whole search has a budget (work_budget.h) of the effort and these runs.
-  // The holds of threads get as many runs again.
+  // The holds of threads get as many runs again. Under a deadline, each progress renews the budget.
   std::uint64_t costly_runs = 200;
   // It reduces only the holds of threads (fewer_holds.h), and keeps the seed and all else.
   bool only_holds = false;

@@ -34,6 +34,8 @@ void name_run(const NodeKind& kind, const ShrunkName& shrunk, std::uint64_t seed
 }
 
 void name_unshrunk_run(const NodeKind& kind, Scenario whole, reports::Failure& failure) {
+  failure.first->short_story->is_partly_shrunk = true;
+  failure.first->short_story->conditions.clear();
   drop_expectations(whole);
   name_run(kind,
            {.original = whole.file,
@@ -43,26 +45,39 @@ void name_unshrunk_run(const NodeKind& kind, Scenario whole, reports::Failure& f
            whole.seed, *failure.first);
 }
 
-// If an interrupt calls off the run for the new story, the old one stays, with the new commands.
-void tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& shrunk,
+// Returns false if an interrupt has called off the run for the new story.
+bool tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& shrunk,
                      const Violated& failure, reports::ReplayResult& first) {
   constexpr std::size_t kUsualNodes = 3;  // a smaller cluster may fail for other reasons
   const Scenario& scenario = shrunk.scenario;
   auto told = retell(kind, scenario, scenario.seed, shrunk.run);
-  if (told && told->short_story) {
-    reports::ShortStory& story = *first.short_story;
-    story = *story_about(kind, scenario, failure, /*is_known=*/true, std::move(*told)).short_story;
-    story.shrunk_to = load_and_faults(shrunk);
-    story.is_partly_shrunk = shrunk.is_partial;
-    const auto size = topology_of(scenario).size;
-    if ((scenario.cluster.*size).max < (whole.cluster.*size).max &&
-        story.nodes.size() < kUsualNodes)
-      story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));
-  }
+  if (!told || !told->short_story) return false;
+  reports::ShortStory& story = *first.short_story;
+  story = *story_about(kind, scenario, failure, /*is_known=*/true, std::move(*told)).short_story;
+  describe_shrink(shrunk, story);
+  const auto size = topology_of(scenario).size;
+  if ((scenario.cluster.*size).max < (whole.cluster.*size).max && story.nodes.size() < kUsualNodes)
+    story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));
   name_run(kind, shrunk.name, scenario.seed, first);
+  return true;
 }
 
 }  // namespace
+
+void describe_shrink(const Shrunk& shrunk, reports::ShortStory& story) {
+  story.shrunk_to = load_and_faults(shrunk);
+  story.is_partly_shrunk = shrunk.is_partial;
+  if (!shrunk.has_tested_conditions) story.conditions.clear();
+}
+
+void keep_shrunk_runs(const std::vector<reports::Failure>& earlier, reports::SweepResult& later) {
+  for (const reports::Failure& old : earlier)
+    for (reports::Failure& now : later.failures)
+      if (now.check == old.check && now.place == old.place && !old.shrunk.empty())
+        std::tie(now.first, now.shrunk, now.unshrunk, now.shrunk_digest, now.message,
+                 now.signature) = std::tie(old.first, old.shrunk, old.unshrunk, old.shrunk_digest,
+                                           old.message, old.signature);
+}
 
 std::optional<Shrunk> FailureShrinker::shrink_run(const Scenario& failing, const std::string& check,
                                                   const Deadline& deadline) const {
@@ -89,9 +104,11 @@ std::vector<std::size_t> FailureShrinker::failures_in(const reports::SweepResult
   for (const reports::FailureSummary& one : summarize_failures(result)) {
     const reports::Failure* const failure = one.failure;
     if (failure == nullptr || !failure->first || one.is_tolerated) continue;
-    const bool is_shown = ++stories <= reports::kMostStories && is_for_screen && !one.is_known &&
-                          failure->first->short_story && one.check != AlwaysRepeats::kAbout.name;
-    const bool is_saved = is_for_files && (one.kept == nullptr || !one.kept->story);
+    const bool is_shown = !one.is_other_form && ++stories <= reports::kMostStories &&
+                          is_for_screen && !one.is_known && failure->first->short_story &&
+                          one.check != AlwaysRepeats::kAbout.name;
+    const bool is_saved = is_for_files && !one.is_known && !one.shares_file &&
+                          (one.kept == nullptr || !one.kept->story);
     if ((is_shown || is_saved) && failure->shrunk.empty() && !is_told_by_file(*failure, result) &&
         !reports::is_expectation(one.check))
       indexes.push_back(static_cast<std::size_t>(failure - result.failures.data()));
@@ -100,11 +117,12 @@ std::vector<std::size_t> FailureShrinker::failures_in(const reports::SweepResult
 }
 
 std::int64_t FailureShrinker::expected_us(const reports::SweepResult& result) const {
+  constexpr std::uint64_t kUsualBudgets = 3;  // the seeds get back what a shrink does not use
   if (result.runs == 0) return 0;
   std::uint64_t work = 0;
   for (const reports::SweptScenario& scenario : result.scenarios) work += scenario.cost;
   const std::uint64_t runs =
-      failures_in(result).size() *
+      failures_in(result).size() * kUsualBudgets *
       std::max(kRunsOfSweepsShrink, work_of_shrink(kind) / (work / result.runs + kWorkOfStart));
   // A shrink gains little from further jobs.
   const auto spent_us = static_cast<std::uint64_t>(result.seconds * 1e6 * options.jobs.count);
@@ -136,12 +154,15 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
     const RecordedFailure record{failure.check, failure.signature, {failure.check, failure.place}};
     const Violated own =
         record.find_in(shrunk->violated, shrunk->scenario).value_or(shrunk->violated);
+    if (has_story && !tell_shrunk_run(kind, whole, *shrunk, own, *failure.first)) {
+      name_unshrunk_run(kind, whole, failure);
+      continue;
+    }
     failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
     failure.unshrunk = write_scenario(kind.format(), whole);
     failure.shrunk_digest = shrunk->run.digest;
     failure.message = own.sentence;
     if (failure.signature) failure.signature->wording = signature_of(own, shrunk->scenario).wording;
-    if (has_story) tell_shrunk_run(kind, whole, *shrunk, own, *failure.first);
     if (options.checkpoint) options.checkpoint(result);
   }
 } catch (const CannotRun&) {  // the stories of the original runs still hold

@@ -11,6 +11,11 @@
 
 namespace quorate::sim {
 
+// Adds to the story of a shrunk run how far the shrink has come.
+void describe_shrink(const Shrunk& shrunk, reports::ShortStory& story);
+// Gives a later result of the same sweep the runs that were shrunk before.
+void keep_shrunk_runs(const std::vector<reports::Failure>& earlier, reports::SweepResult& later);
+
 struct FailureShrinker {
   // Shrinks the run of `failing` with its own seed. Returns nothing if that can't be done, or if
   // there was no time for any step.

@@ -23,6 +23,7 @@ std::vector<const Simplification*> lettered_steps() {
   std::vector<const Simplification*> all;
   for (const auto* const list : {&kReductions, &kShortenings, &kPlainerConditions})
     for (const Simplification& one : *list) all.push_back(&one);
+  all.insert(all.end(), {&kWithoutData, &kLighterLoad, &kLastFaultsAlone});
   return all;
 }
 

@@ -206,6 +206,7 @@ void plainer_world(const NodeKind& kind, const Scenario& from, const Attempt& at
   if (from.workload.pipeline.max == 1)
     changed.with(
         [](Scenario& copy) { copy.workload.pipelined_percent = WorkloadSpec().pipelined_percent; });
+  changed.with([](Scenario& copy) { copy.disk.page_sectors = 0; });
 }
 
 constexpr std::int64_t kShortText = 16;  // bytes
@@ -360,7 +361,7 @@ const std::vector<Simplification> kReductions{{fewer_faults, kUsualOtherSeeds},
                                               {fewer_requests, kUsualOtherSeeds},
                                               {less_load, kUsualOtherSeeds}};
 
-const std::vector<Simplification> kPlainerConditions{{plainer_world, 0}, {shorter_texts, 0}};
+const std::vector<Simplification> kPlainerConditions{{plainer_world, 3}, {shorter_texts, 3}};
 
 const std::vector<Simplification> kSimplifications{
     {fewer_faults, kUsualOtherSeeds},
