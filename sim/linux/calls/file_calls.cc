@@ -176,12 +176,12 @@ dev_t device_of(const FileSystem& disk, InodeId file) {
 }
 
 // Backdated files keep their order, as nanoseconds, so that make rebuilds what it should. Python's
-// sources keep their times, which its compiled files must match.
+// sources and Java's jars keep their times, which compiled files and class archives must match.
 timespec time_of_installed(const Call& call, const InstalledFile& file) {
   const MachineSettings& settings = call.kernel.settings;
   const std::int64_t latest = settings.epoch_seconds - 1;
   if (!settings.backdates_files || file.modified_s <= latest || !call.disk.may_change(file) ||
-      file.path.ends_with(".py"))
+      file.path.ends_with(".py") || file.path.ends_with(".jar"))
     return {file.modified_s, 0};
   return {latest, std::min<std::int64_t>(file.modified_s - latest, 999'999'999)};
 }

@@ -51,7 +51,6 @@ const MissingOption* missing_option(int level, int name) {
 }
 
 [[noreturn]] void refuse(const Call& call, const MissingOption& option) {
-  call.machine.refused_option_at = call.now();
   call.lacks(std::string("the socket option ") + option.word, ENOPROTOOPT);
 }
 

@@ -105,6 +105,8 @@ long perform(Call& call) {
   } catch (const CallFails& failure) {
     result = -failure.error;
   }
+  if (call.kernel.observer().follows_refusal) [[unlikely]]
+    call.kernel.observer().goes_on(call, number);
   if (call.kernel.observer().watches_calls && result != kWaits) [[unlikely]]
     call.kernel.observer().called(call, number, result);
   if (call.process.has_resting_timers && result != kWaits) [[unlikely]]

@@ -2,6 +2,7 @@
 
 #include <archive.h>
 #include <nettle/sha2.h>
+#include <nettle/version.h>
 
 #include <array>
 #include <utility>
@@ -92,7 +93,11 @@ std::string DigestedChunks::sha256() {
   while (!(*this)().empty()) {
   }
   std::array<std::uint8_t, SHA256_DIGEST_SIZE> digest{};
+#if NETTLE_VERSION_MAJOR >= 4
+  ::sha256_digest(&state_->context, digest.data());
+#else
   ::sha256_digest(&state_->context, digest.size(), digest.data());
+#endif
   std::string text;
   for (const std::uint8_t byte : digest)
     for (const int half : {byte >> 4, byte & 15}) text += "0123456789abcdef"[half];

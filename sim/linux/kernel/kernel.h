@@ -82,8 +82,7 @@ struct Machine {
   Serving serving = Serving::nothing;  // since the last start of its node
   Serving earlier_serving = Serving::nothing;
   std::optional<LastWrite> last_write;
-  std::optional<Time> refused_option_at;  // when a socket option was last refused as not simulated
-  std::set<FileNumber> untold_of_disk;    // open files through which syncfs() reports a failed sync
+  std::set<FileNumber> untold_of_disk;  // open files through which syncfs() reports a failed sync
   std::uint64_t lines_printed = 0, bytes_printed = 0;
   std::map<int, std::string> unfinished_assertions;  // by pid
 

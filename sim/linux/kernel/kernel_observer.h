@@ -62,6 +62,10 @@ class KernelObserver {
   // Like exceeds(), but the program gets a fatal signal, and no error that it could handle.
   virtual void crashes_at(const std::string& /*limit*/) {}
 
+  // A call has returned, or has begun to wait. Called only if `follows_refusal`.
+  virtual void goes_on(const Call& /*call*/, long /*number*/) {}
+
+  bool follows_refusal = false;
   bool watches_calls = false;
   bool watches_logs = false;
 };

@@ -155,12 +155,13 @@ struct Process {
   int parent = kInit;
   int group = 0;
   int session = 0;
-  CommandId command;          // the command from which the process descends
-  bool is_main = false;       // the command ends when this process does
-  bool is_heir = false;       // it is a daemon that has taken over as the main process
-  bool is_dismissed = false;  // the main process of its command has told it to end
-  bool has_listened = false;  // it has called listen(), or an ancestor had before the fork
-  std::optional<int> status;  // as wait() gives it, once it has ended
+  CommandId command;                  // the command from which the process descends
+  bool is_main = false;               // the command ends when this process does
+  bool is_heir = false;               // it is a daemon that has taken over as the main process
+  bool is_dismissed = false;          // the main process of its command has told it to end
+  bool has_listened = false;          // it has called listen(), or an ancestor had before the fork
+  bool has_imports_in_image = false;  // it is a Python that has started after its imports
+  std::optional<int> status;          // as wait() gives it, once it has ended
   Stack crash, crash_of_child;
   std::string own_words;                            // becomes Exit::own_words
   std::optional<Exit> failed_child;                 // set if its last child to end has failed

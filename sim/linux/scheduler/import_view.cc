@@ -98,7 +98,7 @@ void ImportView::begin(const Process& process, const FileSystem& disk) {
 ImportView::Use ImportView::use_of(const Call& call, const std::string& path) {
   const std::uint64_t number = call.thread.registers.rax;
   const int stats = std::exchange(stats_of_folder_, 0);
-  if (number == SYS_readlink) return Use::link;
+  if (number == SYS_readlink || number == SYS_readlinkat) return Use::link;
   if (number != SYS_open && number != SYS_openat) {
     if (path == script_folder_) stats_of_folder_ = stats + 1;
     return Use::status;

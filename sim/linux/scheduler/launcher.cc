@@ -29,6 +29,7 @@ namespace {
 
 constexpr unsigned kImagesPerClient = 2;
 constexpr int kMostPreparingCalls = 100'000;
+constexpr std::uint64_t kTcgets2 = 0x802c'542a;  // for isatty(), since glibc 2.42
 
 // clang-format off
 constexpr long kOwnAffairs[] = {
@@ -153,6 +154,7 @@ bool is_preparation(Call& call, const Preparation& how) {
         return of_python && is_constant_open(call, AT_FDCWD, path(0), argument(1), how);
       case SYS_openat: return is_constant_open(call, first, path(1), argument(2), how);
       case SYS_statx:
+      case SYS_readlinkat:
       case SYS_newfstatat: return is_constant_path(call, first, path(1), how);
       case SYS_access:
       case SYS_stat:
@@ -173,7 +175,8 @@ bool is_preparation(Call& call, const Preparation& how) {
         return of_client || (of_python && call.get<sockaddr_in6>(argument(1)).sin6_port == 0);
       case SYS_fcntl: return argument(1) == F_GETFD || argument(1) == F_GETFL;
       case SYS_ioctl:
-        return argument(1) == TCGETS || (argument(1) == FIOCLEX && first > STDERR_FILENO);
+        return argument(1) == TCGETS || argument(1) == kTcgets2 ||
+               (argument(1) == FIOCLEX && first > STDERR_FILENO);
       default: return std::ranges::count(kOwnAffairs, number) > 0;
     }
   } catch (const CallFails&) {
@@ -336,6 +339,7 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python,
   const bool knows_host_name = run_preparation(scratch, copy, process, thread, how);
   // The warm-up's snapshot makes an image of each node in turn.
   Image image = python.is_later() ? Image() : process.space->image(is_client(machine.party));
+  process.has_imports_in_image = python.has_imported();
   python.finish(Call(scratch, copy, process, thread));
   process.space.reset();
   return {std::move(process), std::move(thread), std::move(copy.files), std::move(image), {},
@@ -450,6 +454,15 @@ Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command
   charge_start(kernel, process);
   kernel.agenda.stir(machine.party);
   return started;
+}
+
+bool restarts_python_slowly(const Machine& machine) {
+  bool runs_python = false;
+  for (const auto& [pid, process] : machine.processes) {
+    if (process.has_imports_in_image) return false;
+    runs_python = runs_python || (process.command.is_of_node() && is_python(process));
+  }
+  return runs_python && machine.starts > 1;
 }
 
 void Launcher::list_code(std::set<std::string>& to) const {

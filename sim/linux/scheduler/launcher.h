@@ -33,6 +33,9 @@ struct Started {
   std::uint64_t input = 0, output = 0;
 };
 
+// Returns whether the node has restarted a Python whose image ends before its imports, or has none.
+bool restarts_python_slowly(const Machine& machine);
+
 // Kernels may share a Launcher if their machines begin with the same disks, and they have the same
 // Mechanics.
 class Launcher {

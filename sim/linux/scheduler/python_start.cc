@@ -112,8 +112,12 @@ bool PythonStart::allows(const Call& call) {
 
 void PythonStart::performed(const Call& call) {
   const Registers& registers = call.thread.registers;
-  if (registers.rax == SYS_openat && call.text(Path{argument_of(registers, 1)}).ends_with(".pyc"))
-    readings_of_imports_ = SIZE_MAX;
+  const std::string opened =
+      registers.rax == SYS_openat ? call.text(Path{argument_of(registers, 1)}) : "";
+  if (opened.ends_with(".pyc")) readings_of_imports_ = SIZE_MAX;
+  if ((opened.ends_with(".pyc") || opened.ends_with(".py")) &&
+      opened.find("/encodings/") == opened.npos)
+    has_imported_ = true;
   if (registers.rax != SYS_getrandom || !is_reading_) return;
   const Address at = argument_of(registers, 0);
   std::string drawn(argument_of(registers, 1), '\0');

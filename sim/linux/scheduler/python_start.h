@@ -45,6 +45,8 @@ class PythonStart {
       : most_readings_(most_readings), is_later_(is_later) {}
 
   bool is_later() const { return is_later_; }
+  // Returns whether the interpreter has come beyond its own start, which loads only `encodings`.
+  bool has_imported() const { return has_imported_; }
 
   // Called before each system call. Returns whether it is a reading that the image may contain.
   bool allows(const Call& call);
@@ -81,7 +83,7 @@ class PythonStart {
   std::map<std::size_t, std::string> generators_;  // seeded states, by the reading's number
   std::map<Address, std::string> memory_;  // a copy of the writable memory, without the stack
   bool is_reading_ = false, was_reading_ = false;  // for this call, and for the previous one
-  bool holds_reading_ = false;
+  bool holds_reading_ = false, has_imported_ = false;
   std::uint64_t time_ns_ = 0;  // the wall clock at finish()
 };
 
