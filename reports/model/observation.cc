@@ -55,10 +55,13 @@ std::optional<Observation::Kind> observation_kind(std::string_view word) {
   return static_cast<Observation::Kind>(row - kKindRows);
 }
 
-std::vector<std::string> texts_of(const Observations& all, Observation::Kind kind) {
+std::vector<std::string> texts_of(const Observations& all, Observation::Kind kind,
+                                  bool with_minor) {
   std::vector<std::string> texts;
   for (const auto& [one, count] : all)
-    if (one.kind == kind) texts.push_back(one.text);
+    if (one.kind == kind && (with_minor || !one.is_minor) &&
+        (texts.empty() || texts.back() != one.text))
+      texts.push_back(one.text);
   return texts;
 }
 

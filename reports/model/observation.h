@@ -45,7 +45,7 @@ struct Observation {
   bool is_unprovoked_abort = false;  // for an excused end: an abort that only `restarts` excuses
   WarningName warning = {};          // the name of a caveat
   std::string abort_message = {};    // empty unless an excused end was an abort or another crash
-  bool is_minor = false;             // for a remark: a sweep shows it only with --details
+  bool is_minor = false;             // a sweep shows it only with --details
 
   friend auto operator<=>(const Observation&, const Observation&) = default;
 };
@@ -55,7 +55,8 @@ using Observations = std::map<Observation, std::uint64_t>;
 std::string_view to_text(Observation::Kind kind);
 std::optional<Observation::Kind> observation_kind(std::string_view word);
 
-std::vector<std::string> texts_of(const Observations& all, Observation::Kind kind);
+std::vector<std::string> texts_of(const Observations& all, Observation::Kind kind,
+                                  bool with_minor = true);
 
 // Keeps one nearest_line for each pattern that has not matched, and none for the others.
 void keep_nearest_lines(Observations& all);

@@ -179,6 +179,11 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
                          "is the same folder for both"}] = 1;
   if (simulated_->kernel().missed_holds > 0)
     to.observations[{Observation::Kind::remark, "no thread has reached a listed hold"}] = 1;
+  for (const auto& [party, machine] : simulated_->kernel().machines)
+    if (restarts_python_slowly(machine))
+      to.observations[{Observation::Kind::remark,
+                       "Python has restarted without its checkpoint, which is slow; that needs "
+                       "version 3.11 to 3.14, and a command without a shell or $VARIABLE"}] = 1;
   if (!remark_on_warm_up_.empty())
     to.observations[{Observation::Kind::remark, remark_on_warm_up_}] = 1;
   to.costs = program_costs();

@@ -21,7 +21,7 @@ LoneResult run_to_end(LoneMachine& machine) {
   if (const std::optional<std::string> limit = gaps.limit_met();
       limit && gaps.has_crashed_at_limit && machine.status() != 0)
     throw CannotRun("the command has failed after " + *limit);
-  return {*machine.status(), gaps.lacking()};
+  return {*machine.status(), machine.status() == 0 ? std::vector<std::string>() : gaps.lacking()};
 }
 
 }  // namespace

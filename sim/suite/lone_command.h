@@ -43,7 +43,7 @@ struct LoneCommand {
 
 struct LoneResult {
   int status = 0;                    // as wait() gives it
-  std::vector<std::string> missing;  // Gaps::lacking()
+  std::vector<std::string> missing;  // Gaps::lacking(), if the command has failed
 };
 
 // Runs the command in this process, and takes over its signal handlers. Throws ScenarioError and

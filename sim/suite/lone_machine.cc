@@ -55,7 +55,7 @@ void LoneMachine::start(const SystemCommand& command, FileSystem disk) {
 
 LoneMachine::Image LoneMachine::image() {
   machine_->disk.sync_all(kernel_.now());
-  Image made{Snapshot::of(kernel_), gaps_};
+  Image made{Snapshot::of(kernel_), gaps()};
   for (const auto& [number, pipe] : machine_->pipes)
     for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO})
       if (&pipe == pipes_[descriptor]) made.pipes[descriptor] = number;
@@ -68,7 +68,7 @@ void LoneMachine::resume(const Image& image) {
   kernel_.choice = Choice(lone_.seed);
   kernel_.counting_loops = exchanged_.counting_loops;
   kernel_.calls = kernel_.counted_passes = 0;
-  gaps_ = image.gaps;
+  take_over(image.gaps);
   machine_ = &kernel_.machines.at(1);
   for (const int descriptor : {STDOUT_FILENO, STDERR_FILENO})
     pipes_[descriptor] = &machine_->pipes.at(image.pipes[descriptor]);

@@ -39,9 +39,7 @@ class LoneMachine : public LinkModel,
 
   // `exchanged` must outlive this object.
   LoneMachine(LoneCommand lone, Exchanged& exchanged)
-      : lone_(std::move(lone)), exchanged_(exchanged) {
-    gaps_.blames_probes = false;
-  }
+      : lone_(std::move(lone)), exchanged_(exchanged) {}
 
   // Throws CannotRun.
   void start(const SystemCommand& command, FileSystem disk);

@@ -38,8 +38,7 @@ struct Circumstances {
   bool is_overdue = false;
   // Whether the role's `ok_exits` lists this exit code. If nullopt, only an exit with 0 is normal.
   std::optional<bool> is_ok_exit = {};
-  // A program was refused something that the simulator lacks. For io_uring, this lasts until the
-  // system has shown that it does without; for a socket option, one millisecond.
+  // A program was refused something that the simulator lacks. Lasts until it goes on without that.
   bool may_need_more = false;
   // A late fault was injected, or a node has failed, while `finally` ran. Lasts until `finally` is
   // started again.

@@ -223,7 +223,7 @@ Circumstances NodeLives::circumstances_of(Party machine, const Exit& exit) const
       run_.world.now() + microseconds(evidence.recover_within.us() / 2) <
           evidence.must_succeed_from)
     now.is_newcomer = true;
-  now.may_need_more = now.may_need_more || run_.facts.has_just_refused_option(machine);
+  now.may_need_more = run_.facts.may_need_more(machine);
   if (owner_of(exit) == Owner::node) now.is_ok_exit = is_ok_exit(NodeId(machine), exit);
   return now;
 }

@@ -143,14 +143,6 @@ bool NodeStatus::is_newcomer(NodeId node) const {
   return own.joins && !(is_settled && contains(current_voters(role(node)), node));
 }
 
-// A confirmed write shows that the system does without. Where nobody writes, a life that has gone
-// on for a failover after the refusal does.
-bool NodeStatus::may_need_io_uring(NodeId node) const {
-  if (io_uring_refused_at_ == Time::never() || has_confirmed_write_) return false;
-  return system_.has_client() || !has_stayed_up(node) ||
-         world_.now() < io_uring_refused_at_ + milliseconds(system_.failover_ms);
-}
-
 std::string NodeStatus::harm_words(NodeId node) const {
   const Node& own = all_[node];
   std::vector<std::string> words;
@@ -173,8 +165,7 @@ Circumstances NodeStatus::circumstances(Party machine) const {
           .had_disk_error = own.disk_error_at != Time::never(),
           .has_lost_process = own.lost_process_at != Time::never(),
           .restarts = system_.settings_of(node).restarts,
-          .is_overdue = own.is_overdue,
-          .may_need_more = may_need_io_uring(node)};
+          .is_overdue = own.is_overdue};
 }
 
 }  // namespace quorate::sim::program

@@ -85,7 +85,6 @@ class NodeStatus {
   // rejoin.
   void lost_data(NodeId node) { all_[node].has_lost_data = true; }
   void set_overdue(NodeId node, bool is_overdue) { all_[node].is_overdue = is_overdue; }
-  void io_uring_refused() { io_uring_refused_at_ = std::min(io_uring_refused_at_, world_.now()); }
   void final_read_began() { has_final_read_begun_ = true; }
   void write_confirmed() { has_confirmed_write_ = true; }
   // Notes that the node need not answer in time before `until`.
@@ -144,7 +143,6 @@ class NodeStatus {
   Duration present_life(NodeId node) const;
   NodeSet current_voters(const Role& of) const;
   bool is_newcomer(NodeId node) const;
-  bool may_need_io_uring(NodeId node) const;
 
   const System& system_;
   const World& world_;
@@ -153,7 +151,6 @@ class NodeStatus {
   NodeId last_to_answer_;
   std::uint64_t term_ = 0;
   NodeSet voters_ = 0;
-  Time io_uring_refused_at_ = Time::never();
   bool has_confirmed_write_ = false, has_final_read_begun_ = false;
 };
 

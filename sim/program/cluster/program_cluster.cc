@@ -282,7 +282,6 @@ void ProgramCluster::transmitted(Party from, Party to) {
 bool ProgramCluster::after_turn(Party machine) {
   if (machine == Operator::kMachine) operator_->look();
   judge_assertions();
-  if (machines_->facts().has_refused_io_uring()) status_->io_uring_refused();
   const bool is_of_test = own_checks_->look(machine);
   for (const auto& [where, exit] : std::exchange(exits_, {})) take_exit(where, exit);
   if (is_client(machine) && !is_of_test) clients_->look(machine);

@@ -39,10 +39,9 @@ class MachineFacts {
   // Returns a clause to append to a sentence that blames the programs, such as "; the programs have
   // asked for ...", or an empty string.
   virtual std::string caveat() const { return {}; }
-  // Returns whether a program was refused io_uring. Most do without it, but some give up.
-  virtual bool has_refused_io_uring() const { return false; }
-  // Returns whether the machine has refused an unsupported socket option in the last millisecond.
-  virtual bool has_just_refused_option(Party /*machine*/) const { return false; }
+  // Returns whether a program on the machine was refused a call that the simulator lacks, and has
+  // not been seen to do without it.
+  virtual bool may_need_more(Party /*machine*/) const { return false; }
 };
 
 }  // namespace quorate::sim::program

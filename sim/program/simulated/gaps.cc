@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/linux/calls/call.h"
 #include "sim/linux/calls/table.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/text/wording.h"
@@ -10,32 +11,44 @@ namespace quorate::sim::program {
 
 namespace {
 
-// The beginnings of what runtimes ask for at each start. Many real machines lack it, too.
-constexpr std::string_view kProbes[] = {
-    // glibc and libuv
-    "rseq", "io_uring_setup",
-    // V8, the JVM and allocators
-    "pkey_alloc", "get_mempolicy", "mbind", "set_mempolicy",
-    // the JVM and Go
-    "/proc/PID/coredump_filter", "/proc/cgroups", "/sys/devices/system/cpu/", "/sys/fs/cgroup/",
-    "/sys/kernel/mm/"};
+// A program that gives up needs fewer calls and less time to print a stack and to clean up.
+constexpr int kCallsToGiveUp = 300;
+constexpr Duration kTimeToGiveUp = milliseconds(100);
+// Nor does it start anything new.
+constexpr long kCallsThatBuildUp[] = {SYS_clone, SYS_clone3, SYS_listen, SYS_accept, SYS_accept4};
 
-bool is_probe(const std::string& name) {
-  return std::ranges::any_of(kProbes, [&](auto probe) { return name.starts_with(probe); });
+// `ls` and `cp` read attributes wherever they go, but only a program that needs one sets it. And
+// glibc calls rseq() before any code of the program.
+bool is_refusal(long call) {
+  return (row_of_call(call)->support == CallRow::Support::refused && call != SYS_rseq) ||
+         (call >= SYS_setxattr && call <= SYS_fsetxattr);
 }
 
-// `ls` and `cp` read attributes wherever they go, but only a program that needs one sets it.
-bool is_refusal(long call) {
-  return row_of_call(call)->support == CallRow::Support::refused ||
-         (call >= SYS_setxattr && call <= SYS_fsetxattr);
+// A command's main process may exit with 0 because it gives up, or skips a test.
+bool shows_progress(Gaps::Refusal& refusal, const Call& call, long number) {
+  if (call.machine.party != refusal.machine || call.process.pid != refusal.pid) return false;
+  if (call.now() >= refusal.at + kTimeToGiveUp) return true;
+  if (call.process.status == 0 && call.process.parent != Process::kInit) return true;
+  return call.thread.id == refusal.thread && (++refusal.later_calls > kCallsToGiveUp ||
+                                              std::ranges::count(kCallsThatBuildUp, number) > 0);
 }
 
 }  // namespace
 
+bool Gaps::is_open(const std::string& what) const {
+  return std::ranges::count(open_refusals, what, &Refusal::what) > 0;
+}
+
+bool Gaps::may_need_more(Party machine) const {
+  return std::ranges::any_of(open_refusals, [&](const Refusal& one) {
+    return one.machine == machine && missing_calls.contains(one.what);
+  });
+}
+
 std::string Gaps::caveat() const {
   reading::Words names;
   for (const std::string& name : missing_calls)
-    if (blames_probes || !is_probe(name)) names.emplace_back(name);
+    if (is_open(name)) names.emplace_back(name);
   std::string text;
   if (!names.empty())
     text = "; the programs have asked for what the simulator lacks: " + reading::joined(names);
@@ -44,19 +57,17 @@ std::string Gaps::caveat() const {
 }
 
 std::vector<std::string> Gaps::lacking() const {
-  std::set<std::string> all = missing_calls;
-  for (const long call : limited_calls)
-    if (is_refusal(call)) all.insert(name_of_call(call));
-  all.insert(missing_paths.begin(), missing_paths.end());
-  all.insert(exceeded_limits.begin(), exceeded_limits.end());
-  std::erase_if(all, is_probe);
+  std::set<std::string> all;
+  for (const Refusal& one : open_refusals) all.insert(one.what);
   return {all.begin(), all.end()};
 }
 
 std::optional<std::string> Gaps::limit_met() const {
-  if (exceeded_limits.empty()) return {};
-  return "a program has asked for " +
-         reading::joined(reading::Words(exceeded_limits.begin(), exceeded_limits.end())) +
+  reading::Words limits;
+  for (const std::string& limit : exceeded_limits)
+    if (has_crashed_at_limit || is_open(limit)) limits.emplace_back(limit);
+  if (limits.empty()) return {};
+  return "a program has asked for " + reading::joined(limits) +
          ", which is beyond the simulator's limits";
 }
 
@@ -73,17 +84,62 @@ std::vector<std::string> Gaps::limits() const {
 void Gaps::add_to(reports::Observations& all) const {
   using enum reports::Observation::Kind;
   for (const std::string& call : missing_calls)
-    if (blames_probes || !is_probe(call))
-      all[{missing_call, call}] = 1;
-    else
-      all[{known_limit, call + ": fails with ENOSYS"}] = 1;
+    all[{.kind = missing_call, .text = call, .is_minor = !is_open(call)}] = 1;
   for (const std::string& limit : limits()) all[{known_limit, limit}] = 1;
   for (const std::string& limit : exceeded_limits) all[{known_limit, limit + ": is denied"}] = 1;
 }
 
 void GapCollector::misses_path(const std::string& path) {
   constexpr std::size_t kMostPaths = 100;
-  if (gaps_.missing_paths.size() < kMostPaths) gaps_.missing_paths.insert(path);
+  if (gaps_.missing_paths.size() >= kMostPaths) return;
+  gaps_.missing_paths.insert(path);
+  refuse(path);
+}
+
+void GapCollector::meets_limit(long call) {
+  gaps_.limited_calls.insert(call);
+  if (is_refusal(call)) refuse(name_of_call(call));
+}
+
+void GapCollector::misses(const std::string& call) {
+  gaps_.missing_calls.insert(call);
+  refuse(call);
+}
+
+void GapCollector::exceeds(const std::string& limit) {
+  gaps_.exceeded_limits.insert(limit);
+  refuse(limit);
+}
+
+void GapCollector::refuse(const std::string& what) {
+  gaps_.open_refusals.push_back({what});
+  follows_refusal = true;
+}
+
+void GapCollector::goes_on(const Call& call, long number) {
+  const std::size_t known = gaps_.outlived.size();
+  bool has_new = false;
+  for (Gaps::Refusal& one : gaps_.open_refusals) {
+    if (one.machine == 0) {
+      one = {one.what,       call.machine.party,        call.process.pid,
+             call.thread.id, call.process.command_line, call.now()};
+      has_new = true;
+    } else if (shows_progress(one, call, number)) {
+      gaps_.outlived.emplace(one.program, one.what);
+    }
+  }
+  // If its machine goes on for long, a process that has given up was not needed.
+  std::erase_if(gaps_.open_refusals, [&](const Gaps::Refusal& one) {
+    return (one.machine == call.machine.party && call.now() >= one.at + kTimeToGiveUp) ||
+           ((has_new || gaps_.outlived.size() > known) &&
+            gaps_.outlived.contains({one.program, one.what}));
+  });
+  follows_refusal = !gaps_.open_refusals.empty();
+}
+
+void GapCollector::take_over(const Gaps& earlier) {
+  gaps_ = earlier;
+  follows_refusal = !gaps_.open_refusals.empty();
 }
 
 void GapCollector::crashes_at(const std::string& limit) {

@@ -1,4 +1,7 @@
 // Gaps: features that the programs asked for, and that the simulator supports partly or not at all.
+//
+// Runtimes probe for many features, and do without them. So a refusal can be to blame for a failure
+// only while it is *open*: until its program has been seen to go on after it.
 #pragma once
 
 #include <optional>
@@ -12,6 +15,15 @@
 namespace quorate::sim::program {
 
 struct Gaps {
+  struct Refusal {
+    std::string what;
+    Party machine = 0;  // 0 until the refused call has returned
+    int pid = 0, thread = 0;
+    std::string program = {};
+    Time at = {};
+    int later_calls = 0;
+  };
+
   std::set<long> limited_calls;  // the numbers of the calls that are partial or refused
   std::set<std::string> missing_calls;
   // Paths in /proc and /sys, as the programs have spelled them.
@@ -20,14 +32,14 @@ struct Gaps {
   std::set<std::string> exceeded_limits;  // see KernelObserver::exceeds()
   // A program has crashed at such a limit, so a failure has no verdict.
   bool has_crashed_at_limit = false;
-  // Whether caveat() and add_to() name a failed feature test, such as for io_uring, as a possible
-  // cause of failure. A server may give up without the feature, but a test rarely does.
-  bool blames_probes = true;
+  std::vector<Refusal> open_refusals;
+  std::set<std::pair<std::string, std::string>> outlived;  // programs, and what they do without
 
-  // See MachineFacts::caveat().
+  bool is_open(const std::string& what) const;
+  // These two are as in MachineFacts.
+  bool may_need_more(Party machine) const;
   std::string caveat() const;
-  // Returns the sorted names of the calls, features, paths and amounts that the programs were
-  // refused. Leaves out those that runtimes probe for and then do without.
+  // Returns the sorted names of the calls, features, paths and amounts whose refusal is open.
   std::vector<std::string> lacking() const;
   // Returns "a program has asked for ..., which is beyond the simulator's limits", if one has.
   std::optional<std::string> limit_met() const;
@@ -42,14 +54,21 @@ class GapCollector : public KernelObserver {
  public:
   const Gaps& gaps() const { return gaps_; }
 
-  void meets_limit(long call) override { gaps_.limited_calls.insert(call); }
-  void misses(const std::string& call) override { gaps_.missing_calls.insert(call); }
+  void meets_limit(long call) override;
+  void misses(const std::string& call) override;
   void misses_path(const std::string& path) override;
-  void exceeds(const std::string& limit) override { gaps_.exceeded_limits.insert(limit); }
+  void exceeds(const std::string& limit) override;
   void crashes_at(const std::string& limit) override;
   bool is_diagnostic(std::string_view bytes) const override;
+  void goes_on(const Call& call, long number) override;
 
  protected:
+  // Continues where an earlier observer of the same programs has stopped.
+  void take_over(const Gaps& earlier);
+
+ private:
+  void refuse(const std::string& what);
+
   Gaps gaps_;
 };
 

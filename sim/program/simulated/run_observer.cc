@@ -7,7 +7,7 @@ namespace quorate::sim::program {
 
 RunObserver::RunObserver(KernelRun& run, RunTrace& trace, const Gaps& of_warm_up, bool lists_sites)
     : run_(run), trace_(trace) {
-  gaps_ = of_warm_up;
+  take_over(of_warm_up);
   watches_calls = lists_sites || run.recorder != nullptr;
   watches_logs = run.system.has_log_lines();
   if (lists_sites) run.sites.list_all(run.system.starts_early ? world_.founders() : 0);

@@ -39,13 +39,8 @@ class SimulatedFacts final : public MachineFacts {
            (machine.serving == Serving::nothing || !has_waited);
   }
   std::string caveat() const override { return observer_.gaps().caveat(); }
-  bool has_refused_io_uring() const override {
-    return observer_.gaps().missing_calls.contains("io_uring_setup");
-  }
-  bool has_just_refused_option(Party machine) const override {
-    const auto found = kernel().machines.find(machine);
-    return found != kernel().machines.end() && found->second.refused_option_at &&
-           kernel().now() <= *found->second.refused_option_at + milliseconds(1);
+  bool may_need_more(Party machine) const override {
+    return observer_.gaps().may_need_more(machine);
   }
 
  private:
