@@ -56,8 +56,7 @@ ClientsNeed ClientPacer::need(Time now, Duration stood) {
     if (client.model == nullptr) continue;
     const RecordedRun::Try& model = *client.model;
     Time due = Time::never();
-    if (client.dialogue.turns < model.turns.size() && !client.has_answer &&
-        !system_.shares_localhost)
+    if (client.dialogue.turns < model.turns.size() && !client.has_answer && plan_.has_links)
       due = model.turns[client.dialogue.turns];
     else if (model.end != TryEnd::abandoned)
       due = std::max(model.ended, answer_due(party));

@@ -20,12 +20,13 @@ constexpr Duration kTimeToStop = milliseconds(1000);  // for SIGSTOP to take eff
 
 }  // namespace
 
-Rack::Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power)
+Rack::Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power,
+           bool has_links)
     : system_(system),
       owner_(owner),
       trapped_(std::move(trapped)),
       can_lose_power_(can_lose_power),
-      router_(system, owner) {
+      router_(system, owner, has_links) {
   for (Party node = 1; node <= system.nodes.size(); ++node) router_.namespace_of(at(node).party);
 }
 
@@ -189,7 +190,7 @@ void Rack::cut(Party node, Party peer) {
       socklen_t size = sizeof type;
       ::getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &size);
       const sockaddr nobody{AF_UNSPEC, {}};
-      if (type == SOCK_STREAM && peer_of_socket(socket, node) == peer)
+      if (type == SOCK_STREAM && router_.peer_of(socket, node) == peer)
         std::ignore = ::connect(socket.get(), &nobody, sizeof nobody);
     }
 }

@@ -25,7 +25,8 @@ class Rack {
   using Logs = std::map<std::string, StartLogs>;  // by machine
 
   // `system` and `owner` must outlive this object.
-  Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power);
+  Rack(const System& system, Owner& owner, std::set<long> trapped, bool can_lose_power,
+       bool has_links);
 
   // Returns the machine, and creates it on first use.
   Machine& at(Party machine);

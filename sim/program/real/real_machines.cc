@@ -77,7 +77,7 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
       plan_(plan),
       world_(world),
       events_(events),
-      rack_(system, *this, calls_to_trap(plan), plan.has_power_loss()),
+      rack_(system, *this, calls_to_trap(plan), plan.has_power_loss(), plan.has_links),
       clients_(system, plan),
       calls_(plan, longest_wait_for(system), world, rack_, events, std::move(listener)) {
   RealFirstStart first(system, rack_, plan.favourite);

@@ -55,18 +55,18 @@ Party peer_of_socket(const Fd& socket, Party own) {
   return machine == own ? 0 : machine;
 }
 
-Router::Router(const System& system, Links& links)
-    : system_(system), links_(links), own_space_(present_space()) {}
+Router::Router(const System& system, Links& links, bool has_links)
+    : system_(system), links_(links), has_links_(has_links), own_space_(present_space()) {}
 
 const Fd& Router::namespace_of(Party machine) {
-  Port& port = ports_[system_.shares_localhost ? 0 : machine];
+  Port& port = ports_[has_links_ ? machine : 0];
   if (port.space) return port.space;
   must(::unshare(CLONE_NEWNET), "make a network namespace");
   port.space = present_space();
   put_text("/proc/sys/net/ipv4/conf/all/route_localnet", "1");
   put_text("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
   put_text("/proc/sys/net/ipv4/tcp_orphan_retries", "1");  // such sockets keep a namespace alive
-  system_.shares_localhost ? run_ip("link set lo up\n") : plug(machine, port);
+  has_links_ ? plug(machine, port) : run_ip("link set lo up\n");
   enter_space(own_space_);
   return port.space;
 }
@@ -75,8 +75,10 @@ const Fd& Router::namespace_of(Party machine) {
 void Router::plug(Party machine, Port& port) {
   const std::string link = "link" + std::to_string(++links_made_);
   enter_space(own_space_);
-  run_ip("link add " + link + " up type veth peer name eth0 address 02:00:00:00:00:01 netns " +
-         path_to(port.space).string() + '\n');
+  // Only the first fragment of a datagram has its port, so there must be no others.
+  const std::string mtu = system_.shares_localhost ? " mtu 65535" : "";
+  run_ip("link add " + link + mtu + " up type veth peer name eth0" + mtu +
+         " address 02:00:00:00:00:01 netns " + path_to(port.space).string() + '\n');
   port.socket = Fd(must(::socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
                         "open a packet socket"));
   const int on = 1, buffer = 4 << 20;
@@ -99,7 +101,53 @@ void Router::plug(Party machine, Port& port) {
     ::inet_ntop(AF_INET6, ipv6_of(address_of(machine)).data(), text.data(), text.size());
     lines += "address add " + std::string(text.data()) + "/64 dev eth0 nodad\n";
   }
+  if (system_.shares_localhost) {
+    put_text("/proc/sys/net/ipv4/ip_local_port_range", owners_.ephemeral_ports_of(machine));
+    put_text("/proc/sys/net/ipv4/tcp_tw_reuse", "1");
+    put_text("/proc/sys/net/ipv4/conf/all/accept_local", "1");
+    for (const std::string device : {"all", "eth0"})
+      put_text("/proc/sys/net/ipv4/conf/" + device + "/rp_filter", "0");
+    // For the machine's own packets, this route comes before those of its local addresses.
+    lines +=
+        "route add 127.0.0.0/24 dev eth0 src 127.0.0.1 table 7\nrule add pref 1 iif lo table 7\n"
+        "rule add pref 2 table local\nrule del pref 0\n";
+  }
   run_ip(lines);
+}
+
+std::map<Party, std::string> Router::socket_tables(bool of_udp) {
+  const std::string file = of_udp ? "/proc/self/net/udp" : "/proc/self/net/tcp";
+  std::map<Party, std::string> tables;
+  for (const auto& [machine, port] : ports_) {
+    enter_space(port.space);
+    tables[machine] = text_of_file(file) + text_of_file(file + '6');
+  }
+  enter_space(own_space_);
+  return tables;
+}
+
+// `header` is that of TCP or UDP. If nobody has the port, the sender's own kernel refuses the
+// packet.
+Party Router::local_destination(Party from, const std::uint8_t* header, bool is_udp) {
+  const auto port_at = [header](int at) {
+    return static_cast<std::uint16_t>(header[at] << 8 | header[at + 1]);
+  };
+  if (!is_udp && (header[13] & TH_RST) != 0)
+    owners_.doubt(port_at(0));
+  else
+    owners_.note_sender(from, port_at(0), is_udp);
+  const Party owner = owners_.owner_of(port_at(2), is_udp);
+  return owner == 0 ? from : owner;
+}
+
+Party Router::peer_of(const Fd& socket, Party own) {
+  if (const Party peer = peer_of_socket(socket, own); peer != 0 || !system_.shares_localhost)
+    return peer;
+  sockaddr_in6 peer{};  // both families have their port at the same offset
+  socklen_t size = sizeof peer;
+  ::getpeername(socket.get(), reinterpret_cast<sockaddr*>(&peer), &size);
+  if (peer.sin6_family != AF_INET && peer.sin6_family != AF_INET6) return 0;
+  return owners_.owner_of(ntohs(peer.sin6_port), /*is_udp=*/false);
 }
 
 Fd Router::connect(Party machine, const Endpoint& to) {
@@ -133,7 +181,13 @@ void Router::receive(Party from) {
     const bool is_udp = protocol == IPPROTO_UDP;
     const bool has_data = is_udp || (protocol == IPPROTO_TCP &&
                                      payload + 4 * (payload[12] >> 4) < frame.data() + size);
-    const Party to = machine_with(ip + (is_ipv6 ? 24 : 16), is_ipv6);
+    Party to = machine_with(ip + (is_ipv6 ? 24 : 16), is_ipv6);
+    if (to == 0 && system_.shares_localhost && !is_ipv6 && (is_udp || protocol == IPPROTO_TCP))
+      to = local_destination(from, payload, is_udp);
+    if (to == from) {
+      ::send(ports_.at(to).socket.get(), frame.data(), static_cast<std::size_t>(size), 0);
+      continue;
+    }
     if (!ports_.contains(to) || queues_[{from, to}].size() >= kLongestQueue) continue;
     if (const std::optional<Deadline> due = links_.admit(from, to, has_data, is_udp))
       queues_[{from, to}].push_back({{frame.data(), frame.data() + size}, *due});

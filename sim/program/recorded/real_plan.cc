@@ -83,7 +83,7 @@ class RealPlanner {
 
   void take_fault(FaultEntry fault, const RunEvent& event) {
     if (fault.holds && fault.holds->empty()) return;
-    if (!has_real_form(system_, fault.fault)) return plan_.left_out.push_back(event.text);
+    if (!row_of(fault.fault).applies_to_real_programs) return plan_.left_out.push_back(event.text);
     if (fault.after && is_within_message(fault.after->did))
       plan_.left_out.emplace_back("the place within a message at which a fault has begun");
     if (fault.fault == fail_call) {
@@ -368,11 +368,6 @@ const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
   return files;
 }
 
-bool has_real_form(const System& system, FaultKind kind) {
-  const bool is_of_links = row_of(kind).target == FaultTarget::links;
-  return !(is_of_links && system.shares_localhost) && row_of(kind).applies_to_real_programs;
-}
-
 System system_of(const System& system, const Scenario& scenario, const RecordedRun& recorded) {
   Plan plan;
   draw_plan(scenario, scenario.seed, plan);
@@ -396,6 +391,10 @@ RealPlan plan_real_run(const System& system, const Scenario& scenario, const Rec
     plan.left_out.emplace_back("the scenario's `expect`, which only the simulated run checks");
   RealPlanner planner(system, scenario, plan);
   for (const RunEvent& event : events) planner.take(event);
+  plan.has_links = !system.shares_localhost ||
+                   std::ranges::any_of(plan.scenario.faults, [](const FaultEntry& fault) {
+                     return row_of(fault.fault).target == FaultTarget::links;
+                   });
   if (const NetworkSpec& udp = scenario.network;
       udp.lost_percent + udp.late_percent + udp.twice_percent > 0)
     plan.left_out.emplace_back("datagrams that are lost, late or repeated without a fault");

@@ -45,6 +45,7 @@ struct RealPlan {
   std::vector<std::string> left_out = {};  // describes the faults that a real run can't inject
   std::int64_t rounds = 0;  // how often the faults are repeated; 0: they are as simulated
   NodeId favourite = {};    // the node that gets a head start in the warm-up, to win the election
+  bool has_links = true;    // see Router
 
   bool has_power_loss() const;
   // Returns the first call of this class that a full simulated disk has refused, or null. A full
@@ -54,9 +55,6 @@ struct RealPlan {
   // file is written back.
   const HarmedFiles* unwritten_files(NodeId node, Time at) const;
 };
-
-// Returns whether a real run of the system can inject such a fault.
-bool has_real_form(const System& system, FaultKind kind);
 
 // Returns `system` with the node count and the settings of `scenario`, a result of pinned(), and
 // with the data of its run.

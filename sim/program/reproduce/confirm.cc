@@ -129,7 +129,10 @@ void show_try(const PlainRun& simulated, const TryPlans& plans, const RealRun& r
 // A rare failure would pass a single run without the faults, whatever its cause.
 void try_without_faults(const ProgramKind& kind, const PlainRun& simulated, const RealPlan& plan,
                         Duration limit, const ConfirmOptions& options, reports::Confirmation& to) {
-  RealPlan calm{.recorded = plan.recorded, .paces_clients = false, .scenario = plan.scenario};
+  RealPlan calm{.recorded = plan.recorded,
+                .paces_clients = false,
+                .scenario = plan.scenario,
+                .has_links = plan.has_links};
   calm.scenario.faults.clear();
   for (unsigned nth = 1; nth <= to.tries - to.undecided && !options.is_interrupted(); ++nth) {
     options.doing("try " + std::to_string(nth) + " without the faults");
@@ -146,22 +149,19 @@ std::string why_futile(const ProgramKind& kind, const PlainRun& simulated) {
   const Violated* const failure = simulated.result.violated();
   Scenario possible = simulated.scenario;
   std::vector<std::string> words;
-  bool needs_addresses = false;
   std::erase_if(possible.faults, [&](const FaultEntry& one) {
-    if (has_real_form(simulated.system, one.fault) || one.fault == FaultKind::preemption ||
+    if (row_of(one.fault).applies_to_real_programs || one.fault == FaultKind::preemption ||
         one.fault == FaultKind::slow_node)
       return false;
     add_once(words, std::string(row_of(one.fault).word));
-    needs_addresses = needs_addresses || row_of(one.fault).applies_to_real_programs;
     return true;
   });
   if (failure == nullptr || words.empty()) return {};
   const RunResult run = run_one(kind, possible, possible.seed, {.checks_repeats = false});
   if (run.violated() && is_same_failure(kind, possible, *run.violated(), *failure)) return {};
-  return "the failure needs " + join(words, " and ") + ", which a real run can't inject" +
-         (needs_addresses ? " while the nodes share 127.0.0.1; give each its own address, with "
-                            "{address} in the commands and in the client"
-                          : "; look for another failure, with --without " + join(words, ","));
+  return "the failure needs " + join(words, " and ") +
+         ", which a real run can't inject; look for another failure, with --without " +
+         join(words, ",");
 }
 
 // These texts come from commands, paths and logs, and not from the result of a run.
