@@ -184,7 +184,7 @@ std::string bug_report_text(const BugReport& report) {
   return "# " + title_of(report) + '\n' + damage_text(report) + script_section(report.script) +
          steps_section(report) + evidence_section(report) + "\n## Configuration\n" +
          exhibit("The files", files) + exhibit("The variables", logs_text(report.variables)) +
-         exhibit("The programs also read these, which are binary or large",
+         exhibit("The programs also read these, which are binary, large or private",
                  as_lines(report.files_left_out)) +
          exhibit("The versions", versions);
 }

@@ -17,9 +17,11 @@
 #include "sim/program/reproduce/pack.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/cache.h"
+#include "sim/support/system/private_files.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/system/temp_folder.h"
 #include "sim/support/system/tool.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -92,6 +94,28 @@ std::string listing_of(const host::SeenFiles& seen) {
             reports::wrapped(reports::printable(names), 6, reports::kTextColumns);
   return text + "Of " + reports::grouped(seen.files.size() - files) +
          " further files and folders it has only the names, sizes and times.\n";
+}
+
+// Git also ignores what a build has made or installed, but that is no secret.
+void warn_of_private_contents(const sim::NodeKind& kind, const host::SeenFiles& seen,
+                              const std::string& project) {
+  std::vector<std::string> read, names;
+  for (const std::string& name : kind.traits().secrets.names()) names.push_back(name);
+  if (!names.empty())
+    complain("warning: the pack has these secrets: " + reports::printable(sim::join(names, ", ")));
+  std::set<std::string> files;
+  for (const auto& [path, file] : seen.files) {
+    if (file.contents != host::SeenFiles::Contents::read || (file.status.mode & 0111) != 0 ||
+        sim::contains_any(path + '/',
+                          {"/node_modules/", "/lib/python", ".pyc/", ".class/", ".jar/"}))
+      continue;
+    read.push_back(path);
+    if (sim::contains_any(path, {"/.env", "/.git/config"})) files.insert(path);
+  }
+  files.merge(sim::private_files_among(read, project));
+  if (!files.empty())
+    complain("warning: the pack has these private files: " +
+             reports::printable(sim::join({files.begin(), files.end()}, ", ")));
 }
 
 // A run whose scenario draws nothing.
@@ -204,7 +228,7 @@ reports::ShellCommand packing_command(const PackArguments& given, const sim::Nod
 
 // This process has read the programs' files without taking notes, so a new one must pack them.
 void pack_in_new_process(const PackArguments& given, const sim::NodeKind& kind,
-                         const sim::FailureFile& failure) {
+                         const sim::FailureFile& failure) try {
   const sim::TempFolder scratch("pack", sim::make_cache("scratch"));
   const std::string kept = scratch.path_of("failure.json");
   if (!write_file("--pack", kept, failure_file_text(failure))) return;
@@ -212,6 +236,8 @@ void pack_in_new_process(const PackArguments& given, const sim::NodeKind& kind,
   complain("packing the first failure");
   const sim::ToolResult packing = run_quorate(packing_command(given, kind, kept, seed));
   std::cerr << packing.errors << packing.output;
+} catch (const std::runtime_error& why) {  // the sweep keeps its verdict
+  complain(std::string("--pack: no pack was written: ") + why.what());
 }
 
 }  // namespace
@@ -235,6 +261,8 @@ int make_pack(const PackArguments& given, const std::string& folder, const RunAr
                          reports::kTextColumns) +
         "\nIt repeats the run, with the digest " + reports::hex16(failure.digest) + ":\n  " +
         shown_command(reports::ShellCommand{{"quorate", "replay", given.file}}) + '\n');
+    warn_of_private_contents(*subject.kind, seen,
+                             sim::program::project_of(host::resolved(folder), host::home_folder()));
     return exit_code(kViolated, is_printed);
   } catch (const std::runtime_error&) {
     if (const std::string left_out = what_is_left_out(/*with_search_path=*/true); !left_out.empty())

@@ -29,7 +29,8 @@ SecretValues::SecretValues(std::map<std::string, std::string> all,
   if (names.empty()) return;
   notice = "These values came from your shell or a file such as .env, so they are in " +
            std::string(kSecretsFolder) + ", which git ignores: " + sim::reading::joined(names) +
-           ". Results will hide them. To declare that one is not a secret, such as a port, give "
+           ". Reports will hide them, but a pack has them. To declare that one is not a secret, "
+           "such as a port, give "
            "--not-secret NAME.";
 }
 

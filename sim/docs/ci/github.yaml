@@ -55,13 +55,10 @@ jobs:
         # A violation (exit code 1) is left for the next job to report.
         run: |
           .quorate/quorate sweep system.json --for "$DURATION" --shard "$SHARD" --results results \
-            --first-seed "${GITHUB_RUN_NUMBER}000000000" --failures failures --pack failure.pack ||
-            [ $? = 1 ]
+            --first-seed "${GITHUB_RUN_NUMBER}000000000" --failures failures || [ $? = 1 ]
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with: {name: "shard-${{ matrix.shard }}", path: results}
-      - uses: actions/upload-artifact@v7
-        with: {name: "pack-${{ matrix.shard }}", path: failure.pack, if-no-files-found: ignore}
 
   merge:
     needs: sweep

@@ -10,6 +10,7 @@ spec:
   completionMode: Indexed
   completions: 16
   parallelism: 16
+  backoffLimitPerIndex: 3
   template:
     spec:
       restartPolicy: Never
@@ -19,8 +20,7 @@ spec:
           command: [sh, -c]
           args:
             - quorate sweep /app/system.json --for 1h --jobs 2 --commit COMMIT
-              --first-seed DATE000000000 --shard auto/16 --results /data/results
-              --pack /data/shard-$JOB_COMPLETION_INDEX.pack || [ $? = 1 ]
+              --first-seed DATE000000000 --shard auto/16 --results /data/results || [ $? = 1 ]
           resources: {requests: {cpu: "2"}}
           volumeMounts: [{name: data, mountPath: /data}]
       volumes: [{name: data, persistentVolumeClaim: {claimName: sweep}}]

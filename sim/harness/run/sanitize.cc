@@ -27,9 +27,14 @@ class Sanitizer {
   }
 
   void clean(Violated& violated) const {
-    if (const std::string raw = violated.anomaly; has_cleaned(violated.anomaly))
+    // These checks quote what a program has answered, and name their anomalies themselves.
+    const bool is_own = (!violated.clause.empty() || !violated.requests.empty()) &&
+                        !violated.finding.signature.is_named() && violated.events.empty();
+    if (const std::string raw = violated.anomaly; !is_own && has_cleaned(violated.anomaly))
       violated.finding.former_signature = {.kind = raw};
+    const std::string sentence = violated.sentence;
     clean_failure(violated.sentence, violated.finding);
+    if (is_own) make_utf8(violated.sentence = secrets_.hidden_in_own_words(sentence));
     clean(violated.caveat);
     clean(violated.subject);
     for (NamedEvent& event : violated.events) clean(event.line);
@@ -118,10 +123,14 @@ RunResult sanitized(RunResult result, const Secrets& secrets) {
 RunEvent sanitized(RunEvent event, const Secrets& secrets) {
   using enum RunEvent::Type;
   const bool is_message = event.type == send || event.type == receive || event.type == loss;
+  const bool is_own =
+      event.type == fault || event.type == up || event.type == down || event.type == lead;
   for (std::string* const text :
        {&event.text, &event.caption, &event.detail, &event.printed, &event.value}) {
     if (!secrets.empty())
-      *text = is_message ? secrets.hidden_in_fragment(*text) : secrets.hidden_in(*text);
+      *text = is_message ? secrets.hidden_in_fragment(*text)
+              : is_own   ? secrets.hidden_in_own_words(*text)
+                         : secrets.hidden_in(*text);
     make_utf8(*text);
   }
   if (!secrets.empty()) event.bytes = secrets.hidden_in(event.bytes);

@@ -13,6 +13,7 @@
 #include "sim/program/real/host.h"
 #include "sim/program/reproduce/find_script.h"
 #include "sim/program/reproduce/request_steps.h"
+#include "sim/support/system/private_files.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
@@ -93,7 +94,7 @@ bool is_small_text(const std::string& bytes) {
 }
 
 // The texts beside the system file that the programs have read, and the sources of such programs.
-// Installed packages and hidden files are left out.
+// Installed packages and hidden files are left out, and private ones are only named.
 void add_users_files(const std::string& folder, const SystemSecrets& hidden,
                      reports::BugReport& to) {
   constexpr std::size_t kMostShown = 20;
@@ -109,7 +110,8 @@ void add_users_files(const std::string& folder, const SystemSecrets& hidden,
     for (const char* const ending : {".c", ".cc", ".cpp", ".go", ".rs"})
       if (!is_small_text(bytes) && host::is_file(path + ending))
         bytes = host::contents_of(shown = path + ending);
-    if (is_small_text(bytes) && to.files.size() < kMostShown)
+    if (is_small_text(bytes) && to.files.size() < kMostShown &&
+        private_files_among({shown}, folder).empty())
       to.files[shown] = bytes;
     else
       to.files_left_out.push_back(path);

@@ -157,9 +157,10 @@ std::string without_outside_values(const std::string& text, const KeyPath& path,
 
 }  // namespace
 
-TextsByName variables_in_dotenv(const std::string& dotenv) {
+TextsByName variables_in_dotenv(std::string dotenv) {
   static const LinePattern setting(
       R"re(^\s*(export\s+)?(\w+)\s*=\s*("(([^"\\]|\\.)*)"|'([^']*)')?)re", LinePattern::kWithMatch);
+  std::ranges::replace(dotenv, '\r', '\n');
   TextsByName all;
   for (const std::string& line :
        split_lines(dotenv.substr(dotenv.starts_with("\xEF\xBB\xBF") ? 3 : 0))) {

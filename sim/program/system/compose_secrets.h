@@ -7,7 +7,7 @@
 namespace quorate::sim::program {
 
 // Parses a file .env as foreman does: a value has one line, and variables in it are not expanded.
-TextsByName variables_in_dotenv(const std::string& dotenv);
+TextsByName variables_in_dotenv(std::string dotenv);
 
 // Replaces each such value with {secret:NAME}, in variables, commands, health checks and configs.
 // `project` is the output of `docker compose config`, and `written` is its output with

@@ -80,6 +80,10 @@ Fields<System> keys_of_nodes() {
                 {"Environment variables. The programs do not inherit those of your shell, "
                  "except `PATH` and `HOME` with `project`.",
                  kOfNode}),
+      described(
+          "env_file", a_text(),
+          "A file such as `.env`, which each command of quorate reads anew. Its variables are "
+          "defaults for `env`, and their values are [secrets](images.md#secrets)."),
       described("choose", map_of(list(of_kind(ShapeKind::any), 0, kUnlimited)),
                 "[Settings that the seeds draw](#settings-that-vary): for each name a list of "
                 "values, one of which replaces `{name}`."),
@@ -181,10 +185,11 @@ Fields<System> keys_of_clients() {
                 "How requests reach the system: [`resp://HOST:PORT`](#resp), two [HTTP "
                 "requests](#http), or the command of [your own client](#your-own-client). Required "
                 "unless there is `test`, `finally` or `agree`."),
-      described("server", a_text(),
-                {"The `HOST:PORT` at which clients reach a node, such as `127.0.0.1:700{id}`. It "
-                 "replaces `{server}` in `client`.",
-                 kOfNode | kWithClient}),
+      described(
+          "server", a_text(),
+          {"The `HOST:PORT` at which clients reach a node, such as `127.0.0.1:700{id}`, or one "
+           "address for all, such as a router's. It replaces `{server}` in `client`.",
+           kOfNode | kWithClient}),
       described("test", some_texts(),
                 "The command of [your own test](workloads.md#your-own-test), or a list from which "
                 "each start draws one. Several copies run during the faults, instead of clients."),

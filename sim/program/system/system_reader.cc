@@ -10,6 +10,7 @@
 #include "sim/harness/workload/jobs.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/program/system/compose_secrets.h"
 #include "sim/program/system/container_reader.h"
 #include "sim/program/system/date.h"
 #include "sim/program/system/placeholders.h"
@@ -65,6 +66,7 @@ class SystemReader {
 
   System read() {
     read_promises();
+    read_env_file();
     read_secrets();
     read_roles(file_, founders_, system_);
     add_with_linked_folders(folder_, system_.folders);
@@ -114,6 +116,24 @@ class SystemReader {
   int first_asked() const { return static_cast<int>(first_of(asked_nodes(system_.roles)).value()); }
   int end_of_asked() const { return first_asked() + std::popcount(asked_nodes(system_.roles)); }
 
+  // As with foreman, the file may be missing.
+  void read_env_file() {
+    const Given key = file_["env_file"];
+    if (!key) return;
+    const fs::path file = host::resolved(folder_ / text("env_file"));
+    if (!host::is_file(file))
+      system_.warnings.insert("`env_file`: there is no file " + in_quotes(text("env_file")) +
+                              ", so its variables are not set");
+    const std::string bytes = host::contents_of(file);
+    if (bytes.find('\0') != bytes.npos)
+      key.at.complain("this file is not in UTF-8; is it in UTF-16?");
+    default_variables_ = variables_in_dotenv(bytes);
+    for (const auto& [name, value] : default_variables_) {
+      if (name != "PORT" && !file_["env"][name]) system_.secrets[name] = {file, value};
+      names_addresses_ = names_addresses_ || names_a_node(value);
+    }
+  }
+
   void read_secrets() {
     const Given all = file_["secrets"];
     if (!all) return;
@@ -151,6 +171,10 @@ class SystemReader {
           hide.at.complain(in_quotes(name) + " would hide the project itself");
         project.hidden.insert(path);
       }
+    for (const std::string& name : hide.texts())
+      if (name.find("{id}") != name.npos)
+        system_.warnings.insert("`hide` has no placeholders, so " + in_quotes(name) +
+                                " hides nothing; write * for {id}");
     add_with_linked_folders(project.folder, system_.folders);
     system_.folders.push_back(project_of(project.folder, /*below=*/home));
     system_.hosts += std::string("127.0.0.1 ") + kSharedHostName + '\n';
@@ -407,8 +431,6 @@ class SystemReader {
     const std::optional<Endpoint> server =
         endpoint_of(filled(*key.value->text(), id, key.at), system_.hosts, address_of(id));
     if (!server) key.at.complain("write {address}:PORT, or a port of 127.0.0.1");
-    if (std::ranges::count(system_.nodes, *server, &System::Node::server) > 0)
-      key.at.complain("each node needs its own address or port, as in 127.0.0.1:700{id}");
     if (system_.choices.contains("server"))
       key.at.complain("`choose` has a setting of the same name; rename that one");
     system_.nodes[id - 1].server = *server;
@@ -435,6 +457,7 @@ class SystemReader {
     };
     node.container = read_container(nearest, folder_, system_.warnings);
     placeholders_.container = system_.container_of(id);
+    variables_[id] = default_variables_;
     if (node.container) variables_[id]["HOSTNAME"] = system_.own_name_of(id);
     if (!node.host_name.empty()) names_addresses_ = true;
     for (const Given& keys : {file_, of_role, own}) {
@@ -508,7 +531,7 @@ class SystemReader {
   // For a client's machine. The placeholders `late` get their values at each start.
   SystemCommand client_command_of(const std::string& line, const Place& at, const Words& late) {
     placeholders_.late = late;
-    TextsByName variables;
+    TextsByName variables = default_variables_;
     read_variables(given("env"), first_asked(), at_.key("env"), variables);
     SystemCommand command = command_of(line, first_asked(), at, variables);
     placeholders_.late.clear();
@@ -714,7 +737,7 @@ class SystemReader {
     const Place at = at_.key("promises");
     if (!system_.aims_clients())
       at.complain("to ask each node, quorate needs {node} or {server} in the client's command");
-    if (!system_.has_client() || system_.client_takes_node()) return;
+    if (!system_.has_client()) return;
     const auto reads_at = [this](const System::Node& node) {
       return system_.speaks_http() ? node.http_read.server : node.server;
     };
@@ -759,6 +782,7 @@ class SystemReader {
   System system_;
   const int founders_;
   Placeholders placeholders_;
+  TextsByName default_variables_;         // from `env_file`
   std::map<int, TextsByName> variables_;  // by node
   bool names_addresses_ = false;
   bool serves_on_localhost_ = false;  // by the key `server`

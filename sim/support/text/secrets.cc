@@ -37,6 +37,13 @@ std::size_t length_of_fragment(std::string_view text, std::string_view secret) {
   return length > kShortestFragment ? length - 1 : 0;
 }
 
+bool is_plain_word(std::string_view value) {
+  constexpr std::size_t kLongest = 10;
+  return value.size() <= kLongest &&
+         (value.find_first_not_of("0123456789") == value.npos ||
+          value.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == value.npos);
+}
+
 }  // namespace
 
 void Secrets::add(const std::string& name, const std::string& value) {
@@ -65,14 +72,19 @@ std::set<std::string> Secrets::names() const {
   return all;
 }
 
-std::string Secrets::hide(std::string_view text, bool with_fragments) const {
+std::string Secrets::hide(std::string_view text, Source source) const {
   if (placeholders_.empty()) return std::string(text);
+  const bool with_fragments = source == Source::message;
+  bool is_own = source == Source::quorate;
   std::string result;
   while (!text.empty()) {
+    if (text[0] == '"' && source == Source::quorate) is_own = !is_own;
     std::size_t longest = 1;
     std::string_view shown = text.substr(0, 1);
     for (const auto& [line, placeholder] : placeholders_) {
       if (!with_fragments && text[0] != line[0] && text[0] != placeholder[0]) continue;
+      if ((is_own && is_plain_word(line)) || (line == "node" && text.starts_with("node-")))
+        continue;
       const std::size_t length = std::max({text.starts_with(placeholder) ? placeholder.size() : 0,
                                            length_of_secret(text, line),
                                            with_fragments ? length_of_fragment(text, line) : 0});
@@ -86,12 +98,14 @@ std::string Secrets::hide(std::string_view text, bool with_fragments) const {
   return result;
 }
 
-std::string Secrets::hidden_in(std::string_view text) const {
-  return hide(text, /*with_fragments=*/false);
-}
+std::string Secrets::hidden_in(std::string_view text) const { return hide(text, Source::program); }
 
 std::string Secrets::hidden_in_fragment(std::string_view text) const {
-  return hide(text, /*with_fragments=*/true);
+  return hide(text, Source::message);
+}
+
+std::string Secrets::hidden_in_own_words(std::string_view text) const {
+  return hide(text, Source::quorate);
 }
 
 std::string Secrets::hidden_as_whole(const std::string& text) const {

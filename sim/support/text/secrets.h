@@ -1,6 +1,7 @@
 // Named values that no result may show, and their replacement by {secret:NAME} or $NAME.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -26,14 +27,19 @@ class Secrets {
   // Like hidden_in(), but also replaces any six or more consecutive characters of a value. Use it
   // for the label of a message, which the network may have split or damaged.
   std::string hidden_in_fragment(std::string_view text) const;
+  // Like hidden_in(), for a sentence of quorate's own. Outside of double quotes, it leaves a value
+  // that is a short number or a plain word, since that is there by chance.
+  std::string hidden_in_own_words(std::string_view text) const;
   // Returns the placeholder if the text is exactly one value, however short; otherwise the text.
   std::string hidden_as_whole(const std::string& text) const;
   // Replaces each placeholder with its value.
   std::string revealed_in(std::string text) const;
 
  private:
+  enum class Source : std::uint8_t { program, message, quorate };
+
   void add_lines(const std::string& value, const std::string& placeholder, std::size_t shortest);
-  std::string hide(std::string_view text, bool with_fragments) const;
+  std::string hide(std::string_view text, Source source) const;
 
   std::multimap<std::string, std::string> values_;   // by name
   std::map<std::string, std::string> placeholders_;  // by a value's line, without quotes and blanks

@@ -1,0 +1,40 @@
+#include "sim/support/system/private_files.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <sstream>
+
+#include "sim/support/system/tool.h"
+
+namespace quorate::sim {
+namespace {
+
+bool is_below_gitignore(std::filesystem::path folder) {
+  for (; folder.has_relative_path(); folder = folder.parent_path())
+    if (::access((folder / ".gitignore").c_str(), F_OK) == 0) return true;
+  return false;
+}
+
+}  // namespace
+
+std::set<std::string> private_files_among(const std::vector<std::string>& paths,
+                                          const std::string& folder) {
+  std::set<std::string> found;
+  std::string within;
+  for (const std::string& path : paths) {
+    struct stat status {};
+    if (::stat(path.c_str(), &status) == 0 && (status.st_mode & (S_IRGRP | S_IROTH)) == 0)
+      found.insert(path);
+    if (path.starts_with(folder + '/')) within += path + '\0';
+  }
+  const ToolResult git = run_tool(
+      {"git", "-C", folder, "check-ignore", "--no-index", "-z", "--stdin"}, {.input = within});
+  const bool has_failed = git.start_error != 0 || (!git.has_succeeded && !git.errors.empty());
+  std::istringstream ignored(has_failed && is_below_gitignore(folder) ? within : git.output);
+  for (std::string path; std::getline(ignored, path, '\0');) found.insert(path);
+  return found;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,15 @@
+// Tells which of a user's files are not meant for others.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace quorate::sim {
+
+// Returns those of the absolute `paths` that only their owner may read, or that are within `folder`
+// and ignored by git. If git fails although there is a .gitignore, it returns all within `folder`.
+std::set<std::string> private_files_among(const std::vector<std::string>& paths,
+                                          const std::string& folder);
+
+}  // namespace quorate::sim
