@@ -189,7 +189,8 @@ class SweepScreen {
           ++notes <= kMostNotes)
         rows.row("note", "in " + counted(runs, "run") + ": " + one.text, 3);
     if (notes > kMostNotes) rows.row("", "and " + counted(notes - kMostNotes, "more note"));
-    if (const auto calls = texts_of(sweep_.observations, Observation::Kind::missing_call);
+    if (const auto calls =
+            texts_of(sweep_.observations, Observation::Kind::missing_call, /*with_minor=*/false);
         !calls.empty())
       rows.row("note", "these calls failed, as the simulator lacks them: " + sim::join(calls, ", "),
                2);

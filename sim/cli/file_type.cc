@@ -46,7 +46,9 @@ FileType type_of_file(const std::string& path) {
   } catch (const sim::ScenarioError&) {
     const bool is_system =
         looks_like_yaml(path, bytes) && sim::contains_any(bytes, {"services:", "image:", "run:"});
-    return is_system ? FileType::system : FileType::other;
+    if (is_system) return FileType::system;
+    return sim::contains_any(bytes, {R"("run")", R"("roles")"}) ? FileType::faulty_system
+                                                                : FileType::other;
   }
 }
 

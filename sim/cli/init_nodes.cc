@@ -18,11 +18,12 @@ namespace quorate::cli {
 namespace {
 
 // Drops what only serves a terminal: the prompt, and the means to run in the background. Output is
-// not redirected, since reports quote it.
+// not redirected, since reports quote it. And a stop would end `tee` first, and so break its pipe.
 std::string in_foreground(std::string line) {
   static const sim::LinePattern start(R"(^\s*(\$ +)?(nohup +)?)", sim::LinePattern::kWithMatch);
-  static const sim::LinePattern end(R"((\s+[12&]?>>?(&[12]| *[^ '"&|;()`]+))*(\s+&)?\s*$)",
-                                    sim::LinePattern::kWithMatch);
+  static const sim::LinePattern end(
+      R"((\s+[12&]?>>?(&[12]| *[^ '"&|;()`]+)|\s*\|&? *tee( +[^ '"&|;()`]+)*)*(\s+&)?\s*$)",
+      sim::LinePattern::kWithMatch);
   for (std::size_t at = 0; (at = line.find(" \\\n", at)) != line.npos;)
     line.replace(at, line.find_first_not_of(" \t", at + 3) - at, " ");
   line.erase(0, start.match_in(line).size());
@@ -61,6 +62,7 @@ GivenNodes nodes_of_procfile(const std::string& file) {
   GivenNodes nodes{{}, std::filesystem::absolute(file).parent_path()};
   nodes.variables =
       sim::program::variables_in_dotenv(sim::program::host::contents_of(nodes.folder / ".env"));
+  nodes.has_env_file = sim::program::host::is_file(nodes.folder / ".env");
   const std::size_t port =
       sim::parse_number<std::size_t>(nodes.variables["PORT"]).value_or(kFirstPort);
   nodes.variables.erase("PORT");

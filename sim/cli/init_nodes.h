@@ -18,6 +18,7 @@ struct GivenNodes {
   std::vector<Node> all;
   std::filesystem::path folder = ".";                 // where the user would start them
   std::map<std::string, std::string> variables = {};  // from .env
+  bool has_env_file = false;
   // Whether each try to start them is one after the other, rather than together.
   std::vector<bool> orders{false};
 };

@@ -4,12 +4,15 @@
 
 #include <iostream>
 
+#include "reports/model/warning.h"
 #include "sim/cli/client_skeleton.h"
 #include "sim/cli/secret_values.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/program/preflight/node_keys.h"
 #include "sim/program/preflight/survey.h"
+#include "sim/program/program_kind.h"
+#include "sim/program/system/date.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/text/shell_command.h"
@@ -58,7 +61,9 @@ class SystemDraft : public Survey {
     std::string to_do;
     if (find(keys, "client") != nullptr) {
       if (port && !save()) return kNotWritten;
-      measure();
+      to_do = measure();
+      if (to_do.empty()) to_do = objection_of_sweep();
+      if (!to_do.empty()) to_do += " Then:";
     } else if (!port) {
       throw BadInput("init: " + sim::program::host_name_of(sim::first_of(portless).value(), {}) +
                      " has no port, unlike other nodes; give it a role of its own");
@@ -78,6 +83,20 @@ class SystemDraft : public Survey {
 
  private:
   std::string text() const { return json_in(sim::reading::JsonLayout::expanded, keys) + '\n'; }
+
+  // Makes the run with which each sweep begins. Returns an empty string if a sweep would go on.
+  std::string objection_of_sweep() const try {
+    sim::program::ProgramKind kind("quorate");
+    sim::program::ProgramOptions options{.arguments = {"--system", file}, .file = file};
+    options.warn = say;
+    kind.load(sim::program::read_system(keys, file, folder), options);
+    for (const auto& [warning, count] : kind.prepare({}).warnings)
+      if (warning.warning == reports::WarningName::idle_node) say(warning.text + '.');
+    return {};
+  } catch (const BadInput& why) {
+    print(std::string("\nA sweep would end at its first run: ") + why.what() + '\n');
+    return "Correct the client or the server, as the message above says.";
+  }
 
   // Returns what the user must fill in, or an empty string after a complaint.
   std::string add_blank_client(const Port& port) {
@@ -157,13 +176,18 @@ int init_from_nodes(const GivenNodes& nodes, const std::string& file,
   SystemDraft draft(file);
   const SecretValues values(nodes.variables, not_secret);
   JsonObject common{{"project", fs::relative(nodes.folder, draft.folder).string()}};
-  if (!values.files.empty()) common.push_back({"secrets", values.files});
-  for (const auto& [name, value] : nodes.variables)
-    object_for(common, "env")
-        .push_back({name, values.open.contains(name) ? value : "{secret:" + name + '}'});
+  common.push_back({"date", sim::program::date_after_files_in(nodes.folder, std::time(nullptr))});
+  if (nodes.has_env_file)
+    common.push_back(
+        {"env_file",
+         (fs::relative(nodes.folder, draft.folder) / ".env").lexically_normal().string()});
+  for (const auto& [name, value] : values.open) object_for(common, "env").push_back({name, value});
   draft.keys = with_nodes(common, nodes);
-  if (!values.write_into(draft.folder) || !draft.save()) return kNotWritten;
-  if (!values.notice.empty()) draft.say(values.notice);
+  if (!draft.save()) return kNotWritten;
+  if (!values.secret.empty())
+    draft.say(
+        "Each command will read .env anew. Reports hide its values, but a pack has the whole "
+        "file.");
   std::exception_ptr problem;
   for (const bool is_in_order : nodes.orders) {
     std::optional<Survey::Port> port;

@@ -100,7 +100,9 @@ Subject identify_subject(const SubjectOptions& options, std::string& file) {
   SortedWords words(options, file.empty() ? CommandWords() : CommandWords{file});
   const bool is_test = !words.names_system() && !file.empty() && !words.after_dashes.empty();
   if (!is_test) words.take_rest_as_arguments();
-  if (words.arguments.empty()) throw UsageError("FILE is required");
+  if (words.arguments.empty())
+    throw UsageError(words.names_system() ? "name a scenario to run on that system, such as calm"
+                                          : "FILE is required");
   check_at_most(1, words.arguments);
   file = words.arguments.front();
   if (is_test && words.system.has_mechanism_options())

@@ -13,8 +13,4 @@ std::optional<std::string> file_of_tests(const Invocation& given);
 
 FileSystem project_disk(const Invocation& given, const SystemCommand& command);
 
-// Returns the day after the project's newest file was modified. The result is no later than
-// tomorrow, and no earlier than the default date of simulated machines.
-std::string date_after_files_in(const std::filesystem::path& project, std::time_t now);
-
 }  // namespace quorate::sim::program

@@ -3,29 +3,19 @@
 #include <algorithm>
 #include <sstream>
 
+#include "sim/program/system/error_in_json.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/parse_number.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-// Some servers report errors with the status 200, as in {"error": "not the leader"}.
-bool reports_error(const reading::JsonValue& value) {
-  const reading::Words none{"null", "false", "0", R"("")", "[]", "{}"};
-  return value.object() != nullptr &&
-         std::ranges::any_of(*value.object(), [&](const reading::JsonMember& member) {
-           const std::string key = header_name(member.key);
-           return (key == "err" || key.starts_with("error")) &&
-                  std::ranges::count(none, json_line(member.value)) == 0;
-         });
-}
-
-bool body_reports_error(const std::string& body) try {
-  return body.starts_with('{') && reports_error(reading::parse_json(body, "the answer"));
-} catch (const ScenarioError&) {
-  return false;
+bool body_reports_error(const std::string& body) {
+  static const LinePattern error(kErrorInJson);
+  return error.is_in(ascii_lower(body));
 }
 
 Reply error_for_value(const std::string& body) {
@@ -36,22 +26,21 @@ Reply error_for_value(const std::string& body) {
 Reply value_at(const std::string& path, const std::string& body) try {
   const reading::JsonValue whole = reading::parse_json(body, "the answer");
   const reading::JsonValue* at = &whole;
-  bool has_error = false;
   std::istringstream steps(path.substr(1));
   for (std::string step; at != nullptr && std::getline(steps, step, '/');) {
-    has_error = has_error || reports_error(*at);
     const std::size_t index = parse_number<std::size_t>(step).value_or(SIZE_MAX);
     if (at->list() != nullptr && index < at->list()->size())
       at = &(*at->list())[index];
     else
       at = at->object() != nullptr ? find(*at->object(), step) : nullptr;
   }
-  if (at == nullptr) return has_error ? error_for_value(body) : Reply{.unmatched = body};
+  if (at == nullptr)
+    return body_reports_error(body) ? error_for_value(body) : Reply{.unmatched = body};
   const std::string value = at->text() != nullptr ? *at->text()
                             : at->is_null()       ? ""
                                                   : json_line(*at);
   if (!value.empty()) return {Reply::Kind::ok, value};
-  return has_error ? error_for_value(body) : Reply();
+  return body_reports_error(body) ? error_for_value(body) : Reply();
 } catch (const ScenarioError&) {
   return {Reply::Kind::unknown, "the path `value` needs JSON, but the answer is " + body};
 }

@@ -8,7 +8,9 @@
 #include "core/wire/resp.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/clients/http_interpreter.h"
+#include "sim/program/preflight/node_answers.h"
 #include "sim/program/preflight/node_keys.h"
+#include "sim/program/system/date.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
@@ -95,7 +97,8 @@ class Surveyor {
         nodes_with_ports(true) != 0 ? nodes_with_ports(true) : nodes_with_ports(false);
     survey_.portless = listening == 0 ? 0 : asked_ & ~listening;
     if (survey_.portless != 0) return {};
-    std::vector<Survey::Port> ports = reachable_ports();
+    std::vector<Survey::Port> ports =
+        has_server(survey_.keys) ? std::vector{given_port()} : reachable_ports();
     if (system_.nodes.size() == 1 && ports.size() > 2)
       survey_.say("This is one node, with " + places_of_first() +
                   ". If the command starts a whole cluster, give each member with --node.");
@@ -107,6 +110,11 @@ class Surveyor {
     }
     Survey::Port port =
         std::ranges::min(ports, {}, [](const Survey::Port& one) { return one.protocol.empty(); });
+    if (ports.size() > 1)
+      survey_.say("It has several ports: " + places_of_first() + ". The client will ask " +
+                  port.servers.front() +
+                  R"(. To choose another, put it into "server", )"
+                  R"(remove "client", and run `init --measure`.)");
     if (port.is_for_peers)
       survey_.say("Clients will ask " + join(port.servers, ", ") +
                   ", but nodes connect there, too. If one of those is only for replication, "
@@ -114,7 +122,7 @@ class Surveyor {
     return port;
   }
 
-  void measure() {
+  std::string measure() {
     constexpr std::uint64_t kCallsOfSlowStart = 400;  // less than Python, Node and Java make
     constexpr std::int64_t kSlowStartMs = 200;
     const Time start = cluster_.now();
@@ -136,12 +144,15 @@ class Surveyor {
       survey_.say("It is ready after " + std::to_string(ready_ms_) + " simulated ms and " +
                   reports::grouped(calls) + " system calls, so most runs begin after a warm-up.");
     }
+    std::string choices;
     try {
+      choices = compare_nodes();
       watch_storage();
       measure_failover();
     } catch (const CannotRun&) {  // as when a node spins without its peer, which a sweep will show
     }
     propose_log_lines();
+    return choices;
   }
 
  private:
@@ -169,7 +180,8 @@ class Surveyor {
 
   void refuse_exits() const {
     for (const auto& [node, words] : cluster_.exits)
-      throw BadInput(cluster_.explained(node, "a server must keep running, but " + words));
+      throw BadInput(cluster_.explained(node, "a server must keep running, but " + words) +
+                     hint_on_date(system_));
   }
 
   // Matches a port of the first node with one of each other node: the same port, or else the one
@@ -200,6 +212,24 @@ class Surveyor {
       for (const Socket* other : cluster_.sockets_of(one->machine))
         if (numbers.contains(other->remote.port) && other->remote_machine != other->machine)
           port.is_for_peers = true;
+    }
+    return port;
+  }
+
+  static bool has_server(JsonObject keys) {
+    return find(keys_of_servers(keys), "server") != nullptr;
+  }
+
+  Survey::Port given_port() const {
+    const System given = system_with(survey_, survey_.keys, "resp://{server}");
+    Survey::Port port{{}, /*is_tcp=*/false};
+    for (const NodeId node : EachOf{asked_}) {
+      const Endpoint& server = given.nodes[node.value() - 1].server;
+      port.servers.push_back(server.ip == address_of(node.value())
+                                 ? "{address}:" + std::to_string(server.port)
+                                 : to_text(server));
+      for (const Socket* const one : ports_of(node, /*of_tcp=*/true))
+        port.is_tcp = port.is_tcp || one->local.port == server.port;
     }
     return port;
   }
@@ -255,20 +285,23 @@ class Surveyor {
     }
   }
 
-  // Writes `value_` to the key k1, or reads that key, with the system's client.
-  Reply ask(NodeId id, bool is_write) {
+  // Writes `value_` to the key, or reads it, with the system's client.
+  Reply ask(NodeId id, bool is_write, const std::string& key = "k1") {
     revive();
     const System::Node& node = system_.nodes[id.value() - 1];
     if (system_.speaks_http()) {
-      const HttpResponse response = ask_http(is_write ? node.http_write : node.http_read, is_write);
+      const HttpResponse response =
+          ask_http(is_write ? node.http_write : node.http_read, is_write, key);
       if (response.status == 0) return {Reply::Kind::unknown};
-      return HttpInterpreter(system_.http_client()).meaning_of(response, is_write, "k1");
+      return HttpInterpreter(system_.http_client()).meaning_of(response, is_write, key);
     }
     std::string line =
         system_.speaks_resp()
-            ? ask_resp(node.server, is_write ? Words{"SET", "k1", value_} : Words{"GET", "k1"})
-            : cluster_.ask_client(id.value(), is_write ? "write k1 " + value_ : "read k1");
+            ? ask_resp(node.server, is_write ? Words{"SET", key, value_} : Words{"GET", key})
+            : cluster_.ask_client(id.value(),
+                                  is_write ? "write " + key + ' ' + value_ : "read " + key);
     line.erase(line.find_last_not_of(" \r\n") + 1);
+    if (line == "ok" || line == "$-1") return {.literal = line};
     return {
         .kind = starts_with_any(line, {"ok", "+", "$"}) ? Reply::Kind::ok : Reply::Kind::unknown,
         .text = line.substr(line.find_last_of("+ \n") + 1),
@@ -420,6 +453,25 @@ class Surveyor {
 
   // ---- measurements
 
+  // Shows what the nodes answer. Returns choices_in() that.
+  std::string compare_nodes() {
+    cluster_.wait(kSettling);
+    if (ms_until_write() < 0) return {};
+    cluster_.wait(kSettling);
+    std::vector<NodeAnswers> all;
+    for (const NodeId node : EachOf{asked_}) {
+      const Endpoint& server = system_.nodes[node.value() - 1].server;
+      const bool is_same = !system_.aims_clients() ||
+                           (server.is_set() && server == system_.nodes[first_ - 1].server);
+      if (all.empty() || !is_same)
+        all.push_back({node, {}, ask(node, false), ask(node, false, "k2")});
+    }
+    for (NodeAnswers& one : all)
+      one.write = ask(one.node, true, 'k' + std::to_string(2 + one.node.value()));
+    for (const std::string& line : split_lines(table_of(system_, all))) survey_.quote(line);
+    return choices_in(system_, all);
+  }
+
   void watch_storage() {
     cluster_.wait(kSettling);
     if (ms_until_write() < 0) return;
@@ -519,6 +571,7 @@ class Surveyor {
 }  // namespace
 
 std::string authority_for(const Survey::Port& port, JsonObject& keys) {
+  if (find(keys_of_servers(keys), "server") != nullptr) return "{server}";
   if (std::ranges::count(port.servers, port.servers.front()) == std::ssize(port.servers))
     return port.servers.front();
   set_for_nodes(keys_of_servers(keys), "server", port.servers);
@@ -547,13 +600,16 @@ std::optional<Survey::Port> Survey::find_client() {
   return port;
 }
 
-void Survey::measure() {
+std::string Survey::measure() {
   const System system = system_with(*this, keys, *find(keys, "client"));
   if (!system.has_registers())
     throw BadInput(file + R"(: only a system with a "client" of registers can be measured)");
   say("Measuring the start, with the client.");
-  CalmCluster::with(system, on_error,
-                    [&](CalmCluster& cluster) { Surveyor(*this, system, cluster).measure(); });
+  std::string choices;
+  CalmCluster::with(system, on_error, [&](CalmCluster& cluster) {
+    choices = Surveyor(*this, system, cluster).measure();
+  });
+  return choices;
 }
 
 }  // namespace quorate::sim::program

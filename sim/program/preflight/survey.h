@@ -26,8 +26,8 @@ struct Survey {
   // Returns that port; or nothing, after setting `portless`.
   std::optional<Port> find_client();
   // Adds or updates the measured keys. Requires a client; throws BadInput unless a write of it is
-  // read back.
-  void measure();
+  // read back. Returns what the user must decide before a sweep, if anything.
+  std::string measure();
 
   reading::JsonObject keys;  // of the system file
   std::string file, folder;

@@ -19,6 +19,7 @@
 #include "sim/program/output/assertions.h"
 #include "sim/program/preflight/idle_nodes.h"
 #include "sim/program/preflight/node_errors.h"
+#include "sim/program/system/date.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -77,7 +78,8 @@ class TrialRun {
         : system_.has_client() ? "even without faults no write is confirmed"
                                : "even without faults the run fails before a node has answered",
         run);
-    const auto missing = texts_of(run.coverage.observations, Observation::Kind::missing_call);
+    const auto missing =
+        texts_of(run.coverage.observations, Observation::Kind::missing_call, /*with_minor=*/false);
     if (!missing.empty())
       throw CannotRun(message + '\n' +
                       reports::listed("The simulator lacks what the programs asked for", missing));
@@ -129,6 +131,8 @@ class TrialRun {
       text += "\n\nA certificate is not valid on the simulated date, " + system_.date +
               ". The system file can set another, such as the day after it was made: "
               R"("date": "YYYY-MM-DD".)";
+    else if (has_node_failed_ || !has_begun_)
+      text += hint_on_date(system_);
     for (const std::string& remark : remarks_) text += "\n\n" + remark + '.';
     if (system_.has_test() && !is_answered_ && has_begun_ && !has_node_failed_)
       text += "\n\nA test must expect nodes that are down or still starting, and then exit with 0.";

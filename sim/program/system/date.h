@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <ctime>
+#include <filesystem>
 #include <optional>
 #include <string>
 
@@ -27,5 +28,14 @@ inline std::optional<std::int64_t> midnight_of(const std::string& date) {
   if (date != date_at(seconds) || date < "1971" || date >= "2200") return {};
   return seconds;
 }
+
+// Returns the day after the project's newest file was modified. The result is no later than
+// tomorrow, and no earlier than the default date of simulated machines.
+std::string date_after_files_in(const std::filesystem::path& project, std::time_t now);
+
+struct System;
+// Returns a paragraph for the message that a node can't start, if its project is newer than its
+// date.
+std::string hint_on_date(const System& system);
 
 }  // namespace quorate::sim::program
