@@ -10,13 +10,13 @@
 #include "sim/harness/workload/jobs.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/machine_paths.h"
-#include "sim/program/system/compose_secrets.h"
 #include "sim/program/system/container_reader.h"
 #include "sim/program/system/date.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/program/system/role_files.h"
 #include "sim/program/system/role_reader.h"
 #include "sim/program/system/scaled_swarms.h"
+#include "sim/program/system/secrets_reader.h"
 #include "sim/program/system/shell_line.h"
 #include "sim/program/system/system.h"
 #include "sim/program/system/system_keys.h"
@@ -66,8 +66,10 @@ class SystemReader {
 
   System read() {
     read_promises();
-    read_env_file();
-    read_secrets();
+    default_variables_ = read_env_file(file_, folder_, system_);
+    for (const auto& [name, value] : default_variables_)
+      names_addresses_ = names_addresses_ || names_a_node(value);
+    read_secrets(file_, folder_, system_);
     read_roles(file_, founders_, system_);
     add_with_linked_folders(folder_, system_.folders);
     read_project();
@@ -115,44 +117,6 @@ class SystemReader {
   std::string text(std::string_view key) const { return *given(key)->text(); }
   int first_asked() const { return static_cast<int>(first_of(asked_nodes(system_.roles)).value()); }
   int end_of_asked() const { return first_asked() + std::popcount(asked_nodes(system_.roles)); }
-
-  // As with foreman, the file may be missing.
-  void read_env_file() {
-    const Given key = file_["env_file"];
-    if (!key) return;
-    const fs::path file = host::resolved(folder_ / text("env_file"));
-    if (!host::is_file(file))
-      system_.warnings.insert("`env_file`: there is no file " + in_quotes(text("env_file")) +
-                              ", so its variables are not set");
-    const std::string bytes = host::contents_of(file);
-    if (bytes.find('\0') != bytes.npos)
-      key.at.complain("this file is not in UTF-8; is it in UTF-16?");
-    default_variables_ = variables_in_dotenv(bytes);
-    for (const auto& [name, value] : default_variables_) {
-      if (name != "PORT" && !file_["env"][name]) system_.secrets[name] = {file, value};
-      names_addresses_ = names_addresses_ || names_a_node(value);
-    }
-  }
-
-  void read_secrets() {
-    const Given all = file_["secrets"];
-    if (!all) return;
-    for (const auto& [name, path] : *all.value->object()) {
-      const fs::path file = host::resolved(folder_ / *path.text());
-      if (!host::is_file(file))
-        all[name].at.complain(
-            "there is no file " + in_quotes(*path.text()) +
-            "; write the secret's value into it, or run `quorate init` again with another --out");
-      std::string value = host::contents_of(file);
-      if (value.starts_with("\xEF\xBB\xBF")) value.erase(0, 3);
-      if (value.ends_with('\n')) value.pop_back();
-      // A value of several lines, such as a key in PEM, keeps its own line ends.
-      if (const std::size_t end = value.find_first_of("\r\n");
-          end != value.npos && value.find_first_not_of("\r\n", end) == value.npos)
-        value.resize(end);
-      system_.secrets[name] = {file, value};
-    }
-  }
 
   void read_project() {
     const Given key = file_["project"], hide = file_["hide"];

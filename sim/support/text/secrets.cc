@@ -44,11 +44,22 @@ bool is_plain_word(std::string_view value) {
           value.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == value.npos);
 }
 
+// A program takes a URL apart, and may print its password alone.
+std::string password_in(const std::string& url) {
+  const std::size_t scheme = url.find("://");
+  if (scheme == url.npos) return {};
+  const std::string server = url.substr(scheme + 3, url.find('/', scheme + 3) - scheme - 3);
+  const std::size_t colon = server.find(':'), at = server.rfind('@');
+  return at != server.npos && colon < at ? server.substr(colon + 1, at - colon - 1) : "";
+}
+
 }  // namespace
 
 void Secrets::add(const std::string& name, const std::string& value) {
   values_.emplace(name, value);
   add_lines(value, placeholder_of(name), kShortestSecret);
+  if (const std::string password = password_in(value); !password.empty())
+    add(name + ".password", password);
 }
 
 void Secrets::add_variable(const std::string& name, const std::string& value) {

@@ -30,4 +30,11 @@ TEST_CASE("secrets: the parts of a split or damaged value are hidden") {
   CHECK(secrets.hidden_in_fragment("a word") == "a word");
 }
 
+TEST_CASE("secrets: the password of a URL is also hidden alone") {
+  Secrets secrets;
+  secrets.add("DB", "postgres://app:made@up@db:5432/shop");
+  secrets.add("WEB", "http://host:8080/user@home");
+  CHECK(secrets.hidden_in("app made@up 8080") == "app {secret:DB.password} 8080");
+}
+
 }  // namespace quorate::sim::secrets_test
