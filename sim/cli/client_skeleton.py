@@ -51,10 +51,12 @@ def ask(line: str) -> str:
     return reply.decode().rstrip("\r\n")
 
 
-def answer(verb: str, key: str, value: str = "") -> str:
+def answer(verb: str, key: str, *values: str) -> str:
+    if verb not in ("write", "read"):
+        return f"fail this client has no {verb} yet"
     try:
         if verb == "write":
-            write(key, value)
+            write(key, values[0])
             return "ok"
         return f"ok {read(key) or ''}"
     except Refused as error:

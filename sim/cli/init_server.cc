@@ -4,17 +4,16 @@
 
 #include <iostream>
 
-#include "reports/model/warning.h"
 #include "sim/cli/client_skeleton.h"
 #include "sim/cli/secret_values.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/program/preflight/node_keys.h"
 #include "sim/program/preflight/survey.h"
-#include "sim/program/program_kind.h"
 #include "sim/program/system/date.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/result_mark.h"
+#include "sim/support/system/tool.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
@@ -62,6 +61,7 @@ class SystemDraft : public Survey {
     if (find(keys, "client") != nullptr) {
       if (port && !save()) return kNotWritten;
       to_do = measure();
+      if (!save()) return kNotWritten;
       if (to_do.empty()) to_do = objection_of_sweep();
       if (!to_do.empty()) to_do += " Then:";
     } else if (!port) {
@@ -84,18 +84,21 @@ class SystemDraft : public Survey {
  private:
   std::string text() const { return json_in(sim::reading::JsonLayout::expanded, keys) + '\n'; }
 
-  // Makes the run with which each sweep begins. Returns an empty string if a sweep would go on.
-  std::string objection_of_sweep() const try {
-    sim::program::ProgramKind kind("quorate");
-    sim::program::ProgramOptions options{.arguments = {"--system", file}, .file = file};
-    options.warn = say;
-    kind.load(sim::program::read_system(keys, file, folder), options);
-    for (const auto& [warning, count] : kind.prepare({}).warnings)
-      if (warning.warning == reports::WarningName::idle_node) say(warning.text + '.');
+  // Starts a sweep that has only the time to try the system out. This process can't, since it has
+  // itself run programs. Returns an empty string if a longer sweep would go on.
+  std::string objection_of_sweep() const {
+    const sim::ToolResult sweep =
+        sim::run_tool({fs::read_symlink("/proc/self/exe"), "sweep", "calm", "--system", file,
+                       "--for", "1ms", "--first-seed", "1", "--jobs", "1", "--json"});
+    if (sweep.output.empty()) {
+      print("\nA sweep would end at its first run:\n" + sweep.errors);
+      return "Correct the client or the server, as the message above says.";
+    }
+    const sim::reading::JsonValue result = sim::reading::parse_json(sweep.output, "the sweep");
+    for (const sim::reading::JsonValue& warning : *find(*result.object(), "warnings")->list())
+      if (*find(*warning.object(), "name")->text() == "idle_node")
+        say(*find(*warning.object(), "text")->text() + '.');
     return {};
-  } catch (const BadInput& why) {
-    print(std::string("\nA sweep would end at its first run: ") + why.what() + '\n');
-    return "Correct the client or the server, as the message above says.";
   }
 
   // Returns what the user must fill in, or an empty string after a complaint.

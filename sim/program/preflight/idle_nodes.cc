@@ -14,7 +14,8 @@ Scenario with_more_writes(Scenario calm, const System& system) {
   const std::int64_t writes = std::min(kWrites, system.max_writes);
   calm.workload.writes = {writes, writes};
   calm.workload.think_us = {kLengthUs / writes, kLengthUs / writes};
-  calm.workload.keys = {WorkloadSpec::kRotatedKeys, WorkloadSpec::kRotatedKeys};
+  if (system.is_linearizable)
+    calm.workload.keys = {WorkloadSpec::kRotatedKeys, WorkloadSpec::kRotatedKeys};
   calm.reads_at_end = false;
   return calm;
 }

@@ -118,7 +118,7 @@ class Surveyor {
     if (port.is_for_peers)
       survey_.say("Clients will ask " + join(port.servers, ", ") +
                   ", but nodes connect there, too. If one of those is only for replication, "
-                  "replace {server} in the client with the port for clients.");
+                  R"(make the address for clients the only "server".)");
     return port;
   }
 
@@ -383,7 +383,8 @@ class Surveyor {
     for (const auto& [node, answer] : last_answers_)
       text += "\n  " + (system_.aims_clients() ? system_.name_of(node.value()) + ": " : "") +
               shown(system_.all_secrets.values.hidden_in(answer), 300);
-    return text + '\n' + system_.name_of(first_) + " listens on " + places_of_first() + '.';
+    return text + '\n' + system_.name_of(first_) + " listens on " + places_of_first() +
+           ". To see what the nodes do, run: quorate replay calm " + survey_.file + " --trace";
   }
 
   // ---- the client
@@ -543,6 +544,8 @@ class Surveyor {
       survey_.say(
           "If a node prints such a line for each committed entry, add `applied`. "
           "quorate then checks that every member catches up.");
+      if (applied.find("{entry}") == applied.npos)
+        survey_.say("To compare the entries, too, mark their place in that pattern with {entry}.");
       patterns.push_back({"applied", applied});
     }
     if (!patterns.empty()) survey_.quote(R"("log_lines": )" + json_line(patterns));

@@ -48,7 +48,9 @@ Time time_of_step(const RecordedRun& recorded, const Try& one) {
 }  // namespace
 
 std::string words_of(const System& system, const Try& one) {
-  const std::string whom = system.nodes.size() > 1 && system.aims_clients()
+  const Endpoint& server = system.nodes.front().server;
+  const bool has_one_address = server.is_set() && server == system.nodes.back().server;
+  const std::string whom = system.nodes.size() > 1 && system.aims_clients() && !has_one_address
                                ? system.name_of(one.asked.node.value()) + ' '
                                : "";
   const bool is_resp = system.speaks_resp();

@@ -66,8 +66,7 @@ TEST_CASE_FIXTURE(OneHost, "first runs: {server} aims a client at each port of 1
   CHECK(sweep("", {{"client", "./node {node}:700{id}"}}) == 2);
   CHECK((says("put {server} into") && lacks("flush")));
   for (const auto& [wrong, complaint] :
-       {std::pair{R"({"server": "127.0.0.1:7001"})", "its own address or port"},
-        {R"({"server": "700{id}"})", "write {address}:PORT"},
+       {std::pair{R"({"server": "700{id}"})", "write {address}:PORT"},
         {R"({"server": "localhost:700{id}"})", "must have {server}"},
         {R"({"node-1": {"server": "localhost:7001"}})", "node-2 lacks"}}) {
     CHECK(sweep("", Json::parse(wrong)) == 2);
@@ -140,7 +139,9 @@ TEST_CASE_FIXTURE(OneHost, "first runs: pasted commands and the skeleton's own e
   REQUIRE_MESSAGE(run("$Q init --node '$ ./primary 1 7000 joins first &' "
                       "--node './primary 2 7000 \\\n joins' --node './primary 3 7000 joins'") == 0,
                   err);
-  CHECK(Json::parse(text_of("system.json")) == Json::parse(R"({"project": ".", "nodes": 3,
+  Json written = Json::parse(text_of("system.json"));
+  CHECK(written.erase("date") == 1);
+  CHECK(written == Json::parse(R"({"project": ".", "nodes": 3,
       "run": "./primary {id} 7000 joins", "start_apart_ms": 5000,
       "node-1": {"run": "./primary 1 7000 joins first", "server": "127.0.0.1:7000"},
       "node-2": {"server": "127.0.0.1:7001"}, "node-3": {"server": "127.0.0.1:7002"},
@@ -185,8 +186,8 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile gets .env, and its worker hid
         "a: ./primary $ID $PORT\nb: sleep 9 && ./primary $ID $PORT\n");
   REQUIRE_MESSAGE(run("$Q init kv.procfile --not-secret ID") == 0, err);
   const Json system = Json::parse(text_of("system.json"));
-  CHECK(system.at("env") == Json{{"ID", "1"}, {"WORD", "{secret:WORD}"}});
-  CHECK((text_of(".quorate-secrets/WORD") == "hush \"hush\n" && lacks("hush")));
+  CHECK(system.at("env") == Json{{"ID", "1"}});
+  CHECK((system.at("env_file") == ".env" && lacks("hush")));
   CHECK(system.at("clients_ask") == "node");
   CHECK(system.at("roles").at("node").at("nodes") == 2);
   CHECK(system.at("roles").at("node").at("server") == "127.0.0.1:7301");

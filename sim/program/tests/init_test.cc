@@ -66,8 +66,10 @@ TEST_CASE("init: the printed command sweeps a server that speaks RESP, and no fi
   programs.write("node.c", Programs::kStore + std::string("int main(void) { serve(); }"));
   programs.compile("node", "node.c");
   REQUIRE(programs.run("$Q init -- ./node node.c --conf=node.c 'a b' missing") == 0);
+  const std::string date = programs.out.substr(programs.out.find(R"("date")"), 20);
   const std::string system = R"({
   "project": ".",
+  )" + date + R"(,
   "nodes": 1,
   "run": "./node node.c --conf=node.c 'a b' missing",
   "client": "resp://127.0.0.1:6379"
@@ -111,7 +113,7 @@ TEST_CASE("init: tells a write that is synced from one that is not, and a slow s
   CHECK_FALSE(has(programs.text_of("quick.json"), "warm_up_ms"));
   REQUIRE(programs.run("$Q init --out slow.json -- ./node syncs") == 0);
   CHECK(programs.says(R"("warm_up_ms": 5000)"));
-  CHECK_FALSE(has(programs.out, "without"));
+  CHECK_FALSE(has(programs.out, R"("without")"));
 }
 
 TEST_CASE("init: follows redirects, notes unusual statuses, and crashes a server that buffers") {
@@ -129,7 +131,7 @@ TEST_CASE("init: follows redirects, notes unusual statuses, and crashes a server
   CHECK(programs.says("It holds log open"));
   programs.run("tr -d ' \n' <s.json");
   CHECK(programs.says(R"("confirmed":[303],"missing":[410])"));
-  CHECK_FALSE(has(programs.out, "without"));
+  CHECK_FALSE(has(programs.out, R"("without")"));
 }
 
 TEST_CASE("init: waits for a server that serves late, and applies each write late") {
