@@ -223,20 +223,15 @@ TEST_CASE("reports: a known failure passes, unless its rate jumps or it ends all
   CHECK(with(1000) == SweepVerdict::undecided);
 }
 
-TEST_CASE("reports: a search that the time has cut short shows no fix") {
+TEST_CASE("reports: a short search shows a fix with its count, unless the failure is known") {
   SweepResult sweep = clean();
   KeptFailure& kept = sweep.kept.emplace_back();
   kept.is_played = kept.is_cut_short = true;
   kept.nearby_runs = 9;
-  CHECK(state_of(kept, sweep) == KeptState::changed);
-  CHECK(text_has(sweep, "9 runs near it pass; then the time was up"));
-
-  // Unless the sweep itself would have met the failure many times.
-  Rate& rate = kept.rates[rate_name(sweep.scenarios.front())] = {.failed = 1, .runs = 35};
-  sweep.scenarios.front().runs = 28;
-  CHECK(state_of(kept, sweep) == KeptState::changed);
-  rate.failed = 19;
   CHECK(state_of(kept, sweep) == KeptState::mended);
+  CHECK(text_has(sweep, "passes, and so do 9 similar runs"));
+  kept.is_known = true;
+  CHECK(state_of(kept, sweep) == KeptState::changed);
 }
 
 TEST_CASE("reports: no text turns a line around") {

@@ -36,7 +36,7 @@ struct FaultNeed {
   FailureCounts failed = {};
   bool is_needed = false;
   std::size_t group = 0;  // its position in Why::groups, from 1; 0 if it is in no group
-  // The failed run passes without it, but no similar run has failed, even with it.
+  // The failed run passes without it, but too few similar runs fail to show a difference.
   bool is_unclear = false;
 };
 

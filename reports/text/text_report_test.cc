@@ -146,7 +146,7 @@ TEST_CASE("reports: a sweep stopped at a violation, the verdict follows what bro
                  "b.json               8  VIOLATED in 1 run  0000000000000002\n"
                  "c.json               0  not run\n"));
   CHECK(contains(text, "--keep-going"));
-  CHECK(text.ends_with("\nVIOLATED: 1 of 1,007 runs, in 1 of 3 scenarios: " +
+  CHECK(text.ends_with("\nVIOLATED: 1 of 1,007 runs, in 1 of 2 scenarios: " +
                        violated().violations[0].sentence + '\n'));
 }
 

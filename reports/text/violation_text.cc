@@ -47,7 +47,9 @@ std::string needs_text(const Why& why) {
       "\nThe chance of this failure with and without each fault, from just before that fault:\n" +
       table.text(2);
   if (std::ranges::any_of(why.faults, &FaultNeed::is_unclear))
-    text += "  Unclear: this very run passes without it, but no similar run has failed at all.\n";
+    text +=
+        "  Unclear: this very run passes without it, but too few similar runs fail; raise "
+        "--runs.\n";
   for (const FaultGroup& group : why.groups)
     text += '\n' + wrapped(group_sentences(group), 0, kTextColumns);
   if (why.fails_without_faults) text += "\nIt needs no fault: it also fails without all of them.\n";

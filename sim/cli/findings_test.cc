@@ -166,11 +166,13 @@ TEST_CASE("the histories of a continued shard include those from before the inte
   CHECK(night.run("grep -q invoke seen/*.jsonl") == 0);
 }
 
-TEST_CASE("a kept failure whose runs have changed is found again near them, and renewed") {
+TEST_CASE("a kept failure whose runs have changed is found again near them, and keeps them") {
   Night night;
   night.result(kSwarm + "--seeds 20 --failures kept", 1);
   night.change_runs(kSwarm);
+  const json saved = night.parsed(night.kept())["shrunk"];
   CHECK(night.run(kSwarm + night.passing_seed + "--failures kept") == 1);
+  CHECK(night.parsed(night.kept())["shrunk"] == saved);
   CHECK(has(night.out, "still failing"));
   CHECK(has(night.out, "no longer the same run; the failure was found again near it"));
   CHECK(night.run("$Q replay " + night.kept() + " --mistake skips_crc") == 1);
@@ -188,7 +190,7 @@ TEST_CASE("the original run is tried first, even if its scenario is gone") {
         1);
 }
 
-TEST_CASE("a fixed failure is guarded by the search that has shown the fix, which shards divide") {
+TEST_CASE("a fixed failure is searched most at first, and shards divide that search") {
   Night night;
   night.result(kBroken + "--seeds 1 --failures kept", 1);
   const std::string sweep = "$Q sweep five.json --seeds 3 --jobs 1 --failures kept";
@@ -200,7 +202,7 @@ TEST_CASE("a fixed failure is guarded by the search that has shown the fix, whic
   const json merged = night.result("$Q merge r --failures kept", 0)["kept"][0];
   CHECK((merged["state"] == "mended" && merged["nearby_runs"] == 1500));
   const json later = night.result(sweep, 0)["kept"][0];
-  CHECK((later["state"] == "still_mended" && later["nearby_runs"] == 1500));
+  CHECK((later["state"] == "still_mended" && later["nearby_runs"] == 750));
 }
 
 TEST_CASE("the replay of a corrected expectation claims no search") {
@@ -211,19 +213,30 @@ TEST_CASE("the replay of a corrected expectation claims no search") {
   CHECK_FALSE(has(night.out + night.err, "similar run"));
 }
 
-TEST_CASE("a rare failure that is not found again is not called mended") {
+TEST_CASE("a failure that passes is fixed, with a count and without a warning") {
   Night night;
   night.result(kBroken + "--seeds 1 --failures kept", 1);
   json file = night.parsed(night.kept());
-  CHECK_FALSE(file.contains("rare"));
   file["rare"] = true;
   night.write(night.kept(), file.dump());
-  const json kept =
-      night.result("$Q sweep five.json --seeds 1 --failures kept --junit junit", 0)["kept"][0];
-  CHECK((kept["state"] == "changed" && kept["nearby_runs"] == 1500));
-  CHECK(has(night.text_of("junit"), "<skipped message=\"no longer the same run; 1,500 runs"));
-  CHECK(night.parsed(night.kept())["mended"] == false);
-  CHECK(night.run("$Q sweep five.json --seeds 1 --failures kept --deny vanished_failure") == 5);
+  CHECK(night.run("$Q sweep five.json --seeds 1 --failures kept --deny vanished_failure") == 0);
+  CHECK(has(night.out, "passes, and so do 1,500"));
+  CHECK(night.parsed(night.kept())["mended"] == true);
+}
+
+TEST_CASE("each commit tries other similar runs, and a failing one is replayed without a search") {
+  Night night;
+  night.result(kSwarm + "--seeds 20 --failures kept", 1);
+  night.change_runs(kSwarm);
+  const auto seed_in = [&night](const std::string& commit) {
+    night.run("$Q sweep general_swarm --mistake skips_crc --failures kept " + night.passing_seed +
+              "--commit " + commit);
+    return night.out.substr(night.out.find(" --seed 7"), 18);
+  };
+  const std::string seed = seed_in("a1");
+  CHECK(seed != seed_in("b2"));
+  CHECK(night.run("$Q replay --mistake skips_crc " + night.kept() + seed) == 1);
+  CHECK_FALSE(has(night.err, "similar runs"));
 }
 
 TEST_CASE("results, kept failures, JUnit and SARIF carry the version") {

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/harness/commands/shell_fixture.h"
+#include "sim/harness/explain/headline_fixture.h"
 
 namespace short_story_test {
 
@@ -149,6 +150,16 @@ TEST_CASE("short story: a mistyped name of a shrunk scenario is refused") {
     CHECK(shell.run("$Q replay general_swarm@" + steps) == 2);
     CHECK(has(shell.err, "general_swarm@" + steps + ": "));
   }
+}
+
+TEST_CASE_FIXTURE(Shell, "short story: each event of a headline has a row, for the bugs of reads") {
+  REQUIRE(run("$Q mistakes replicated_log read --json") == 0);
+  int events = 0;
+  for (const json& mistake : json::parse(out))
+    if (run("$Q sweep elected_swarm --seeds 30 --jobs 1 --no-shrink --mistake " +
+            mistake.at("name").dump()) == 1)
+      events += check_rows_of_headline(out);
+  CHECK(events > 2);
 }
 
 }  // namespace short_story_test

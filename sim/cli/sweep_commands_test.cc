@@ -148,7 +148,7 @@ TEST_CASE("a kept failure is new, still fails, is mended, stays so, and comes ba
   CHECK(job.state_after(others, 1) == "still_failing");
 }
 
-TEST_CASE("a kept run that has ceased to show its failure is replaced by one that does") {
+TEST_CASE("a kept run that has ceased to show its failure stays, beside one new file") {
   Job job;
   const std::string path = job.result(kBroken + "--failures kept", 1)["kept"][0]["file"];
   const std::string text = job.text_of(path);
@@ -157,8 +157,10 @@ TEST_CASE("a kept run that has ceased to show its failure is replaced by one tha
   stale.erase("shrunk");
   job.write(path, stale.dump());
   CHECK(job.state_after(kSound, 0) == "not_played");
-  CHECK(job.state_after(kBroken, 1) == "still_failing");
-  CHECK(job.text_of(path) == text);
+  for (int sweep = 0; sweep < 2; ++sweep)
+    CHECK(job.result(kBroken + "--failures kept", 1)["kept"].size() == 2);
+  CHECK(json::parse(job.text_of(path))["scenario"] == "gone.json");
+  CHECK(job.text_of(path.substr(0, path.rfind('.')) + "_2.json") == text);
 }
 
 TEST_CASE("a wrong expectation is mended by correcting its scenario") {

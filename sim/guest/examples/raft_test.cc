@@ -8,6 +8,7 @@
 #include <string>
 
 #include "sim/harness/commands/shell_fixture.h"
+#include "sim/harness/explain/headline_fixture.h"
 
 namespace raft_test {
 
@@ -220,6 +221,16 @@ TEST_CASE("raft: an unknown mistake is refused, with the name that is like it") 
   Raft raft;
   CHECK(raft.run("./raft sweep --mistake lease_from_acks") == 2);
   CHECK(raft.err.find("did you mean \"lease_from_ack\"?") != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Raft, "raft: each event of a headline has a row, for each planted bug") {
+  int events = 0;
+  const nlohmann::json seeds = nlohmann::json::parse(std::ifstream(kSeeds));
+  for (const auto& [bug, seed] : seeds.items())
+    if (seed.is_number() &&
+        run("./raft replay union_swarm --seed " + seed.dump() + " --mistake " + bug) == 1)
+      events += check_rows_of_headline(out);
+  CHECK(events > 10);
 }
 
 }  // namespace raft_test

@@ -282,17 +282,19 @@ Violated FinalReads::disagreement(std::size_t first) const {
     if (const auto write = writes_.find({next_.read.key, std::string(value)});
         write != writes_.end())
       writes.push_back(write->second);
-  return {.check = kAgree.name,
-          .clause = kAgree.clause,
-          .sentence = format("{} answers {} with {}, and {} with {}, even {} ms {}", nodes_[first],
-                             shown(text_of(next_.read)), words(both[0]), nodes_[first + 1],
-                             words(both[1]), (now() - faults_over_at_).us() / 1000, kAfterFaults),
-          .at = now(),
-          .requests = writes,
-          .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
-                                                        : "the nodes have different values",
-          .missed_value = std::string(next_.read.key.empty() ? "" : std::max(both[0], both[1])),
-          .nodes = minority};
+  return {
+      .check = kAgree.name,
+      .clause = kAgree.clause,
+      .sentence = format("{} answers {} with {}, and {} with {}, even {} ms {}", nodes_[first],
+                         shown(text_of(next_.read)), words(both[0]), nodes_[first + 1],
+                         words(both[1]), (now() - faults_over_at_).us() / 1000,
+                         DeadlineWords{"after the last fault", "later, in a run without faults"}),
+      .at = now(),
+      .requests = writes,
+      .anomaly = both[0].empty() || both[1].empty() ? "a node lacks a value that another has"
+                                                    : "the nodes have different values",
+      .missed_value = std::string(next_.read.key.empty() ? "" : std::max(both[0], both[1])),
+      .nodes = minority};
 }
 
 void FinalReads::report_late_agreement() {

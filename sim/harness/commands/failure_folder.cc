@@ -117,6 +117,21 @@ void set_run(FailureFile& file, const reports::KeptFailure& kept,
   file.version = result.version;
 }
 
+// Gives a known file, whose own run passes, the group that its failure has in `met`.
+void regroup(FailureFile& file, const reports::KeptFailure& kept, FailureFile met) {
+  if (!met.role.empty()) met.former_place = kept.former_place;
+  if (met.signature && met.signature->line == 0) {
+    if (kept.is_released && file.signature && file.signature->functions.empty()) return;
+    met.released_place = file.signature ? file.released_place : file.place;
+    if (file.signature) met.signature->wording = file.signature->wording;
+  }
+  const auto group_of = [](FailureFile& of) {
+    return std::tie(of.place, of.signature, of.grouping, of.role, of.functions, of.former_place,
+                    of.released_place);
+  };
+  group_of(file) = group_of(met);
+}
+
 // Returns whether the failure gets a file. If those of its group pass, it may be a second bug. But
 // it may also be their own, which eludes them in each new build, so their number is limited.
 bool needs_file(const reports::Failure& failure, const reports::SweepResult& result) {
@@ -133,6 +148,7 @@ bool needs_file(const reports::Failure& failure, const reports::SweepResult& res
 // What a file that is there already should hold after this sweep. It keeps its run.
 FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
                     const reports::SweepResult& result) {
+  if (failure_of(kept, result) != nullptr) file.is_mended = false;
   if (kept.shows_another) return file;
   if (kept.story) {
     const bool stays_old =
@@ -153,8 +169,8 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
     file.rates = updated_rates(file, kept, result);
     file.rates_match = kept.match;
     if (kept.nearby_runs == 0) set_run(file, kept, result);
-  } else if (failure_of(kept, result) != nullptr) {
-    file.is_mended = false;
+  } else if (const reports::Failure* const failure = failure_of(kept, result)) {
+    if (file.is_known && kept.match.empty()) regroup(file, kept, file_of(*failure, result));
     file.rates = updated_rates(file, kept, result);
     file.rates_match = kept.match;
   } else if (!result.interrupted && result.shards.missing.empty()) {

@@ -300,7 +300,7 @@ void sweep_spare_time(sim::Sweeper& sweeper, const sim::FailureShrinker& shrinke
 // pages and pack. `start_us` is the time until the first run, which packing takes twice more.
 std::int64_t time_for_outputs_us(const SweepRequest& request, const reports::SweepResult& result,
                                  std::int64_t start_us) {
-  constexpr double kRunsOfStory = 4, kRunsOfPage = 6, kRunsOfPack = 4;
+  constexpr double kRunsOfStory = 2, kRunsOfPage = 6, kRunsOfPack = 4;
   const std::vector<reports::FailureSummary> failures = summarize_failures(result);
   double runs =
       request.report.pages.empty() ? 0 : kRunsOfPage * static_cast<double>(failures.size());

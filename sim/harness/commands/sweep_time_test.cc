@@ -59,9 +59,9 @@ TEST_CASE_FIXTURE(Timed, "--for includes the preparation and the drills") {
   CHECK(result.drills.at(1).runs == 4);
 }
 
-TEST_CASE_FIXTURE(Timed, "a failing sweep stops its seeds early enough to shrink") {
+TEST_CASE_FIXTURE(Timed, "a failing sweep stops its seeds to shrink, and then resumes them") {
   const reports::SweepResult result = sweep(100, /*bad_restart=*/1).result;
-  CHECK((result.runs > 40 && result.seconds <= 100));
+  CHECK((result.runs > 60 && result.seconds >= 90 && result.seconds <= 100));
   const reports::ShortStory story = result.failures.at(0).first.value().short_story.value();
   CHECK((story.shrunk_to == "1 write and 1 fault" && !story.is_partly_shrunk));
   CHECK(story.replay == "scripted replay " + result.kept.at(0).file);
@@ -79,9 +79,10 @@ TEST_CASE_FIXTURE(Timed, "a shrink that --for ends says so, and its run is saved
 TEST_CASE_FIXTURE(Timed, "swarms and drills that get no run are named") {
   drills = {{"one", {.role = {}, .is_needed = true, .promise = {}}}};
   const SweepOutcome outcome = sweep(1);
-  CHECK((outcome.exit_code == kFine && outcome.result.runs == 1));
+  CHECK((outcome.exit_code == 4 && outcome.result.runs == 1));
   CHECK(advice_on(WarningName::few_seeds, outcome.result) == "Raise --for to run two, three.");
-  CHECK(advice_on(WarningName::missed_drill, outcome.result).starts_with("the time ran out"));
+  CHECK(advice_on(WarningName::missed_drill, outcome.result)
+            .starts_with("the time ran out; sweep with --for "));
 }
 
 TEST_CASE_FIXTURE(Timed, "the user's scenarios and saved failures get one run, however late") {
@@ -93,12 +94,10 @@ TEST_CASE_FIXTURE(Timed, "the user's scenarios and saved failures get one run, h
   CHECK_FALSE(overrun_text(result).empty());
 }
 
-TEST_CASE_FIXTURE(Timed, "the search near a saved failure leaves half of the time to the seeds") {
+TEST_CASE_FIXTURE(Timed, "the search near a saved failure leaves most of the time to the seeds") {
   sweep(40, /*bad_restart=*/1);
   const reports::SweepResult result = sweep(40).result;
-  CHECK((result.kept.at(0).is_cut_short && result.runs >= 10 && result.seconds <= 41));
-  sweep(40, /*bad_restart=*/1);
-  CHECK_FALSE(advice_on(WarningName::vanished_failure, sweep(1).result).empty());
+  CHECK((result.kept.at(0).is_cut_short && result.runs >= 25 && result.seconds <= 41));
 }
 
 }  // namespace quorate::cli::sweep_time_test

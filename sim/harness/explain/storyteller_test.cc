@@ -104,8 +104,8 @@ TEST_CASE_FIXTURE(Run, "story: many faults leave room for each later kind of row
   violated = {"always_linearizable", "", "", {}, {0, 1}};
   const std::string rows = tell();
   CAPTURE(rows);
-  CHECK(rows.starts_with("SET (asked node-1); leads in term 2; cannot read; outage 0; "));
-  CHECK(rows.ends_with("outage 30; loses changes; GET (asked node-2)"));
+  CHECK(rows.starts_with("SET (asked node-1); leads in term 2; cannot read; outage 30; loses"));
+  CHECK(rows.ends_with("outage 59; GET (asked node-2)"));
   for (const reports::ShortStory::Row& row : story.rows)
     CHECK(std::ranges::count(full.story_events, row.event) == 1);
 }
@@ -173,6 +173,15 @@ TEST_CASE_FIXTURE(Run, "story: a node's line says only what was seen of the valu
   details.had_value = bit(NodeId(1)) | bit(NodeId(3));
   CHECK(lines() ==
         "down/had c1.7 on disk;leads in term 2/c1.7 not seen on its disk;up/has c1.7 on disk;");
+}
+
+TEST_CASE_FIXTURE(Run, "story: faults in effect come first, and then the latest") {
+  add(fault, 0, "lost for good").affected = bit(NodeId(2));
+  then(down, 2);
+  add(fault, 0, "still cut off").lasts = milliseconds(9000);
+  for (int nth = 1; nth <= 30; ++nth) add(fault, 0, "pause " + std::to_string(nth));
+  CHECK(tell().starts_with("lost for good; still cut off; pause 2"));
+  CHECK(tell().ends_with("pause 30"));
 }
 
 }  // namespace quorate::sim::storyteller_test

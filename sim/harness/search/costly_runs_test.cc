@@ -322,7 +322,8 @@ TEST_CASE("costly runs: why judges all faults first, and has no curve if it is c
                              }};
     const reports::Why result = why(kind, kind.two_crashes, 1, options).value();
     REQUIRE(result.faults.size() == 2);
-    CHECK((!result.faults[0].is_needed && result.faults[1].is_needed));
+    CHECK((!result.faults[0].is_needed && !result.faults[0].is_unclear));
+    CHECK((most == 2 ? result.faults[1].is_unclear : result.faults[1].is_needed));
     CHECK(result.faults[1].failed.runs == (most == 2 ? 0 : 8));
     CHECK((result.is_cut_short && result.chances.empty()));
   }
@@ -447,7 +448,7 @@ TEST_CASE("costly runs: the work within runs counts towards the end of a shrink"
 
 TEST_CASE("costly runs: the longer they are, the fewer are searched near a failure") {
   ScriptedKind kind;
-  std::uint64_t expected_runs = 120;
+  std::uint64_t expected_runs = 32;
   SUBCASE("short ones") { expected_runs = kNearbyRuns; }
   SUBCASE("long ones") { kind.work = kLongRun; }
   SUBCASE("ones that meet a limit") {
@@ -460,6 +461,16 @@ TEST_CASE("costly runs: the longer they are, the fewer are searched near a failu
   const NearbySearch search =
       search_nearby(kind, sought, {}, [](const std::string&) {}, {.shard = {2, 4}});
   CHECK((search.runs == expected_runs / 4 && !search.is_cut_short));
+}
+
+TEST_CASE("costly runs: only with a deadline does a shrink go on beyond its budget") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };
+  ShrinkOptions options{.effort = 1, .depth = ShrinkDepth::story, .costly_runs = 2};
+  const Shrunk bounded = shrink(kind, kind.two_crashes, 1, options).value();
+  CHECK((bounded.is == bounded.was && !bounded.has_tested_conditions));
+  options.deadline = Deadline().lasting(3'600'000'000);
+  CHECK(shrink(kind, kind.two_crashes, 1, options).value().is != bounded.is);
 }
 
 }  // namespace quorate::sim::costly_runs_test

@@ -66,8 +66,8 @@ int weight_of(DrillOutcome outcome, bool is_known_failure) {
 
 // A further seed might have been noticed, so the earlier ones do not decide against the checks.
 void leave_out(reports::Drill& drill, std::string repro, const Deadline& deadline) {
-  constexpr std::int64_t kFactor =
-      4;  // the drills get the second half, and the start may be unfinished
+  // The drills get only the second half of the time, and the start may be unfinished.
+  constexpr std::int64_t kFactor = 4;
   const std::int64_t seconds = kFactor * deadline.elapsed_us() / 1'000'000 + 1;
   if (drill.is_known_failure) return;
   drill.outcome = DrillOutcome::not_made;

@@ -78,7 +78,7 @@ reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario
   all.resize(std::min(all.size(), kMostViolations));
   for (reports::Violation& violation : all) use_project_paths(violation.finding);
   if (story.short_story) {
-    story.short_story->sentence = all.front().sentence;
+    if (story.short_story->anomaly.empty()) story.short_story->sentence = all.front().sentence;
     story.short_story->finding = all.front().finding;
   }
 

@@ -54,10 +54,13 @@ std::vector<Sort> sorts_near(const NodeKind& kind, const SoughtFailure& failure)
       if (Scenario form = loosened(*shrunk); form != *shrunk)
         sorts.push_back({std::move(form), true});
   }
-  if (failure.unshrunk)
+  if (failure.unshrunk) {
     sorts.push_back({*failure.unshrunk});
-  else if (const std::optional<Scenario>& original = failure.original)
+  } else if (const std::optional<Scenario>& original = failure.original) {
     sorts.push_back({pinned(kind, *original, original->seed)});
+    // An old file has only the seed, which may draw other faults by now.
+    if (!failure.record.check.empty()) sorts.push_back({*original});
+  }
   for (Sort& sort : sorts) drop_expectations(sort.scenario);
   return sorts;
 }

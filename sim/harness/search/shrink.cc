@@ -181,7 +181,8 @@ class Shrinker {
     constexpr std::int64_t kLightLoad = 20;  // with less, faults would seldom meet a request
     most_other_seeds_ = kWithoutData.other_seeds;
     if (!is_over()) step(kWithoutData, most_events());
-    while (size().second > kLightLoad && !is_over() && step(kLighterLoad, most_events())) {
+    while (is_costly_ && size().second > kLightLoad && !is_over() &&
+           step(kLighterLoad, most_events())) {
     }
     if (best_.scenario.faults.size() >= kManyFaults) thin_out();
     for (const std::uint64_t seeds : kOtherSeedsByRound) {
@@ -486,7 +487,9 @@ std::uint64_t work_of_shrink(const NodeKind& kind, const ShrinkOptions& options)
 }
 
 bool may_have_hung(const RunResult& run) {
-  return run.happenings == 0 && run.died_of_signal() == 0;
+  const bool has_failed_amid_data =
+      !texts_of(run.coverage.observations, reports::Observation::Kind::first_data).empty();
+  return run.happenings == 0 && run.died_of_signal() == 0 && !has_failed_amid_data;
 }
 
 std::string load_and_faults(const Shrunk& shrunk) {

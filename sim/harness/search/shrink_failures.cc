@@ -45,6 +45,16 @@ void name_unshrunk_run(const NodeKind& kind, Scenario whole, reports::Failure& f
            whole.seed, *failure.first);
 }
 
+// The clocks of programs differ in every run, so that is worth a word only if nothing else has
+// disturbed the run.
+bool needs_only_skew(const NodeKind& kind, const Shrunk& shrunk) {
+  Scenario even = shrunk.scenario;
+  if (!even.offers.has_files || !even.faults.empty() || !shrunk.has_tested_conditions) return false;
+  even.clock.skew_us = 0;
+  const RunResult run = run_one(kind, even, even.seed, {.checks_repeats = false});
+  return !run.violated() && !run.is_given_up();
+}
+
 // Returns false if an interrupt has called off the run for the new story.
 bool tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& shrunk,
                      const Violated& failure, reports::ReplayResult& first) {
@@ -55,6 +65,8 @@ bool tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& 
   reports::ShortStory& story = *first.short_story;
   story = *story_about(kind, scenario, failure, /*is_known=*/true, std::move(*told)).short_story;
   describe_shrink(shrunk, story);
+  if (story.nodes.size() > 1 && needs_only_skew(kind, shrunk))
+    story.conditions.emplace_back("clocks that differ between the nodes");
   const auto size = topology_of(scenario).size;
   if ((scenario.cluster.*size).max < (whole.cluster.*size).max && story.nodes.size() < kUsualNodes)
     story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));

@@ -40,8 +40,12 @@ struct Suspect {
 
   // They are cleared if the runs near that one fail more than half as often without them.
   bool is_suspected() const { return is_decisive && 2 * failed.without <= failed.with; }
-  // Leaving out any fault shifts a race, so that one run is no evidence.
-  bool is_needed() const { return is_suspected() && failed.with > 0; }
+  // Leaving out any fault shifts a race, so that one run is no evidence. Nor are two more.
+  bool is_needed() const {
+    constexpr std::uint64_t kLeastDifference = 3;
+    return is_suspected() && failed.with > 0 &&
+           failed.with - failed.without >= std::min<std::uint64_t>(kLeastDifference, failed.runs);
+  }
 };
 
 std::string kind_word(const PlannedFault& fault) {
