@@ -4,6 +4,7 @@
 
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/kernel/fresh_disk.h"
+#include "sim/suite/frameworks/framework.h"
 #include "sim/suite/lone_machine.h"
 
 namespace quorate::sim::program {
@@ -36,7 +37,7 @@ FileSystem project_disk(const Invocation& given, const SystemCommand& command) {
   for (const char* const name : {"TMPDIR", "XDG_RUNTIME_DIR", "HOME"})
     if (variables.contains(name) && variables.at(name).starts_with('/'))
       make_folder(made, host::resolved(variables.at(name)).string());
-  made.users_folders = {project_of(given.folder), "/var/tmp", "/run/lock"};
+  made.users_folders = {project_of(given.folder), "/var/tmp", "/run/lock", kExchangeFolder};
   if (given.declared) made.users_folders.push_back(given.declared->project);
   for (const auto& [name, value] : variables)  // such as HOME, CARGO_HOME or GOCACHE
     if (name != "PATH" && value.starts_with('/') && value != "/")

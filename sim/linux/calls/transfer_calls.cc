@@ -239,6 +239,10 @@ long write_file(Call& call, int descriptor, OpenFile& file, const Buffers& from,
 long write_pipe(Call& call, const OpenFile& file, Pipe& pipe, const Buffers& from) {
   std::uint64_t& done = call.thread.wait.progress;
   if (from.size() == 0) return 0;
+  // A server that dies of this can't say so, and the exit code of its pipeline hides it.
+  if (pipe.readers == 0 && call.is_traced() && call.process.has_listened)
+    call.note(call.process.name + " gets SIGPIPE: nobody reads the pipe to which it writes",
+              Topic::trouble);
   if (pipe.readers == 0) return done > 0 ? static_cast<long>(done) : broken_pipe(call);
   const std::size_t room = pipe.room();
   if (room >= std::min<std::size_t>(from.size() - done, PIPE_BUF)) {

@@ -88,11 +88,6 @@ void crash(Kernel& kernel, Machine& machine, const Thread& thread, int signal) {
           process.crash = std::move(stack);
     if (process.crash.signal == 0) process.crash.signal = signal;
   }
-  // The exit code of a pipeline hides this death.
-  if (signal == SIGPIPE && !process.is_main && kernel.trace().is_traced)
-    kernel.trace().note(machine.party,
-                        process.name + " dies of SIGPIPE: nobody reads what it writes",
-                        Topic::trouble);
   kernel.end_process(machine, process, signal);
 }
 

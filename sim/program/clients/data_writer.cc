@@ -1,5 +1,6 @@
 #include "sim/program/clients/data_writer.h"
 
+#include "sim/harness/workload/registers.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/clients/calm_client.h"
 #include "sim/program/system/scaled_swarms.h"
@@ -65,10 +66,13 @@ void check_room_for_run(FirstStart& machines, const FirstData& stored) {
   const bool has_own_keys = machines.system().promises.contains("keeps_writes");
   DataWriter writer(machines);
   writer.write("spare", stored.value(0));  // finds a node that serves
+  const auto require_free = [&writer](const std::string& key) {
+    if (writer.has_value(key)) throw CannotRun("the key " + key + " gets the value of another key");
+  };
+  require_free(workload::Registers::kMissingKey);
   for (std::int64_t nth = 0; nth < kKeys + stored.keys / kStoredPerWrite; ++nth) {
     const std::string key = 'k' + std::to_string(has_own_keys ? nth : nth % kKeys);
-    if (nth < kKeys && writer.has_value(key))
-      throw CannotRun("the key " + key + " gets the value of another key");
+    if (nth < kKeys) require_free(key);
     writer.write(key, "v");
   }
   writer.finish();

@@ -216,4 +216,29 @@ TEST_CASE(
     CHECK_THROWS_AS(Dialogue(R"("true")", kRead).after(line), FaultyClient);
 }
 
+TEST_CASE("http: an error counts at any depth") {
+  CHECK(Dialogue(http(), kWrite).after(response(200, R"({"results": [{"error": "full"}]})")) ==
+        "unknown");
+}
+
+TEST_CASE("clients: a program is kept for each node, unless it needs the machine or is in doubt") {
+  Dialogue read(R"("cat {node}")", kRead);
+  const auto starts_after_round = [&read] {
+    for (const NodeId node : {NodeId(2), NodeId(1)})
+      read.transport->ask({.key = "k", .node = node});
+    return read.machines.peers.size();
+  };
+  CHECK(starts_after_round() == 3);
+  read.machines.keeps_clients = true;
+  CHECK(starts_after_round() == 4);
+  CHECK(starts_after_round() == 4);
+  read.transport->doubt();
+  CHECK(starts_after_round() == 5);
+  CHECK_FALSE(read.machines.peers[3].was_closed);
+  read.machines.time = Time() + milliseconds(600'000);
+  read.transport->end_idle_programs();
+  CHECK(read.machines.peers[3].was_closed);
+  CHECK_FALSE(read.peer().was_closed);
+}
+
 }  // namespace quorate::sim::program::transports_test

@@ -5,6 +5,19 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+std::string why_unchecked(const System& system, const Scenario& scenario) {
+  if (!system.has_client()) return "(agree): give the command `agree`";
+  if (!system.has_log_lines(LogKind::applied))
+    return "(log_lines.applied): declare a line that each member prints for each entry";
+  if (!extras_of(scenario).checks_each_node)
+    return R"((checks_each_node): give the scenario "checks_each_node": true)";
+  return "(they print no `applied` line, even without faults): they may be stuck from the start";
+}
+
+}  // namespace
+
 CatchUp::CatchUp(const ProgramRun& run, const std::vector<Role>& calm_roles) : run_(run) {
   const NodeSet applying = run.scenario.offers.applying_nodes;
   for (const Role& role : calm_roles) {
@@ -22,7 +35,8 @@ void CatchUp::applied(const LogFact& fact, Time at) {
   if (run_.status.has_confirmed_write()) first_new_at_ = std::min(first_new_at_, at);
   Log& log = logs_[fact.log];
   const Time first = log.first_printed_at.try_emplace(fact.number, at).first->second;
-  if (Entry& own = log.newest[fact.node]; fact.number >= own.index) own = {fact.number, first};
+  if (Entry& own = log.newest[fact.node]; fact.number >= own.index)
+    own = {fact.number, first, fact.quote};
 }
 
 NodeSet CatchUp::applying_since(Time since) const {
@@ -91,6 +105,8 @@ void CatchUp::report(NodeSet stuck) const {
     if (behind == 0 && logs_.size() == 1) behind = stuck;
     if (behind == 0) continue;
     const auto own = log.newest.find(first_of(behind));
+    std::vector<NamedEvent> lines{{first, newest.line}};
+    if (own != log.newest.end()) lines.push_back({own->first, own->second.line});
     return run_.checker.verdict().violate(
         {.check = kCatchesUp.name,
          .clause = kCatchesUp.clause,
@@ -103,7 +119,8 @@ void CatchUp::report(NodeSet stuck) const {
              run_.system.name_of(first.value()) + " reaches index " + std::to_string(newest.index),
          .at = run_.world.now(),
          .anomaly = "a member does not catch up",
-         .nodes = behind});
+         .nodes = behind,
+         .events = lines});
   }
 }
 
@@ -120,12 +137,7 @@ void CatchUp::add_coverage(Coverage& to) const {
   if (count_of(system.asked_role().nodes) < 2 || system.has_agree() ||
       system.promises.contains("replicas_agree"))
     return;
-  to.not_looked_at.emplace_back(
-      !system.has_client() ? "stuck followers (agree): give the command `agree`"
-      : system.has_log_lines(LogKind::applied) && !extras_of(run_.scenario).checks_each_node
-          ? R"(stuck followers (checks_each_node): give the scenario "checks_each_node": true)"
-          : "stuck followers (log_lines.applied): declare a line that each member prints for each "
-            "entry");
+  to.not_looked_at.push_back("stuck followers " + why_unchecked(system, run_.scenario));
 }
 
 }  // namespace quorate::sim::program

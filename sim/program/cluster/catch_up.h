@@ -31,6 +31,7 @@ class CatchUp {
   struct Entry {
     std::uint64_t index = 0;
     Time first_printed_at{-1};  // by any node
+    std::string line = {};
   };
   struct Log {
     std::map<std::uint64_t, Time> first_printed_at;  // by index

@@ -4,6 +4,7 @@
 
 #include <climits>
 
+#include "sim/harness/world/per_node.h"
 #include "sim/linux/kernel/limits.h"
 
 namespace quorate::sim::program {

@@ -33,6 +33,17 @@ bool shows_progress(Gaps::Refusal& refusal, const Call& call, long number) {
                                               std::ranges::count(kCallsThatBuildUp, number) > 0);
 }
 
+// A process that only asks again has made no progress.
+void merge_repeated(std::vector<Gaps::Refusal>& open, const Call& call) {
+  if (open.empty() || open.back().machine != 0) return;
+  for (Gaps::Refusal& one : open)
+    if (one.what == open.back().what && one.machine == call.machine.party &&
+        one.pid == call.process.pid) {
+      one.later_calls = 0;
+      return open.pop_back();
+    }
+}
+
 }  // namespace
 
 bool Gaps::is_open(const std::string& what) const {
@@ -118,6 +129,7 @@ void GapCollector::refuse(const std::string& what) {
 
 void GapCollector::goes_on(const Call& call, long number) {
   const std::size_t known = gaps_.outlived.size();
+  merge_repeated(gaps_.open_refusals, call);
   bool has_new = false;
   for (Gaps::Refusal& one : gaps_.open_refusals) {
     if (one.machine == 0) {

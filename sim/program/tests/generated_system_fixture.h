@@ -26,6 +26,7 @@ class GeneratedSystem {
     is_sharded = is_drawn(25);
     for (Json* const system : {&sound, &buggy}) {
       if (seed % 3 == 2) add(*system, R"("project": ".", "hide": "log")");
+      if (seed % 5 == 3) add(*system, R"("env_file": ".env")");
       if (seed % 4 == 1) add(*system, R"("start_apart_ms": 20)");
       // Only in a system with roles can clients reach the store through every node they ask.
       if (seed % 2 == 0 && has_roles() &&
@@ -51,7 +52,7 @@ class GeneratedSystem {
   struct Machine {
     std::string role;
     int number = 1;
-    bool may_decline = false;  // its disk is wiped, so it need not come back
+    bool may_decline = false;  // its disk is wiped or it may be removed, so it need not come back
 
     std::string name() const { return role + '-' + std::to_string(number); }
   };
@@ -163,9 +164,23 @@ class GeneratedSystem {
         add(keys, R"("upgrade": {"run": "./saboteur serve none"})");
         add_fault(100, "upgrade", third.name(), R"("restart_after_ms": 5)");
         break;
-      default: break;
+      default: draw_failed_removal();
     }
     machines_.push_back(second);
+  }
+
+  // The removal fails or never ends. If possible, it is of the only node that serves.
+  void draw_failed_removal() {
+    const bool has_followers =
+        !has_roles() && sound.value("client", Json()) == "resp://{address:1}:7000";
+    if (has_followers)
+      add(sound, R"("client": "resp://{address}:7000",
+          "node-2": {"env": {"FOLLOWS": "1"}}, "node-3": {"env": {"FOLLOWS": "1"}})");
+    Machine& subject = has_followers ? machines_.front() : machines_.back();
+    subject.may_decline = true;
+    keys_of(sound, peers_)["actions"]["remove"] = one_of<std::string>({"false", "sleep 9999"});
+    add_fault(10, "action", peers_ + "-2",
+              R"("name": "remove", "subject": ")" + subject.name() + '"');
   }
 
   void draw_harmless_keys() {

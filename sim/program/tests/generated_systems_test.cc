@@ -20,6 +20,7 @@ class Sweeps : public Programs {
   Sweeps() {
     compile("saboteur", "tests/saboteur.c");
     make_root_for_host();
+    write(".env", "UNUSED=made-up\n");
     write(
         "ping",
         "#!/bin/sh\n"

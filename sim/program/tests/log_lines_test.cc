@@ -1,6 +1,7 @@
 // `log_lines`, with shell scripts as nodes.
 #include <nlohmann/json.hpp>
 
+#include "sim/harness/explain/headline_fixture.h"
 #include "sim/program/tests/programs_fixture.h"
 #include "sim/program/tests/sandbox_fixture.h"
 
@@ -198,6 +199,12 @@ TEST_CASE_FIXTURE(Printers, "log lines: a real run compares streams and log file
   make("[ $1 = 1 ] || exec >node-2.txt; echo apply 1: $1");
   CHECK(run("$Q replay s.json --system system.json --real --tries 1 --json") == 1);
   CHECK(Json::parse(out).at("real").at("confirmed") == 1);
+}
+
+TEST_CASE_FIXTURE(Printers, "log lines: both lines have a row, however much lies between them") {
+  make("sleep 0.0$1; echo n$1 leads in 7; for n in $(seq 99); do echo error $n; done");
+  CHECK(run("$Q replay s.json system.json") == 1);
+  CHECK(check_rows_of_headline(out) == 2);
 }
 
 }  // namespace log_lines_test

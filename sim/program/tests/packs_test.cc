@@ -185,4 +185,14 @@ TEST_CASE_FIXTURE(Packs,
   CHECK(run("grep FROM_SHELL=hush-shell bug.md && grep hush-key bug.md") == 0);
 }
 
+TEST_CASE_FIXTURE(Packs,
+                  "packs: private files are named, and a pack that fails keeps the verdict") {
+  if (!can_pack()) return;
+  REQUIRE(run("mkdir project && cd project && echo A=b | tee .env >key && chmod 600 key") == 0);
+  CHECK(pack_test("cat .env key; false") == 1);
+  const std::string warning = err.substr(std::min(err.find("private files"), err.size()));
+  CHECK((warning.find("/.env") != warning.npos && warning.find("/key") != warning.npos));
+  CHECK(in_project("QUORATE_CACHE=/dev/null/a $Q test --seeds 1 --pack ../p -- sh ./t.sh") == 1);
+}
+
 }  // namespace quorate::sim::program::packs_test

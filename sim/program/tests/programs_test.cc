@@ -257,7 +257,7 @@ TEST_CASE(
   Programs programs;
   programs.has_details = true;
   programs.make_server(R"(
-    if (access("began", F_OK) == 0) return syscall(101, 0);
+    if (access("began", F_OK) == 0) return syscall(101, 0), usleep(200000), 1;
     creat("began", 0644);)",
                        "");
   programs.compile("node", "node.c", "-Wl,--build-id=0x0123abcd");

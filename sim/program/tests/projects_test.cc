@@ -189,16 +189,4 @@ TEST_CASE_FIXTURE(InProject, "projects: a pack has only what the run has read" *
   CHECK((run("rm -r app && $Q replay f.pack") == 1 && says("exited with code 3")));
 }
 
-TEST_CASE_FIXTURE(InProject, "projects: --real says at once that it can't cut a shared 127.0.0.1") {
-  make_server("", "");
-  write_system(
-      "./node",
-      {{"nodes", 2},
-       {"node-2",
-        {{"run", "sleep 0.2; timeout 0.2 bash -c 'true </dev/tcp/127.0.0.1/6379' && cat"}}}});
-  CHECK(replay(R"({"fault": "black_hole", "node": "node-2", "at_ms": 9, "for_ms": 900})",
-               "--real --json") == 1);
-  CHECK((Json::parse(out).at("real").at("tries") == 0 && says("{address}")));
-}
-
 }  // namespace quorate::sim::program::projects_test

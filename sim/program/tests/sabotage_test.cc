@@ -62,7 +62,7 @@ std::string action(int at_ms, const std::string& name) {
 
 const std::vector<Column> kColumns{
     {R"("about": "RESP, and no timer", "$schema": "system.schema.json")"},
-    {R"("env": {"TIMER": "1"})"},
+    {R"("env": {"TIMER": "1"}, "env_file": ".env")"},
     {R"("env": {"OLD_BUG": "assertion"})"},
     {R"("env": {"OLD_BUG": "crash"})"},
     {R"("client": "./saboteur client {address:1}")"},
@@ -162,6 +162,7 @@ class Table : public Programs {
     if (system.contains("spares"))
       scenario["cluster"] = {{"nodes", system["nodes"].get<int>() + 1}, {"spares", 1}};
     write("s.json", scenario.dump());
+    write(".env", "UNUSED=made-up\n");
     std::string options = how;
     run("rm -rf kept known; mkdir known");
     if (system.contains("/env/OLD_BUG"_json_pointer)) {

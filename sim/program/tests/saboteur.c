@@ -9,7 +9,7 @@
 //
 // The variable OLD_BUG adds an unrelated failure. TIMER lets the server wake up while it is idle.
 // NOISY lets it log harmless lines that look like crashes. PLANTED names a bug that strikes
-// PLANTED_MS after each start, or with LATER only after a restart.
+// PLANTED_MS after each start, or with LATER only after a restart. FOLLOWS makes it refuse RESP.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <assert.h>
@@ -144,7 +144,7 @@ static void* talk(void* connection) {
     for (got = 0; got < size && fscanf(in, " $%*d %63s", words[got]) == 1 && getc(in) == '\r';)
       ++got;
     if (got < size) break;
-    execute(words, answer);
+    getenv("FOLLOWS") != NULL ? strcpy(answer, "-NOTLEADER") : execute(words, answer);
     dprintf(fileno(in), "%s\r\n", answer);
   }
   if (size == 0 &&

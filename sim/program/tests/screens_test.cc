@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/text/screen.h"
+#include "sim/harness/explain/headline_fixture.h"
 #include "sim/program/tests/programs_fixture.h"
 #include "sim/support/text/strings.h"
 
@@ -150,6 +151,37 @@ TEST_CASE_FIXTURE(Screens, "screens: a warning survives a merge, and can be allo
   CHECK(run(sweep + "--deny all --results allowed") == 0);
   CHECK(run("$Q merge allowed --deny all") == 0);
   CHECK(run("$Q merge allowed --deny long_values") == 5);
+}
+
+struct Sabotaged : Programs {
+  Sabotaged() { compile("saboteur", "tests/saboteur.c"); }
+
+  int sweep(const std::string& bug, const std::string& arguments) {
+    write("system.json", R"({"nodes": 1, "client": "resp://{address}:7000", "max_value_bytes": 16,
+        "max_writes": 200, "run": "./saboteur serve )" +
+                             bug + "\"}");
+    return run("$Q sweep system.json --jobs 1 " + arguments);
+  }
+};
+
+TEST_CASE_FIXTURE(Sabotaged, "screens: each event of a headline has a row, also in a long run") {
+  int events = 0;
+  for (const char* const bug : {"forgets", "skips_sync", "stale", "garbles"})
+    for (const std::string swarm : {"power_cuts", "crashes", "composed"})
+      if (sweep(bug, swarm + " --seeds 5 --no-shrink") == 1) events += check_rows_of_headline(out);
+  CHECK(events > 12);
+}
+
+TEST_CASE_FIXTURE(Sabotaged,
+                  "screens: one missing sync is one failure, and is called a lost write") {
+  CHECK(sweep("skips_sync", "power_cuts crashes --seeds 15 --keep-going --no-shrink") == 1);
+  CHECK_MESSAGE(out.ends_with(": a lost write (not synced)\n"), out);
+  write("s.json", R"({"workload": {"writes": 30, "keys": 20, "reads_percent": 30, "think_ms": 20},
+      "tests_recovery": true, "reads_at_end": true, "faults": [{"fault": "crash", "node": "node-1",
+      "at_ms": 2000, "restart_after_ms": 10, "survives_percent": 80}]})");
+  CHECK(sweep("skips_sync", "s.json --seeds 30 --failures saved") == 1);
+  run("ls saved | wc -l");
+  CHECK(out == "1\n");
 }
 
 }  // namespace quorate::sim::program::screens_test

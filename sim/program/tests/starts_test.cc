@@ -182,4 +182,14 @@ TEST_CASE("starts: a program finds its neighbours on the PATH, after the usual f
 }
 
 }  // namespace
+TEST_CASE_FIXTURE(Programs,
+                  "starts: a sweep says that Python has no checkpoint" * Needs{"python3"}) {
+  write("node.py", "import json, time\ntime.sleep(9999)\n");
+  write_scenario(R"({"fault": "crash", "node": "node-1", "at_ms": 200, "restart_after_ms": 1})");
+  write("system.json",
+        '{' + kKnocks + R"(, "nodes": 1, "run": "sh -c 'python3 $0; true' ./node.py"})");
+  CHECK(run("$Q sweep s.json system.json --seeds 1") == 0);
+  CHECK(says("restarted without its checkpoint"));
+}
+
 }  // namespace starts_test

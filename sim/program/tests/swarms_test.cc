@@ -250,7 +250,7 @@ TEST_CASE("swarms: each can be read for any system, and the sweep has those with
   };
   CHECK(swept(
             R"("nodes": 1, "without": ["crash", "pause"], "promises": "keeps_writes",
-              "failover_ms": 10)") == " dense bad_disks long_runs union_swarm each_restart ");
+              "failover_ms": 10)") == " bad_disks dense long_runs union_swarm each_restart ");
   const std::string all = swept(R"("nodes": {"min": 2, "max": 4}, "spares": 1, "corrupts": true,
       "upgrade": {"run": "./node"}, "actions": {"add": "true"}, "max_writes": 40,
       "promises": ["survives_damage", "survives_minority"])");

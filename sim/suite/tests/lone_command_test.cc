@@ -148,10 +148,11 @@ TEST_CASE("run: the seed draws ports as Linux does, who gets a shared one, and a
   CHECK(shares == std::set{0, 1, 2, 3});
 }
 
-TEST_CASE("run: what the simulator lacks is named, but not what runtimes only probe for") {
+TEST_CASE("run: what the simulator lacks is named, but not what the program has done without") {
   Programs programs;
   programs.compile_main(R"(
     syscall(425, 8, 0), access("/sys/fs/cgroup/cpu.max", R_OK), listxattr(".", 0, 0L);
+    for (int calls = 0; calls < 1000; ++calls) access(".", R_OK);
     if (argc > 1) posix_openpt(O_RDWR), setxattr(".", "user.a", "", 0L, 0);
     if (argc > 1) setrlimit(1, (long[]){99, 99});
     return 1;)");
@@ -161,4 +162,16 @@ TEST_CASE("run: what the simulator lacks is named, but not what runtimes only pr
   CHECK(programs.says("the simulator lacks: RLIMIT_FSIZE, setxattr, terminals\n"));
   CHECK(programs.run("$Q test --jobs 1 --seeds 1 -- ./node") == 1);
   CHECK(programs.out.find("io_uring_setup") == std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Programs, "test: the system's folders are read-only, as for an ordinary user") {
+  for (const std::string path : {"/no/such/folder", "/usr/share/state", "/etc/state"})
+    CHECK_MESSAGE(run("$Q test --seeds 1 -- mkdir -p " + path) == 1, path);
+  CHECK(run("$Q test --seeds 1 -- mkdir -p state /tmp/state /var/tmp/state") == 0);
+}
+
+TEST_CASE_FIXTURE(Programs, "run: a folder that quorate has made does not hide the user's files") {
+  REQUIRE(run("$Q test --seeds 1 --jobs 1 --failures new/failures -- true && touch new/own") == 0);
+  CHECK(run("$Q run -- find . -name own") == 0);
+  CHECK(out == "./new/own\n");
 }

@@ -184,7 +184,7 @@ TEST_CASE_FIXTURE(Subjects, "subjects: a file or an option of another subject is
       {"replay guess.json", "/nodes"},
       {"sweep ./unit", "quorate test -- ./unit"},
       {"sweep -- ./unit x", "quorate test -- ./unit x"},
-      {"replay system.json", "FILE is required"},
+      {"replay system.json", "name a scenario"},
       {"replay five.json s.json", "\"s.json\" is not expected"},
       {"replay five.json --whole", "need the test's command"},
       {"replay other -- ./unit", "has no test \"other\""},
