@@ -136,6 +136,10 @@ Example example_of(std::string arguments) {
     example.exit_code = std::stoi(arguments.substr(mark + kMark.size()));
     arguments.erase(mark);
   }
+  // A moment would be too short for the drills of programs.
+  if (const std::size_t at = arguments.find("--for ");
+      at != arguments.npos && arguments.starts_with("sweep system.json"))
+    arguments.replace(at, 5, "calm --seeds");
   shorten(arguments, "--for", "200ms");
   shorten(arguments, "--seeds", arguments.starts_with("sweep system.json") ? "1" : "0..4");
   example.arguments = arguments;
@@ -523,7 +527,7 @@ TEST_CASE("the page on changing the code names each folder") {
 
 TEST_CASE("the two commands of README.md are within its first 30 lines") {
   const Lines lines = lines_of(text_of(kRoot / "README.md"));
-  CHECK(std::ranges::find(lines, "meson test -C build") - lines.begin() < 30);
+  CHECK(std::ranges::find(lines, "meson test -C build '*'") - lines.begin() < 30);
 }
 
 }  // namespace readme_test
