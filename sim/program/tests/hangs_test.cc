@@ -99,6 +99,7 @@ TEST_CASE_FIXTURE(Hang, "hangs: Java" * Needs{"javac"}) {
       static java.util.concurrent.locks.Lock guard = new java.util.concurrent.locks.ReentrantLock();
       public void run() {
         synchronized (Stuck.class) {
+          Thread.yield();  // Java 25 gives this line for a thread that waits at the previous one
           guard.lock();
         }
       }
@@ -109,7 +110,7 @@ TEST_CASE_FIXTURE(Hang, "hangs: Java" * Needs{"javac"}) {
   REQUIRE_MESSAGE(run("javac Stuck.java") == 0, err);
   const json places = places_of("java -cp {here} Stuck");
   CHECK(places.size() == 2);
-  CHECK(places.at(0) == "Stuck.run at Stuck.java:5");
+  CHECK(places.at(0) == "Stuck.run at Stuck.java:6");
   CHECK(says("is BLOCKED"));
 }
 
