@@ -314,6 +314,13 @@ std::int64_t time_for_outputs_us(const SweepRequest& request, const reports::Swe
   return std::llround(runs * run_us) + (packs ? 2 * start_us : 0);
 }
 
+// Returns the time that the seeds leave for the shrinks and the outputs.
+std::int64_t time_for_failures_us(const SweepRequest& request, const sim::FailureShrinker& shrinker,
+                                  const reports::SweepResult& result, std::int64_t start_us) {
+  return std::min(shrinker.expected_us(result) + time_for_outputs_us(request, result, start_us),
+                  shrinker.options.most_reserve_us());
+}
+
 void check_history_option(const sim::NodeKind& kind) {
   check_has_history(kind);
   warn_of_secrets(kind, "--history");
@@ -415,9 +422,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   options.checkpoint = [&](reports::SweepResult so_far) {
     so_far.kept = kept;
     sim::keep_shrunk_runs(shrunk, so_far);
-    reserve_us =
-        std::min(shrinker.expected_us(so_far) + time_for_outputs_us(request, so_far, start_us),
-                 options.most_reserve_us());
+    reserve_us = time_for_failures_us(request, shrinker, so_far, start_us);
     progress.found(outputs.save(std::move(so_far), result_file));
   };
   sim::Sweeper sweeper(tested.kind, start, options);

@@ -104,7 +104,11 @@ Fields<System> keys_of_nodes() {
       described("log_lines", shape_of_log_lines(),
                 {"[The lines](log_lines.md) in which a node says that it leads in a term, or has "
                  "applied an entry. quorate compares them between the nodes.",
-                 kOfRole}),
+                 kOfRole})};
+}
+
+Fields<System> keys_of_times() {
+  return {
       field("failover_ms", &System::failover_ms, whole(10, 60'000),
             "How long the system takes to serve again after it loses its leader. The length of "
             "faults and the timeouts of clients [scale with it](#time-limits). A sweep measures "
@@ -288,8 +292,9 @@ Fields<System> keys_of_roles() {
 // Those of the table that have one of these bits.
 std::vector<KeyShape> keys_within(Scope scope) {
   std::vector<KeyShape> keys;
-  for (const Fields<System>& part : {keys_of_nodes(), keys_of_limits(), keys_of_machines(),
-                                     keys_of_clients(), keys_of_faults(), keys_of_roles()})
+  for (const Fields<System>& part :
+       {keys_of_nodes(), keys_of_times(), keys_of_limits(), keys_of_machines(), keys_of_clients(),
+        keys_of_faults(), keys_of_roles()})
     for (const AnyField& one : part.fields)
       if ((one.key.use.scope & scope) != 0) keys.push_back(one.key);
   return keys;
@@ -318,8 +323,9 @@ Shape object_with_all_nodes(std::vector<KeyShape> keys) {
 const Fields<System>& system_keys() {
   static const Fields<System> table = [] {
     Fields<System> all;
-    for (const Fields<System>& part : {keys_of_nodes(), keys_of_limits(), keys_of_machines(),
-                                       keys_of_clients(), keys_of_faults(), keys_of_roles()})
+    for (const Fields<System>& part :
+         {keys_of_nodes(), keys_of_times(), keys_of_limits(), keys_of_machines(), keys_of_clients(),
+          keys_of_faults(), keys_of_roles()})
       all.fields.insert(all.fields.end(), part.fields.begin(), part.fields.end());
     all.add(
         described("roles", map_of(role_shape()), "[Different kinds of nodes](roles.md), by name."));
