@@ -118,6 +118,23 @@ static void threads(void) {
   }
 }
 
+static void* meet(void* barrier) {
+  pthread_barrier_wait(barrier);
+  return NULL;
+}
+
+// The last thread to arrive wakes all the others with one call.
+static void many_waiters(void) {
+  static pthread_barrier_t barrier;
+  pthread_t all[3];
+  pthread_barrier_init(&barrier, NULL, 4);
+  for (int i = 0; i < 3; ++i) pthread_create(&all[i], NULL, meet, &barrier);
+  usleep(20000);
+  meet(&barrier);
+  const struct timespec deadline = {time(NULL) + 20, 0};
+  for (int i = 0; i < 3; ++i) SEE(pthread_timedjoin_np(all[i], NULL, &deadline));
+}
+
 static void stops(void) {
   int status = 0;
   siginfo_t info;
@@ -172,6 +189,7 @@ int main(void) {
   processes();
   shared_memory();
   threads();
+  many_waiters();
   stops();
   pipe((int*)ends);
   robust_mutexes(PTHREAD_PRIO_NONE);
