@@ -269,15 +269,18 @@ TEST_CASE("a kept failure of commit e8e1cd2 still fails untouched, and is mended
   CHECK(has(night.out, "fixed  kept/failure.json  found at e8e1cd2 by an earlier quorate\n"));
 }
 
-TEST_CASE("a failure that commit bb5bc47 has saved still fails, and is known without a warning") {
-  Night night;
-  night.run("mkdir kept; cp '" QUORATE_SOURCE_ROOT
-            "/sim/cli/released/0.7.0/store_failure.json' kept");
-  CHECK(night.run("$Q replay kept/*.json --mistake skips_crc") == 1);
-  json file = night.parsed(night.kept());
-  file["known"] = true;
-  night.write(night.kept(), file.dump());
-  CHECK(night.result(kSwarm + "--seeds 10 --failures kept", 0)["warnings"].empty());
+TEST_CASE("a failure that 0.7.0 or 0.8.0 has saved still fails, and is known without a warning") {
+  for (const std::string release : {"0.7.0", "0.8.0"}) {
+    CAPTURE(release);
+    Night night;
+    night.run("mkdir kept; cp '" QUORATE_SOURCE_ROOT "/sim/cli/released/" + release +
+              "/store_failure.json' kept");
+    CHECK(night.run("$Q replay kept/*.json --mistake skips_crc") == 1);
+    json file = night.parsed(night.kept());
+    file["known"] = true;
+    night.write(night.kept(), file.dump());
+    CHECK(night.result(kSwarm + "--seeds 10 --failures kept", 0)["warnings"].empty());
+  }
 }
 
 TEST_CASE("the reports of a test program have its name, and point into its source") {

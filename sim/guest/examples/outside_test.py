@@ -248,7 +248,7 @@ class Team(Outside):
         released = SOURCE / "sim/cli/released"
         self.shell(f"cp {released}/0.6.0/replica.txt replica.cc && "
                    "g++ -g replica.cc -o replica $(pkg-config --cflags --libs quorate)")
-        for release in "0.6.0", "0.7.0":
+        for release in "0.6.0", "0.7.0", "0.8.0":
             self.shell(f"cp -r {released}/{release}/known_replica {release}")
             sweep = f"./replica sweep small --seeds 100 --failures {release}"
             self.assertRegex(self.shell(sweep), "(?m)^not tested")

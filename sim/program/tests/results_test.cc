@@ -142,6 +142,20 @@ TEST_CASE_FIXTURE(Slots, "results: the files of commit bb5bc47 keep their verdic
             "--failures known_match") == 0);
 }
 
+TEST_CASE_FIXTURE(Slots, "results: the files of commit 7e7124b keep their verdicts") {
+  REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT
+              "/sim/cli/released/0.8.0/.' .") == 0);
+  CHECK((run("$Q merge results/*") == 1 && says("14 of 20 runs")));
+  build();
+  CHECK(run("$Q replay known/*.json --system system.json") == 1);
+  for (int sweeps = 0; sweeps < 2; ++sweeps)
+    CHECK(run("$Q sweep crashes power_cuts --system system.json --seeds 10 --failures known "
+              "--deny known_covers_more") == 0);
+  build("-DSYNCS");
+  CHECK(run("$Q sweep crashes partitions --system crashes.json --seeds 10 "
+            "--failures known_match") == 0);
+}
+
 TEST_CASE_FIXTURE(Programs, "results: a sweep that can't start leaves no earlier pass behind") {
   write("system.json", R"({"nodes": 1, "run": "sleep 99", )" + kKnocks + '}');
   REQUIRE(run("cp /bin/true program") == 0);
