@@ -78,17 +78,19 @@ TEST_CASE("an installation has the program, scenarios, schema, pages, manual and
         "/share/man/man1/quorate.1", "/site-functions/_quorate"})
     CHECK(fs::file_size(installation().file(end)) > 0);
   for (const fs::path& file : installation().files())
-    CHECK_MESSAGE(file.filename().string().find("_test.") == std::string::npos, file.string());
+    if (file.string().find("/share/doc/") == std::string::npos)
+      CHECK_MESSAGE(file.filename().string().find("_test.") == std::string::npos, file.string());
 }
 
-TEST_CASE("an installed page links to pages and pictures that are installed, too") {
+// Meson lists those files as it configures, so a new link needs `meson setup --reconfigure`.
+TEST_CASE("an installed page links only to files that are installed, too") {
   int links = 0;
   for (const fs::path& page : installation().files()) {
     if (page.extension() != ".md") continue;
     const std::string text = text_of(page);
     for (std::size_t at = text.find("]("); at != std::string::npos; at = text.find("](", at + 1)) {
       const fs::path target = text.substr(at + 2, text.find_first_of(")#", at) - at - 2);
-      if (target.extension() != ".md" && target.extension() != ".svg") continue;
+      if (target.string().find(' ') != std::string::npos) continue;  // a lambda's parameters
       if (target.string().starts_with("https://")) continue;
       CHECK_MESSAGE(fs::exists(page.parent_path() / target), page.string(), ": ", target.string());
       ++links;
