@@ -37,7 +37,7 @@ def attempts(goal: str) -> Iterator[None]:
         yield
         time.sleep(0.05)
     shell("tail -n 3 *.log")
-    raise TimeoutError(f"waited in vain for {goal}")
+    raise TimeoutError(f"timed out waiting for {goal}")
 
 
 def start(etcd: list[str], member: int) -> subprocess.Popen[bytes]:

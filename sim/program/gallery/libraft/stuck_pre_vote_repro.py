@@ -31,7 +31,7 @@ def attempts(seconds: float) -> Iterator[None]:
 def require(holds: bool, goal: str) -> None:
     if not holds:
         subprocess.run("tail -n 3 *.log", shell=True)
-        raise TimeoutError(f"waited in vain for {goal}")
+        raise TimeoutError(f"timed out waiting for {goal}")
 
 
 def start(node: int, *tracer: str) -> None:
