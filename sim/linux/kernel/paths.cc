@@ -58,7 +58,8 @@ void tell_if_missing(const FileSystem& disk, const Viewpoint& from, const Found&
   if (directory.special == Special::none || is_numbered(directory, found.name)) return;
   std::string path = disk.path_of(found.directory.inode) + '/' + found.name + std::string(rest);
   if (path.starts_with("/proc/0/")) path.replace(path.find('0'), 1, "PID");
-  from.observer->misses_path(path);
+  // Linux lacks this one, too. Abseil looks for it at any time, even as Node.js exits.
+  if (!path.ends_with("/tsc_freq_khz")) from.observer->misses_path(path);
 }
 
 FileRef entry_of(const FileSystem& disk, FileRef directory, std::string_view name,

@@ -75,6 +75,7 @@ TEST_CASE("calls: a sweep notes partial, refused and missing ones, and a violati
   Programs programs;
   programs.make_server(R"(
     if (open("began", O_CREAT | O_EXCL, 0644) < 0) return puts("bye"), 3;
+    access("/sys/devices/system/cpu/cpu0/tsc_freq_khz", F_OK);
     syscall(100, 0), syscall(298, 0), syscall(101, 0), access("/sys/power", F_OK);)",
                        "");
   programs.write_scenario(
