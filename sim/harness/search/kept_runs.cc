@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/harness/explain/replay.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/failure_signature.h"
