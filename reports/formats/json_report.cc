@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -197,7 +198,11 @@ void map_coverage(const JsonMapping& json, Result& result) {
   map_entries(json, "observations", result.observations, map_observation);
   map_entries(json, "evidence", result.evidence, map_evidence);
   if (!json.reads()) return;
+  // A probe's name lacks some fields of its observation, so it is read only if that is absent.
+  std::set<std::string> observed;
+  for (const auto& [one, count] : result.observations) observed.insert(probe_name(one));
   for (Probe& probe : probes) {
+    if (observed.contains(probe.name)) continue;
     if (const std::optional<Observation> one = observation_named(probe.name))
       result.observations.try_emplace(*one, probe.count);
     else

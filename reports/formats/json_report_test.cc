@@ -6,6 +6,8 @@
 #include <sstream>
 
 #include "reports/formats/json_report.h"
+#include "sim/support/json/json_mapping.h"
+#include "sim/support/json/json_text.h"
 
 using namespace quorate::reports;
 
@@ -144,6 +146,21 @@ TEST_CASE("reports: a sweep in JSON, first is a run or null") {
     "digest": "00000000000000ff", "seconds": 0.5, "idle_faults": [],
     "first": null, "path": "", "fingerprint": "0000000000000000", "swarm": false})"));
   CHECK(json["scenarios"][1]["first"] == parsed(violated()));
+}
+
+TEST_CASE("reports: an observation is read back once, although it is also written as a probe") {
+  namespace reading = quorate::sim::reading;
+  SweepResult sweep;
+  sweep.scenarios = {{"a.json", "About.", 10, 0, 0xFF, 0.5, {}}};
+  sweep.runs = 10;
+  for (const auto kind : {Observation::Kind::remark, Observation::Kind::missing_call}) {
+    sweep.observations[{.kind = kind, .text = "plain"}] = 2;
+    sweep.observations[{.kind = kind, .text = "minor", .is_minor = true}] = 3;
+  }
+  const reading::JsonValue json = reading::parse_json(json_of(sweep), "result");
+  const SweepResult read = read_sweep({json, reading::Place("result")});
+  CHECK(read.observations == sweep.observations);
+  CHECK(read.probes.empty());
 }
 
 TEST_CASE("reports: mistakes in JSON without a search, an array of what there is") {
