@@ -337,7 +337,7 @@ std::vector<reports::KeptFailure> run_kept(
     const std::string place = kept[i].place;
     const auto rivals = std::ranges::count_if(
         files, [&own = files[i]](const KeptRuns& one) { return one.shares_time_with(own); });
-    files[i].conclude(known, std::max<std::size_t>(rivals, 1));
+    files[i].conclude(known, std::max(static_cast<std::size_t>(rivals), std::size_t{1}));
     if (kept[i].place != place) known = KnownFailures(kept);
     if (kept[i].fails_sweep()) on_failure(kept);
   }
