@@ -75,6 +75,7 @@ void Driver::judge_tail(const WalRecovery& found, ByteCount file_end) {
   loss_ = mark_.judge(found.intact_end, file_end);
   // Damage before the tail may have hidden a generation, too.
   if (found.corrupt()) loss_ = std::max(loss_, TailLoss::possible);
+  if (config_.elects() && found.may_hide_late_vote()) loss_ = TailLoss::certain;
   // The whole folder may be an older copy. A fixed leader has to wait for a quorum anyway, so it
   // always asks those followers, but waits for no others.
   if (loss_ == TailLoss::none && config_.is_leader()) {

@@ -66,6 +66,17 @@ std::uint64_t count_damaged(ByteSpan bytes) {
   return count;
 }
 
+// Likewise, but only those that may be a generation's note, with or without an LSN as its value.
+std::uint64_t count_doubtful_notes(ByteSpan bytes) {
+  using record_format::kFixed;
+  std::uint64_t count = 0;
+  while (const std::optional<std::size_t> size = size_of_damaged(bytes)) {
+    if (*size == kFixed || *size == kFixed + sizeof(std::uint64_t)) ++count;
+    bytes = bytes.subspan(std::min(*size, bytes.size()));
+  }
+  return count;
+}
+
 Lsn lsn_in(std::string_view value) {
   if (value.size() != sizeof(std::uint64_t)) return Lsn();
   return Lsn(load_le<std::uint64_t>(as_bytes(value).data()));
@@ -105,6 +116,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     if (is_whole) {
       if (!is_data(scan.record.op) && scan.record.client.value() == offset.value()) {
         unproven_from = kAll;
+        found.doubtful_notes = 0;
         is_begin = true;
       }
       if (wal.begin_with(scan.record, offset, offset + ByteCount(scan.size))) {
@@ -142,6 +154,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     }
     if (!found.corrupt()) found.damaged_at = offset;
     found.damaged_bytes = found.damaged_bytes + ByteCount(next - at);
+    found.doubtful_notes += count_doubtful_notes(bytes.subspan(at, next - at));
     if (!is_begin) unproven_from = std::min(unproven_from, offset);
     wal.pass_damage(offset, bytes.subspan(at, next - at), scan_record(bytes.subspan(next)).record);
     at = next;

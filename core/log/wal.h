@@ -41,6 +41,12 @@ struct WalRecovery {
   // Where the last intact record ends. After damage that hides the records' sizes, only a note
   // proves that what follows is the log's, and not a part of some client's value.
   ByteCount intact_end = {};
+  // How many damaged records after the last intact note have the size of a generation's note.
+  std::uint64_t doubtful_notes = 0;
+  // Whether the node may have voted in a generation far beyond all that its log still shows. That
+  // takes two notes: one for the leap, and one for the vote. The records behind them prove nothing,
+  // since a node that catches up appends those of old generations.
+  bool may_hide_late_vote() const { return doubtful_notes >= 2; }
   bool torn() const { return !torn_bytes.is_none(); }
   bool corrupt() const { return !damaged_bytes.is_none(); }
 };

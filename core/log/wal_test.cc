@@ -304,6 +304,22 @@ TEST_CASE("wal: damage with only a generation behind it, is corruption") {
   CHECK(recovered(damaged_file("a b g2", 1)) == "a | in 2 | until 2 | corrupt 49 at 49");
 }
 
+TEST_CASE("wal: two damaged notes may hide a late vote, unless an intact one follows") {
+  const auto may_hide = [](const std::string& words, std::initializer_list<std::size_t> damaged) {
+    const Bytes whole = file_of(words);
+    Bytes file = whole;
+    for (const std::size_t place : damaged) file = flipped(file, places(whole)[place] + 20);
+    WalRecovery found;
+    Wal::recover(std::move(file), found);
+    return found.may_hide_late_vote();
+  };
+  CHECK(may_hide("a g7 g8 b", {1, 2}));
+  CHECK(may_hide("a g7 b g8 c", {1, 3}));
+  CHECK_FALSE(may_hide("a g7 g8 b", {2}));
+  CHECK_FALSE(may_hide("a g7 g8 b g9", {1, 2}));
+  CHECK_FALSE(may_hide("a b c d", {1, 2}));
+}
+
 TEST_CASE("wal: damage at two places and a torn end, are told together") {
   Bytes file = file_of("a b c d e f");
   file = flipped(flipped(std::move(file), kSize + 9), 3 * kSize + 30);

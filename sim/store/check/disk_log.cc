@@ -198,6 +198,17 @@ bool DiskLog::is_damaged_at(ByteCount offset) const {
   return entry != entries_.end() && entry->begin == offset && entry->is_damaged;
 }
 
+bool DiskLog::hides_late_vote() const {
+  if (!broken_) return false;
+  for (auto entry = entries_.rbegin(); entry != entries_.rend(); ++entry) {
+    if (is_data(entry->op)) continue;
+    if (!entry->is_damaged) return false;
+    const bool is_vote = entry->op == Op::generation && entry->record.sequence != 0;
+    if (is_vote && entry->record.generation > generation_.next()) return true;
+  }
+  return false;
+}
+
 void DiskLog::lose_last() {
   lost_up_to_ = std::max({lost_up_to_.value_or(Lsn()), last(), restore_until_});
   if (entries_.back().op == Op::generation) lost_votes_.push_back(entries_.back().record);
@@ -273,6 +284,7 @@ void DiskLog::damaged(ByteSpan file) {
     if (partial_ == note.id && partial_bytes_.size() == note.id.size) note.chunks = partial_chunks_;
   }
   rebuild();
+  if (hides_late_vote()) lost_up_to_ = lost_up_to_.value_or(Lsn());
   read_partial(file);
 }
 

@@ -78,7 +78,8 @@ class DiskLog {
   void crashed(ByteSpan file, ByteCount durable);
   // The file was changed behind the node's back.
   void damaged(ByteSpan file);
-  // Whether damage has taken the last records of the file, since the last tail_recovered().
+  // Whether damage has taken the last records of the file, or hides_late_vote(), since the last
+  // tail_recovered().
   bool has_lost_tail() const { return lost_up_to_.has_value(); }
   void tail_recovered() { lost_up_to_.reset(); }
   // Whether damage has ever hidden the length of a record. The node then has to search for the
@@ -87,6 +88,8 @@ class DiskLog {
   // Where the last record ends that is neither damaged nor dropped.
   ByteCount intact_end() const;
   bool ends_with_damage() const { return !entries_.empty() && entries_.back().is_damaged; }
+  // Whether a damaged vote is more than one generation ahead of all intact records.
+  bool hides_late_vote() const;
   // Whether a damaged record begins there.
   bool is_damaged_at(ByteCount offset) const;
 

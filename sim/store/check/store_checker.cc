@@ -156,7 +156,7 @@ void StoreChecker::crashed(NodeId node, ByteSpan file, ByteCount durable) {
   if (file.size() > log.durable_bytes().value()) probes_.saw(sometimes("unsynced_bytes_survived"));
   log.crashed(file, durable);
   // Without the unsynced records that followed it, damage within the log is a lost tail.
-  if (log.ends_with_damage()) damaged(node, file);
+  if (log.ends_with_damage() || log.hides_late_vote()) damaged(node, file);
   became_durable(node, before);  // what was not synced and is left, stays
   // Damage that an unsynced snapshot made harmless counts once that snapshot is lost.
   if (contains(evidence_.bit_flipped & ~evidence_.damaged, node)) count_if_broken(node);

@@ -622,4 +622,50 @@ TEST_CASE("rare runs: damage uncovers a snapshot behind the hole of a power loss
     "at_ms": 600, "node": "node-3", "how": "zeros"}]})");
 }
 
+TEST_CASE("rare runs: flipped bits hide a late vote, and only old records follow it") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 3, "cluster": {"election_timeout_ms": {"min": 100,
+    "max": 150}}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "workload": {"writes": 1}, "faults": [{"fault": "crash", "at_ms": 60,
+    "node": "node-3", "restart_after_ms": 690}, {"fault": "crash", "at_ms": 150, "node": "node-1",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 300, "node": "node-1",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 450, "node": "node-1",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 600, "node": "node-1",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 750, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 800, "node": "node-3",
+    "among_last": 3}, {"fault": "damage_disk", "at_ms": 800, "node": "node-3", "among_last": 3},
+    {"fault": "damage_disk", "at_ms": 800, "node": "node-3", "among_last": 3}, {"fault": "crash",
+    "after": {"node": "node-3", "did": "append", "from_ms": 762, "wait_us": 1800}, "node": "node-3",
+    "restart_after_ms": 0}], "tests_recovery": true})");
+}
+
+TEST_CASE("rare runs: a zeroed sector hides a late vote, and only an old record follows it") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 270103504030714,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100,
+    "snapshot_bytes": 554, "max_sessions": 3, "max_waits": 3, "write_timeout_ms": 200,
+    "peer_silence_ms": 281, "doubt_timeout_ms": 144, "ship_bytes": 36, "gathers_percent": 100},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"}, "split_percent": 0,
+    "early_error_percent": 100}, "disk": {"sync": {"min": 30, "max": 6000,
+    "distribution": "long_tail"}}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"clients": 2, "writes": 2, "value_bytes": 40, "varied_lengths_percent": 50,
+    "think_us": 215445, "deletes_percent": 10, "cas_percent": 30, "pipelined_percent": 0,
+    "asks_leader_percent": 25, "hang_up_percent": 30}, "faults": [{"fault": "partition",
+    "after": {"did": "ack", "from_ms": 69, "wait_us": 49307}, "node": "leader", "for_ms": 2491},
+    {"fault": "partition", "after": {"did": "vote", "from_ms": 262}, "node": "actor",
+    "for_ms": 2943, "direction": "to_peer"}, {"fault": "crash", "at_us": 266948, "node": "leader",
+    "restart_after_ms": 351, "survives_percent": 94, "torn": true, "at_next_append": true},
+    {"fault": "crash", "after": {"did": "commit", "from_ms": 447, "wait_us": 10919},
+    "node": "node-1", "restart_after_ms": 298}, {"fault": "crash", "after": {"did": "vote",
+    "from_ms": 478, "wait_us": 1296}, "node": "node-3", "restart_after_ms": 312, "kills": true},
+    {"fault": "pause", "after": {"did": "transfer", "from_ms": 45}, "node": "actor", "for_ms": 338},
+    {"fault": "slow_disk", "after": {"did": "vote", "from_ms": 486, "wait_us": 251},
+    "node": "leader", "for_ms": 480, "by_us": 2630494}, {"fault": "disk_full", "at_us": 29183,
+    "node": "node-3", "for_ms": 3049}, {"fault": "damage_disk", "after": {"did": "ship",
+    "from_ms": 589}, "node": "node-1"}, {"fault": "crash", "after": {"did": "ship", "from_ms": 589},
+    "node": "node-1", "restart_after_ms": 77, "kills": true}, {"fault": "damage_disk",
+    "after": {"did": "snapshot", "from_ms": 56, "wait_us": 229}, "node": "node-1",
+    "how": "zeros"}]})");
+}
+
 }  // namespace rare_runs_test
