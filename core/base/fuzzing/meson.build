@@ -19,7 +19,7 @@ foreach name, sources : {
     'base': base_sources, 'log': log_sources, 'wire': wire_sources, 'resp': resp_sources,
     'text': support_text_sources, 'json': json_sources, 'scenario': scenario_sources,
     'linear': linear_hot_sources + linear_sources, 'history': history_sources,
-    'workload': workload_hot_sources + workload_sources,
+    'workload': workload_hot_sources + workload_sources, 'spec': spec_sources,
     'reports': [top / 'reports/text/abbreviation.cc', top / 'reports/formats/history_lines.cc'],
     'store': [top / 'core/protocol/config.cc', top / 'sim/store/check/probes.cc',
               top / 'sim/store/store_format.cc']}
