@@ -38,6 +38,9 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
     active_ |= bit(fact.node);
     strayed_ |= bit(fact.node);
     refused_by_[fact.node] = health().doubts_tail(fact.node) ? ~NodeSet() : 0;
+    // A candidate ignores a request for its snapshot, so an adoption from it may have to time out.
+    for (NodeId& source : source_)
+      if (source == fact.node) source = NodeId();
   }
   void on(const event::Decided<FactKind::adoption_begun>& fact) { source_[fact.node] = fact.peer; }
   void on(const event::Decided<FactKind::generation_entered>& fact) {
