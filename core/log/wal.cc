@@ -155,6 +155,8 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     if (!found.corrupt()) found.damaged_at = offset;
     found.damaged_bytes = found.damaged_bytes + ByteCount(next - at);
     found.doubtful_notes += count_doubtful_notes(bytes.subspan(at, next - at));
+    // A dropped head that is shorter than a block leaves no hole, but zeros.
+    if (!is_begin && offset.is_none() && wal.snapshot().is_none()) wal.awaits_note_ = true;
     if (!is_begin) unproven_from = std::min(unproven_from, offset);
     wal.pass_damage(offset, bytes.subspan(at, next - at), scan_record(bytes.subspan(next)).record);
     at = next;

@@ -668,4 +668,47 @@ TEST_CASE("rare runs: a zeroed sector hides a late vote, and only an old record 
     "how": "zeros"}]})");
 }
 
+TEST_CASE("rare runs: a voter asks for pre-votes while the winner wants its snapshot") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 270103604007128, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100, "snapshot_bytes": 211,
+    "max_sessions": 4, "write_timeout_ms": 200, "peer_silence_ms": 238, "doubt_timeout_ms": 226,
+    "ship_bytes": 62, "gathers_percent": 100}, "network": {"delay": {"min": 50, "max": 8000},
+    "early_error_percent": 25}, "disk": {"sync": {"min": 100, "max": 12000}},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 5,
+    "writes": 43, "value_bytes": 71, "think_us": 10478, "reads_percent": 35, "deletes_percent": 10,
+    "cas_percent": 30, "pipeline": 2, "asks_leader_percent": 25, "visit_every_ms": 100},
+    "faults": [{"fault": "pause", "at_us": 439532, "node": "node-2", "for_ms": 278},
+    {"fault": "damage_disk", "at_us": 645100, "node": "node-3", "how": "zeros"}, {"fault": "crash",
+    "at_us": 645100, "node": "node-3", "restart_after_ms": 71, "kills": true},
+    {"fault": "power_cut", "after": {"did": "sync", "from_ms": 558}, "node": "node-1",
+    "for_ms": 37}, {"fault": "churn", "after": {"did": "ack", "from_ms": 552}, "node": "actor",
+    "for_ms": 1463, "by_us": 31751}]})");
+}
+
+TEST_CASE("rare runs: after a short dropped head, a record in a value names a late generation") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 270103701036859, "cluster": {"nodes": 4,
+    "election": "adopt", "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 1093, "log_kept_bytes": 1647, "max_sessions": 4, "write_timeout_ms": 200,
+    "peer_silence_ms": 402, "doubt_timeout_ms": 22, "ship_bytes": 267, "gathers_percent": 100},
+    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0, "join_percent": 30,
+    "short_write_percent": 25, "early_error_percent": 25}, "disk": {"sync": 100},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
+    "value_bytes": 287, "key_bytes": {"min": 0, "max": 150}, "records_percent": 80,
+    "think_us": 99470, "reads_percent": 35, "deletes_percent": 10, "cas_percent": 30, "pipeline": 2,
+    "pipelined_percent": 25, "asks_leader_percent": 25, "stays_percent": 60},
+    "faults": [{"fault": "inject_ack", "at_us": 252620, "node": "node-2", "peer": "leader",
+    "ack": "foreign"}, {"fault": "crash", "at_us": 794275, "node": "leader", "restart_after_ms": 25,
+    "survives_percent": 70, "torn": true, "at_next_append": true}, {"fault": "crash",
+    "at_us": 785878, "node": "leader", "restart_after_ms": 25, "survives_percent": 96},
+    {"fault": "crash", "at_us": 785511, "node": "leader", "restart_after_ms": 40, "kills": true},
+    {"fault": "crash", "at_us": 400461, "node": "node-2", "restart_after_ms": 6, "kills": true},
+    {"fault": "crash", "at_us": 786235, "node": "node-1", "restart_after_ms": 2,
+    "survives_percent": 80}, {"fault": "fail_sync", "at_us": 783346, "node": "leader",
+    "restart_after_ms": 34}, {"fault": "damage_disk", "at_us": 800886, "node": "node-4"},
+    {"fault": "damage_disk", "at_us": 622137, "node": "node-4", "how": "tail"}, {"fault": "crash",
+    "at_us": 622137, "node": "node-4", "restart_after_ms": 20, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
