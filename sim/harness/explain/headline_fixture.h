@@ -28,13 +28,15 @@ inline int check_rows_of_headline(const std::string& screen) {
   int count = 0;
   for (const auto& [words, form] : kEvents) {
     const LinePattern event(words, LinePattern::kWithMatch);
-    for (auto found = event.groups_in(headline); !found.empty(); ++count) {
+    std::string rest = headline;  // `found` points into it
+    for (auto found = event.groups_in(rest); !found.empty(); ++count) {
       std::string wanted = form;
       const LinePattern row(wanted.replace(wanted.find('$'), 1, *found.back()));
       const bool has_row =
           std::ranges::any_of(rows, [&](const auto& one) { return row.is_in(one); });
       CHECK_MESSAGE(has_row, wanted, " in ", screen);
-      found = event.groups_in(found[0]->data() + found[0]->size());
+      rest.erase(0, static_cast<std::size_t>(found[0]->data() - rest.data()) + found[0]->size());
+      found = event.groups_in(rest);
     }
   }
   return count;
