@@ -461,7 +461,8 @@ TEST_CASE("commands: help on a full disk, is said too") {
 
 TEST_CASE("commands: a terminal, is shown how far a sweep is, and that line is gone at the end") {
   const Scenarios shell;
-  const std::string shown = on_a_terminal(shell.path(), "sweep five.json --for 400ms");
+  const std::string time = quorate::kInstrumented ? "5s" : "400ms";
+  const std::string shown = on_a_terminal(shell.path(), "sweep five.json --for " + time);
   CHECK(shown.find("runs") != std::string::npos);
   CHECK(shown.find("seeds/s") != std::string::npos);
   CHECK(shown.ends_with("\r\x1b[K"));
