@@ -153,4 +153,9 @@ sanitized_build() {
 }
 
 # sanitized_tests [MESON-OPTION...]: a sanitizer's finding ends the test that made it.
-sanitized_tests() { tests sanitize --timeout-multiplier 2 --num-processes "$slots" "$@"; }
+# For each stack in this build, GNU's addr2line takes about 17 s, and LLVM's a third of a second.
+sanitized_tests() {
+  mkdir -p "$out/llvm"
+  ln -sf "$(command -v llvm-addr2line)" "$out/llvm/addr2line"
+  PATH=$PWD/$out/llvm:$PATH tests sanitize --timeout-multiplier 2 --num-processes "$slots" "$@"
+}
