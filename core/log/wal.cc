@@ -41,9 +41,9 @@ bool is_sound_after(ByteSpan tail, std::size_t lost) {
 }
 
 // Does the unsound record at `offset`, with which `tail` begins, touch a sector that the disk never
-// got? That reads as zeros: all of it, or from where the file ended when it was written last. If
-// the record's size is lost, it is taken to be at most `longest_guess`.
-bool lacks_sector(ByteSpan tail, ByteCount offset, std::size_t longest_guess) {
+// got? That reads as zeros: all of it, or from where the file ended when it was written last. The
+// record is taken to have at most `longest` bytes, whatever its lengths say.
+bool lacks_sector(ByteSpan tail, ByteCount offset, std::size_t longest) {
   using namespace record_format;
   constexpr std::size_t kSector = 512;
   const std::size_t first = kSector - offset.value() % kSector;
@@ -52,26 +52,24 @@ bool lacks_sector(ByteSpan tail, ByteCount offset, std::size_t longest_guess) {
   if (is_zeros(tail.first(first)) && (first >= kLength || is_sound_after(tail, first))) return true;
   // Where the record's size is lost, the sector holds one of its three lengths.
   const std::size_t guess = kFixed + load_le<std::uint16_t>(tail.data() + kKeyLength);
-  const std::size_t size = size_of_damaged(tail).value_or(std::min(guess, longest_guess));
+  const std::size_t size = std::min(size_of_damaged(tail).value_or(guess), longest);
   for (std::size_t at = first; at < size && at + kSector <= tail.size(); at += kSector)
     if (is_zeros(tail.subspan(at, kSector))) return true;
   return false;
 }
 
-// As far as their sizes can be told.
-std::uint64_t count_damaged(ByteSpan bytes) {
-  std::uint64_t count = 0;
-  for (; const std::optional<std::size_t> size = size_of_damaged(bytes); ++count)
-    bytes = bytes.subspan(std::min(*size, bytes.size()));
-  return count;
-}
+struct DamagedRecords {
+  std::uint64_t all = 0;
+  std::uint64_t notes = 0;  // those that may be a generation's note, with or without an LSN
+};
 
-// Likewise, but only those that may be a generation's note, with or without an LSN as its value.
-std::uint64_t count_doubtful_notes(ByteSpan bytes) {
+// As far as their sizes can be told.
+DamagedRecords count_damaged(ByteSpan bytes) {
   using record_format::kFixed;
-  std::uint64_t count = 0;
+  DamagedRecords count;
   while (const std::optional<std::size_t> size = size_of_damaged(bytes)) {
-    if (*size == kFixed || *size == kFixed + sizeof(std::uint64_t)) ++count;
+    ++count.all;
+    if (*size == kFixed || *size == kFixed + sizeof(std::uint64_t)) ++count.notes;
     bytes = bytes.subspan(std::min(*size, bytes.size()));
   }
   return count;
@@ -144,7 +142,8 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     }
     const bool was_begin = std::exchange(is_begin, is_begin && skips_damaged);
     const std::size_t next = next_sound(wal.mirror_, at, is_begin);
-    // The middle of a value has no lengths, so what they seem to be must not span intact records.
+    // Where the sizes are lost, no length may span intact records: this may be the middle of a
+    // value, or a record that an earlier recovery has cut short and that newer ones follow.
     const bool is_unwritten =
         offset >= std::max(known_durable, wal.snapshot_end()) &&
         lacks_sector(bytes.subspan(at), offset, (was_begin ? bytes.size() : next) - at);
@@ -154,7 +153,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     }
     if (!found.corrupt()) found.damaged_at = offset;
     found.damaged_bytes = found.damaged_bytes + ByteCount(next - at);
-    found.doubtful_notes += count_doubtful_notes(bytes.subspan(at, next - at));
+    found.doubtful_notes += count_damaged(bytes.subspan(at, next - at)).notes;
     // A dropped head that is shorter than a block leaves no hole, but zeros.
     if (!is_begin && offset.is_none() && wal.snapshot().is_none()) wal.awaits_note_ = true;
     if (!is_begin) unproven_from = std::min(unproven_from, offset);
@@ -224,7 +223,7 @@ void Wal::pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next) 
   if (offset < snapshot_.note_end) return;
   if (next.op != Op::chunk) {
     // The last damaged record may be the cut of a repair, and the others what it was to bring back.
-    if (const std::uint64_t count = count_damaged(bytes); count > 1)
+    if (const std::uint64_t count = count_damaged(bytes).all; count > 1)
       restore_until_ =
           Lsn(std::max({restore_until_, last_lsn(), partial_.id.lsn}).value() + count - 1);
     return;

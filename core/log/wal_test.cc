@@ -647,6 +647,22 @@ TEST_CASE("wal: unsynced sectors that are lost in any order are a torn tail, at 
   }
 }
 
+TEST_CASE("wal: the length of a record that was cut short does not span the records after it") {
+  Wal wal = log_of(std::string(600, 'a') + " intact");
+  const ByteCount durable = wal.end();
+  write_word(wal, std::string(as_text(file_of("inner"))) + std::string(2000, 'b'));
+  Bytes file = flipped(file_of(wal), wal.end().value() - 1);
+  std::fill_n(file.begin(), 512, Byte{0});
+  // The sizes are lost, so this cuts the file within the last value, after the record in it.
+  WalRecovery found;
+  wal = Wal::recover(file, found, {}, durable);
+  REQUIRE((wal.end() > durable && found.torn()));
+
+  file = file_of(write(wal, "<0 synced " + std::string(2000, 'c')));
+  std::fill_n(file.begin() + 1024, 512, Byte{0});  // a sector of the last record
+  CHECK(tell(Wal::recover(file, found, {}, durable)) == "synced");
+}
+
 TEST_CASE("wal: a flipped bit is damage even where nothing is known to be durable") {
   Wal wal;
   for (int n = 0; n < 20; ++n)

@@ -711,4 +711,16 @@ TEST_CASE("rare runs: after a short dropped head, a record in a value names a la
     "at_us": 622137, "node": "node-4", "restart_after_ms": 20, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: a power loss tears a repair, within the length of a record that was cut") {
+  passes(R"(
+    {"seed": 5, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 3, "value_bytes": 1000, "records_percent": 80},
+    "faults": [{"fault": "crash", "after": {"did": "truncation"}, "node": "actor",
+    "restart_after_ms": 0, "survives_percent": 50}, {"fault": "damage_disk", "at_ms": 100,
+    "node": "leader", "how": "zeros"}, {"fault": "crash", "at_ms": 100, "node": "leader",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 0,
+    "node": "leader", "among_last": 6, "how": "last_record"}]})");
+}
+
 }  // namespace rare_runs_test
