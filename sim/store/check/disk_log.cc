@@ -235,7 +235,7 @@ void DiskLog::crashed(ByteSpan file, ByteCount durable) {
   remains_ = {};
   for (const Note& note : notes_)
     if (note.index > hole - entries_.begin()) remains_.notes.push_back(note);
-  if (!remains_.notes.empty()) remains_.entries.assign(hole, entries_.end());
+  remains_.entries.assign(hole, entries_.end());
   for (auto gone = entries_.end() - hole; gone > 0; --gone) drop_last();
   size_ = ByteCount(file.size());
   durable_bytes_ = durable;
@@ -249,19 +249,21 @@ bool DiskLog::sound(ByteSpan file, const Entry& entry) {
 }
 
 // Damage just before the hole of a power loss hides that hole. A node then reads on up to the next
-// one, and rightly begins its log with any whole snapshot that it finds there.
-void DiskLog::revive_snapshot(ByteSpan file) {
+// one, and rightly believes any note that it finds there: the damage is then not at the log's end.
+void DiskLog::revive_remains(ByteSpan file) {
   Remains remains = std::exchange(remains_, {});
   if (remains.entries.empty() || remains.entries.front().begin != whole_end()) return;
-  const std::size_t entries = entries_.size(), notes = notes_.size();
+  const std::size_t entries = entries_.size();
+  bool has_note = false;
   for (Entry& entry : remains.entries) {
     entry.is_damaged = entry.end() > size_ || !sound(file, entry);
     if (entry.is_damaged && !ends_with_damage()) break;
     entries_.push_back(entry);
+    has_note |= !entry.is_damaged && !is_data(entry.op);
   }
+  if (!has_note) entries_.resize(entries);
   for (const Note& note : remains.notes)
     if (is_usable(note)) notes_.push_back(note);
-  if (notes_.size() == notes) entries_.resize(entries);
 }
 
 void DiskLog::damaged(ByteSpan file) {
@@ -275,7 +277,7 @@ void DiskLog::damaged(ByteSpan file) {
   }
   // The search may also lead into the remains of a power loss.
   has_lost_framing_ |= ends_with_damage() && whole_end() < size_;
-  if (ends_with_damage()) revive_snapshot(file);
+  if (ends_with_damage()) revive_remains(file);
   while (ends_with_damage()) lose_last();
   // An earlier attempt at the same snapshot may have left a copy of a damaged chunk.
   for (Note& note : notes_) {

@@ -164,8 +164,8 @@ class DiskLog {
     ByteCount follows_at;
   };
 
-  // What followed the first entry that the last power loss has taken, if that includes a snapshot.
-  // Pages reach the disk in any order, so some of it may still be in the file.
+  // What followed the first entry that the last power loss has taken. Pages reach the disk in any
+  // order, so some of it may still be in the file.
   struct Remains {
     std::vector<Entry> entries;
     std::vector<Note> notes;
@@ -193,7 +193,7 @@ class DiskLog {
   void take(std::uint32_t index);
   void drop_last();
   void lose_last();
-  void revive_snapshot(ByteSpan file);
+  void revive_remains(ByteSpan file);
   void forget_chunks(std::uint64_t from);
   void read_partial(ByteSpan file);
   void read_chunks(ByteSpan file, std::uint32_t first, std::size_t end);  // of these entries

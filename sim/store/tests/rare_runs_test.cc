@@ -723,4 +723,17 @@ TEST_CASE("rare runs: a power loss tears a repair, within the length of a record
     "node": "leader", "among_last": 6, "how": "last_record"}]})");
 }
 
+TEST_CASE("rare runs: a note that outlives a power loss shows that damage is not at the end") {
+  passes(R"(
+    {"seed": 13, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
+    "workload": {"writes": 3, "value_bytes": 1000}, "faults": [{"fault": "crash",
+    "after": {"did": "ship", "from_ms": 5}, "node": "actor", "restart_after_ms": 0},
+    {"fault": "damage_disk", "at_ms": 0, "node": "leader", "among_last": 5, "how": "zeros"},
+    {"fault": "crash", "at_ms": 100, "node": "leader", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "after": {"node": "leader", "did": "append", "from_ms": 5},
+    "node": "leader", "among_last": 3, "how": "zeros"}, {"fault": "power_cut",
+    "after": {"did": "append", "from_ms": 5}, "node": "leader", "for_ms": 1}]})");
+}
+
 }  // namespace rare_runs_test
