@@ -63,10 +63,11 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
   void on(const event::WentDown& down) { has_unsynced_cut_ &= ~bit(down.node); }
   void on(const event::Truncates& cut) {
     has_unsynced_cut_ |= bit(cut.node);
-    // Beyond an outdated SyncMark, a sector that has turned to zeros looks as if it was never
-    // written.
+    // Beyond the last sync, or beyond an outdated SyncMark, a sector that has turned to zeros looks
+    // as if it was never written.
     const bool may_be_torn =
-        evidence().servers->hides_damage() && log(cut.node).is_damaged_at(cut.size);
+        log(cut.node).is_damaged_at(cut.size) &&
+        (cut.size >= log(cut.node).durable_bytes() || evidence().servers->hides_damage());
     if (cut.size < log(cut.node).intact_end() && !may_be_torn)
       violate("{} truncated its file to {} bytes, but intact records reach to byte {}", cut.node,
               cut.size.value(), log(cut.node).intact_end().value());

@@ -736,4 +736,18 @@ TEST_CASE("rare runs: a note that outlives a power loss shows that damage is not
     "after": {"did": "append", "from_ms": 5}, "node": "leader", "for_ms": 1}]})");
 }
 
+TEST_CASE("rare runs: zeros spread from a dropped head to records that were never synced") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 16, "cluster": {"nodes": 2,
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 563}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000}},
+    "workload": {"writes": 2, "value_bytes": 200}, "faults": [{"fault": "damage_disk",
+    "at_ms": 200, "node": "node-2", "among_last": 6, "how": "tail"}, {"fault": "crash",
+    "at_ms": 300, "node": "node-2", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "after": {"did": "install"}, "node": "node-2", "among_last": 8,
+    "how": "zeros"}, {"fault": "crash", "after": {"did": "install"}, "node": "node-2",
+    "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
