@@ -263,7 +263,7 @@ void DiskLog::revive_remains(ByteSpan file) {
   }
   if (!has_note) entries_.resize(entries);
   for (const Note& note : remains.notes)
-    if (is_usable(note)) notes_.push_back(note);
+    if (note.index < entries_.size()) notes_.push_back(note);
 }
 
 void DiskLog::damaged(ByteSpan file) {

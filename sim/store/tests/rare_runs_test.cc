@@ -750,4 +750,25 @@ TEST_CASE("rare runs: zeros spread from a dropped head to records that were neve
     "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: a note outlives a power loss, and an earlier attempt has its lost chunk") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 52, "cluster": {"election_timeout_ms": {"min": 100,
+    "max": 250}, "eager_percent": 100, "snapshot_bytes": 1819, "ship_bytes": 1641},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"keys": 3, "writes": 12,
+    "value_bytes": 708, "think_us": 2000, "reads_percent": 35, "cas_percent": 30,
+    "pipeline": 10}, "faults": [{"fault": "partition", "at_ms": 300, "node": "node-3",
+    "for_ms": 1, "peer": "node-2"}, {"fault": "crash", "at_ms": 400, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 300, "node": "node-2",
+    "restart_after_ms": 0}, {"fault": "disk_full", "at_ms": 300, "node": "node-2", "for_ms": 1},
+    {"fault": "damage_disk", "after": {"did": "recovery"}, "node": "node-1", "how": "zeros"},
+    {"fault": "crash", "after": {"did": "recovery", "from_ms": 500}, "node": "node-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "after": {"did": "ack",
+    "from_ms": 200}, "node": "node-1", "among_last": 7, "how": "last_record"},
+    {"fault": "crash", "after": {"did": "ack"}, "node": "node-1", "restart_after_ms": 0,
+    "kills": true}, {"fault": "power_cut", "after": {"did": "ack", "from_ms": 200},
+    "node": "actor", "for_ms": 1}, {"fault": "power_cut", "after": {"did": "append",
+    "from_ms": 200, "wait_us": 100}, "node": "actor", "for_ms": 1}]})");
+}
+
 }  // namespace rare_runs_test
