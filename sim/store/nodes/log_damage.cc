@@ -25,12 +25,36 @@ ByteCount intact_end(const SimDisk& disk) {
   return found.intact_end;
 }
 
+// Whether the node has stood in a generation before `newer`, and still leads or stands.
+bool is_deposed_unawares(const World& world, NodeId id, Generation newer) {
+  const Node* node = running_node(world, id);
+  if (node == nullptr || !(node->leads() || node->stands())) return false;
+  return node->log().wal().voted_for() == id && node->log().generation() < newer;
+}
+
 }  // namespace
 
 Wal recover_durable(const SimDisk& disk, WalRecovery& found) {
   Bytes durable = disk.read();
   durable.resize((std::max(disk.durable, disk.begin()) - disk.begin()).value());
   return Wal::recover(std::move(durable), found, disk.begin(), disk.known_durable);
+}
+
+bool LogDamage::may_revive_deposed_leader(const World& world, NodeId victim) const {
+  if (!servers_.config().elects()) return false;
+  WalRecovery found;
+  const Generation known = recover_durable(world.disk(victim), found).generation();
+  const NodeSet others = world.nodes() & ~bit(victim);
+  bool has_deposed = false;
+  for (const NodeId node : EachOf{others}) has_deposed |= is_deposed_unawares(world, node, known);
+  if (!has_deposed) return false;
+  std::uint32_t tailless = 1;
+  for (const NodeId node : EachOf{others}) {
+    const SimDisk& disk = world.disk(node);
+    const TailLoss loss = servers_.folder(node).mark().judge(intact_end(disk), disk.size());
+    tailless += loss == TailLoss::certain ? 1 : 0;
+  }
+  return tailless > world.node_count() / 2;
 }
 
 bool LogDamage::inject(World& world, const PlannedFault& fault, std::uint32_t index,

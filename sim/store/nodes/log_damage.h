@@ -18,6 +18,9 @@ class LogDamage {
   // Begins a run.
   void reset() { changes_.clear(); }
 
+  // Whether damage to `victim` may leave a majority without their tails, while an earlier leader
+  // runs that has not heard of the victim's generation. That majority would follow it (X10).
+  bool may_revive_deposed_leader(const World& world, NodeId victim) const;
   // Returns whether the log has changed. `index` is the fault's position in the plan.
   bool inject(World& world, const PlannedFault& fault, std::uint32_t index, Observer& observer);
 

@@ -52,6 +52,8 @@ NoEffect StoreFaults::obstacle_to(const World& world, const PlannedFault& fault)
         durable_identity(world.disk(other), servers_.config()).is_none())
       return NoEffect::no_identity;
   }
+  if (row_of(fault.kind).destroys_data && damage_.may_revive_deposed_leader(world, fault.node))
+    return NoEffect::over_budget;
   const bool is_alone = fault.kind == FaultKind::foreign_folder && world.node_count() == 1;
   return is_alone ? NoEffect::no_link : NoEffect::none;
 }

@@ -17,8 +17,8 @@ class StoreFaults final : public FormatFaults {
   // A run begins.
   void reset() { damage_.reset(); }
 
-  // The store is safe under any damage that it can detect. Hidden damage is safe only on a
-  // minority.
+  // Hidden damage is safe only on a minority. Other damage is safe on any number of nodes, except
+  // in a case that obstacle_to() leaves out.
   Cost cost_of(FaultKind kind) const override {
     return row_of(kind).destroys_data && servers_.hides_damage() ? Cost::vote : Cost::none;
   }

@@ -750,6 +750,37 @@ TEST_CASE("rare runs: zeros spread from a dropped head to records that were neve
     "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare runs: no majority loses its logs while the leader that it has replaced is paused") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 10, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 150}}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
+    "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 200, "node": "node-1",
+    "for_ms": 200}, {"fault": "damage_disk", "after": {"did": "ship"}, "node": "node-3",
+    "how": "tail"}, {"fault": "crash", "after": {"did": "ship", "from_ms": 178},
+    "node": "node-3", "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk",
+    "after": {"node": "node-2", "did": "election"}, "node": "node-2"}, {"fault": "crash",
+    "after": {"node": "node-2", "did": "election"}, "node": "node-2", "restart_after_ms": 0,
+    "kills": true}]})");
+}
+
+TEST_CASE("rare runs: no majority loses a write that the leader before has never seen") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 1798976700024890,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100},
+    "network": {"split_percent": 0, "join_percent": 0, "short_write_percent": 0,
+    "batch_us": 250}, "disk": {"sync": {"min": 100, "max": 3000}}, "workload": {"clients": 2,
+    "writes": 4, "think_us": 1000}, "faults": [{"fault": "cut", "after": {"did": "election",
+    "from_ms": 200, "wait_us": 20000}, "node": "node-2", "peer": "node-3"}, {"fault": "pause",
+    "at_ms": 310, "node": "node-2", "for_ms": 196}, {"fault": "damage_disk",
+    "after": {"node": "node-3", "did": "reply"}, "node": "node-3", "how": "zeros"},
+    {"fault": "crash", "after": {"node": "node-3", "did": "reply"}, "node": "node-3",
+    "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk", "after": {"did": "start"},
+    "node": "node-1"}, {"fault": "crash", "after": {"did": "start", "from_ms": 200},
+    "node": "node-1", "restart_after_ms": 0, "kills": true}, {"fault": "stop",
+    "after": {"did": "ack"}, "node": "actor", "restart_after_ms": 50}]})");
+}
+
 TEST_CASE("rare runs: a note outlives a power loss, and an earlier attempt has its lost chunk") {
   passes(R"(
     {"profile": "replicated_log", "seed": 52, "cluster": {"election_timeout_ms": {"min": 100,
