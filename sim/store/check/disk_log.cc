@@ -28,7 +28,7 @@ void DiskLog::clear() {
   in_force_ = 0;
   partial_ = {};
   size_ = durable_bytes_ = dropped_ = ByteCount();
-  durable_lsn_ = replaced_lsn_ = restore_until_ = Lsn();
+  durable_lsn_ = replaced_lsn_ = restore_until_ = hidden_up_to_ = Lsn();
   generation_ = Generation();
   generation_end_ = ByteCount();
   broken_ = malformed_ = has_lost_framing_ = false;
@@ -169,6 +169,7 @@ void DiskLog::advance_durable() {
   while (held < log_.size() && entries_[log_[held]].end() <= durable_bytes_) ++held;
   durable_lsn_ = Lsn(base().value() + held);
   if (!broken_ && restore_until_ <= durable_lsn_) restore_until_ = Lsn();
+  if (hidden_up_to_ <= durable_lsn_) hidden_up_to_ = Lsn();
 }
 
 void DiskLog::durable(ByteCount up_to) {
@@ -188,8 +189,9 @@ void DiskLog::cut_file(ByteCount size) {
 }
 
 ByteCount DiskLog::intact_end() const {
-  const auto last = std::find_if_not(entries_.rbegin(), entries_.rend(),
-                                     [this](const Entry& entry) { return is_lost(entry); });
+  const auto last = std::find_if(entries_.rbegin(), entries_.rend(), [this](const Entry& entry) {
+    return !is_lost(entry) && !entry.is_revived;
+  });
   return last == entries_.rend() ? ByteCount() : last->end();
 }
 
@@ -258,6 +260,7 @@ void DiskLog::revive_remains(ByteSpan file) {
   for (Entry& entry : remains.entries) {
     entry.is_damaged = entry.end() > size_ || !sound(file, entry);
     if (entry.is_damaged && !ends_with_damage()) break;
+    entry.is_revived = true;
     entries_.push_back(entry);
     has_note |= !entry.is_damaged && !is_data(entry.op);
   }
@@ -286,6 +289,7 @@ void DiskLog::damaged(ByteSpan file) {
     if (partial_ == note.id && partial_bytes_.size() == note.id.size) note.chunks = partial_chunks_;
   }
   rebuild();
+  if (has_lost_framing_) hidden_up_to_ = std::max(hidden_up_to_, restore_until_);
   if (hides_late_vote()) lost_up_to_ = lost_up_to_.value_or(Lsn());
   read_partial(file);
 }

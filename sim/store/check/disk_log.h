@@ -81,11 +81,15 @@ class DiskLog {
   // Whether damage has taken the last records of the file, or hides_late_vote(), since the last
   // tail_recovered().
   bool has_lost_tail() const { return lost_up_to_.has_value(); }
-  void tail_recovered() { lost_up_to_.reset(); }
+  void tail_recovered() {
+    lost_up_to_.reset();
+    hidden_up_to_ = Lsn();
+  }
   // Whether damage has ever hidden the length of a record. The node then has to search for the
   // next one, and may find one in a client's value.
   bool has_lost_framing() const { return has_lost_framing_; }
-  // Where the last record ends that is neither damaged nor dropped.
+  // Where the last record ends that is neither damaged nor dropped, nor lies behind the hole of a
+  // power loss.
   ByteCount intact_end() const;
   bool ends_with_damage() const { return !entries_.empty() && entries_.back().is_damaged; }
   // Whether a damaged vote is more than one generation ahead of all intact records.
@@ -134,7 +138,7 @@ class DiskLog {
   // back.
   bool holds(Lsn lsn, std::uint64_t chain) const {
     if (lsn <= durable_lsn_ && (lsn < base() || record(lsn).chain == chain)) return true;
-    return (is_broken() && lsn <= restore_until_) || lsn <= lost_up_to_;
+    return (is_broken() && lsn <= restore_until_) || lsn <= lost_up_to_ || lsn <= hidden_up_to_;
   }
   // Records were damaged at rest, and the log is not durable again up to where it was.
   bool is_broken() const { return broken_ || !restore_until_.is_none(); }
@@ -148,6 +152,7 @@ class DiskLog {
     std::uint32_t content = 0;  // its CRC, as computed anew
     Op op = Op::set;
     bool is_damaged = false;
+    bool is_revived = false;  // see revive_remains()
     ByteCount end() const { return record.end; }
   };
 
@@ -232,6 +237,9 @@ class DiskLog {
   Lsn restore_until_;
   std::optional<Lsn> lost_up_to_;       // how far the log reached with its lost tail
   std::vector<DiskRecord> lost_votes_;  // in all lost tails
+  // How far the log reached when damage hid the sizes of records, until it is durable that far
+  // again. The node can't count those records, so its repair may name a lower LSN.
+  Lsn hidden_up_to_;
   bool broken_ = false;
   bool malformed_ = false;
   bool has_lost_framing_ = false;

@@ -802,4 +802,41 @@ TEST_CASE("rare runs: a note outlives a power loss, and an earlier attempt has i
     "from_ms": 200, "wait_us": 100}, "node": "actor", "for_ms": 1}]})");
 }
 
+TEST_CASE("rare runs: damage during a repair hides how far the follower's log reached") {
+  passes(R"(
+    {"seed": 19, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100}, "workload": {"value_bytes": 50,
+    "reads_percent": 20, "pipeline": 2}, "faults": [{"fault": "damage_disk",
+    "after": {"did": "ack", "from_ms": 5}, "node": "follower-1", "how": "zeros"},
+    {"fault": "crash", "after": {"did": "ack", "from_ms": 10}, "node": "follower-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"node": "follower-1", "did": "truncation"}, "node": "follower-1", "among_last": 4,
+    "how": "zeros"}, {"fault": "crash", "after": {"node": "follower-1", "did": "truncation"},
+    "node": "follower-1", "restart_after_ms": 0, "kills": true}, {"fault": "power_cut",
+    "after": {"did": "commit", "from_ms": 5}, "node": "actor", "for_ms": 5}]})");
+}
+
+TEST_CASE("rare runs: a record in a torn value ends the search before a note that was not synced") {
+  passes(R"(
+    {"seed": 18, "cluster": {"followers": 1, "quorum": "majority_of_all"},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 4, "value_bytes": 293,
+    "key_bytes": 20, "records_percent": 80}, "faults": [{"fault": "cut", "at_ms": 100,
+    "node": "follower-1", "peer": "leader"}, {"fault": "crash", "at_ms": 200, "node": "leader",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 100, "node": "leader",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 0, "node": "follower-1",
+    "restart_after_ms": 0}, {"fault": "slow_disk", "at_ms": 100, "node": "leader", "for_ms": 1,
+    "by_us": 1}, {"fault": "disk_full", "at_ms": 100, "node": "leader", "for_ms": 1},
+    {"fault": "damage_disk", "after": {"node": "leader", "did": "truncation"}, "node": "leader",
+    "among_last": 7}, {"fault": "crash", "after": {"node": "leader", "did": "truncation"},
+    "node": "leader", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"did": "truncation"}, "node": "leader", "among_last": 1, "how": "last_record"},
+    {"fault": "crash", "after": {"did": "truncation"}, "node": "leader", "restart_after_ms": 0,
+    "kills": true}, {"fault": "damage_disk", "after": {"node": "leader", "did": "start"},
+    "node": "leader", "among_last": 8}, {"fault": "crash", "after": {"node": "leader",
+    "did": "start", "from_ms": 1}, "node": "leader", "restart_after_ms": 0, "kills": true},
+    {"fault": "power_cut", "after": {"did": "append", "from_ms": 5}, "node": "leader",
+    "for_ms": 1}]})");
+}
+
 }  // namespace rare_runs_test
