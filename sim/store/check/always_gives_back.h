@@ -118,8 +118,9 @@ class AlwaysGivesBack : public Diagnostic {
       near_miss("{} keeps the first {} bytes of its log, although a snapshot has replaced them",
                 node, log(node).needed_from().value());
     const ByteCount most(kGrowthDuringTransfer * std::max(due, wal.snapshot().size));
-    if (own.applied() > wal.snapshot().lsn &&
-        wal.end_of(own.applied()) > wal.snapshot_end() + most &&
+    // If damage has taken the snapshot, the head that it replaced is gone all the same.
+    const ByteCount since = std::max(wal.snapshot_end(), wal.begin());
+    if (own.applied() > wal.snapshot().lsn && wal.end_of(own.applied()) > since + most &&
         running.transfer() != Transfer::incoming)
       near_miss("{} has applied more than {} bytes of its log without taking a snapshot", node,
                 most.value());

@@ -839,4 +839,15 @@ TEST_CASE("rare runs: a record in a torn value ends the search before a note tha
     "for_ms": 1}]})");
 }
 
+TEST_CASE("rare runs: a dropped head does not count as growth once its snapshot is corrupted") {
+  passes(R"(
+    {"profile": "replicated_log", "cluster": {"snapshot_bytes": 4417}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
+    "workload": {"writes": 1, "value_bytes": 20000}, "faults": [{"fault": "crash",
+    "after": {"did": "snapshot", "wait_us": 100}, "node": "actor", "restart_after_ms": 0,
+    "kills": true}, {"fault": "damage_disk", "after": {"did": "truncation"}, "node": "actor",
+    "among_last": 1}, {"fault": "churn", "at_ms": 100, "node": "node-1", "for_ms": 250,
+    "by_us": 138311}]})");
+}
+
 }  // namespace rare_runs_test
