@@ -1,31 +1,11 @@
-// Orders of events that swarms draw once in tens of thousands of seeds, as `shrink` wrote them. The
-// core must pass each, and no check may raise a false alarm.
+// Rare runs in which no disk is corrupted or wiped; rare_damage_test.cc has the others.
 #include <doctest/doctest.h>
 
-#include "sim/store/tests/store_fixture.h"
+#include "sim/store/tests/rare_runs_fixture.h"
 
 namespace rare_runs_test {
 
-using namespace quorate;
-using namespace quorate::sim;
-
-void passes(const char* text) {
-  const Scenario scenario = read_scenario_text(text, "x.json");
-  const RunResult outcome = StoreRunner().run(scenario, scenario.seed, sound_rules());
-  CHECK((outcome.violated() ? outcome.violated()->sentence : "") == "");
-}
-
-TEST_CASE("rare runs: damage is beyond the budget once the snapshot that covered it is lost") {
-  passes(R"({"about": "x", "profile": "replicated_log", "seed": 2,
-    "cluster": {"nodes": 1, "snapshot_bytes": 119}, "workload": {"writes": 8},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 40000}, "page_sectors": 1},
-    "faults": [
-      {"fault": "crash", "at_ms": 280, "node": "node-1", "restart_after_ms": 0},
-      {"fault": "damage_disk", "at_ms": 200, "node": "node-1"},
-      {"fault": "crash", "at_ms": 260, "node": "node-1", "restart_after_ms": 12, "kills": true}],
-    "expect": {"ok": 6}})");
-}
+using rare_runs_fixture::passes;
 
 TEST_CASE("rare runs: a mismatch and an older ack in one turn leave no gap") {
   passes(R"(
@@ -49,17 +29,6 @@ TEST_CASE("rare runs: a node whose pause ends with the run has not heard of its 
     "for_ms": 20}]})");
 }
 
-TEST_CASE("rare runs: a fetch that waits for room in a socket is under way") {
-  passes(R"(
-    {"about": "x", "seed": 3, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 25}, "disk": {"sync": {"min": 100, "max": 12000},
-    "page_sectors": 1}, "workload": {"writes": 2}, "faults": [{"fault": "crash",
-    "after": {"did": "repair"}, "node": "follower-1", "restart_after_ms": 1},
-    {"fault": "damage_disk", "after": {"node": "leader", "did": "reply"}, "node": "leader",
-    "among_last": 7}, {"fault": "crash", "after": {"node": "leader", "did": "reply"},
-    "node": "leader", "restart_after_ms": 20, "kills": true}]})");
-}
-
 TEST_CASE("rare runs: a mismatch right after a CRC failure comes first") {
   passes(R"(
     {"about": "x", "seed": 19, "network": {"delay": {"min": 200, "max": 6000},
@@ -70,26 +39,6 @@ TEST_CASE("rare runs: a mismatch right after a CRC failure comes first") {
     "node": "leader", "peer": "follower-1"}, {"fault": "crash", "after": {"did": "append",
     "from_ms": 1}, "node": "actor", "restart_after_ms": 1, "kills": true},
     {"fault": "wake_up", "at_ms": 0, "node": "follower-2", "for_ms": 356, "by_us": 1000}]})");
-}
-
-TEST_CASE("rare runs: a snapshot is read from the chunks of an earlier attempt") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 12,
-    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 283, "step_bytes": 139}, "network": {"delay": {"min": 80, "max": 3000,
-    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
-    "keys": 3, "writes": 4, "value_bytes": 49}, "faults": [{"fault": "hold", "at_ms": 100,
-    "node": "node-1", "by_us": 10000, "peer": "node-2"}, {"fault": "hold", "at_ms": 0,
-    "node": "node-2", "by_us": 1, "peer": "node-3"}, {"fault": "corrupt", "at_ms": 0,
-    "node": "node-1", "peer": "node-2", "part": "ack"}, {"fault": "crash", "at_ms": 200,
-    "node": "node-3", "kills": true}, {"fault": "crash", "at_ms": 500, "node": "node-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "disk_full", "after": {"did": "sync"},
-    "node": "actor", "for_ms": 1, "room_bytes": 335}, {"fault": "fail_sync", "at_ms": 147,
-    "node": "node-1", "restart_after_ms": 0}, {"fault": "damage_disk",
-    "after": {"did": "snapshot"}, "node": "actor", "among_last": 2}, {"fault": "crash",
-    "after": {"did": "snapshot"}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
 }
 
 TEST_CASE("rare runs: a reship is withheld with a record that the leader's disk refuses") {
@@ -104,18 +53,6 @@ TEST_CASE("rare runs: a reship is withheld with a record that the leader's disk 
     "room_bytes": 383}]})");
 }
 
-TEST_CASE("rare runs: a cut follows a repair that is not durable yet") {
-  passes(R"(
-    {"about": "x", "cluster": {"followers": 1}, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
-    "page_sectors": 1}, "workload": {"writes": 2}, "faults": [{"fault": "slow_disk",
-    "after": {"did": "repair"}, "node": "actor", "for_ms": 1, "by_us": 20000},
-    {"fault": "slow_disk", "at_ms": 2, "node": "leader", "for_ms": 1, "by_us": 10000},
-    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1"}, {"fault": "crash",
-    "at_ms": 10, "node": "follower-1", "restart_after_ms": 0, "kills": true},
-    {"fault": "crash", "at_ms": 11, "node": "leader", "restart_after_ms": 0}]})");
-}
-
 TEST_CASE("rare runs: a question about room from an earlier generation deposes nobody") {
   passes(R"(
     {"about": "x", "profile": "replicated_log", "seed": 5, "cluster": {"nodes": 5,
@@ -126,24 +63,6 @@ TEST_CASE("rare runs: a question about room from an earlier generation deposes n
     "for_ms": 500}, {"fault": "pause", "at_ms": 100, "node": "node-2", "for_ms": 716},
     {"fault": "disk_full", "at_ms": 100, "node": "node-4", "for_ms": 50,
     "room_bytes": 104}]})");
-}
-
-TEST_CASE("rare runs: a snapshot is refused while a repair is not durable yet") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 5,
-    "eager_percent": 100, "snapshot_bytes": 364}, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
-    "writes": 2, "stays_percent": 60}, "faults": [{"fault": "damage_disk",
-    "after": {"did": "commit"}, "node": "actor", "among_last": 7}, {"fault": "crash",
-    "after": {"did": "commit"}, "node": "actor", "restart_after_ms": 100, "kills": true},
-    {"fault": "disk_full", "after": {"did": "transfer"}, "node": "node-1", "for_ms": 200},
-    {"fault": "slow_disk", "after": {"did": "truncation"}, "node": "actor", "for_ms": 2,
-    "by_us": 353996}, {"fault": "disk_full", "after": {"did": "election"}, "node": "actor",
-    "for_ms": 200, "room_bytes": 89}, {"fault": "disk_full", "after": {"did": "transfer"},
-    "node": "node-3", "for_ms": 200}, {"fault": "churn", "at_ms": 254, "node": "node-5",
-    "for_ms": 1297, "by_us": 454820}]})");
 }
 
 TEST_CASE(
@@ -207,135 +126,12 @@ TEST_CASE("rare runs: a node that is behind may cut what a later generation has 
     "by_us": 500000}]})");
 }
 
-TEST_CASE("rare runs: to drop less than is gone already brings nothing back") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 19, "cluster": {"nodes": 5,
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 367}, "network": {"delay": 200, "split_percent": 40,
-    "join_percent": 30, "short_write_percent": 25}, "disk": {"sync": 100,
-    "page_sectors": 1}, "workload": {"clients": 2, "writes": 20, "think_us": 10000,
-    "reads_percent": 35, "pipeline": 10, "stays_percent": 60}, "faults": [{"fault": "hold",
-    "after": {"did": "install"}, "node": "actor", "by_us": 1}, {"fault": "corrupt",
-    "at_ms": 500, "node": "node-1", "peer": "node-2"}, {"fault": "corrupt",
-    "after": {"did": "ship"}, "node": "node-1", "peer": "node-2", "part": "ack"},
-    {"fault": "corrupt", "after": {"did": "truncation"}, "node": "node-1",
-    "peer": "node-2"}, {"fault": "crash", "after": {"did": "commit", "from_ms": 200},
-    "node": "actor", "restart_after_ms": 0}, {"fault": "crash", "after": {"did": "snapshot",
-    "from_ms": 200}, "node": "node-1", "restart_after_ms": 0}, {"fault": "crash",
-    "after": {"did": "repair"}, "node": "actor", "restart_after_ms": 0}, {"fault": "crash",
-    "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true},
-    {"fault": "crash", "at_ms": 500, "node": "node-1", "restart_after_ms": 0},
-    {"fault": "crash", "after": {"did": "sync", "from_ms": 200}, "node": "node-3",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 600, "node": "node-2",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 500, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "slow_disk", "after": {"did": "install"},
-    "node": "actor", "for_ms": 1, "by_us": 1}, {"fault": "damage_disk",
-    "after": {"node": "node-1", "did": "append"}, "node": "node-1", "among_last": 12}]})");
-}
-
-TEST_CASE("rare runs: a damaged node that is damaged again still knows what it has lost") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 4, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
-    "page_sectors": 1}, "workload": {"writes": 1}, "faults": [{"fault": "disk_full",
-    "at_ms": 0, "node": "node-2", "for_ms": 200}, {"fault": "damage_disk", "at_ms": 100,
-    "node": "node-1", "among_last": 8}, {"fault": "crash", "at_ms": 200, "node": "node-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 300,
-    "node": "node-1", "among_last": 2}, {"fault": "crash", "at_ms": 300, "node": "node-1",
-    "restart_after_ms": 0, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: a stale tail that damage has uncovered does not count as repaired") {
-  passes(R"(
-    {"about": "x", "seed": 18, "network": {"delay": {"min": 80, "max": 3000,
-    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 30,
-    "short_write_percent": 0, "batch_us": 250}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"clients": 2, "writes": 14, "pipeline": 2}, "faults": [{"fault": "corrupt",
-    "at_ms": 200, "node": "leader", "peer": "follower-2"}, {"fault": "crash", "at_ms": 200,
-    "node": "leader", "restart_after_ms": 0}, {"fault": "slow_disk", "at_ms": 10,
-    "node": "leader", "for_ms": 5, "by_us": 10000}, {"fault": "crash", "at_ms": 20,
-    "node": "leader", "restart_after_ms": 0}, {"fault": "inject_ack", "at_ms": 0,
-    "node": "follower-2", "peer": "leader", "ack": "stale"}, {"fault": "inject_ack",
-    "at_ms": 100, "node": "follower-1", "peer": "leader"}, {"fault": "damage_disk",
-    "after": {"did": "ack"}, "node": "actor"}, {"fault": "crash", "after": {"did": "ack",
-    "from_ms": 50}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: a fetch may wait for room in the socket") {
-  passes(R"(
-    {"about": "x", "seed": 1166489, "cluster": {"followers": 4},
-    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
-    "split_percent": 0, "join_percent": 30, "short_write_percent": 25},
-    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 1},
-    "faults": [{"fault": "damage_disk", "at_ms": 0, "node": "leader"}, {"fault": "crash",
-    "at_ms": 5, "node": "leader", "restart_after_ms": 50, "kills": true}]})");
-}
-
 TEST_CASE("rare runs: a request after 128 open ones may be read late") {
   passes(R"(
     {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 2,
     "write_timeout_ms": 200, "ship_bytes": 60}, "network": {"delay": 200, "join_percent": 0,
     "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000},
     "page_sectors": 1}, "workload": {"writes": 129, "deletes_percent": 10, "pipeline": 129}})");
-}
-
-TEST_CASE("rare runs: a belief that came from a dropped head outlasts the return of that head") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 7, "cluster": {"nodes": 2,
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 394}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 1, "value_bytes": 50, "key_bytes": 100, "records_percent": 80},
-    "faults": [{"fault": "partition", "after": {"did": "reply"}, "node": "actor",
-    "for_ms": 1}, {"fault": "crash", "at_ms": 200, "node": "node-1", "restart_after_ms": 0,
-    "kills": true}, {"fault": "crash", "at_ms": 400, "node": "node-2",
-    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 200, "node": "node-2",
-    "among_last": 9}, {"fault": "crash", "at_ms": 200, "node": "node-2",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 200,
-    "node": "node-2", "among_last": 9}]})");
-}
-
-TEST_CASE("rare runs: damage may hide the end of the log together with the cut that names it") {
-  passes(R"(
-    {"about": "x", "seed": 5, "cluster": {"followers": 1, "quorum": "majority_of_all",
-    "ship_bytes": 44}, "network": {"delay": {"min": 80, "max": 3000,
-    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 2}, "faults": [{"fault": "damage_disk",
-    "after": {"did": "truncation"}, "node": "follower-1", "among_last": 2},
-    {"fault": "crash", "after": {"did": "truncation", "wait_us": 100}, "node": "follower-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
-    "after": {"did": "append", "from_ms": 2}, "node": "follower-1", "among_last": 13},
-    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1", "among_last": 19},
-    {"fault": "crash", "at_ms": 100, "node": "follower-1", "restart_after_ms": 0,
-    "kills": true}]})");
-}
-
-TEST_CASE("rare runs: a fetch counts that leaves in the turn of a reconnect") {
-  passes(R"(
-    {"about": "x", "seed": 10, "network": {"delay": {"min": 200, "max": 6000},
-    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 3}, "faults": [{"fault": "slow_disk", "at_ms": 20,
-    "node": "leader", "for_ms": 50, "by_us": 316825}, {"fault": "damage_disk", "at_ms": 0,
-    "node": "leader"}, {"fault": "crash", "at_ms": 40, "node": "leader",
-    "restart_after_ms": 0, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: damage to the note of a snapshot that was installed during a repair") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 20, "cluster": {"election": "adopt",
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 119}, "network": {"delay": 200, "split_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": {"min": 30, "max": 6000,
-    "distribution": "long_tail"}, "page_sectors": 1}, "workload": {"writes": 3,
-    "value_bytes": 78, "think_us": 10000, "cas_percent": 30}, "faults": [{"fault": "crash",
-    "after": {"did": "install"}, "node": "node-3", "restart_after_ms": 0, "kills": true},
-    {"fault": "damage_disk", "after": {"did": "snapshot", "from_ms": 200}, "node": "node-2",
-    "among_last": 2}, {"fault": "crash", "after": {"did": "snapshot", "from_ms": 200},
-    "node": "node-2", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
-    "after": {"node": "node-2", "did": "snapshot"}, "node": "node-2", "among_last": 1},
-    {"fault": "crash", "after": {"node": "node-2", "did": "snapshot", "from_ms": 167,
-    "wait_us": 50}, "node": "node-2", "restart_after_ms": 0, "kills": true}]})");
 }
 
 TEST_CASE("rare runs: chunks that a backed-up leader drops are asked for at a heartbeat") {
@@ -376,19 +172,6 @@ TEST_CASE("rare runs: a refused snapshot may leave a repair to note") {
     "for_ms": 1000, "by_us": 269062}]})");
 }
 
-TEST_CASE("rare runs: a run waits for the followers of a leader that was damaged") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 17, "cluster": {"election": "adopt"},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": 100, "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000,
-    "max": 200000}}, "workload": {"writes": 1}, "faults": [{"fault": "crash",
-    "after": {"did": "truncation"}, "node": "node-3", "restart_after_ms": 0, "kills": true},
-    {"fault": "disk_full", "after": {"did": "commit"}, "node": "actor", "for_ms": 50},
-    {"fault": "damage_disk", "after": {"node": "node-1", "did": "ack"}, "node": "node-1",
-    "how": "last_record"}, {"fault": "crash", "after": {"node": "node-1", "did": "ack"},
-    "node": "node-1", "restart_after_ms": 0, "kills": true}], "recover_within_ms": 1000})");
-}
-
 TEST_CASE("rare runs: a late hello from before the founding leaves the present connection alone") {
   passes(R"(
     {"about": "x", "profile": "replicated_log", "cluster": {"nodes": 2, "election": "adopt",
@@ -399,60 +182,12 @@ TEST_CASE("rare runs: a late hello from before the founding leaves the present c
     "for_ms": 20}]})");
 }
 
-TEST_CASE("rare runs: a foreign folder's hello leaves the member's last connection alone") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 5,
-    "election_timeout_ms": {"min": 100, "max": 700}, "eager_percent": 100,
-    "snapshot_bytes": 402, "peer_silence_ms": 2515, "has_identity": true},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 5,
-    "writes": 24, "value_bytes": 20, "think_us": 50000, "reads_percent": 60},
-    "faults": [{"fault": "delay", "after": {"did": "start", "from_ms": 1}, "node": "actor",
-    "for_ms": 500, "by_us": 491265}, {"fault": "delay", "after": {"did": "truncation",
-    "wait_us": 500}, "node": "actor", "for_ms": 500, "by_us": 191926}, {"fault": "delay",
-    "at_ms": 500, "node": "node-5", "for_ms": 1, "by_us": 1, "peer": "node-1"},
-    {"fault": "partition", "at_ms": 400, "node": "node-1", "for_ms": 1}, {"fault": "partition",
-    "after": {"did": "truncation"}, "node": "actor", "for_ms": 10}, {"fault": "partition",
-    "at_ms": 700, "node": "node-1", "for_ms": 1, "peer": "node-4"}, {"fault": "crash",
-    "after": {"did": "append", "from_ms": 382}, "node": "actor", "restart_after_ms": 0},
-    {"fault": "crash", "at_ms": 380, "node": "node-1", "restart_after_ms": 0},
-    {"fault": "damage_disk", "after": {"did": "election"}, "node": "node-3", "among_last": 5},
-    {"fault": "crash", "after": {"did": "election", "from_ms": 200}, "node": "node-3",
-    "restart_after_ms": 0, "kills": true}, {"fault": "power_cut", "after": {"did": "election",
-    "from_ms": 200}, "node": "actor", "for_ms": 9}, {"fault": "crash", "at_ms": 400,
-    "node": "node-4", "restart_after_ms": 0, "kills": true}, {"fault": "foreign_folder",
-    "after": {"did": "transfer"}, "node": "actor", "for_ms": 1}, {"fault": "crash",
-    "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
-}
-
 TEST_CASE("rare runs: a fixed leader offers no snapshot after a mismatch at the base of its log") {
   passes(R"(
     {"about": "x", "cluster": {"followers": 1, "first_lsn": 65523}, "workload": {"writes": 1},
     "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
     "disk": {"sync": 100}, "faults": [{"fault": "disk_full", "node": "follower-1", "for_ms": 2,
     "room_bytes": 77}]})");
-}
-
-TEST_CASE("rare runs: a new leader may wait for ever if its only follower has lost its disk") {
-  passes(R"(
-    {"about": "x", "cluster": {"followers": 1}, "workload": {"writes": 1},
-    "faults": [{"fault": "wipe_disk", "node": "follower-1"},
-    {"fault": "crash", "node": "follower-1", "restart_after_ms": 0, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: an emptied leader finds the origin of a write that one follower alone has") {
-  passes(R"(
-    {"seed": 777013569, "cluster": {"followers": 3}, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 3000}, "page_sectors": 1}, "workload": {"writes": 1,
-    "key_bytes": {"min": 0, "max": 150}, "records_percent": 80, "think_us": 699,
-    "reads_percent": 20, "deletes_percent": 10}, "faults": [{"fault": "cut", "at_us": 2920,
-    "node": "follower-1", "peer": "leader"}, {"fault": "cut", "at_us": 2377, "node": "leader",
-    "peer": "follower-2"}, {"fault": "crash", "after": {"did": "start", "from_ms": 13},
-    "node": "follower-3", "restart_after_ms": 36, "kills": true}, {"fault": "wipe_disk",
-    "at_us": 12266, "node": "leader"}, {"fault": "crash", "at_us": 12266, "node": "leader",
-    "restart_after_ms": 5, "kills": true}]})");
 }
 
 TEST_CASE("rare runs: an empty follower that reconnects is no second member") {
@@ -467,21 +202,6 @@ TEST_CASE("rare runs: an empty follower that reconnects is no second member") {
     "for_ms": 258}]})");
 }
 
-TEST_CASE("rare runs: damage becomes a lost tail when a failed sync loses the records after it") {
-  passes(R"(
-    {"seed": 41230018575, "cluster": {"followers": 1, "gathers_percent": 100},
-    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1}, "workload": {"clients": 2,
-    "keys": 4, "writes": 7, "value_bytes": 146, "key_bytes": {"min": 0, "max": 150},
-    "varied_lengths_percent": 50, "records_percent": 80, "think_us": 200, "reads_percent": 20,
-    "deletes_percent": 10, "pipeline": 2, "pipelined_percent": 30},
-    "faults": [{"fault": "fail_sync", "at_us": 28671, "node": "follower-1",
-    "restart_after_ms": 9}, {"fault": "damage_disk", "at_us": 24559, "node": "follower-1",
-    "among_last": 3, "how": "zeros"}, {"fault": "crash", "at_us": 24559, "node": "follower-1",
-    "restart_after_ms": 73, "kills": true}]})");
-}
-
 TEST_CASE("rare runs: a stop does not repeat a sync that has failed unnoticed") {
   passes(R"(
     {"seed": 3, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
@@ -491,21 +211,6 @@ TEST_CASE("rare runs: a stop does not repeat a sync that has failed unnoticed") 
     "node": "leader", "for_ms": 24}, {"fault": "fail_sync", "at_ms": 2, "node": "leader",
     "restart_after_ms": 9}, {"fault": "stop", "at_ms": 9, "node": "leader",
     "restart_after_ms": 8}]})");
-}
-
-TEST_CASE("rare runs: a kill keeps an unsynced snapshot that follows damage") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 777053119,
-    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100,
-    "snapshot_bytes": 3813}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 8},
-    "workload": {"writes": 1, "value_bytes": 5000, "think_us": 232561, "reads_percent": 35,
-    "deletes_percent": 10, "cas_percent": 30, "asks_leader_percent": 25},
-    "faults": [{"fault": "slow_disk", "after": {"did": "commit", "from_ms": 54},
-    "node": "actor", "for_ms": 536, "by_us": 3943130}, {"fault": "damage_disk", "at_us": 288612,
-    "node": "node-1", "how": "zeros"}, {"fault": "crash", "at_us": 288612, "node": "node-1",
-    "restart_after_ms": 92, "kills": true}, {"fault": "crash", "at_us": 413769,
-    "node": "node-1", "restart_after_ms": 78, "kills": true}]})");
 }
 
 TEST_CASE("rare runs: a foreign hello comes in the turn in which that member's connection ends") {
@@ -522,32 +227,6 @@ TEST_CASE("rare runs: a foreign hello comes in the turn in which that member's c
     {"fault": "foreign_folder", "after": {"did": "append", "from_ms": 149, "wait_us": 816},
     "node": "actor", "for_ms": 726}, {"fault": "crash", "after": {"did": "append",
     "from_ms": 149, "wait_us": 816}, "node": "actor", "restart_after_ms": 1, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: acks from before an overtaken generation do not count") {
-  passes(R"(
-    {"seed": 14, "cluster": {"followers": 3, "write_timeout_ms": 60},
-    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
-    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 4, "value_bytes": 100, "key_bytes": 100, "records_percent": 80,
-    "think_us": 10000, "reads_percent": 20}, "faults": [{"fault": "delay", "at_ms": 90,
-    "node": "follower-3", "for_ms": 5, "by_us": 13684, "peer": "leader"}, {"fault": "cut",
-    "at_ms": 73, "node": "leader", "peer": "follower-3"}, {"fault": "cut", "at_ms": 80,
-    "node": "follower-1", "peer": "leader"}, {"fault": "crash", "at_ms": 30, "node": "leader",
-    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 0, "node": "follower-2",
-    "among_last": 5, "how": "zeros"}, {"fault": "crash", "at_ms": 25, "node": "follower-2",
-    "restart_after_ms": 86, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: damage after a clean stop takes back a voter's acks") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 49, "cluster": {"election": "adopt",
-    "doubt_timeout_ms": 3600000, "hides_damage": true}, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 3000}, "page_sectors": 1}, "workload": {"writes": 1},
-    "faults": [{"fault": "crash", "at_ms": 200, "node": "node-2", "restart_after_ms": 0,
-    "kills": true}, {"fault": "damage_disk", "at_ms": 100, "node": "node-3", "how": "zeros"},
-    {"fault": "stop", "at_ms": 200, "node": "node-3", "restart_after_ms": 0}]})");
 }
 
 TEST_CASE("rare runs: a snapshot that was put off waits for the next step of its node") {
@@ -568,18 +247,6 @@ TEST_CASE("rare runs: a snapshot that was put off waits for the next step of its
     "node": "node-2", "for_ms": 1744, "by_us": 192676}]})");
 }
 
-TEST_CASE("rare runs: the middle of a value is not taken for a record that lacks a sector") {
-  passes(R"(
-    {"seed": 12, "cluster": {"followers": 3}, "network": {"delay": 200, "split_percent": 0,
-    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 4, "value_bytes": 93, "key_bytes": {"min": 0, "max": 150},
-    "records_percent": 80}, "faults": [{"fault": "crash", "at_ms": 20, "node": "follower-2",
-    "restart_after_ms": 0, "survives_percent": 50, "at_next_append": true},
-    {"fault": "slow_disk", "at_ms": 1, "node": "follower-2", "for_ms": 1, "by_us": 5000},
-    {"fault": "damage_disk", "at_ms": 0, "node": "follower-2", "among_last": 7, "how": "zeros"},
-    {"fault": "crash", "at_ms": 6, "node": "follower-2", "restart_after_ms": 5, "kills": true}]})");
-}
-
 TEST_CASE("rare runs: a pre-vote omits a failed founding record, whose cut the disk refuses") {
   passes(R"(
     {"profile": "replicated_log", "seed": 270102320005670,
@@ -594,260 +261,6 @@ TEST_CASE("rare runs: a pre-vote omits a failed founding record, whose cut the d
     "after": {"did": "election"}, "node": "actor", "for_ms": 1}, {"fault": "power_cut",
     "at_ms": 200, "node": "node-3", "for_ms": 1, "peer": "node-1"}, {"fault": "churn",
     "at_ms": 300, "node": "node-2", "for_ms": 1000, "by_us": 279639}]})");
-}
-
-TEST_CASE("rare runs: a leader is killed between its new generation and storing its origin") {
-  passes(R"(
-    {"cluster": {"followers": 1}, "network": {"delay": {"min": 80, "max": 3000,
-    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 1}, "faults": [{"fault": "slow_disk", "at_us": 612,
-    "node": "follower-1", "for_ms": 1, "by_us": 50000}, {"fault": "crash",
-    "after": {"node": "leader", "did": "append", "from_ms": 1}, "node": "leader",
-    "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk", "at_ms": 0, "node": "leader"},
-    {"fault": "crash", "at_ms": 10, "node": "leader", "restart_after_ms": 0, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: damage uncovers a snapshot behind the hole of a power loss") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 12, "cluster": {"election": "adopt",
-    "eager_percent": 100, "snapshot_bytes": 224}, "network": {"delay": {"min": 50, "max": 8000},
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
-    "page_sectors": 1}, "workload": {"writes": 10, "value_bytes": 96, "reads_percent": 35,
-    "cas_percent": 30}, "faults": [{"fault": "cut", "at_ms": 300, "node": "node-1",
-    "peer": "node-2"}, {"fault": "inject_ack", "at_ms": 400, "node": "node-1", "peer": "node-3",
-    "ack": "foreign"}, {"fault": "crash", "after": {"did": "transfer", "from_ms": 463},
-    "node": "actor", "restart_after_ms": 100, "survives_percent": 83}, {"fault": "slow_disk",
-    "at_ms": 200, "node": "node-3", "for_ms": 2, "by_us": 383157}, {"fault": "damage_disk",
-    "at_ms": 600, "node": "node-3", "how": "zeros"}]})");
-}
-
-TEST_CASE("rare runs: flipped bits hide a late vote, and only old records follow it") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 3, "cluster": {"election_timeout_ms": {"min": 100,
-    "max": 150}}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "workload": {"writes": 1}, "faults": [{"fault": "crash", "at_ms": 60,
-    "node": "node-3", "restart_after_ms": 690}, {"fault": "crash", "at_ms": 150, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 300, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 450, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 600, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 750, "node": "node-2",
-    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 800, "node": "node-3",
-    "among_last": 3}, {"fault": "damage_disk", "at_ms": 800, "node": "node-3", "among_last": 3},
-    {"fault": "damage_disk", "at_ms": 800, "node": "node-3", "among_last": 3}, {"fault": "crash",
-    "after": {"node": "node-3", "did": "append", "from_ms": 762, "wait_us": 1800}, "node": "node-3",
-    "restart_after_ms": 0}], "tests_recovery": true})");
-}
-
-TEST_CASE("rare runs: a zeroed sector hides a late vote, and only an old record follows it") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 270103504030714,
-    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100,
-    "snapshot_bytes": 554, "max_sessions": 3, "max_waits": 3, "write_timeout_ms": 200,
-    "peer_silence_ms": 281, "doubt_timeout_ms": 144, "ship_bytes": 36, "gathers_percent": 100},
-    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"}, "split_percent": 0,
-    "early_error_percent": 100}, "disk": {"sync": {"min": 30, "max": 6000,
-    "distribution": "long_tail"}}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
-    "workload": {"clients": 2, "writes": 2, "value_bytes": 40, "varied_lengths_percent": 50,
-    "think_us": 215445, "deletes_percent": 10, "cas_percent": 30, "pipelined_percent": 0,
-    "asks_leader_percent": 25, "hang_up_percent": 30}, "faults": [{"fault": "partition",
-    "after": {"did": "ack", "from_ms": 69, "wait_us": 49307}, "node": "leader", "for_ms": 2491},
-    {"fault": "partition", "after": {"did": "vote", "from_ms": 262}, "node": "actor",
-    "for_ms": 2943, "direction": "to_peer"}, {"fault": "crash", "at_us": 266948, "node": "leader",
-    "restart_after_ms": 351, "survives_percent": 94, "torn": true, "at_next_append": true},
-    {"fault": "crash", "after": {"did": "commit", "from_ms": 447, "wait_us": 10919},
-    "node": "node-1", "restart_after_ms": 298}, {"fault": "crash", "after": {"did": "vote",
-    "from_ms": 478, "wait_us": 1296}, "node": "node-3", "restart_after_ms": 312, "kills": true},
-    {"fault": "pause", "after": {"did": "transfer", "from_ms": 45}, "node": "actor", "for_ms": 338},
-    {"fault": "slow_disk", "after": {"did": "vote", "from_ms": 486, "wait_us": 251},
-    "node": "leader", "for_ms": 480, "by_us": 2630494}, {"fault": "disk_full", "at_us": 29183,
-    "node": "node-3", "for_ms": 3049}, {"fault": "damage_disk", "after": {"did": "ship",
-    "from_ms": 589}, "node": "node-1"}, {"fault": "crash", "after": {"did": "ship", "from_ms": 589},
-    "node": "node-1", "restart_after_ms": 77, "kills": true}, {"fault": "damage_disk",
-    "after": {"did": "snapshot", "from_ms": 56, "wait_us": 229}, "node": "node-1",
-    "how": "zeros"}]})");
-}
-
-TEST_CASE("rare runs: a voter asks for pre-votes while the winner wants its snapshot") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 270103604007128, "cluster": {"election": "adopt",
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100, "snapshot_bytes": 211,
-    "max_sessions": 4, "write_timeout_ms": 200, "peer_silence_ms": 238, "doubt_timeout_ms": 226,
-    "ship_bytes": 62, "gathers_percent": 100}, "network": {"delay": {"min": 50, "max": 8000},
-    "early_error_percent": 25}, "disk": {"sync": {"min": 100, "max": 12000}},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 5,
-    "writes": 43, "value_bytes": 71, "think_us": 10478, "reads_percent": 35, "deletes_percent": 10,
-    "cas_percent": 30, "pipeline": 2, "asks_leader_percent": 25, "visit_every_ms": 100},
-    "faults": [{"fault": "pause", "at_us": 439532, "node": "node-2", "for_ms": 278},
-    {"fault": "damage_disk", "at_us": 645100, "node": "node-3", "how": "zeros"}, {"fault": "crash",
-    "at_us": 645100, "node": "node-3", "restart_after_ms": 71, "kills": true},
-    {"fault": "power_cut", "after": {"did": "sync", "from_ms": 558}, "node": "node-1",
-    "for_ms": 37}, {"fault": "churn", "after": {"did": "ack", "from_ms": 552}, "node": "actor",
-    "for_ms": 1463, "by_us": 31751}]})");
-}
-
-TEST_CASE("rare runs: after a short dropped head, a record in a value names a late generation") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 270103701036859, "cluster": {"nodes": 4,
-    "election": "adopt", "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 1093, "log_kept_bytes": 1647, "max_sessions": 4, "write_timeout_ms": 200,
-    "peer_silence_ms": 402, "doubt_timeout_ms": 22, "ship_bytes": 267, "gathers_percent": 100},
-    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0, "join_percent": 30,
-    "short_write_percent": 25, "early_error_percent": 25}, "disk": {"sync": 100},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
-    "value_bytes": 287, "key_bytes": {"min": 0, "max": 150}, "records_percent": 80,
-    "think_us": 99470, "reads_percent": 35, "deletes_percent": 10, "cas_percent": 30, "pipeline": 2,
-    "pipelined_percent": 25, "asks_leader_percent": 25, "stays_percent": 60},
-    "faults": [{"fault": "inject_ack", "at_us": 252620, "node": "node-2", "peer": "leader",
-    "ack": "foreign"}, {"fault": "crash", "at_us": 794275, "node": "leader", "restart_after_ms": 25,
-    "survives_percent": 70, "torn": true, "at_next_append": true}, {"fault": "crash",
-    "at_us": 785878, "node": "leader", "restart_after_ms": 25, "survives_percent": 96},
-    {"fault": "crash", "at_us": 785511, "node": "leader", "restart_after_ms": 40, "kills": true},
-    {"fault": "crash", "at_us": 400461, "node": "node-2", "restart_after_ms": 6, "kills": true},
-    {"fault": "crash", "at_us": 786235, "node": "node-1", "restart_after_ms": 2,
-    "survives_percent": 80}, {"fault": "fail_sync", "at_us": 783346, "node": "leader",
-    "restart_after_ms": 34}, {"fault": "damage_disk", "at_us": 800886, "node": "node-4"},
-    {"fault": "damage_disk", "at_us": 622137, "node": "node-4", "how": "tail"}, {"fault": "crash",
-    "at_us": 622137, "node": "node-4", "restart_after_ms": 20, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: a power loss tears a repair, within the length of a record that was cut") {
-  passes(R"(
-    {"seed": 5, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
-    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 3, "value_bytes": 1000, "records_percent": 80},
-    "faults": [{"fault": "crash", "after": {"did": "truncation"}, "node": "actor",
-    "restart_after_ms": 0, "survives_percent": 50}, {"fault": "damage_disk", "at_ms": 100,
-    "node": "leader", "how": "zeros"}, {"fault": "crash", "at_ms": 100, "node": "leader",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 0,
-    "node": "leader", "among_last": 6, "how": "last_record"}]})");
-}
-
-TEST_CASE("rare runs: a note that outlives a power loss shows that damage is not at the end") {
-  passes(R"(
-    {"seed": 13, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
-    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 3, "value_bytes": 1000}, "faults": [{"fault": "crash",
-    "after": {"did": "ship", "from_ms": 5}, "node": "actor", "restart_after_ms": 0},
-    {"fault": "damage_disk", "at_ms": 0, "node": "leader", "among_last": 5, "how": "zeros"},
-    {"fault": "crash", "at_ms": 100, "node": "leader", "restart_after_ms": 0, "kills": true},
-    {"fault": "damage_disk", "after": {"node": "leader", "did": "append", "from_ms": 5},
-    "node": "leader", "among_last": 3, "how": "zeros"}, {"fault": "power_cut",
-    "after": {"did": "append", "from_ms": 5}, "node": "leader", "for_ms": 1}]})");
-}
-
-TEST_CASE("rare runs: zeros spread from a dropped head to records that were never synced") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 16, "cluster": {"nodes": 2,
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 563}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000}},
-    "workload": {"writes": 2, "value_bytes": 200}, "faults": [{"fault": "damage_disk",
-    "at_ms": 200, "node": "node-2", "among_last": 6, "how": "tail"}, {"fault": "crash",
-    "at_ms": 300, "node": "node-2", "restart_after_ms": 0, "kills": true},
-    {"fault": "damage_disk", "after": {"did": "install"}, "node": "node-2", "among_last": 8,
-    "how": "zeros"}, {"fault": "crash", "after": {"did": "install"}, "node": "node-2",
-    "restart_after_ms": 0, "kills": true}]})");
-}
-
-TEST_CASE("rare runs: no majority loses its logs while the leader that it has replaced is paused") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 10, "cluster": {"election": "adopt",
-    "election_timeout_ms": {"min": 100, "max": 150}}, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
-    "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 200, "node": "node-1",
-    "for_ms": 200}, {"fault": "damage_disk", "after": {"did": "ship"}, "node": "node-3",
-    "how": "tail"}, {"fault": "crash", "after": {"did": "ship", "from_ms": 178},
-    "node": "node-3", "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk",
-    "after": {"node": "node-2", "did": "election"}, "node": "node-2"}, {"fault": "crash",
-    "after": {"node": "node-2", "did": "election"}, "node": "node-2", "restart_after_ms": 0,
-    "kills": true}]})");
-}
-
-TEST_CASE("rare runs: no majority loses a write that the leader before has never seen") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 1798976700024890,
-    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100},
-    "network": {"split_percent": 0, "join_percent": 0, "short_write_percent": 0,
-    "batch_us": 250}, "disk": {"sync": {"min": 100, "max": 3000}}, "workload": {"clients": 2,
-    "writes": 4, "think_us": 1000}, "faults": [{"fault": "cut", "after": {"did": "election",
-    "from_ms": 200, "wait_us": 20000}, "node": "node-2", "peer": "node-3"}, {"fault": "pause",
-    "at_ms": 310, "node": "node-2", "for_ms": 196}, {"fault": "damage_disk",
-    "after": {"node": "node-3", "did": "reply"}, "node": "node-3", "how": "zeros"},
-    {"fault": "crash", "after": {"node": "node-3", "did": "reply"}, "node": "node-3",
-    "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk", "after": {"did": "start"},
-    "node": "node-1"}, {"fault": "crash", "after": {"did": "start", "from_ms": 200},
-    "node": "node-1", "restart_after_ms": 0, "kills": true}, {"fault": "stop",
-    "after": {"did": "ack"}, "node": "actor", "restart_after_ms": 50}]})");
-}
-
-TEST_CASE("rare runs: a note outlives a power loss, and an earlier attempt has its lost chunk") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 52, "cluster": {"election_timeout_ms": {"min": 100,
-    "max": 250}, "eager_percent": 100, "snapshot_bytes": 1819, "ship_bytes": 1641},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"keys": 3, "writes": 12,
-    "value_bytes": 708, "think_us": 2000, "reads_percent": 35, "cas_percent": 30,
-    "pipeline": 10}, "faults": [{"fault": "partition", "at_ms": 300, "node": "node-3",
-    "for_ms": 1, "peer": "node-2"}, {"fault": "crash", "at_ms": 400, "node": "node-2",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 300, "node": "node-2",
-    "restart_after_ms": 0}, {"fault": "disk_full", "at_ms": 300, "node": "node-2", "for_ms": 1},
-    {"fault": "damage_disk", "after": {"did": "recovery"}, "node": "node-1", "how": "zeros"},
-    {"fault": "crash", "after": {"did": "recovery", "from_ms": 500}, "node": "node-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "after": {"did": "ack",
-    "from_ms": 200}, "node": "node-1", "among_last": 7, "how": "last_record"},
-    {"fault": "crash", "after": {"did": "ack"}, "node": "node-1", "restart_after_ms": 0,
-    "kills": true}, {"fault": "power_cut", "after": {"did": "ack", "from_ms": 200},
-    "node": "actor", "for_ms": 1}, {"fault": "power_cut", "after": {"did": "append",
-    "from_ms": 200, "wait_us": 100}, "node": "actor", "for_ms": 1}]})");
-}
-
-TEST_CASE("rare runs: damage during a repair hides how far the follower's log reached") {
-  passes(R"(
-    {"seed": 19, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100}, "workload": {"value_bytes": 50,
-    "reads_percent": 20, "pipeline": 2}, "faults": [{"fault": "damage_disk",
-    "after": {"did": "ack", "from_ms": 5}, "node": "follower-1", "how": "zeros"},
-    {"fault": "crash", "after": {"did": "ack", "from_ms": 10}, "node": "follower-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
-    "after": {"node": "follower-1", "did": "truncation"}, "node": "follower-1", "among_last": 4,
-    "how": "zeros"}, {"fault": "crash", "after": {"node": "follower-1", "did": "truncation"},
-    "node": "follower-1", "restart_after_ms": 0, "kills": true}, {"fault": "power_cut",
-    "after": {"did": "commit", "from_ms": 5}, "node": "actor", "for_ms": 5}]})");
-}
-
-TEST_CASE("rare runs: a record in a torn value ends the search before a note that was not synced") {
-  passes(R"(
-    {"seed": 18, "cluster": {"followers": 1, "quorum": "majority_of_all"},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 4, "value_bytes": 293,
-    "key_bytes": 20, "records_percent": 80}, "faults": [{"fault": "cut", "at_ms": 100,
-    "node": "follower-1", "peer": "leader"}, {"fault": "crash", "at_ms": 200, "node": "leader",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 100, "node": "leader",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 0, "node": "follower-1",
-    "restart_after_ms": 0}, {"fault": "slow_disk", "at_ms": 100, "node": "leader", "for_ms": 1,
-    "by_us": 1}, {"fault": "disk_full", "at_ms": 100, "node": "leader", "for_ms": 1},
-    {"fault": "damage_disk", "after": {"node": "leader", "did": "truncation"}, "node": "leader",
-    "among_last": 7}, {"fault": "crash", "after": {"node": "leader", "did": "truncation"},
-    "node": "leader", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
-    "after": {"did": "truncation"}, "node": "leader", "among_last": 1, "how": "last_record"},
-    {"fault": "crash", "after": {"did": "truncation"}, "node": "leader", "restart_after_ms": 0,
-    "kills": true}, {"fault": "damage_disk", "after": {"node": "leader", "did": "start"},
-    "node": "leader", "among_last": 8}, {"fault": "crash", "after": {"node": "leader",
-    "did": "start", "from_ms": 1}, "node": "leader", "restart_after_ms": 0, "kills": true},
-    {"fault": "power_cut", "after": {"did": "append", "from_ms": 5}, "node": "leader",
-    "for_ms": 1}]})");
-}
-
-TEST_CASE("rare runs: a dropped head does not count as growth once its snapshot is corrupted") {
-  passes(R"(
-    {"profile": "replicated_log", "cluster": {"snapshot_bytes": 4417}, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
-    "workload": {"writes": 1, "value_bytes": 20000}, "faults": [{"fault": "crash",
-    "after": {"did": "snapshot", "wait_us": 100}, "node": "actor", "restart_after_ms": 0,
-    "kills": true}, {"fault": "damage_disk", "after": {"did": "truncation"}, "node": "actor",
-    "among_last": 1}, {"fault": "churn", "at_ms": 100, "node": "node-1", "for_ms": 250,
-    "by_us": 138311}]})");
 }
 
 }  // namespace rare_runs_test
