@@ -43,6 +43,26 @@ TEST_CASE_FIXTURE(Shell, "plain scenarios: a dead leader's silence is the same i
   CHECK_MESSAGE(run("$Q replay --real x.json") == 0, out);
 }
 
+TEST_CASE_FIXTURE(Shell, "plain scenarios: writes that wait for a paused leader keep their order") {
+  write("x.json", R"({"workload": {"clients": 6, "writes": 48, "think_ms": {"min": 50, "max": 90}},
+                      "cluster": {"write_timeout_ms": 1000, "peer_silence_ms": 1000},
+                      "faults": [{"fault": "pause", "node": "leader", "at_ms": 300,
+                                  "for_ms": 100}]})");
+  CHECK_MESSAGE(run("$Q replay --real x.json") == 0, out);
+}
+
+TEST_CASE_FIXTURE(Shell, "plain scenarios: abandoned writes reach a resumed leader in any order") {
+  // The simulator follows the order of arrival. A real node reads client 2's new connection first.
+  write("x.json", R"({"workload": {"operations": [
+                          {"at_ms": 100, "client": 1, "key": "x", "value": "1"},
+                          {"at_ms": 400, "client": 1, "key": "x", "value": "2"},
+                          {"at_ms": 500, "client": 2, "key": "x", "value": "3"}]},
+                      "faults": [{"fault": "pause", "node": "leader", "at_ms": 300,
+                                  "for_ms": 3000}]})");
+  CHECK_MESSAGE(run("$Q replay --real --json x.json") == 4, out);
+  CHECK(out.find("in any order") != std::string::npos);
+}
+
 TEST_CASE_FIXTURE(Shell, "plain scenarios: an unmet expectation is tried with real processes") {
   write("x.json", R"({"workload": {"writes": 1}, "expect": {"ok": 1},
                       "faults": [{"fault": "stop", "node": "follower-1"}]})");

@@ -143,7 +143,7 @@ class CourseRecorder final : public ClientListener {
       course_.requests.push_back(request.asked);
       // The same order in a world where both are under way at once.
       const Lsn lsn = request.asked.lsn;
-      if (!lsn.is_none() && !leader_stands_still())
+      if (!lsn.is_none())
         course_.steps.back().before.raise(Marks::Of::appended, NodeConfig::leader().value(),
                                           lsn.value() - 1);
     }
@@ -159,12 +159,6 @@ class CourseRecorder final : public ClientListener {
             write.outcome != Outcome::error)
           return true;
     return false;
-  }
-
-  bool leader_stands_still() const {
-    return std::any_of(course_.faults.begin(), course_.faults.end(), [](const PlannedFault& f) {
-      return f.kind == FaultKind::pause && f.node == NodeConfig::leader();
-    });
   }
 
   void add_faults() {

@@ -186,4 +186,20 @@ std::string race_with_faults(const Scenario& scenario, std::uint64_t seed, const
   return {};
 }
 
+std::string race_after_pause(const Course& course, const reports::Parting& parting) {
+  const auto record = std::ranges::find(course.decided, parting.about, &Decided::about);
+  if (record == course.decided.end() || record->kind != DecidedKind::record) return {};
+  const auto resumes_then = [&](const PlannedFault& fault) {
+    return fault.kind == FaultKind::pause && fault.node == NodeConfig::leader() &&
+           fault.at + fault.lasts == record->at;
+  };
+  const auto is_rival = [&](const Decided& other) {
+    return other.at == record->at && other.words == parting.real;
+  };
+  if (std::ranges::none_of(course.faults, resumes_then) ||
+      std::ranges::none_of(course.decided, is_rival))
+    return {};
+  return "several writes wait for the paused leader, which may read their connections in any order";
+}
+
 }  // namespace quorate::sim

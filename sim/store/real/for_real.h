@@ -45,4 +45,9 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
 std::string race_with_faults(const Scenario& scenario, std::uint64_t seed, const Course& course,
                              const reports::Parting& parting);
 
+// A write whose client gives up during a pause of the leader waits in its connection, and the
+// leader then reads its connections in any order. Returns that as a reason if `parting` only
+// exchanges two records that the leader appended as it resumed, or else an empty string.
+std::string race_after_pause(const Course& course, const reports::Parting& parting);
+
 }  // namespace quorate::sim

@@ -111,8 +111,9 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
   if (!course.violated || reports::is_expectation(course.violated->check))
     compare_with_real(scenario, course, options, result);
   if (result.outcome == "differs") {
-    if (std::string race = sim::race_with_faults(scenario, seed, course, *result.parting);
-        !race.empty()) {
+    std::string race = sim::race_after_pause(course, *result.parting);
+    if (race.empty()) race = sim::race_with_faults(scenario, seed, course, *result.parting);
+    if (!race.empty()) {
       result.why_not.push_back(std::move(race));
       result.outcome = "not_for_real";
     }
