@@ -10,13 +10,15 @@ namespace quorate {
 namespace {
 
 // Records what the folder shows, before the claim and the recovery remove those traces.
-SyncMark mark_at_start(const FoundFolder& found) {
+SyncMark mark_at_start(const NodeConfig& config, const FoundFolder& found) {
   SyncMark mark = found.mark.value_or(SyncMark());
   if (!found.mark && found.had_mark) mark.loss = TailLoss::unknown;
   mark.loss = mark.judge(found.log_bytes, found.log_bytes);
   if (!found.log_bytes.is_none()) return mark;
   if (found.rejoins) mark.loss = TailLoss::certain;
-  if (!found.cluster) mark.loss = std::max(mark.loss, TailLoss::unknown);
+  // A fixed leader must not trust its new origin after a crash during its restore.
+  const bool replaces_origin = config.is_leader() && origin_of(found.cluster.value_or(0)) != 0;
+  if (!found.cluster || replaces_origin) mark.loss = std::max(mark.loss, TailLoss::unknown);
   return mark;
 }
 
@@ -35,7 +37,7 @@ Start plan_start(NodeConfig config, const FoundFolder& found, std::uint64_t rand
     config.cluster = with_new_origin(config.cluster, random);
   if (config.identity_seed == 0) config.identity_seed = random;
   if (config.election_seed == 0) config.election_seed = mix(random);
-  return {config, mark_at_start(found)};
+  return {config, mark_at_start(config, found)};
 }
 
 }  // namespace quorate

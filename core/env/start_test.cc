@@ -29,6 +29,14 @@ TEST_CASE("start: an empty folder may be a lost disk, also after a crash at the 
   CHECK(loss_of({ByteCount(), first.mark, first.config.cluster}) == TailLoss::unknown);
 }
 
+TEST_CASE("start: a fixed leader with an empty log can't tell what it has lost") {
+  const FoundFolder found{ByteCount(), SyncMark(), plan_start({}, {}, 1).config.cluster};
+  CHECK(loss_of(found) == TailLoss::unknown);
+  NodeConfig follower;
+  follower.id = NodeId(2);
+  CHECK(plan_start(follower, found, 1).mark.loss == TailLoss::possible);
+}
+
 TEST_CASE("start: --rejoin matters only without a log") {
   CHECK(loss_of({.rejoins = true}) == TailLoss::certain);
   CHECK(loss_of({.log_bytes = kSize, .mark = SyncMark{kSize}, .cluster = 1, .rejoins = true}) ==
