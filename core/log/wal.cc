@@ -193,12 +193,17 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
     return follows || damaged_before;
   }
   if (record.op == Op::cut) {
+    // Whoever cut below an earlier snapshot could not read it: a power loss has since brought back
+    // a dropped head. Only a log that begins at LSN 1 can do without that snapshot.
+    const bool is_below_snapshot = offset >= snapshot_.note_end && record.lsn < snapshot().lsn;
     // Behind damage a cut heals if what it kept is what we have: then whatever was lost is history.
     if (record.lsn > last_lsn() || record.lsn < base() ||
+        (is_below_snapshot && !base().is_none()) ||
         generation_at(record.lsn).value() != record.sequence) {
       replay_behind_damage(record);
       return false;
     }
+    if (is_below_snapshot) snapshot_ = {};
     index_.cut(record.lsn);
     if (record.key.size() == sizeof(std::uint32_t))
       live_in(record.generation, NodeId(load_le<std::uint32_t>(as_bytes(record.key).data())));

@@ -426,6 +426,23 @@ TEST_CASE("wal snapshot: a cut into what it stands for, is a broken invariant") 
   CHECK(tell(write(wal, "<3 d")) == "2 | c d | 3");
 }
 
+TEST_CASE("wal snapshot: one that a power loss brings back never lies beyond the log's end") {
+  for (const auto& [older, told] :
+       {std::pair{"s3/0", "0 | a b | until 4"}, std::pair{"s3/1", "1 | b c d | 3 | until 4"}}) {
+    Wal wal = log_of("a b c "s + older + " d s4/4");
+    Bytes file = bytes_of(wal);
+    wal.drop_head();
+    const auto dropped = static_cast<std::ptrdiff_t>(wal.begin().value());
+    file[wal.begin().value()] ^= 1;  // the newer snapshot's first chunk
+    WalRecovery found;
+    Wal repaired = Wal::recover(Bytes(file.begin() + dropped, file.end()), found, wal.begin());
+    repaired.cut(Lsn(), Lsn(4));
+    write(repaired, "a b c").cut(Lsn(2), Lsn(4));
+    append_bytes(file, repaired.bytes(wal.end(), repaired.end()));
+    CHECK(tell(Wal::recover(file, found)) == told);
+  }
+}
+
 // A file whose first `dropped` bytes turn into zeros after `reads` reads, as when its running
 // member drops them.
 struct ShrinkingFile final : StoredLog {
