@@ -101,13 +101,20 @@ void DiskLog::take(std::uint32_t index) {
       restore_until_ = std::max(restore_until_, entry.record.lsn);
       entry.record.chain = last().is_none() ? entry.content : record(last()).chain;  // joins none
       break;
-    case Op::generation: break;
+    case Op::generation:
+      // A damaged node notes how far its log reached. That stands until a cut follows, even if a
+      // power loss brings back a dropped head, and so makes the log before the note whole.
+      if (broken_ || entry.record.lsn <= last()) break;
+      broken_ = true;
+      restore_until_ = std::max(restore_until_, entry.record.lsn);
+      break;
     case Op::cut:
-      if (!keeps_ours(entry.record)) {
+      if (!keeps_ours(entry.record) || (cuts_below_snapshot(index) && !base().is_none())) {
         broken_ = true;
         restore_until_ = std::max({restore_until_, last(), entry.record.lsn});
         break;
       }
+      if (cuts_below_snapshot(index)) in_force_ = 0;
       log_.resize(entry.record.lsn.value() - base().value());
       broken_ = false;
       durable_lsn_ = std::min(durable_lsn_, last());
@@ -130,6 +137,11 @@ bool DiskLog::keeps_ours(const DiskRecord& cut) const {
   if (cut.lsn > last() || cut.lsn < base()) return false;
   const Generation kept = record(cut.lsn).generation;
   return kept.value() == cut.sequence;
+}
+
+// Such a cut was written while that snapshot lay in a dropped head.
+bool DiskLog::cuts_below_snapshot(std::uint32_t index) const {
+  return entries_[index].record.lsn < snapshot() && index > in_force().index;
 }
 
 void DiskLog::rebuild() {
@@ -241,6 +253,7 @@ void DiskLog::crashed(ByteSpan file, ByteCount durable) {
   for (auto gone = entries_.end() - hole; gone > 0; --gone) drop_last();
   size_ = ByteCount(file.size());
   durable_bytes_ = durable;
+  replace_lost_chunks(file);  // Some of a dropped head may be back.
   rebuild();
   read_partial(file);
 }
@@ -271,7 +284,7 @@ void DiskLog::revive_remains(ByteSpan file) {
 
 void DiskLog::damaged(ByteSpan file) {
   size_ = ByteCount(file.size());
-  durable_bytes_ = std::min(durable_bytes_, size_);
+  const ByteCount was_durable = std::exchange(durable_bytes_, std::min(durable_bytes_, size_));
   dropped_ = std::min(dropped_, size_);
   for (Entry& entry : entries_) {
     entry.is_damaged = entry.end() > size_ || !sound(file, entry);
@@ -281,13 +294,9 @@ void DiskLog::damaged(ByteSpan file) {
   // The search may also lead into the remains of a power loss.
   has_lost_framing_ |= ends_with_damage() && whole_end() < size_;
   if (ends_with_damage()) revive_remains(file);
-  while (ends_with_damage()) lose_last();
-  // An earlier attempt at the same snapshot may have left a copy of a damaged chunk.
-  for (Note& note : notes_) {
-    if (is_usable(note)) continue;
-    read_chunks(file, 0, note.index);
-    if (partial_ == note.id && partial_bytes_.size() == note.id.size) note.chunks = partial_chunks_;
-  }
+  // Records that were never durable are no lost tail: a power loss could have taken them, too.
+  while (ends_with_damage()) whole_end() > was_durable ? drop_last() : lose_last();
+  replace_lost_chunks(file);
   rebuild();
   if (has_lost_framing_) hidden_up_to_ = std::max(hidden_up_to_, restore_until_);
   if (hides_late_vote()) lost_up_to_ = lost_up_to_.value_or(Lsn());
@@ -319,6 +328,15 @@ void DiskLog::forget_chunks(std::uint64_t from) {
 // them.
 void DiskLog::read_partial(ByteSpan file) {
   read_chunks(file, in_force_ == 0 ? 0 : in_force().index, entries_.size());
+}
+
+// An earlier attempt at the same snapshot may have left a copy of a damaged chunk.
+void DiskLog::replace_lost_chunks(ByteSpan file) {
+  for (Note& note : notes_) {
+    if (is_usable(note) || is_lost(entries_[note.index])) continue;
+    read_chunks(file, 0, note.index);
+    if (partial_ == note.id && partial_bytes_.size() == note.id.size) note.chunks = partial_chunks_;
+  }
 }
 
 void DiskLog::read_chunks(ByteSpan file, std::uint32_t first, std::size_t end) {

@@ -201,6 +201,7 @@ class DiskLog {
   void revive_remains(ByteSpan file);
   void forget_chunks(std::uint64_t from);
   void read_partial(ByteSpan file);
+  void replace_lost_chunks(ByteSpan file);  // read_partial() must follow
   void read_chunks(ByteSpan file, std::uint32_t first, std::size_t end);  // of these entries
   void read_chunk(std::uint32_t index);
   void read_note(std::uint32_t index);
@@ -213,6 +214,7 @@ class DiskLog {
   // the first entry that follows it.
   std::uint32_t begin_behind_snapshot();
   bool keeps_ours(const DiskRecord& cut) const;
+  bool cuts_below_snapshot(std::uint32_t index) const;
   void rebuild();
   void advance_durable();
 

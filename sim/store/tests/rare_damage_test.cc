@@ -589,4 +589,86 @@ TEST_CASE("rare damage: a dropped head does not count as growth once its snapsho
     "by_us": 138311}]})");
 }
 
+TEST_CASE("rare damage: a dropped head returns with a snapshot that the repair has cut below") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 1246, "cluster": {"election_timeout_ms": {"min": 100,
+    "max": 250}, "snapshot_bytes": 1830, "log_kept_bytes": 1939, "ship_bytes": 285},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "workload": {"writes": 8, "value_bytes": 355, "key_bytes": 100,
+    "records_percent": 80, "think_us": 50000, "deletes_percent": 10, "pipeline": 2},
+    "faults": [{"fault": "crash", "after": {"did": "install"}, "node": "actor",
+    "restart_after_ms": 0}, {"fault": "disk_full", "after": {"did": "ship", "from_ms": 200},
+    "node": "actor", "for_ms": 100}, {"fault": "damage_disk", "after": {"did": "snapshot",
+    "from_ms": 200}, "node": "actor", "among_last": 5}, {"fault": "crash",
+    "after": {"did": "snapshot", "from_ms": 320, "wait_us": 100}, "node": "actor",
+    "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare damage: a leader that has lost its log unnoticed is killed during its restore") {
+  passes(R"(
+    {"seed": 24, "cluster": {"followers": 3, "doubt_timeout_ms": 3600000, "hides_damage": true},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 3000}}, "workload": {"writes": 1},
+    "faults": [{"fault": "crash", "after": {"did": "append", "from_ms": 7}, "node": "actor",
+    "restart_after_ms": 0, "kills": true}, {"fault": "crash", "at_ms": 0, "node": "follower-1",
+    "restart_after_ms": 5}, {"fault": "crash", "after": {"did": "ack"}, "node": "actor",
+    "restart_after_ms": 0}, {"fault": "damage_disk", "after": {"did": "start"}, "node": "leader",
+    "among_last": 4, "how": "tail"}, {"fault": "power_cut", "after": {"did": "append",
+    "from_ms": 2, "wait_us": 1000}, "node": "actor", "for_ms": 1}, {"fault": "power_cut",
+    "after": {"did": "append", "from_ms": 5}, "node": "follower-1", "for_ms": 1}]})");
+}
+
+TEST_CASE("rare damage: a dropped head returns with a copy of a corrupted chunk") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 5, "cluster": {"election_timeout_ms": {"min": 100,
+    "max": 250}, "snapshot_bytes": 222, "ship_bytes": 151}, "network": {"delay": 200,
+    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 40000}},
+    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 6,
+    "writes": 16, "repeats_percent": 60, "think_us": 3356, "reads_percent": 35, "pipeline": 2,
+    "pipelined_percent": 60}, "faults": [{"fault": "crash", "after": {"did": "ship",
+    "from_ms": 500}, "node": "actor", "restart_after_ms": 0, "kills": true}, {"fault": "crash",
+    "after": {"did": "election", "from_ms": 500}, "node": "actor", "restart_after_ms": 0,
+    "kills": true}, {"fault": "crash", "at_ms": 600, "node": "node-3", "restart_after_ms": 0,
+    "kills": true}, {"fault": "crash", "after": {"did": "install"}, "node": "actor",
+    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 380, "node": "node-3",
+    "restart_after_ms": 0, "survives_percent": 50}, {"fault": "crash",
+    "after": {"did": "transfer"}, "node": "node-1", "restart_after_ms": 0, "kills": true},
+    {"fault": "crash", "at_ms": 900, "node": "node-3", "restart_after_ms": 0},
+    {"fault": "slow_disk", "after": {"did": "reply"}, "node": "node-3", "for_ms": 1, "by_us": 1},
+    {"fault": "slow_disk", "after": {"did": "election"}, "node": "node-3", "for_ms": 1,
+    "by_us": 1}, {"fault": "disk_full", "after": {"did": "transfer"}, "node": "node-3",
+    "for_ms": 1}, {"fault": "damage_disk", "after": {"node": "node-3", "did": "start",
+    "from_ms": 1}, "node": "node-3", "among_last": 6}]})");
+}
+
+TEST_CASE("rare damage: zeros change only a record that was never synced") {
+  passes(R"(
+    {"seed": 6, "cluster": {"followers": 1, "first_lsn": 65535}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
+    "workload": {"writes": 1, "value_bytes": 78}, "faults": [{"fault": "crash", "at_ms": 100,
+    "node": "leader", "restart_after_ms": 0}, {"fault": "damage_disk", "after": {"node": "leader",
+    "did": "ship", "from_ms": 2}, "node": "leader", "among_last": 3, "how": "zeros"},
+    {"fault": "crash", "after": {"node": "leader", "did": "ship", "from_ms": 2}, "node": "leader",
+    "restart_after_ms": 0, "kills": true}, {"fault": "crash", "after": {"node": "leader",
+    "did": "commit"}, "node": "leader", "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare damage: a dropped head returns, but its node has noted a longer log") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 731, "cluster": {"election_timeout_ms": {"min": 100,
+    "max": 250}, "eager_percent": 100, "snapshot_bytes": 261, "ship_bytes": 70},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "workload": {"writes": 11, "pipeline": 9, "pipelined_percent": 60,
+    "stays_percent": 50}, "faults": [{"fault": "delay", "after": {"did": "reply"},
+    "node": "node-1", "for_ms": 1, "by_us": 1, "peer": "node-2"}, {"fault": "partition",
+    "after": {"did": "reply"}, "node": "actor", "for_ms": 200, "direction": "to_peer"},
+    {"fault": "damage_disk", "after": {"node": "node-2", "did": "ack"}, "node": "node-2"},
+    {"fault": "crash", "after": {"node": "node-2", "did": "ack"}, "node": "node-2",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "after": {"node": "node-3",
+    "did": "start"}, "node": "node-3", "among_last": 10}, {"fault": "crash",
+    "after": {"node": "node-3", "did": "start", "from_ms": 1}, "node": "node-3",
+    "restart_after_ms": 0, "kills": true}, {"fault": "power_cut", "after": {"did": "append",
+    "from_ms": 337}, "node": "actor", "for_ms": 1}]})");
+}
+
 }  // namespace rare_damage_test
