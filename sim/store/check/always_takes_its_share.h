@@ -47,6 +47,7 @@ class AlwaysTakesItsShare : public Diagnostic {
       may_be_held_up_ |= client;
   }
   void on(const event::RequestLogged& logged) const {
+    if (logged.line.node.is_none()) return;  // A restarted leader has fetched it from a follower.
     const Exchange& write = logged.exchange;
     if (write.reached_at == now() || (may_be_held_up_ >> write.request->client & 1) != 0) return;
     if (evidence().backlog.since(write.settled_before) < cluster_config().max_waits / 2)

@@ -263,4 +263,16 @@ TEST_CASE("rare runs: a pre-vote omits a failed founding record, whose cut the d
     "at_ms": 300, "node": "node-2", "for_ms": 1000, "by_us": 279639}]})");
 }
 
+TEST_CASE("rare runs: a restarted leader fetches a write whose client is still waiting") {
+  passes(R"(
+    {"seed": 1798994896052236, "cluster": {"doubt_timeout_ms": 3600000, "hides_damage": true},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "workload": {"clients": 2,
+    "writes": 3}, "faults": [{"fault": "hold", "at_ms": 100, "node": "leader", "by_us": 1,
+    "peer": "follower-2"}, {"fault": "hold", "after": {"did": "ack"}, "node": "actor",
+    "by_us": 1}, {"fault": "fail_sync", "after": {"did": "commit"}, "node": "follower-1",
+    "restart_after_ms": 0}, {"fault": "power_cut", "after": {"did": "ack", "from_ms": 5},
+    "node": "actor", "for_ms": 1}]})");
+}
+
 }  // namespace rare_runs_test
