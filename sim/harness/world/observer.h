@@ -31,6 +31,8 @@ class Observer {
   virtual void cut(NodeId /*node*/, ByteCount /*size*/) {}
   // The node's file is durable up to there.
   virtual void durable(NodeId /*node*/, ByteCount /*up_to*/) {}
+  // The node was paused at the last durable(), and is about to be told of that sync.
+  virtual void learns_of_sync(NodeId /*node*/) {}
   // Before that place its file can't be read any more; after a crash it may be an earlier one.
   virtual void dropped(NodeId /*node*/, ByteCount /*before*/) {}
   // The node is gone. This is left of its file, which is durable up to there.

@@ -339,6 +339,7 @@ Happening World::sync_done(const Event& event, Observer& observer) {
                      succeeded ? of_success : of_failure);
     return {};
   }
+  if (event.side == of_success) observer.learns_of_sync(id);
   return take_turn(id, observer, 0,
                    [succeeded](Server& server, Env& env) { server.synced(env, succeeded); });
 }

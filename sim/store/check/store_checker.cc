@@ -132,9 +132,14 @@ void StoreChecker::became_durable(NodeId node, Lsn before) {
   if (!evidence_.is(kElectedLeader)) return;
   const DiskLog& log = evidence_.logs[node];
   evidence_.ever_durable[node] = std::max(evidence_.ever_durable[node], log.durable_lsn());
+  // A node that resumes may vote without these records, before it learns of their sync.
+  const Node* running = running_node(*evidence_.world, node);
+  if (running != nullptr && evidence_.now() < evidence_.world->paused_until(node)) {
+    evidence_.unaware_after[node] = evidence_.unaware_after[node].value_or(before);
+    return;
+  }
   // Within a gathered turn it may have left the generation before its file says so. It will never
   // acknowledge these records then, and may have voted without them.
-  const Node* running = running_node(*evidence_.world, node);
   if (running != nullptr && running->log().generation() > log.generation())
     return tell(event::BecameDurable{node, false});
   // Likewise if it may have forgotten a later generation.
@@ -143,6 +148,11 @@ void StoreChecker::became_durable(NodeId node, Lsn before) {
     return tell(event::BecameDurable{node, false});
   }
   tell(event::BecameDurable{node, !evidence_.ledger.durable(node, log, before)});
+}
+
+void StoreChecker::learns_of_sync(NodeId node) {
+  if (const std::optional<Lsn> before = std::exchange(evidence_.unaware_after[node], {}))
+    became_durable(node, *before);
 }
 
 void StoreChecker::count_late(NodeId node) {
@@ -165,6 +175,7 @@ void StoreChecker::crashed(NodeId node, ByteSpan file, ByteCount durable) {
 }
 
 void StoreChecker::halted(NodeId node) {
+  learns_of_sync(node);  // Its next start finds those records.
   evidence_.starting |= bit(node);
   evidence_.restarted |= bit(node);
   for (ClientLine& line : evidence_.lines)

@@ -49,6 +49,7 @@ class StoreChecker final : public Checker, public StoreObserver {
   void cut(NodeId node, ByteCount size) override;
   void dropped(NodeId node, ByteCount before) override;
   void durable(NodeId node, ByteCount up_to) override;
+  void learns_of_sync(NodeId node) override;
   void crashed(NodeId node, ByteSpan file, ByteCount durable) override;
   void damaged(NodeId node, ByteSpan file) override;
   void started(NodeId node) override;

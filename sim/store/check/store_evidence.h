@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,8 @@ struct RunTotals {
   Lsn ok_lsn;  // the greatest LSN that a fixed leader has OK'd
   std::uint64_t ok_chain = 0;
   PerPeer<Lsn> ever_durable{};
+  // Set while a node has yet to learn of a sync: its durable LSN before that sync.
+  PerPeer<std::optional<Lsn>> unaware_after{};
   NodeSet starting = 0;          // nodes that are down, or still reading their logs
   NodeSet restarted = 0;         // nodes that were down since they last entered a generation
   NodeSet has_chunks = 0;        // nodes that wrote a chunk of a snapshot

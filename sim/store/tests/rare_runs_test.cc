@@ -275,4 +275,19 @@ TEST_CASE("rare runs: a restarted leader fetches a write whose client is still w
     "node": "actor", "for_ms": 1}]})");
 }
 
+TEST_CASE("rare runs: a resumed node votes before it learns of a sync during its pause") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 1798995565437,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100,
+    "gathers_percent": 100}, "network": {"delay": {"min": 80, "max": 3000,
+    "distribution": "long_tail"}, "split_percent": 0}, "disk": {"sync": {"min": 100,
+    "max": 3000}}, "workload": {"writes": 1}, "faults": [{"fault": "cut", "after": {"did": "ack"},
+    "node": "actor"}, {"fault": "crash", "after": {"did": "ack", "from_ms": 132}, "node": "actor",
+    "restart_after_ms": 0, "kills": true}, {"fault": "crash", "at_ms": 200, "node": "node-3",
+    "restart_after_ms": 0, "kills": true}, {"fault": "pause", "after": {"did": "commit"},
+    "node": "actor", "for_ms": 2}, {"fault": "pause", "after": {"did": "ship", "wait_us": 1000},
+    "node": "actor", "for_ms": 158}, {"fault": "stop", "at_ms": 0, "node": "node-2",
+    "restart_after_ms": 1}]})");
+}
+
 }  // namespace rare_runs_test
