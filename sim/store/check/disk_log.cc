@@ -191,6 +191,10 @@ void DiskLog::durable(ByteCount up_to) {
 
 void DiskLog::cut_file(ByteCount size) {
   const bool is_loss = is_damaged_at(size);
+  // If damage has left only a dropped head, the cut may take votes that have been sent.
+  for (const Entry& entry : entries_)
+    if (entry.op == Op::generation && entry.begin < dropped_ && entry.end() > size)
+      lost_votes_.push_back(entry.record);
   size_ = std::min(size_, size);
   dropped_ = std::min(dropped_, size_);
   durable_bytes_ = std::min(durable_bytes_, size_);

@@ -671,4 +671,15 @@ TEST_CASE("rare damage: a dropped head returns, but its node has noted a longer 
     "from_ms": 337}, "node": "actor", "for_ms": 1}]})");
 }
 
+TEST_CASE("rare damage: a vote counts after its voter has cut the dropped head that held it") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 374, "cluster": {"election_timeout_ms": {"min": 100,
+    "max": 250}, "eager_percent": 100, "snapshot_bytes": 202, "gathers_percent": 100},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "workload": {"writes": 1}, "faults": [{"fault": "pause",
+    "after": {"did": "sync"}, "node": "actor", "for_ms": 389}, {"fault": "damage_disk",
+    "at_ms": 400, "node": "node-3", "how": "tail"}, {"fault": "crash", "at_ms": 400,
+    "node": "node-3", "restart_after_ms": 0, "kills": true}]})");
+}
+
 }  // namespace rare_damage_test
