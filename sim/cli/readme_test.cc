@@ -527,7 +527,7 @@ TEST_CASE("the page on changing the code names each folder") {
 
 TEST_CASE("the two commands of README.md are within its first 30 lines") {
   const Lines lines = lines_of(text_of(kRoot / "README.md"));
-  CHECK(std::ranges::find(lines, "meson test -C build '*'") - lines.begin() < 30);
+  CHECK(std::ranges::find(lines, "meson test -C build quorate:") - lines.begin() < 30);
 }
 
 }  // namespace readme_test
