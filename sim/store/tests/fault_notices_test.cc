@@ -94,6 +94,19 @@ TEST_CASE("fault notices: damage needs a restart, and a record to damage") {
   CHECK(causes_of(fault(R"("fail_read")", 40) + restart).empty());
 }
 
+TEST_CASE("fault notices: a majority keeps its logs only while a replaced leader runs (X10)") {
+  // node-1 leads first.
+  const std::string wipes = R"({"profile": "replicated_log", "tests_recovery": true,
+      "cluster": {"election_timeout_ms": 100, "stands_after_ms": [100, 150, 3000]}, "faults": [
+      {"fault": "wipe_disk", "at_ms": 900, "node": "node-2"},
+      {"fault": "wipe_disk", "at_ms": 900, "node": "node-3"},
+      {"fault": "crash", "at_ms": 900, "node": "node-2", "restart_after_ms": 10},
+      {"fault": "crash", "at_ms": 900, "node": "node-3", "restart_after_ms": 10},)";
+  const std::string pause = R"("pause", "for_ms": 800)";
+  CHECK(causes_in(wipes + fault(pause, 300, "node-1") + "]}") == "over_budget ");
+  CHECK(causes_in(wipes + fault(pause, 890, "node-1") + "]}").empty());
+}
+
 TEST_CASE("fault notices: a link, a connection or an event may not exist") {
   CHECK(causes_of(fault(R"("cut", "peer": "follower-2")", 19, "follower-1")) == "no_link ");
   CHECK(causes_of(fault(R"("cut")", 0)) == "no_connection ");
