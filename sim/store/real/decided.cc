@@ -16,6 +16,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr std::size_t kMostShown = 60;  // bytes of a text
+constexpr const char* kNothing = "nothing";
 
 // A text in quotes; of a long one the beginning, its size and its CRC.
 std::string shown(std::string_view text) {
@@ -192,9 +193,13 @@ std::string words_of(const Request& request, const Answer& answer) {
   return words_of(answer.reply->kind, answer.reply->text, answer.reply->integer);
 }
 
+std::string words_about(const std::vector<Decided>& world, const std::string& about) {
+  const auto found = std::ranges::find(world, about, &Decided::about);
+  return found == world.end() ? kNothing : found->words;
+}
+
 std::optional<reports::Parting> first_difference(const std::vector<Decided>& simulated,
                                                  const std::vector<Decided>& real) {
-  constexpr const char* kNothing = "nothing";
   std::map<std::string, const Decided*> in_real;
   for (const Decided& decided : real) in_real[decided.about] = &decided;
   std::optional<reports::Parting> first;

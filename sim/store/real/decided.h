@@ -108,6 +108,9 @@ inline constexpr const char* kRefused = "an error: nothing has happened";
 // a machine without power leaves them open.
 inline constexpr const char* kLost = "nothing: the leader did not reply";
 
+// What a world has decided about that, in the words of a Parting.
+std::string words_about(const std::vector<Decided>& world, const std::string& about);
+
 // The first, in the order of the simulated world (what is in the real one alone comes in its own),
 // of what the two did not decide alike. None: they agree. A simulated run ends as soon as the logs
 // are equal, so it may lack the ack of a record that a follower has; that is no difference.

@@ -1,6 +1,7 @@
 #include "sim/store/real/for_real.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "sim/harness/scenario/scenario_names.h"
 #include "sim/harness/world/node_names.h"
@@ -68,6 +69,25 @@ std::string when_of(const PlannedFault& fault, Profile profile) {
     return "after a node's " + std::string(to_text(fault.after->did));
   return "after " + node_name(fault.after->node, profile) +
          "'s LSN=" + std::to_string(fault.after->lsn.value());
+}
+
+enum class Edge : std::uint8_t { beginning, end };
+
+// Moves that edge of each fault that lasts long enough, and keeps its other edge.
+Scenario with_moved_faults(Scenario scenario, Edge edge, std::int64_t shift_ms) {
+  drop_expectations(scenario);
+  const std::int64_t distance = std::abs(shift_ms);
+  for (FaultEntry& fault : scenario.faults) {
+    std::int64_t& lasts = fault.restart_after_ms ? *fault.restart_after_ms : fault.for_ms;
+    if (lasts <= distance) continue;
+    if (edge == Edge::end) {
+      lasts += shift_ms;
+    } else if (!fault.after && fault.at_ms > distance) {
+      fault.at_ms += shift_ms;
+      lasts -= shift_ms;
+    }
+  }
+  return scenario;
 }
 
 }  // namespace
@@ -164,25 +184,20 @@ std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_
   return reasons;
 }
 
-std::string race_with_faults(const Scenario& scenario, std::uint64_t seed, const Course& course,
+std::string race_with_faults(const Scenario& scenario, std::uint64_t seed,
                              const reports::Parting& parting) {
   constexpr std::int64_t kStepMs = 5;
-  for (std::int64_t ms = kStepMs; ms <= kLeastDeadlineMs; ms += kStepMs)
-    for (const std::int64_t shift : {-ms, ms}) {
-      Scenario other = scenario;
-      drop_expectations(other);
-      for (FaultEntry& fault : other.faults) {
-        if (fault.for_ms > ms) fault.for_ms += shift;
-        if (fault.restart_after_ms > ms) *fault.restart_after_ms += shift;
+  for (const Edge edge : {Edge::end, Edge::beginning})
+    for (std::int64_t ms = kStepMs; ms <= kLeastDeadlineMs; ms += kStepMs)
+      for (const std::int64_t shift : {-ms, ms}) {
+        const Course played = course_of(with_moved_faults(scenario, edge, shift), seed);
+        if (!played.violated && words_about(played.decided, parting.about) == parting.real)
+          return "its result depends on timing that a real machine can't reproduce: when the "
+                 "faults " +
+                 std::string(edge == Edge::end ? "end " : "begin ") + std::to_string(ms) +
+                 (shift < 0 ? " ms earlier" : " ms later") +
+                 ", the simulator gets the real result, too";
       }
-      const Course played = course_of(other, seed);
-      const auto part = first_difference(course.decided, played.decided);
-      if (!played.violated && part && part->about == parting.about && part->real == parting.real)
-        return "its result depends on timing that a real machine can't reproduce: when the faults "
-               "end " +
-               std::to_string(ms) + (shift < 0 ? " ms earlier" : " ms later") +
-               ", the simulator gets the real result, too";
-    }
   return {};
 }
 

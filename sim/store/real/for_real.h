@@ -39,10 +39,10 @@ std::string told_of(const PlannedFault& fault, Profile profile = Profile::ack_qu
 std::vector<std::string> why_not_for_real(const Scenario& scenario, std::uint64_t seed,
                                           const Course& course);
 
-// Real timers drift, so one may fire on the other side of a fault's end. Returns that as a reason
-// if the simulator has the same `parting` when the faults end a little earlier or later, or else an
-// empty string.
-std::string race_with_faults(const Scenario& scenario, std::uint64_t seed, const Course& course,
+// Real timers drift, so one that a fault has started may fire on the other side of the fault's end,
+// or of a request's deadline. Returns that as a reason if the simulator has the real side of
+// `parting` when the faults end or begin a little earlier or later, or else an empty string.
+std::string race_with_faults(const Scenario& scenario, std::uint64_t seed,
                              const reports::Parting& parting);
 
 // A write whose client gives up during a pause of the leader waits in its connection, and the

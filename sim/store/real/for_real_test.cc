@@ -235,4 +235,26 @@ TEST_CASE("for real: clients with several requests under way, are the simulator'
   CHECK(says(why_not(scenario), "pipeline several requests"));
 }
 
+TEST_CASE("for real: a follower's drifting redials may race the deadline of a write") {
+  // What real processes gave. In the simulator, the follower connects a few ms before the deadline.
+  const reports::Parting timeout{"answer", R"(what client 1 was told, request 2 (set "k0"))", "OK",
+                                 "TIMEOUT (an error)"};
+  const auto race = [&timeout](const std::string& workload) {
+    const Scenario scenario = read_scenario_text(
+        R"({"cluster": {"followers": 1}, "workload": )" + workload + R"(, "faults": [
+            {"fault": "black_hole", "at_ms": 1000, "for_ms": 5010, "node": "leader"}]})",
+        "x.json");
+    return race_with_faults(scenario, 1, timeout);
+  };
+  const auto second_write_at = [](int ms) {
+    return R"({"operations": [{"at_ms": 20, "key": "k0", "value": "1"},
+               {"key": "k0", "value": "2", "at_ms": )" +
+           std::to_string(ms) + "}]}";
+  };
+  // The checks add a write as the fault ends, and another one if that fails.
+  CHECK(says(race(R"({"writes": 1})"), "when the faults end"));
+  CHECK(says(race(second_write_at(6020)), "when the faults begin"));
+  CHECK(race(second_write_at(6150)) == "");
+}
+
 }  // namespace for_real_test

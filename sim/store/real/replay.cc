@@ -112,7 +112,7 @@ reports::RealReplayResult replay_for_real(const sim::Scenario& scenario, std::ui
     compare_with_real(scenario, course, options, result);
   if (result.outcome == "differs") {
     std::string race = sim::race_after_pause(course, *result.parting);
-    if (race.empty()) race = sim::race_with_faults(scenario, seed, course, *result.parting);
+    if (race.empty()) race = sim::race_with_faults(scenario, seed, *result.parting);
     if (!race.empty()) {
       result.why_not.push_back(std::move(race));
       result.outcome = "not_for_real";
