@@ -257,4 +257,21 @@ TEST_CASE("for real: a follower's drifting redials may race the deadline of a wr
   CHECK(race(second_write_at(6150)) == "");
 }
 
+TEST_CASE("for real: a resumed leader may exchange the writes that waited for it, and no others") {
+  const Scenario scenario = read_scenario_text(R"({"workload": {"operations": [
+      {"at_ms": 100, "client": 1, "key": "x", "value": "1"},
+      {"at_ms": 400, "client": 1, "key": "x", "value": "2"},
+      {"at_ms": 500, "client": 2, "key": "x", "value": "3"}]},
+      "faults": [{"fault": "pause", "node": "leader", "at_ms": 300, "for_ms": 3000}]})",
+                                               "x.json");
+  const Course course = course_of(scenario, 1);
+  const auto race = [&course](const std::string& lsn, const std::string& real_value) {
+    return race_after_pause(course, {"record", "the record LSN=" + lsn + " of leader", "",
+                                     R"(set "x" to ")" + real_value + '"'});
+  };
+  CHECK(says(race("2", "3"), "in any order"));
+  CHECK(race("2", "1") == "");
+  CHECK(race("1", "2") == "");
+}
+
 }  // namespace for_real_test
