@@ -76,7 +76,8 @@ TEST_CASE("explore: a mistake, breaks with as few faults as it can, once written
   for (const Case& tried : cases) {
     CAPTURE(tried.name);
     const Mistake& wrong = mistake(tried.name);
-    if (kInstrumented && (tried.faults == 2 || wrong.profile != Profile::ack_quorum)) continue;
+    const bool is_slow = tried.faults == 2 || wrong.profile != Profile::ack_quorum;
+    if (is_slow && (kInstrumented || !is_thorough())) continue;
     Scenario scenario = two_writes(wrong.profile);
     ExploreOptions options = with(1);
     if (tried.faults == 2) {
