@@ -278,8 +278,8 @@ TEST_CASE("a kept failure of commit e8e1cd2 still fails untouched, and is mended
   CHECK(has(night.out, "fixed  kept/failure.json  found at e8e1cd2 by an earlier quorate\n"));
 }
 
-TEST_CASE("a failure that 0.7.0 or 0.8.0 has saved still fails, and is known without a warning") {
-  for (const std::string release : {"0.7.0", "0.8.0"}) {
+TEST_CASE("a failure that 0.7.0 to 0.9.0 have saved still fails, and is known without a warning") {
+  for (const std::string release : {"0.7.0", "0.8.0", "0.9.0"}) {
     CAPTURE(release);
     Night night;
     night.run("mkdir kept; cp '" QUORATE_SOURCE_ROOT "/sim/cli/released/" + release +

@@ -156,6 +156,16 @@ TEST_CASE_FIXTURE(Slots, "results: the files of commit 7e7124b keep their verdic
             "--failures known_match") == 0);
 }
 
+TEST_CASE_FIXTURE(Slots, "results: the files of commit 0acfa81 keep their verdicts") {
+  REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT
+              "/sim/cli/released/0.9.0/.' .") == 0);
+  CHECK((run("$Q merge results/*") == 1 && says("14 of 20 runs")));
+  build();
+  const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";
+  CHECK(run(sweep + " --failures known --deny known_covers_more") == 0);
+  CHECK((run(sweep + " --failures fixed") == 1 && says("failing again")));
+}
+
 TEST_CASE_FIXTURE(Programs, "results: a sweep that can't start leaves no earlier pass behind") {
   write("system.json", R"({"nodes": 1, "run": "sleep 99", )" + kKnocks + '}');
   REQUIRE(run("cp /bin/true program") == 0);
