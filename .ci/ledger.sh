@@ -2,14 +2,31 @@
 # Runs the parts of a long job, so that it can stop at any time and continue later.
 #
 # The ledger has a line for each part that has ended. Tabs separate its fields: the outcome, the
-# revision, the part's name, when it ended, and its real and CPU seconds.
+# revision, the part's name, when it ended, its real and CPU seconds, and a hash of its inputs.
+# A pass stays valid while that hash is the same.
 # shellcheck source=.ci/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 ledger=$out/nightly.tsv
 touch "$ledger"
-passes_since=  # a date: earlier passes do not count
-stopped=75     # the exit code if the time is up
+stopped=75  # the exit code if the time is up
+
+# Resets what the next parts depend on. A job may then narrow or widen these:
+depend_on_everything() {
+  files=(.)                    # pathspecs of git; .ci and .github never match
+  scripts=(.ci/common.sh)      # of CI; those that a part names are added
+  programs=("${packages[@]}")  # Debian's packages, whose versions count
+  needs=()                     # functions that must have run, such as a build
+  passes_since=                # a date: earlier passes do not count
+}
+depend_on_everything
+
+# The files count as they are now, when the builds read them, and not as they are hours later.
+index=$PWD/$log/inputs.index
+rm -f "$index"
+git ls-files -z --cached --others --exclude-standard |
+  GIT_INDEX_FILE=$index git update-index --add --remove --info-only -z --stdin
+hashes_of_files() { GIT_INDEX_FILE=$index git ls-files --stage -- "$@"; }
 
 # Prints the commit, and a hash of what is not committed.
 current_revision() {
@@ -23,10 +40,35 @@ current_revision() {
 }
 revision=$(current_revision)
 
-# has_passed NAME
+# code_of WORD...: prints the functions that these words name, and all that those name in turn.
+code_of() {
+  local names code='' previous=none
+  while [[ $code != "$previous" ]]; do
+    previous=$code
+    mapfile -t names < <(grep -owFf <(compgen -A function) <<<"$* $code" | sort -u)
+    ((${#names[@]} == 0)) || code=$(declare -f "${names[@]}")
+  done
+  echo "$code"
+}
+
+# inputs_of COMMAND...: prints the hash of all that may change the outcome of a part. Of the job
+# itself, only the functions that the part calls count.
+inputs_of() {
+  local code named
+  code=$(code_of "${needs[@]}" "$@")
+  mapfile -t named < <(grep -oE '\.ci/[a-z0-9_.]+' <<<"$* $code")
+  {
+    echo "$* $code"
+    hashes_of_files "${scripts[@]}" "${named[@]}"
+    hashes_of_files "${files[@]}" ':!.ci' ':!.github'
+    dpkg-query --show "${programs[@]}" 2>/dev/null || true
+  } | sha256sum | cut -c -16
+}
+
+# has_passed NAME INPUTS
 has_passed() {
-  awk -F '\t' -v revision="$revision" -v name="$1" -v since="$passes_since" '
-    $2 "" == revision && $3 == name { is_fine = $1 == "passed" && $4 >= since }
+  awk -F '\t' -v name="$1" -v inputs="$2" -v since="$passes_since" '
+    $3 == name && $7 "" == inputs { is_fine = $1 == "passed" && $4 >= since }
     END { exit !is_fine }' "$ledger"
 }
 
@@ -58,13 +100,12 @@ stoppable() {
   count
 }
 
-# part NAME COMMAND...: runs it, unless it has passed at this revision. First it runs each function
-# in `needs`, such as a build, unless an earlier part has needed that too.
-needs=()
+# part NAME COMMAND...: runs it, unless it has passed with the same inputs. First it runs each
+# function in `needs`, unless an earlier part has needed that too.
 declare -A outcome_of_need
 part() {
   local need
-  if has_passed "$1"; then
+  if has_passed "$1" "$(inputs_of "${@:2}")"; then
     echo "$1 (passed earlier)"
     outcome=passed
     count
@@ -89,8 +130,8 @@ part() {
 record() {
   local start=$SECONDS
   stoppable "$@"
-  printf '%s\t%s\t%s\t%(%FT%T)T\t%s\t%s\n' "$outcome" "$revision" "$1" -1 \
-    "$((SECONDS - start))" "$cpu_seconds" >>"$ledger"
+  printf '%s\t%s\t%s\t%(%FT%T)T\t%s\t%s\t%s\n' "$outcome" "$revision" "$1" -1 \
+    "$((SECONDS - start))" "$cpu_seconds" "$(inputs_of "${@:2}")" >>"$ledger"
 }
 
 # Prints the CPU time of this revision's parts, summed by their first word.

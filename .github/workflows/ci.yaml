@@ -1,5 +1,5 @@
-# Runs .ci/run on each push. For a tag, it then builds the Debian package and the static program.
-# Each night it runs .ci/nightly.
+# Runs .ci/run on each push. For a tag, it then publishes the Debian package and the static
+# program as a release. Each night it runs .ci/nightly.
 # This file passes actionlint, but has not been run on GitHub.
 name: ci
 on:
@@ -39,13 +39,13 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
-      - name: Fetch the list of what has passed at this commit
+      - name: Fetch the list of what has passed
         uses: actions/cache/restore@v5
         id: ledger
         with:
           path: build-ci/nightly.tsv
-          key: nightly-${{ github.sha }}-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: nightly-${{ github.sha }}-
+          key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: nightly-
       - name: Run tonight's checks
         run: |
           git config --system --add safe.directory "$PWD"
@@ -76,6 +76,8 @@ jobs:
         run: |
           git config --system --add safe.directory "$PWD"
           meson setup build
+          grep -qF "version: '${GITHUB_REF_NAME#v}'" meson.build ||
+            { echo "The tag $GITHUB_REF_NAME is not the version in meson.build."; exit 1; }
           meson compile -C build deb
           install -D -m 644 -t dist build/quorate_*.deb
       - name: Build the static program
@@ -86,3 +88,20 @@ jobs:
           tar -czf dist/quorate-static-x86_64.tar.gz LICENSE -C build/sim/cli quorate
       - uses: actions/upload-artifact@v7
         with: {name: packages, path: dist, if-no-files-found: error}
+
+  # The only job that may write, and it runs none of the project's code.
+  publish:
+    needs: package
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions: {contents: write}
+    steps:
+      - uses: actions/download-artifact@v8
+        with: {name: packages}
+      - name: Publish the release
+        env: {GH_TOKEN: "${{ github.token }}", GH_REPO: "${{ github.repository }}"}
+        run: |
+          sha256sum quorate* >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" quorate* SHA256SUMS --verify-tag \
+            --title "quorate ${GITHUB_REF_NAME#v}" \
+            --notes 'The manual says what has changed, on its page "Upgrading".'
