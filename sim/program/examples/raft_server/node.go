@@ -119,6 +119,11 @@ func (n *node) step(from string, message pb.Message) {
 	case message.Type == pb.MsgReadIndex && !n.isMember():
 		// A removed leader would answer without a quorum if only one voter is left.
 	default:
+		// After a transfer, this version of Raft campaigns even if its own removal is committed but
+		// not yet applied. It would crash when it wins (etcd's issue 12133).
+		if message.Type == pb.MsgTimeoutNow {
+			n.advance()
+		}
 		n.transport.addresses[message.From] = from // it may be newer than our list of members
 		_ = n.raft.Step(message)                   // Raft tolerates the loss of any message
 	}
