@@ -33,8 +33,10 @@ jobs:
     container: {image: "debian:12", options: --privileged --init}
     timeout-minutes: 330
     steps:
-      - name: Install git, without which the checkout has no history
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      # The cache finds an entry only with the compression that saved it, and .ci/nightly installs
+      # zstd.
+      - name: Install git for the checkout's history, and zstd for the cache
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git zstd
       - uses: actions/checkout@v6
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@v2
