@@ -40,15 +40,18 @@ jobs:
       matrix:
         shard: ${{ fromJSON(github.event_name == 'schedule' && '[1, 2, 3, 4]' || '[1]') }}
     steps:
+      - name: Install git for the checkout, and what quorate needs
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git binutils libarchive13 \
+            libdeflate0 libnettle8 libdw1
+          git config --system --add safe.directory "$PWD"
       - uses: actions/checkout@v6
+        with: {persist-credentials: false}
       - uses: actions/cache/restore@v5
         with: {path: .quorate, key: "quorate-${{ vars.QUORATE_COMMIT }}", fail-on-cache-miss: true}
       - name: Prepare
-        run: |
-          apt-get update
-          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 \
-            libnettle8 libdw1
-          sh -ec "$PREPARE"
+        run: sh -ec "$PREPARE"
       - name: Sweep
         env: {SHARD: "${{ matrix.shard }}/${{ strategy.job-total }}"}
         # The number of the workflow's run gives new seeds each night, and the same to all shards.
@@ -67,17 +70,20 @@ jobs:
     container: debian:12
     permissions: {actions: read, contents: read, security-events: write}
     steps:
+      - name: Install git for the checkout, and what quorate needs
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git binutils libarchive13 \
+            libdeflate0 libnettle8 libdw1
+          git config --system --add safe.directory "$PWD"
       - uses: actions/checkout@v6
+        with: {persist-credentials: false}
       - uses: actions/cache/restore@v5
         with: {path: .quorate, key: "quorate-${{ vars.QUORATE_COMMIT }}", fail-on-cache-miss: true}
       - uses: actions/download-artifact@v8
         with: {pattern: shard-*, path: results}
       - name: Prepare
-        run: |
-          apt-get update
-          apt-get install -y --no-install-recommends binutils libarchive13 libdeflate0 \
-            libnettle8 libdw1
-          sh -ec "$PREPARE"
+        run: sh -ec "$PREPARE"
       - name: Merge
         run: |
           .quorate/quorate merge results --system system.json --failures failures \
