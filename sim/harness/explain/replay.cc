@@ -46,6 +46,7 @@ endings::Finding reported(endings::Finding finding) {
   finding.frames.resize(std::min(finding.frames.size(), kCrashFrames));
   finding.secret_message = finding.former_sentence = "";
   finding.former_signature.reset();
+  finding.frames_with_handlers.clear();
   return finding;
 }
 

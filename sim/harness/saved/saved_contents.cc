@@ -96,8 +96,16 @@ void set_run(FailureFile& file, const reports::KeptFailure& kept,
   file.version = result.version;
 }
 
+// A file covers a crash in another function only if it names the handler of that panic.
+bool names_handler_of(const FailureFile& file, const FailureFile& met) {
+  return !file.functions.empty() && !met.functions.empty() &&
+         endings::compare({.functions = {file.functions.front()}},
+                          {.functions = {met.functions.front()}}) > Likeness::moved;
+}
+
 // Gives a known file, whose own run passes, the group that its failure has in `met`.
 void regroup(FailureFile& file, const reports::KeptFailure& kept, FailureFile met) {
+  if (names_handler_of(file, met)) return;
   if (!met.role.empty()) met.former_place = kept.former_place;
   if (met.signature && met.signature->line == 0) {
     if (kept.is_released && file.signature && file.signature->functions.empty()) return;

@@ -10,7 +10,6 @@
 #include "sim/harness/search/failure_signature.h"
 #include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/found_scenario.h"
-#include "sim/harness/search/released_signature.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/shrink_failures.h"
 #include "sim/support/json/json_text.h"
@@ -151,7 +150,7 @@ class KeptRuns {
     // A known file stays with its rules, since the present ones may give it a wider group.
     sought_.record.is_released = kept_.is_released = kept_.is_released && file_.is_known;
     Signature signature =
-        (kept_.is_released ? released_signature_of : signature_of)(failure, scenario);
+        file_.is_known ? record().name_for(failure, scenario) : signature_of(failure, scenario);
     const std::string place = place_text(signature);
     // A known file keeps its wording, so that a sweep can tell if another message replaces it.
     if (file_.is_known && kept_.signature && signature.line == 0) {

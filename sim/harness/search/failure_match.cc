@@ -53,6 +53,7 @@ bool FailureMatch::fits(const Violated& failure, const Scenario& scenario) const
          pattern_->is_in(as_released(failure).sentence) ||
          pattern_->is_in(place_text(released_signature_of(failure, scenario))) ||
          pattern_->is_in(released_place(failure, scenario)) || fits_stack(finding.frames) ||
+         fits_stack(finding.frames_with_handlers) ||
          std::ranges::any_of(failure.waiting_stacks, [&](const std::vector<CodeAddress>& stack) {
            return fits_stack(endings::symbolize(stack));
          });

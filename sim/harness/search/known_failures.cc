@@ -63,9 +63,8 @@ bool KnownFailures::has(const std::string& check, const std::string& place) cons
 bool KnownFailures::has_group_of(const Violated& failure, const Scenario& scenario) const {
   return std::ranges::any_of(records_, [&](const auto& entry) {
     const RecordedFailure& record = entry.first;
-    const auto by_its_rules = record.is_released ? released_signature_of : signature_of;
     return record.signature && !record.match &&
-           is_same_group(compare(*record.signature, by_its_rules(failure, scenario)));
+           is_same_group(compare(*record.signature, record.name_for(failure, scenario)));
   });
 }
 

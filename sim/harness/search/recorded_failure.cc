@@ -11,6 +11,19 @@ namespace quorate::sim {
 
 namespace {
 
+// `seen` is the failure's signature. If the record names the handlers of a panic, so does the
+// result.
+Signature at_recorded_frames(const RecordedFailure& record, const Violated& failure, Signature seen,
+                             const Scenario& scenario) {
+  if (!record.signature || failure.finding.frames_with_handlers.empty()) return seen;
+  Signature whole = signature_of(with_handlers(failure), scenario);
+  const auto likeness = [&record](const Signature& one) {
+    return endings::compare({.functions = record.signature->functions},
+                            {.functions = one.functions});
+  };
+  return likeness(whole) < likeness(seen) ? whole : seen;
+}
+
 // A file that has got a signature still covers its old group, but no crash in another function.
 bool is_in_old_group(const RecordedFailure& record, const Violated& failure, const Signature& seen,
                      const Scenario& scenario) {
@@ -56,6 +69,11 @@ int rank_of(Likeness likeness) {
 
 }  // namespace
 
+Signature RecordedFailure::name_for(const Violated& failure, const Scenario& scenario) const {
+  if (is_released) return released_signature_of(failure, scenario);
+  return at_recorded_frames(*this, failure, signature_of(failure, scenario), scenario);
+}
+
 std::optional<Violated> RecordedFailure::find_in(const Violated& violated,
                                                  const Scenario& scenario) const {
   if (violated.check != check) return {};
@@ -64,7 +82,7 @@ std::optional<Violated> RecordedFailure::find_in(const Violated& violated,
   std::optional<Violated> best;
   std::pair<int, std::int64_t> best_rank;  // and the distance of the lines
   for (Violated& one : failures_in(violated)) {
-    const Signature seen = signature_of(one, scenario);
+    const Signature seen = at_recorded_frames(*this, one, signature_of(one, scenario), scenario);
     const Likeness likeness = likeness_of(*this, one, seen, scenario);
     const std::pair rank{rank_of(likeness), std::abs(seen.line - line)};
     if (likeness > Likeness::moved || (best && rank >= best_rank)) continue;
@@ -78,9 +96,10 @@ bool RecordedFailure::covers(const Violated& failure, const Signature& seen,
                              const Scenario& scenario) const {
   if (failure.check != check) return false;
   if (!match && !signature) return released.covers(failure, scenario);
-  const Likeness likeness = likeness_of(*this, failure, seen, scenario);
+  const Signature named = at_recorded_frames(*this, failure, seen, scenario);
+  const Likeness likeness = likeness_of(*this, failure, named, scenario);
   if (likeness != Likeness::moved) return is_same_group(likeness);
-  return !is_current || is_in_old_group(*this, failure, seen, scenario);
+  return !is_current || is_in_old_group(*this, failure, named, scenario);
 }
 
 bool RecordedFailure::is_twin_of(const RecordedFailure& other) const {

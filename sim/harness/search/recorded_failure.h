@@ -26,6 +26,8 @@ struct RecordedFailure {
   bool is_current = false;   // the failure was seen in this build, so its code has not moved
   bool is_released = false;  // `signature` follows the rules of released_signature.h
 
+  // Returns the signature of `failure` under the rules by which this record was named.
+  Signature name_for(const Violated& failure, const Scenario& scenario) const;
   // Returns the failure among failures_in(violated) that is the recorded one, if any.
   std::optional<Violated> find_in(const Violated& violated, const Scenario& scenario) const;
   // Returns whether a sweep counts `failure`, whose signature is `seen`, as the recorded one.

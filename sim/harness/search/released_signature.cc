@@ -1,6 +1,9 @@
 #include "sim/harness/search/released_signature.h"
 
 #include <string_view>
+#include <utility>
+
+#include "sim/support/endings/groups.h"
 
 namespace quorate::sim {
 
@@ -21,7 +24,19 @@ bool had_waits(const Violated& failure) {
 
 }  // namespace
 
+Violated with_handlers(Violated failure) {
+  endings::Finding& finding = failure.finding;
+  if (finding.frames_with_handlers.empty()) return failure;
+  finding.frames = std::exchange(finding.frames_with_handlers, {});
+  if (finding.signature.functions.empty()) return failure;
+  const Signature whole = endings::signature_of_stack({}, finding.frames);
+  finding.signature.file = whole.file;
+  finding.signature.functions = whole.functions;
+  return failure;
+}
+
 Violated as_released(Violated failure) {
+  failure = with_handlers(std::move(failure));
   Signature& signature = failure.finding.signature;
   if (!had_waits(failure)) {
     signature.waiting.clear();

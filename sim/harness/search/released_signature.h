@@ -1,12 +1,16 @@
-// Failures as release 0.7.0 named them, so that its known files cover exactly what they did then.
-// These rules are frozen.
+// Failures as earlier releases named them, so that their known files cover exactly what they did
+// then. These rules are frozen.
 #pragma once
 
 #include "sim/harness/search/failure_signature.h"
 
 namespace quorate::sim {
 
-// Returns the failure with the sentence, anomaly and waits that it had in that release.
+// Returns the failure with the stack and functions that it had up to release 0.9.0, where a panic
+// of Go began with its handlers.
+Violated with_handlers(Violated failure);
+
+// Returns the failure with the sentence, anomaly, stack and waits that it had in release 0.7.0.
 Violated as_released(Violated failure);
 
 Signature released_signature_of(const Violated& failure, const Scenario& scenario);

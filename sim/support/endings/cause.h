@@ -37,6 +37,8 @@ struct Cause {
   std::vector<CodeAddress> frames = {};  // the printed stack, innermost frame first
   std::string origin = {};  // for chained exceptions: the type of the first, if it differs
   bool is_hang = false;     // the runtime has ended a deadlock, or a test that takes too long
+  // The number of innermost `frames` that were called while a panic of Go unwound the others.
+  std::size_t handler_frames = 0;
 
   // These four are set for failed checks and assertions.
   std::string source = {};   // "src/log.cc:12"; a failed check's headline begins with it

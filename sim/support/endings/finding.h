@@ -50,6 +50,9 @@ struct Finding {
   // 0.6.0 saved.
   std::optional<Signature> former_signature = {};
   std::string former_sentence = {};
+  // For a panic of Go whose `frames` omit its handlers: the whole stack, by which saved files of
+  // release 0.9.0 and earlier name it.
+  Frames frames_with_handlers = {};
 };
 
 }  // namespace quorate::sim::endings

@@ -76,6 +76,17 @@ Signature signature_of_cause(const Cause& cause, const Frames& frames) {
   return signature;
 }
 
+// Many bugs share one handler, so the stack begins at the place that the headline is about.
+void set_printed_frames(const Cause& cause, Finding& finding) {
+  finding.frames = symbolize(cause.frames);
+  if (cause.handler_frames == 0) return;
+  Frames first =
+      symbolize({cause.frames.begin() + static_cast<std::ptrdiff_t>(cause.handler_frames),
+                 cause.frames.end()});
+  if (!own_frames(first).empty())
+    finding.frames_with_handlers = std::exchange(finding.frames, std::move(first));
+}
+
 std::string way_of(Termination end) {
   return end.signal != 0 ? ::strsignal(end.signal) : "exit code " + std::to_string(end.exit_code);
 }
@@ -145,7 +156,7 @@ Finding finding_of_end(const LastWords& words, Termination end,
     finding.message += ": " + words.quote;
 
   if (cause != nullptr && !cause->frames.empty()) {
-    finding.frames = symbolize(cause->frames);
+    set_printed_frames(*cause, finding);
   } else if (end.signal != 0) {
     finding.frames = symbolize(stack, memo);
     finding.is_native_crash = !stack.empty();

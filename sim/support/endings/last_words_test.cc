@@ -28,6 +28,29 @@ const std::string kTraceback =
     "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nKeyError: 'k'\n";
 const std::string kException = "java.io.EOFException\n\tat A.f(A.java:1)\n";
 
+TEST_CASE("last words: a panic of Go is grouped by its first place, not by its handlers") {
+  const auto call = [](const std::string& function) { return function + "()\n\t/a.go:4 +0x1\n"; };
+  const std::string running = "\n\ngoroutine 1 [running]:\n",
+                    panic = "panic({0x48b160, 0x4ba188})\n\t/go/src/runtime/panic.go:884 +0x212\n",
+                    handler = call("main.rethrow") + call("main.loop.func1") + panic,
+                    first = call("main.vote") + call("main.loop") + call("main.main");
+  for (const std::string& beginning : {
+           "panic: no term [recovered]\n\tpanic: no term" + running,    // Go 1.19
+           "panic: no term [recovered, repanicked]" + running,          // Go 1.26
+           "panic: no term [recovered, repanicked]" + running + panic,  // with GOTRACEBACK=system
+           "panic: no term [recovered]\n\tpanic: in loop: no term" + running + handler,
+           "panic: no term\n\tpanic: a deferred call fails, too" + running,
+           "panic: no term" + running + call("runtime/debug.Stack"),
+       })
+    CHECK_MESSAGE(group(beginning + handler + first, {.exit_code = 2}) ==
+                      "panic, in main.vote, called by main.loop",
+                  beginning);
+  // This error is the handler's own.
+  CHECK(group("fatal error: sync: unlock of unlocked mutex" + running + handler + first,
+              {.exit_code = 2})
+            .ends_with("in main.rethrow, called by main.loop.func1"));
+}
+
 TEST_CASE("last words: a signal outranks any text that does not explain it") {
   for (const std::string& text : {std::string("net.c:40: ERROR: refused\n"), kPanic, kTraceback,
                                   std::string("panic: runtime error: nil\n"),

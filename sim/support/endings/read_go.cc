@@ -32,6 +32,19 @@ std::vector<CodeAddress> go_frames(const Output& output, std::size_t at) {
   return frames;
 }
 
+// Returns how many of go_frames() precede the first panic, which is the last to be printed. That
+// holds in all versions of Go, while the marks after the message ("[recovered]") vary.
+std::size_t handler_frames(const Output& output, std::size_t at) {
+  std::size_t frames = 0, handlers = 0;
+  for (; output[at + 1].starts_with('\t'); at += 2) {
+    if (output[at].starts_with("panic("))
+      handlers = frames;
+    else
+      ++frames;
+  }
+  return handlers;
+}
+
 std::size_t end_of_dump(const Output& output, std::size_t at) {
   while (at < output.size() && (output[at].empty() || is_goroutine(output[at]) ||
                                 output[at].starts_with('\t') || output[at + 1].starts_with('\t')))
@@ -171,6 +184,7 @@ void read_go_panics(const Output& output, Causes& found) {
       continue;
     if (is_goroutine(output[stack])) {
       panic.frames = go_frames(output, stack + 1);
+      if (line.starts_with("panic: ")) panic.handler_frames = handler_frames(output, stack + 1);
       panic.end = end_of_dump(output, stack);
       panic.certainty = std::min(certainty_of_panic(output, panic),
                                  column > 0 ? Certainty::likely : Certainty::certain);
