@@ -99,6 +99,7 @@ void KeptWrites::ended(const Request& request, const Answer& answer, Time at) {
                .operations = {write.number, request.number},
                .at = at,
                .missed_value = write.value};
+    history.add_write_to_other_key(request.number, answer.value(), damage_);
   } else if (key.must_have_value()) {
     key.reads = {request.number, at, key.reads.have_found || key.was_written(answer.value())};
   }

@@ -135,7 +135,9 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
             when(spans_[anomaly.found].began_at);
     add_once(finding.operations, anomaly.found);
   }
-  if (anomaly.found == linear::kNone && *read.seen() != linear::kNull) text += damage_to(read);
+  if (anomaly.found == linear::kNone && *read.seen() != linear::kNull &&
+      !add_write_to_other_key(anomaly.read, values_.text(*read.seen() - kFirstValue), finding))
+    text += damage_to(read);
   if (anomaly.newer == linear::kNone) return;
   const linear::Operation& newer = history_.operations[anomaly.newer];
   // If a read has seen the value, its write is the last such one that began before that read ended.
@@ -157,6 +159,23 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
   if (newer.value != linear::kNull && anomaly.kind != RegisterAnomaly::Kind::came_back)
     finding.missed_value = values_.text(newer.value - kFirstValue);
   finding.is_loss = !finding.missed_value.empty() && anomaly.may_be_lost;
+}
+
+bool RegisterHistory::add_write_to_other_key(linear::OpId read, std::string_view value,
+                                             Finding& finding) const {
+  for (auto op = static_cast<linear::OpId>(spans_.size()); op-- > 0;) {
+    const linear::Operation& write = history_.operations[op];
+    if (write.kind == OperationKind::get || is_update(write.kind) || write.value == linear::kNull ||
+        write.key == history_.operations[read].key || spans_[op].began_at > spans_[read].ended_at ||
+        values_.text(write.value - kFirstValue) != value)
+      continue;
+    finding.sentence += "; that is the value of client " + std::to_string(spans_[op].client + 1) +
+                        "'s write to another key, " + excerpt(keys_.text(write.key)) + ", at " +
+                        reports::virtual_time(spans_[op].began_at.us());
+    add_once(finding.operations, op);
+    return true;
+  }
+  return false;
 }
 
 // Empty unless the excerpt of the value that was read looks like that of a written one.

@@ -41,6 +41,10 @@ class RegisterHistory {
   const TextNumbers& keys() const { return keys_; }
   // Returns whether `read` returned a value written only by its own client, after the read began.
   bool found_own_later(const Request& read) const;
+  // `finding` is about a read that has found `value`, which nobody wrote to its key. If that value
+  // was written to another key, adds the write to the sentence and the operations, and returns
+  // true.
+  bool add_write_to_other_key(linear::OpId read, std::string_view value, Finding& finding) const;
   bool has_updates() const { return has_updates_; }
   Finding check() const;
 

@@ -161,6 +161,15 @@ TEST_CASE("register_history: a write that comes back, was refused, or was never 
             .sentence.ends_with("differs from the written value at byte 99 of 101"));
 }
 
+TEST_CASE("register_history: a value of another key comes with its write") {
+  const workload::Finding crossed = Told().set(2, "a").get(1, "a", "other").history.check();
+  CHECK(crossed.name == "a value that nobody wrote");
+  CHECK(crossed.sentence.ends_with("client 2's write to another key, k, at 1.000 ms"));
+  CHECK(crossed.operations == std::vector<std::uint32_t>{1, 0});
+  CHECK(Told().set(2, "a").get(1, "b", "other").history.check().operations.size() == 1);
+  CHECK(Told().get(1, "a", "other").set(2, "a").history.check().operations.size() == 1);
+}
+
 TEST_CASE("register_history: one that is too hard to judge, is undecided and accuses nobody") {
   const auto told = [](std::uint64_t most_tries) {
     Told all;

@@ -33,6 +33,25 @@ TEST_CASE("registers: with first_key a write's own key is still its own") {
   for (const std::string& key : keys) CHECK((keys.count(key) > 1) == (key == "k7" || key == "k8"));
 }
 
+TEST_CASE("registers: a final read that finds the value of another key names its write") {
+  const WorkloadSpec spec;
+  const Choice choice(1);
+  KeptWrites kept(false, false);
+  kept.prepare(choice, {.spec = &spec, .keys = 2, .writes = 2});
+  Request writes[2];
+  for (std::uint32_t nth = 0; nth < 2; ++nth) {
+    writes[nth].number = nth;
+    kept.ask(choice, nth, Wish::write, writes[nth]);
+    kept.began(writes[nth]);
+    kept.ended(writes[nth], {Outcome::ok}, Time());
+  }
+  Request read{OperationKind::get, writes[1].key};
+  read.number = 2;
+  kept.began(read);
+  kept.ended(read, {Outcome::ok, RespReply{RespKind::bulk, writes[0].value}}, Time());
+  CHECK(kept.finding(true).operations == std::vector<std::uint32_t>{1, 2, 0});
+}
+
 TEST_CASE("registers: with active_keys the writes move on, and reads also look back") {
   WorkloadSpec spec;
   spec.active_keys = 1;
