@@ -8,12 +8,18 @@ namespace quorate::sim {
 
 namespace {
 
-// A path loses its first folders, and a long number its middle.
-std::string short_word(std::string word) {
+bool ends_with_http_method(std::string_view words) {
+  constexpr std::string_view kMethods[] = {"GET ", "HEAD ", "PUT ", "POST ", "PATCH ", "DELETE "};
+  return std::ranges::any_of(kMethods, [words](auto method) { return words.ends_with(method); });
+}
+
+// The path of a file loses its first folders, and a long number its middle. `before` is the text
+// that precedes the word.
+std::string short_word(std::string word, std::string_view before) {
   constexpr std::size_t kLongestPath = 24, kLongestWord = 36, kKeptAtEachEnd = 10;
   for (std::size_t at = 0; (at = word.find("....", at)) != word.npos;)
     word.replace(at, word.find_first_not_of('.', at) - at, "...");
-  if (word.size() > kLongestPath && word.starts_with('/'))
+  if (word.size() > kLongestPath && word.starts_with('/') && !ends_with_http_method(before))
     word.erase(
         0,
         std::min(word.find('/', word.size() - kLongestPath), word.rfind('/', word.size() - 2)) + 1);
@@ -30,8 +36,8 @@ std::string short_word(std::string word) {
 std::string with_short_words(std::string_view text) {
   std::string shorter;
   for (std::size_t end = 0; (end = text.find(' ')) != text.npos; text.remove_prefix(end + 1))
-    shorter += short_word(std::string(text.substr(0, end))) + ' ';
-  return shorter + short_word(std::string(text));
+    shorter += short_word(std::string(text.substr(0, end)), shorter) + ' ';
+  return shorter + short_word(std::string(text), shorter);
 }
 
 reports::ShortStory::Row story_row(const RunEvent& event, std::string_view words,

@@ -69,6 +69,8 @@ void Storyteller::add(const RunEvent& event) {
   if (event.type != fault)
     return event.is_of_node() ? add_of_node(recent_.back()) : add_of_client(recent_.back());
   keep(faults_, {event});
+  write_before_fault_ = latest_write_;
+  write_after_fault_.reset();
   if (event.changes_members) keep(member_changes_, {event});
   injected_.insert(event.fault);
   first_fault_ = std::min(first_fault_, event.number);
@@ -169,6 +171,10 @@ void Storyteller::add_of_client(RunEvent& event) {
     unanswered_[event.request] = event;
   if (event.type != answer) return;
   if (event.outcome != Outcome::ok && !attempt.remark) refusals_[attempt.node] = {event};
+  if (event.outcome != Outcome::error && event.is_write) {
+    latest_write_ = {event};
+    if (!write_after_fault_) write_after_fault_ = latest_write_;
+  }
   if (event.outcome == Outcome::ok && event.is_write) {
     last_write_ = {event};
     refusals_.clear();
@@ -279,13 +285,17 @@ Storyteller::Rows Storyteller::faults() const {
 }
 
 // For a crash, that is the node's last message. For a stall, it is the last write that has
-// succeeded, and each node's refusal since then.
+// succeeded, and each node's refusal since then. If nodes differ in what a user's command prints,
+// nothing tells which write is missing, so it is those next to the last fault.
 Storyteller::Rows Storyteller::requests() const {
   Rows rows(disputed_.rbegin(), disputed_.rend());
   for (const auto& [request, event] : unanswered_) rows.push_back({event});
   for (const auto& [party, node] : nodes_)
     if (is_crash_ && node.last_message && violated_.nodes == bit(NodeId(party)))
       rows.push_back({*node.last_message});
+  if (rows.empty() && names_lagging_nodes_ && !is_stall_)
+    for (const std::optional<Row>& write : {write_before_fault_, write_after_fault_})
+      if (write) rows.push_back(*write);
   if (!rows.empty() || !is_stall_) return rows;
   if (last_write_ && !names_lagging_nodes_)
     rows.push_back({last_write_->event, ", the last write to succeed"});
@@ -315,6 +325,15 @@ Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks)
                       row.event.number);
   });
   return rows;
+}
+
+// Returns whether the event is in the second half of a check's wait for lagging nodes, or later.
+// What nodes print now and then during that wait is routine.
+bool Storyteller::is_long_after_faults(const RunEvent& event) const {
+  if (!names_lagging_nodes_ || is_stall_) return false;
+  Time calm_at = latest_write_ ? latest_write_->event.at : Time();
+  for (const Row& fault : faults_) calm_at = std::max(calm_at, fault.event.at + fault.event.lasts);
+  return event.at - calm_at > microseconds(violated_.waited.us() / 2);
 }
 
 // A program's banner, with its warnings, says nothing about a fault. Nor can a line after the wrong
@@ -362,7 +381,7 @@ Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds)
       return lead.event.step == line.event.step && lead.event.party == line.event.party;
     };
     return line.count <= kRare && (is_named(line.event) || line.event.is_logged) &&
-           std::ranges::none_of(leads_, announces);
+           !is_long_after_faults(line.event) && std::ranges::none_of(leads_, announces);
   };
   // What a program has printed before any fault, too, is routine, like its log of requests.
   const auto is_news = [this](const Line& line) {

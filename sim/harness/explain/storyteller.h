@@ -80,6 +80,7 @@ class Storyteller {
   Rows faults() const;
   Rows requests() const;
   Rows trail(const std::vector<reports::Clue>& on_disks) const;
+  bool is_long_after_faults(const RunEvent& event) const;
   bool may_matter(const DistinctLines::Line& line) const;
   template <class Predicate>
   Rows printed(Predicate is_wanted) const;
@@ -104,6 +105,8 @@ class Storyteller {
   std::map<Party, Node> nodes_;
   std::map<Party, Row> refusals_;  // each node's latest failed request since `last_write_`
   std::optional<Row> last_write_;  // the last successful write
+  // The writes that may have taken effect just before and just after the last fault.
+  std::optional<Row> write_before_fault_, write_after_fault_, latest_write_;
   std::uint64_t first_fault_ = UINT64_MAX;
   std::uint64_t wrong_reply_ = 0;  // the event that has sent the last disputed answer
 };

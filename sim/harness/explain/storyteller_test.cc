@@ -140,6 +140,26 @@ TEST_CASE_FIXTURE(Run, "story: damage is shown only for the node that lags, whos
   CHECK(story.nodes.back().status == "had a disk error");
 }
 
+TEST_CASE_FIXTURE(Run,
+                  "story: nodes that disagree have the writes near the fault, and no routine") {
+  for (const char* value : {"c1.0", "c1.1"}) ask(1, std::string("SET ") + value, value);
+  add(fault, 0, "cut");
+  print(3, "resyncs");
+  for (const char* value : {"c1.2", "c1.3"}) ask(1, std::string("SET ") + value, value);
+  print(3, "the log is 20 s old").at = Time() + milliseconds(20'000);
+  violated.check = "always_agrees_at_end";
+  violated.waited = milliseconds(30'000);
+  violated.nodes = bit(NodeId(3));
+  CHECK(tell() == "SET c1.1 (asked node-1); cut; resyncs; SET c1.2 (asked node-1)");
+}
+
+TEST_CASE_FIXTURE(Run, "story: the path of a file loses its folders, but not that of a request") {
+  const std::string path = "/tasks/70b9fcde-abcd-4e1a-bdef-ecafbd27a0ce";
+  add(fault, 0, "cut");
+  print(1, "\"GET " + path + " HTTP/1.1\" opens /var/lib" + path);
+  CHECK(tell() == "cut; \"GET " + path + " HTTP/1.1\" opens " + without_folder(path));
+}
+
 TEST_CASE_FIXTURE(Run, "story: a crash has its last message and line, but not its stack") {
   carry(kFirstClient, 1, "COMPACT");
   for (const char* line : {"compacting", "panic: no segment", "main.compact()"}) print(1, line);

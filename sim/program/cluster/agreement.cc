@@ -204,7 +204,10 @@ ObservedOutput::Failure Agreement::disagreements() const {
     const bool has_outputs = std::ranges::all_of(
         statements_of(role), [](const auto& one) { return one.second->error == ""; });
     if (!run_.system.has_roles)
-      return {sentence, {.signature = {.kind = has_outputs ? kDisagreement : ""}}, {}, nodes};
+      return {.sentence = sentence,
+              .finding = {.signature = {.kind = has_outputs ? kDisagreement : ""}},
+              .nodes = nodes,
+              .detail = output_of_failed(role)};
     const auto signature_of = [&](const std::string& text) {
       return has_outputs
                  ? endings::Signature{.role = role.name, .kind = kDisagreement}
@@ -214,7 +217,7 @@ ObservedOutput::Failure Agreement::disagreements() const {
         .signature = signature_of(run_.system.all_secrets.values.hidden_in(sentence)),
         .former_signature = signature_of(sentence)};
     if (all.sentence.empty())
-      all = {sentence, finding, {}, nodes};
+      all = {sentence, finding, {}, nodes, output_of_failed(role)};
     else
       all.also.push_back({sentence, {}, finding});
   }
@@ -262,6 +265,21 @@ std::string Agreement::disagreement(const Role& role) const {
   if (odd == all.end() || usual == all.end()) return text;
   return text + lacking_words(system.name_of(odd->first), odd->second->output,
                               system.name_of(usual->first), usual->second->output);
+}
+
+// Quotes the standard output of the command that disagreement() reports as failed, if any.
+std::string Agreement::output_of_failed(const Role& role) const {
+  constexpr std::size_t kLongest = 200;
+  for (const auto& [node, statement] : statements_of(role)) {
+    if (statement->error == "") continue;
+    std::string output = run_.system.all_secrets.values.hidden_in(statement->output);
+    std::ranges::replace(output, '\n', ' ');
+    const std::string_view line = trimmed(output);
+    if (line.empty()) return {};
+    return "on " + run_.system.name_of(node) + " it prints \"" +
+           reading::both_ends(line, kLongest) + '"';
+  }
+  return {};
 }
 
 void Agreement::count_agreement() {

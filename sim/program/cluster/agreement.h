@@ -53,6 +53,7 @@ class Agreement {
   ObservedOutput::Failure disagreements() const;
   NodeSet odd_nodes(const Role& role) const;
   std::string disagreement(const Role& role) const;
+  std::string output_of_failed(const Role& role) const;
   bool is_cut_short(const Role& role) const;
   void count_agreement();
   void report(const ObservedOutput::Failure& failure) const;

@@ -59,7 +59,8 @@ struct ProgramRun {
                                .waited = waited,
                                .finding = failure.finding,
                                .remedy = std::move(remedy),
-                               .nodes = failure.nodes});
+                               .nodes = failure.nodes,
+                               .detail = failure.detail});
   }
 };
 

@@ -22,6 +22,7 @@ class ObservedOutput {
     endings::Finding finding = {};
     std::vector<FurtherFailure> also = {};
     NodeSet nodes = 0;  // the nodes that have failed
+    std::string detail = {};  // see Violated::detail
 
     // Returns a copy in which each sentence begins with `words`.
     Failure after(const std::string& words) const;

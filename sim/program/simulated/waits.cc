@@ -24,7 +24,10 @@ struct Awaited {
   bool is_of_node = false;  // it is a connection with a node, and not a source of new work
 };
 
-WaitKind kind_of_wait(long call, bool is_endless, const Awaited& what) {
+// No swarm draws a longer sync without a fault.
+constexpr Duration kOrdinarySync = milliseconds(100);
+
+WaitKind kind_of_wait(long call, bool is_endless, Duration waited, const Awaited& what) {
   if (what.is_suspect && is_endless) return call == SYS_futex ? WaitKind::lock : WaitKind::hopeless;
   switch (call) {
     case SYS_flock:
@@ -39,6 +42,8 @@ WaitKind kind_of_wait(long call, bool is_endless, const Awaited& what) {
     case SYS_recvfrom:
     case SYS_recvmsg: return what.is_of_node ? WaitKind::other : WaitKind::idle;
     case SYS_futex: return is_endless ? WaitKind::other : WaitKind::idle;
+    case SYS_fsync:
+    case SYS_fdatasync: return waited < kOrdinarySync ? WaitKind::idle : WaitKind::other;
     case SYS_accept:
     case SYS_accept4:
     case SYS_poll:
@@ -221,7 +226,7 @@ class NodeWaits {
       const std::string call = name_of_call(number) + (is_endless ? "()" : "(), with a timeout,");
       seen.wait.words = "has waited in " + call + " since " + time_of(thread.wait.began_at) +
                         (what.words.empty() ? "" : ", for " + what.words);
-      seen.kind = kind_of_wait(number, is_endless, what);
+      seen.kind = kind_of_wait(number, is_endless, kernel_.now() - thread.wait.began_at, what);
       seen.state = call + what.words;
       seen.is_in_futex = number == SYS_futex;
       if (what.is_suspect && is_endless) focus_ = std::max(focus_, thread.waits_after);

@@ -252,6 +252,32 @@ TEST_CASE_FIXTURE(Own, "own checks: a disagreement shows who printed what") {
   CHECK(all("(What the threads wait for)").empty());  // the nodes only sleep
 }
 
+TEST_CASE_FIXTURE(Own, "own checks: a failing `agree` shows its standard output") {
+  CHECK(replay(R"("agree": "sh -c 'echo no table kv{id}; [ {id} != 2 ]'")", "", "") == 1);
+  CHECK(says(R"(exited with code 1: on node-2 it prints "no table kv2")"));
+  CHECK(replay(R"("agree": "sh -c 'echo connecting; sleep 99'")", "", "") == 1);
+  CHECK(says(R"(on node-1 it prints "connecting")"));
+  CHECK(replay(R"("agree": "sh -c 'echo first; seq 30000; printf \"\\033last\"; false'")", "",
+               "") == 1);
+  CHECK((says("\"first 1 2") && says("last\"") && out.find('\033') == std::string::npos));
+}
+
+TEST_CASE_FIXTURE(Own, "own checks: a thread in an ordinary sync is not shown as stuck") {
+  write("flusher.c", R"(#include <fcntl.h>
+      #include <unistd.h>
+      int main() {
+        for (const int file = open("log", O_WRONLY | O_CREAT, 0600);; fdatasync(file))
+          pwrite(file, "x", 1, 0);
+      })");
+  compile("flusher", "flusher.c", "-g");
+  write_system(R"("nodes": 2, "run": "./flusher", "agree": "echo {id}", "recover_within_ms": 100,
+                  "warm_up_ms": 10)");
+  write("slow.json", R"({"about": "Syncs take 5 ms.", "disk": {"sync": 5000}})");
+  CHECK(run("$Q replay slow.json --system system.json") == 1);
+  CHECK(says("the nodes still disagree"));
+  CHECK(all("(has waited in fdatasync)").empty());
+}
+
 TEST_CASE_FIXTURE(Own, "own checks: what needs a client is refused without one") {
   for (const auto& [keys, words] : {
            std::pair{R"("client": "true")", "either \"test\" or \"client\""},
