@@ -18,20 +18,21 @@ std::string shown_answer(const System& system, const Reply& reply) {
                               kLongest);
 }
 
+// The answers do not tell a router from the shard that has the key, so this proposes no address.
 std::string choice_of_nodes(const System& system, const std::vector<NodeAnswers>& all) {
-  std::vector<std::string> strangers;
-  for (const NodeAnswers& one : all)
-    if (one.read.kind == Reply::Kind::ok && !gives_value(one.read))
-      strangers.push_back(system.name_of(one.node.value()));
-  const auto serving = std::ranges::find_if(all, gives_value, &NodeAnswers::read);
-  if (strangers.empty() || serving == all.end()) return {};
-  const Endpoint& server = system.nodes[serving->node.value() - 1].server;
+  std::vector<std::string> strangers, addresses;
+  for (const NodeAnswers& one : all) {
+    const std::string name = system.name_of(one.node.value());
+    if (one.read.kind == Reply::Kind::ok && !gives_value(one.read)) strangers.push_back(name);
+    if (const Endpoint& server = system.nodes[one.node.value() - 1].server; server.is_set())
+      addresses.push_back(name + " is at " + to_text(server));
+  }
+  if (strangers.empty() || std::ranges::none_of(all, gives_value, &NodeAnswers::read)) return {};
   return "The written key has no value at " + join(strangers, ", ") +
          ", which a sweep would call a stale read. If clients should ask only one address, such as "
          "a router's, make that the only "
-         R"("server", as in "server": ")" +
-         (server.is_set() ? to_text(server) : "HOST:PORT") +
-         R"(", and put {server} into the client.)";
+         R"("server", and put {server} into the client)" +
+         (addresses.empty() ? "." : " (" + join(addresses, ", ") + ").");
 }
 
 // Ids, times and the names of nodes differ in any case.

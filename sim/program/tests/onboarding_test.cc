@@ -43,7 +43,9 @@ struct Onboarding : Programs {
 TEST_CASE_FIXTURE(Onboarding,
                   "onboarding: init names a node that does not serve, and `server` skips it") {
   CHECK(run("$Q init --node './node 8001 404' --node './node 8002'") == 0);
-  CHECK((says("a missing key") && says("no value at node-1") && says("127.0.0.1:8002")));
+  CHECK((says("a missing key") && says("no value at node-1")));
+  CHECK((says("127.0.0.1:8001") && says("127.0.0.1:8002")));
+  CHECK(out.find(R"("127.0.0.1:8002")") == std::string::npos);  // it may be a shard, not the router
   CHECK(run(R"(sed -i '/"server"/s/800{id}/8002/' system.json &&
                $Q sweep system.json calm --without crash --seeds 2)") == 0);
 }
