@@ -57,6 +57,18 @@ bool has_list_of_files(const fs::path& dotenv) {
          setting.is_in(sim::program::host::contents_of(dotenv));
 }
 
+// Compose omits the services whose profiles are not chosen. `config` is its command, without
+// options.
+void refuse_unchosen_profiles(const std::string& file, std::vector<std::string> config) {
+  config.emplace_back("--profiles");
+  const auto listed = sim::run_tool(config);
+  const std::deque<std::string> lines = sim::split_lines(listed.output);
+  if (!listed.has_succeeded || lines.empty()) return;
+  throw BadInput(
+      file + ": each service has a profile, and none is chosen; set COMPOSE_PROFILES to " +
+      "one or more of: " + reports::printable(sim::join({lines.begin(), lines.end()}, ",")));
+}
+
 // Only compose knows all of its format: short forms, `extends`, profiles and variables.
 ComposeProject read_compose(const std::string& file) {
   using Command = std::vector<std::string>;
@@ -70,7 +82,9 @@ ComposeProject read_compose(const std::string& file) {
     if (!sim::run_tool(probe).has_succeeded) continue;
     words.insert(words.end(), {"--file", file});
     if (!second.empty()) words.insert(words.end(), {"--file", second});
-    words.insert(words.end(), {"config", "--format", "json"});
+    words.emplace_back("config");
+    const Command config = words;
+    words.insert(words.end(), {"--format", "json"});
     const auto result = sim::run_tool(words);
     if (!result.has_succeeded)
       throw BadInput(file + ": `" + words.front() +
@@ -79,6 +93,8 @@ ComposeProject read_compose(const std::string& file) {
     std::istringstream warnings(result.errors);
     for (std::string line; std::getline(warnings, line);) complain(reports::printable(line));
     ComposeProject project{.resolved = parse_json(result.output, file), .override_file = second};
+    if (sim::reading::members_of(sim::reading::member_of(&project.resolved, "services")).empty())
+      refuse_unchosen_profiles(file, config);
     words.emplace_back("--no-interpolate");
     if (const auto raw = sim::run_tool(words); raw.has_succeeded)
       project.written = parse_json(raw.output, file);

@@ -138,7 +138,10 @@ class ComposeTranslator {
       if (replicas_in(&service) == 0) leave_out("every key", name, "the service has no replicas");
     std::erase_if(services_.all,
                   [](const JsonMember& one) { return replicas_in(&one.value) == 0; });
-    if (services_.all.empty()) at_.complain("there are no services");
+    if (services_.all.empty())
+      at_.complain(
+          "there are no services; if they have profiles, set COMPOSE_PROFILES when you run "
+          "`docker compose config`");
     for (const auto& [stem, members] : services_.clusters()) add_cluster(stem, members);
     for (const auto& [name, service] : services_.all)
       if (!roles_.contains(name)) add_single(name);
@@ -285,6 +288,7 @@ class ComposeTranslator {
     role_.clear();
     taken_.clear();
     refuse_raw_forms();
+    take("profiles");  // Compose has chosen the services by them
     std::string image = take_text("image");
     const bool is_built = member_of(service_, "build") != nullptr;
     if (image.empty()) image = text_member(&project_, "name") + '-' + name;
@@ -506,6 +510,7 @@ class ComposeTranslator {
                           const char* after) {
       if (!names.empty()) made_.notes.push_back(before + names_of(names) + after);
     };
+    std::erase_if(pulled_, [this](const std::string& image) { return built_.contains(image); });
     note(pulled_, "quorate never pulls. Have docker or podman pull ",
          ", or put the path of an archive into each `image`.");
     note(built_, "Build ",

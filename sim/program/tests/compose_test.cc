@@ -120,6 +120,25 @@ TEST_CASE_FIXTURE(Compose, "compose: YAML is read by docker's own tool") {
   CHECK(Json::parse(text_of("system.json"))["roles"]["a"]["image"] == "b");
 }
 
+TEST_CASE_FIXTURE(Compose, "compose: if all services have profiles, the error names them") {
+  write("compose.yaml",
+        "services: {db: {image: a, profiles: [data]}, web: {image: b, profiles: [front]}}");
+  write("docker-compose", R"(#!/bin/sh
+      case $* in *'config --profiles') echo data; echo front;; *) echo '{"services": {}}';; esac)");
+  CHECK(run("chmod +x docker-compose; PATH=$PWD $Q init compose.yaml") == 2);
+  CHECK((says("COMPOSE_PROFILES") && says("data,front")));
+  CHECK((init(R"({"services": {}})") == 2 && says("COMPOSE_PROFILES")));
+  CHECK(init(R"({"services": {"db": {"image": "a", "profiles": ["data"]}}})") == 0);
+  CHECK(out.find("profiles of") == std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Compose, "compose: an image that one service builds is not pulled for another") {
+  REQUIRE(init(R"({"services": {"admin": {"image": "adminer:4"}, "cron": {"image": "shop"},
+      "web": {"image": "shop", "build": {"context": "HERE"}}, "worker": {"image": "shop"}}})") ==
+          0);
+  CHECK((says("pull adminer:4, or") && says("Build shop with")));
+}
+
 TEST_CASE_FIXTURE(Compose, "compose: an override file counts, and outside values stay outside") {
   // The tool's answers are in the forms of Compose 5.
   write("resolved",
