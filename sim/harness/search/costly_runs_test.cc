@@ -282,6 +282,31 @@ TEST_CASE("costly runs: a stall is shrunk with a short wait, but must fail with 
   CHECK((shrunk.faults.size() == 2 && shrunk.workload.writes.max == 1));
 }
 
+TEST_CASE("costly runs: a short wait that misleads a shrink leaves it time for the full one") {
+  ScriptedKind kind;
+  Scenario dense = kind.two_crashes;
+  dense.faults.resize(32, dense.faults.front());
+  for (std::int64_t ms = 0; FaultEntry & fault : dense.faults) fault.at_ms = ms += 10;
+  // Only all crashes together leave the node stuck. After half of them it is merely slow.
+  std::uint32_t slow_from = 16;
+  SUBCASE("it misleads") {}
+  SUBCASE("it does not") { slow_from = 32; }
+  kind.on_start = [&](const Start& start) {
+    if (start.nth == (start.recover_within_ms < dense.recover_within_ms ? slow_from : 32))
+      start.verdict.violate("eventually_serves", "L2", "it stalls",
+                            start.world.now() + milliseconds(start.recover_within_ms));
+  };
+  dense.workload.writes = {400, 400};
+  const Deadline by_runs([&kind] { return kind.counts->runs + kind.counts->copies; });
+  const Shrunk shrunk =
+      shrink(kind, dense, 1, {.deadline = by_runs.lasting(24), .depth = ShrinkDepth::story})
+          .value();
+  CHECK((shrunk.is_partial && shrunk.scenario.workload.writes.max < 100));
+  CHECK(shrunk.scenario.recover_within_ms == dense.recover_within_ms);
+  const Scenario rebuilt = retrace(kind, dense, shrunk.name);
+  CHECK(run_one(kind, rebuilt, shrunk.scenario.seed).digest == shrunk.run.digest);
+}
+
 TEST_CASE("costly runs: a shrink ends when nothing is left to gain, or says that time ran out") {
   ScriptedKind kind;
   kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };

@@ -6,8 +6,8 @@ search_sources = files(
   'released_failure.cc', 'released_signature.cc', 'repository_path.cc', 'result_file.cc',
   'scenario_source.cc', 'schedule.cc', 'shard.cc', 'shorter.cc', 'shrink.cc', 'shrink_failures.cc',
   'shrink_steps.cc', 'simpler.cc', 'sums.cc', 'sweep.cc', 'sweep_start.cc', 'tally.cc',
-  'thin_faults.cc', 'why.cc')
+  'thin_faults.cc', 'why.cc', 'wider_faults.cc')
 
 harness_tests += {'sim/harness/search': [
   'costly_runs', 'failure_file', 'failure_signature', 'known_failures', 'merge', 'released_failure',
-  'schedule', 'shard']}
+  'schedule', 'shard', 'wider_faults']}

@@ -16,6 +16,7 @@
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/shorter.h"
 #include "sim/harness/search/thin_faults.h"
+#include "sim/harness/search/wider_faults.h"
 #include "sim/harness/search/work_budget.h"
 #include "sim/harness/spec/topology.h"
 #include "sim/support/json/scenario_error.h"
@@ -35,11 +36,10 @@ constexpr std::uint64_t kWorthwhilePart = 16;
 constexpr std::uint64_t kBreadthFactor = 4, kMostBreadth = 256;
 
 // A reduction is tried with this many other seeds in each round.
-constexpr std::uint64_t kOtherSeedsByRound[] = {0, 3, kUsualOtherSeeds};
+constexpr std::uint64_t kFewOtherSeeds = 3;
+constexpr std::uint64_t kOtherSeedsByRound[] = {0, kFewOtherSeeds, kUsualOtherSeeds};
 // From this number on, faults are first removed in bulk.
 constexpr std::size_t kManyFaults = 9;
-// A run of this size is small enough to read.
-constexpr std::int64_t kFewFaults = 2, kFewWrites = 5;
 // Under a deadline, a larger run gets this many budgets to become smaller.
 constexpr std::uint64_t kBudgetsOfLargeRun = 5;
 // While a stall is shrunk, the nodes get only this part of their time to recover.
@@ -80,6 +80,7 @@ class Shrinker {
       : kind_(kind),
         options_(options),
         sought_(*failed.violated()),
+        first_faults_(scenario.faults),
         is_readable_(can_be_read(scenario)) {
     count(failed);
     is_the_mistakes_ =
@@ -152,27 +153,36 @@ class Shrinker {
     }
   }
 
-  // Most of a stalled run is the wait for its recovery. Returns false, and leaves the best run as
-  // it was, unless the result also fails with the full wait.
+  // Most of a stalled run is the wait for its recovery. But with a short wait, a smaller run may
+  // fail only because its nodes are slow. So each stage gets half of the time that is left, and
+  // counts only if its result also fails with the full wait. Returns true if no more is to be done.
   bool reduce_with_short_wait() {
-    const Shrunk before = best_;
-    const std::int64_t full_ms = before.scenario.recover_within_ms;
-    const auto take_wait = [this](std::int64_t ms, std::uint64_t most_events) {
-      Scenario candidate = best_.scenario;
-      candidate.recover_within_ms = ms;
-      if (!can_be_read(candidate)) return false;
-      const RunResult result = run(kind_, candidate);
-      return shows_failure(result) && take(std::move(candidate), result, most_events);
-    };
-    if (sought_.at < Time() + milliseconds(full_ms) || is_over() ||
-        !take_wait(full_ms / kPartOfWait, before.events * 2 / 3))
-      return false;
-    const WorkBudget unspent = work_;
-    reduce();
-    if (take_wait(full_ms, UINT64_MAX)) return true;
-    best_ = before;
-    work_ = unspent;
+    const std::int64_t full_ms = best_.scenario.recover_within_ms;
+    const Deadline whole = deadline_;
+    while (sought_.at >= Time() + milliseconds(full_ms) && !is_over()) {
+      const Shrunk before = best_;
+      if (!take_wait(full_ms / kPartOfWait, before.events * 2 / 3)) break;
+      const WorkBudget unspent = work_;
+      deadline_ = whole.share(2);
+      reduce();
+      const bool is_cut_short = std::exchange(deadline_, whole).has_passed();
+      const bool is_fruitless = is_cut_short && best_.name.text() == before.name.text();
+      if (is_fruitless || !take_wait(full_ms, UINT64_MAX)) {
+        best_ = before;
+        work_ = unspent;
+        break;
+      }
+      if (!is_cut_short) return true;
+    }
     return false;
+  }
+
+  bool take_wait(std::int64_t ms, std::uint64_t most_events) {
+    Scenario candidate = best_.scenario;
+    candidate.recover_within_ms = ms;
+    if (!can_be_read(candidate)) return false;
+    const RunResult result = run(kind_, candidate);
+    return shows_failure(result) && take(std::move(candidate), result, most_events);
   }
 
   // Most changes that work at all work with the run's own seed. Other seeds get their turn only
@@ -184,19 +194,39 @@ class Shrinker {
     while (is_costly_ && size().second > kLightLoad && !is_over() &&
            step(kLighterLoad, most_events())) {
     }
-    if (best_.scenario.faults.size() >= kManyFaults) thin_out();
+    if (first_faults_.size() >= kManyFaults && best_.scenario.faults == first_faults_) thin_out();
     for (const std::uint64_t seeds : kOtherSeedsByRound) {
       const auto before = size();
       most_other_seeds_ = seeds;
       simplify(kReductions, most_events());
       if (!is_within(1, 1)) shorten();
+      while (!is_within(kFewFaults, kFewWrites) && widen_faults(std::max(seeds, kFewOtherSeeds))) {
+      }
       if (is_within(1, 1) || (seeds > 0 && size() == before && is_within(kFewFaults, kFewWrites)))
         break;
       most_other_seeds_ = kLastFaultsAlone.other_seeds;
       if (size().first > kFewFaults + 1 && !is_over()) step(kLastFaultsAlone, most_events());
     }
+    while (is_within(kFewFaults, kFewWrites) && widen_faults(kFewOtherSeeds)) {
+    }
     if (is_within(1, 1)) most_other_seeds_ = 0;
     best_.is_partial = is_over() && !is_within(kFewFaults, kFewWrites);
+  }
+
+  // Takes one step of wider_faults.h, and then the reductions that it has made possible. Returns
+  // false if there is none. Such a step changes a run so much that it needs other seeds.
+  bool widen_faults(std::uint64_t other_seeds) {
+    const std::uint64_t usual_seeds = std::exchange(most_other_seeds_, other_seeds);
+    bool is_taken = !is_over() && step(kMergedFaults, most_events());
+    if (!is_taken && !is_over() && !is_within(kFewFaults, kFewWrites)) {
+      // These runs are short, so they get their seeds even if long ones have used up the effort.
+      const std::uint64_t spent = std::exchange(spent_, 0);
+      is_taken = step(kOneWideFault, most_events());
+      if (!is_taken) spent_ += spent;
+    }
+    most_other_seeds_ = usual_seeds;
+    if (is_taken) simplify(kReductions, most_events());
+    return is_taken;
   }
 
   // The numbers of faults and of writes.
@@ -216,6 +246,7 @@ class Shrinker {
     spent_ = 0;
   }
 
+  // REQUIRES: no step has changed the faults, since a name lists the remaining ones first.
   void thin_out() {
     const Scenario from = best_.scenario;
     const std::vector<FaultFate> fates = best_.run.fault_fates;
@@ -444,6 +475,7 @@ class Shrinker {
   const NodeKind& kind_;
   const ShrinkOptions& options_;
   const Violated sought_;
+  const std::vector<FaultEntry> first_faults_;
   const bool is_readable_;  // as a file; no step may leave the limits of a key
   const bool is_costly_ = !kind_.shares_process();
   const bool is_thorough_ = options_.depth == ShrinkDepth::thorough;

@@ -10,6 +10,7 @@
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/shorter.h"
 #include "sim/harness/search/thin_faults.h"
+#include "sim/harness/search/wider_faults.h"
 #include "sim/harness/world/digest.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/utf8.h"
@@ -18,12 +19,13 @@ namespace quorate::sim {
 
 namespace {
 
-// Returns the steps in the order of their letters.
+// Returns the steps in the order of their letters. Printed names have those, so add at the end.
 std::vector<const Simplification*> lettered_steps() {
   std::vector<const Simplification*> all;
   for (const auto* const list : {&kReductions, &kShortenings, &kPlainerConditions})
     for (const Simplification& one : *list) all.push_back(&one);
   all.insert(all.end(), {&kWithoutData, &kLighterLoad, &kLastFaultsAlone});
+  all.insert(all.end(), {&kMergedFaults, &kOneWideFault});
   return all;
 }
 

@@ -16,6 +16,8 @@ namespace quorate::sim {
 using Attempt = std::function<bool(Scenario& simpler)>;
 
 inline constexpr std::uint64_t kUsualOtherSeeds = 20;  // see Simplification::other_seeds
+// A run of this size is small enough to read.
+inline constexpr std::int64_t kFewFaults = 2, kFewWrites = 5;
 
 struct Simplification {
   // Offers the copies one at a time, the boldest first. Requires a scenario as pinned() gives it;
