@@ -2,9 +2,9 @@
 // scenario without a file or a run.
 //
 // "composed@3:4.17a2d1-3f9c" begins with the original scenario and seed. Numbers between dots are
-// the faults that remain of many (thin_faults.h). Each letter is a step of simpler.h or shorter.h,
-// and a number after it says which of its copies was taken, if not the
-// first. The name ends with a checksum of the result, and one of the failed check.
+// the faults that remain of many (thin_faults.h). Each letter is a step of simpler.h, shorter.h or
+// wider_faults.h, and a number after it says which of its copies was taken, if not the first. The
+// name ends with a checksum of the result, and one of the failed check.
 #pragma once
 
 #include <cstdint>
