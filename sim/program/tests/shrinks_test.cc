@@ -18,7 +18,8 @@ TEST_CASE_FIXTURE(Programs, "shrinks: partitions that add up become one" * Needs
         {"fault": "partition", "node": "node-3", "peer": "node-1", "at_ms": 1, "for_ms": 150},
         {"fault": "partition", "node": "node-2", "peer": "node-3", "at_ms": 10, "for_ms": 150},
         {"fault": "partition", "node": "node-3", "peer": "node-1", "at_ms": 160, "for_ms": 300},
-        {"fault": "partition", "node": "node-3", "peer": "node-2", "at_ms": 170, "for_ms": 300}]})");
+        {"fault": "partition", "node": "node-3", "peer": "node-2", "at_ms": 170, "for_ms": 300}
+      ]})");
   CHECK(run("$Q sweep s.json system.json --seeds 100") == 1);
   CHECK_MESSAGE(says(" and 1 fault"), out);
 }
