@@ -77,6 +77,7 @@ std::string text_of_process(const Call& call, const Process& process, int id,
                             const std::string& name) {
   constexpr std::uint64_t kMostResident = 2048;  // pages; the real number depends on the host
   if (name == "cmdline") return process.space ? process.command_line : "";
+  if (name == "auxv") return process.space ? process.auxiliary_vector : "";
   if (name == "environ") return process.environment;
   const auto thread = call.machine.threads.find(id);
   const std::string title = thread == call.machine.threads.end()

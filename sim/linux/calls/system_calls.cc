@@ -89,7 +89,20 @@ long sys_getrandom(Call& call, Address to, std::size_t size, unsigned flags) {
   return std::ssize(bytes);
 }
 
+// Returns the size of the kernel's copy, which has room for more entries.
+long get_auxiliary_vector(const Call& call, Address to) {
+  constexpr std::size_t kCopyBytes = 416;
+  const Registers& registers = call.thread.registers;
+  require(argument_of(registers, 3) == 0 && argument_of(registers, 4) == 0, EINVAL);
+  const std::size_t size = argument_of(registers, 2);
+  std::string copy = call.process.auxiliary_vector;
+  copy.resize(std::min(size, kCopyBytes));
+  if (size > 0) call.write(to, copy);
+  return kCopyBytes;
+}
+
 long sys_prctl(Call& call, int what, Address value) {
+  constexpr int kGetAuxv = 0x4155'5856;  // PR_GET_AUXV, since Linux 6.4
   constexpr Address kLastCapability = 40;
   std::array<char, 16> name{};
   switch (what) {
@@ -123,6 +136,7 @@ long sys_prctl(Call& call, int what, Address value) {
     case PR_GET_CHILD_SUBREAPER: return call.put(value, call.process.is_subreaper ? 1 : 0);
     case PR_CAPBSET_READ:
       return call.process.credentials.is_privileged && value <= kLastCapability ? 1 : -EINVAL;
+    case kGetAuxv: return get_auxiliary_vector(call, value);
     case PR_SET_VMA: return -EINVAL;
     default: call.lacks("prctl(" + std::to_string(what) + ')', EINVAL);
   }

@@ -4,6 +4,8 @@
 #include <arpa/inet.h>
 #include <dirent.h>
 #include <pthread.h>
+#include <sys/auxv.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 
 static char path[99];
@@ -47,6 +49,31 @@ static void itself(void) {
   SEE(access("/proc/self/fd/../status", R_OK) + access("/proc/self/../self/cgroup", R_OK));
   SEE(creat("/proc/self/new", 0644));
   SEE(access("/proc/0", F_OK));
+}
+
+// It follows the environment on the stack. Linux before 6.4 has it only as a file.
+static void auxiliary_vector(char** environment) {
+  enum { kGetAuxv = 0x41555856 };
+  while (*environment++ != NULL) continue;
+  const Elf64_auxv_t* const on_stack = (void*)environment;
+  long size = sizeof *on_stack;
+  for (const Elf64_auxv_t* entry = on_stack; entry->a_type != AT_NULL; ++entry)
+    size += sizeof *entry;
+  SEE(read(open("/proc/self/auxv", O_RDONLY), buffer, 999) - size);
+  SEE(memcmp(buffer, on_stack, size));
+  const pid_t child = fork();
+  if (child == 0) _exit(memcmp(text_of("/proc/self/auxv"), on_stack, size) != 0);
+  SEE(status_of(child));
+
+  const long whole = prctl(kGetAuxv, memset(buffer, 1, 999), 999L, 0L, 0L);
+  const int is_old =
+      whole < 0 && access("/proc/self/ns", F_OK) == 0;  // only real kernels have that
+  SEE(is_old || (whole >= size && memcmp(buffer, on_stack, size) == 0));
+  SEE(is_old || (buffer[whole - 1] == 0 && buffer[whole] == 1));
+  SEE(is_old || (prctl(kGetAuxv, memset(buffer, 1, 99), 8L, 0L, 0L) == whole && buffer[8] == 1));
+  SEE(is_old || prctl(kGetAuxv, NULL, 0L, 0L, 0L) == whole);
+  SEE(is_old || (prctl(kGetAuxv, unmapped, 99L, 0L, 0L) < 0 && errno == EFAULT));
+  SEE(prctl(kGetAuxv, buffer, 999L, 1L, 0L));
 }
 
 static void descriptors(void) {
@@ -95,5 +122,6 @@ int main(void) {
   descriptors();
   others();
   machine();
+  auxiliary_vector(environ);
   itself();
 }

@@ -149,6 +149,7 @@ void add_special_files(FileSystem& disk) {
 void add_late_files(FileSystem& disk) {
   disk.edit(make_path(disk, kAssertionsFile, S_IFCHR | 0666)).special = Special::assertions;
   put_file(disk, "/proc/sys/fs/pipe-max-size", std::to_string(Pipe::kLargestSize) + '\n');
+  disk.edit(make_path(disk, "/proc/0/auxv", S_IFREG | 0444)).special = Special::generated;
 }
 
 void add_mount(FileSystem& disk, const std::string& place, const std::string& real, FileOwner owner,

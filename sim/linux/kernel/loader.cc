@@ -114,8 +114,8 @@ Address headers_of(const Elf& elf) {
   return elf.base + first->p_vaddr - first->p_offset + elf.header.e_phoff;
 }
 
-// Returns the stack pointer.
-Address fill_stack(Space& space, const Process& process, const Command& command, const Elf& program,
+// Returns the stack pointer, and sets the process's auxiliary vector.
+Address fill_stack(Space& space, Process& process, const Command& command, const Elf& program,
                    const Elf& linker) {
   const Address top = space.window().stack() + Window::kStackSize;
   const bool runs_code = std::ranges::any_of(program.segments, [](const Elf64_Phdr& segment) {
@@ -154,6 +154,7 @@ Address fill_stack(Space& space, const Process& process, const Command& command,
       {AT_PLATFORM, text_at},
       {AT_EXECFN, next},
       {AT_NULL, 0}};
+  process.auxiliary_vector = as_string(auxiliary);
   for (const auto& [key, value] : auxiliary) table.insert(table.end(), {key, value});
   // Holds tell calls apart by the depth of the stack, which must not depend on the length of a
   // path.

@@ -190,6 +190,7 @@ struct Process {
   std::string name;
   ProgramCost* cost = nullptr;            // in program_costs()
   std::string command_line, environment;  // each word ends with a zero byte
+  std::string auxiliary_vector;           // as the loader has put it on the stack
 
   Credentials credentials;
   FileRef root{FileSystem::kRoot};
