@@ -135,9 +135,11 @@ long sys_recvmsg(Call& call, int descriptor, Address at, int flags) {
 long send_to(Call& call, int descriptor, const Buffers& from, int flags, Address to, unsigned size,
              const std::vector<FileNumber>& files = {}) {
   const Socket& socket = socket_of(call, descriptor);
-  const bool names = to != 0 && !socket.is_stream;
+  const bool names = to != 0 && !socket.is_stream && (size != 0 || !socket.is_unix) &&
+                     !(socket.is_ipv6 && get_family(call, to, size) == AF_UNSPEC);
   return send(call, call.file(descriptor), from, flags,
-              names ? get_destination(call, socket, to, size) : Endpoint(), files);
+              names ? get_destination(call, socket, to, size, AddressUse::send) : Endpoint(),
+              files);
 }
 
 long sys_sendto(Call& call, int descriptor, Address from, std::size_t size, int flags, Address to,
@@ -150,8 +152,11 @@ long sys_sendmsg(Call& call, int descriptor, Address at, int flags) {
   const Socket& socket = socket_of(call, descriptor);
   const Buffers from = Buffers::of_vector(call, reinterpret_cast<Address>(message.msg_iov),
                                           static_cast<long>(message.msg_iovlen));
-  return send_to(call, descriptor, from, flags, reinterpret_cast<Address>(message.msg_name),
-                 message.msg_namelen, get_passed_files(call, socket, message));
+  // Unlike sendto(), it ignores an empty address, and the end of a long one.
+  const Address to = message.msg_namelen == 0 ? 0 : reinterpret_cast<Address>(message.msg_name);
+  return send_to(call, descriptor, from, flags, to,
+                 std::min<unsigned>(message.msg_namelen, sizeof(sockaddr_storage)),
+                 get_passed_files(call, socket, message));
 }
 
 // Only the first message may wait.

@@ -57,8 +57,7 @@ long sys_socketpair(Call& call, int family, int type, int protocol, Address to) 
 
 long sys_bind(Call& call, int descriptor, Address at, unsigned size) {
   Socket& socket = socket_of(call, descriptor);
-  require(!socket.is_ipv6 || size >= offsetof(sockaddr_in6, sin6_scope_id), EINVAL);
-  Endpoint to = get_endpoint(call, socket, at, size);
+  Endpoint to = get_endpoint(call, socket, at, size, AddressUse::bind);
   if (has_file(to)) {
     const Found found = find_path(call.disk, call.viewpoint(), to.path, false);
     require(!found.file, EADDRINUSE);
@@ -83,18 +82,30 @@ long sys_listen(Call& call, int descriptor, int backlog) {
   return 0;
 }
 
+// A TCP connection is reset.
+void disconnect(Call& call, int descriptor, Socket& socket) {
+  if (!socket.is_stream) socket.state = SocketState::fresh;
+  if (socket.state == SocketState::fresh) return;
+  const auto options = socket.options;
+  socket.options[{SOL_SOCKET, SO_LINGER}] = as_string(linger{1, 0});
+  Socket& renewed = call.kernel.network.renew(socket);
+  renewed.options = options;
+  call.file(descriptor).as<SocketEnd>()->socket = renewed.number;
+}
+
 long sys_connect(Call& call, int descriptor, Address at, unsigned size) {
   Socket& socket = socket_of(call, descriptor);
   const OpenFile& file = call.file(descriptor);
-  if (!socket.is_stream && call.get<sa_family_t>(at) == AF_UNSPEC) {
-    socket.state = SocketState::fresh;
+  if (get_family(call, at, size) == AF_UNSPEC && !(socket.is_unix && socket.is_stream)) {
+    disconnect(call, descriptor, socket);
     return 0;
   }
   const bool begins = socket.state == SocketState::fresh || !socket.is_stream;
   require(begins || !(socket.has_told_connection || socket.state == SocketState::listening),
           EISCONN);
   socket.pid = call.process.pid;
-  if (begins && !call.kernel.network.connect(socket, get_destination(call, socket, at, size)))
+  if (begins && !call.kernel.network.connect(
+                    socket, get_destination(call, socket, at, size, AddressUse::connect)))
     return wait_on(call, file, socket, 0, SO_SNDTIMEO);
   // Even a connection within the machine is never complete at once.
   if (begins && socket.is_stream && !socket.is_unix && (file.flags & O_NONBLOCK) != 0)

@@ -70,29 +70,37 @@ long wait_on(const Call& call, const OpenFile& file, const Socket& socket, int f
 
 // ---- addresses
 
-Endpoint get_endpoint(const Call& call, const Socket& socket, Address at, unsigned size) {
+int get_family(const Call& call, Address at, unsigned size) {
   require(size >= sizeof(sa_family_t) && size <= sizeof(sockaddr_storage), EINVAL);
+  return call.get<sa_family_t>(at);
+}
+
+Endpoint get_endpoint(const Call& call, const Socket& socket, Address at, unsigned size,
+                      AddressUse use) {
+  const int family = get_family(call, at, size);
   if (socket.is_netlink) return {};
   constexpr std::size_t kPathAt = offsetof(sockaddr_un, sun_path);
   std::string bytes(size, '\0');
   call.read(at, bytes);
   if (socket.is_unix) {
-    require(call.get<sa_family_t>(at) == AF_UNIX && size <= sizeof(sockaddr_un), EINVAL);
+    require(family == AF_UNIX && size <= sizeof(sockaddr_un), EINVAL);
     if (size == kPathAt)  // bind() chooses an abstract name, of five digits
       return {.path = '\0' + reports::hex16(socket.number).substr(11)};
     bytes.erase(0, kPathAt);
     return {.path = bytes.front() == '\0' ? bytes : bytes.substr(0, bytes.find('\0'))};
   }
-  // A socket of IPv6 takes addresses of IPv4 only for datagrams.
-  if (socket.is_ipv6 && (socket.is_stream || call.get<sa_family_t>(at) != AF_INET)) {
+  // A socket of IPv6 takes addresses of IPv4 only as the destinations of datagrams.
+  if (socket.is_ipv6 && (socket.is_stream || use == AddressUse::bind || family != AF_INET)) {
     require(size >= offsetof(sockaddr_in6, sin6_scope_id), EINVAL);
-    require(call.get<sa_family_t>(at) == AF_INET6, EAFNOSUPPORT);
+    require(family == AF_INET6, use == AddressUse::send ? EINVAL : EAFNOSUPPORT);
     return ipv6_endpoint(call.get<Ipv6>(at + offsetof(sockaddr_in6, sin6_addr)),
                          ntohs(call.get<in_port_t>(at + offsetof(sockaddr_in6, sin6_port))));
   }
   require(size >= sizeof(sockaddr_in), EINVAL);
   const auto address = call.get<sockaddr_in>(at);
-  require(address.sin_family == AF_INET, EAFNOSUPPORT);
+  // For the sake of old programs, which leave the family at 0.
+  const bool may_omit_family = use == AddressUse::send || address.sin_addr.s_addr == INADDR_ANY;
+  require(family == AF_INET || (family == AF_UNSPEC && may_omit_family), EAFNOSUPPORT);
   return {Ip{ntohl(address.sin_addr.s_addr)}, ntohs(address.sin_port)};
 }
 
@@ -100,8 +108,10 @@ bool has_file(const Endpoint& endpoint) {
   return !endpoint.path.empty() && endpoint.path[0] != '\0';
 }
 
-Endpoint get_destination(const Call& call, const Socket& socket, Address at, unsigned size) {
-  Endpoint to = get_endpoint(call, socket, at, size);
+Endpoint get_destination(const Call& call, const Socket& socket, Address at, unsigned size,
+                         AddressUse use) {
+  Endpoint to = get_endpoint(call, socket, at, size, use);
+  require(use != AddressUse::send || socket.is_unix || to.port != 0, EINVAL);
   if (!socket.is_unix && to.ip == Ip::any) to.ip = Ip::localhost;
   if (to.versions == IpVersions::both) to.versions = IpVersions::six;
   if (!has_file(to)) return to;

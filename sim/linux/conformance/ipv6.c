@@ -3,6 +3,8 @@
 
 #include <arpa/inet.h>
 
+#include "addresses.c"
+
 static struct sockaddr_in6 place;
 #define PLACE (struct sockaddr*)&place, sizeof place
 
@@ -71,4 +73,5 @@ int main(void) {
   streams("::1", 0);
   streams("::ffff:127.0.0.1", 0);
   datagrams();
+  forms_of_addresses(AF_INET6);
 }

@@ -7,6 +7,8 @@
 #include <sys/timerfd.h>
 #include <sys/un.h>
 
+#include "addresses.c"
+
 static struct sockaddr_in place;
 #define PLACE (struct sockaddr*)&place, sizeof place
 
@@ -270,6 +272,20 @@ static void named_pipes(void) {
   SEE(read(open("named", O_RDONLY), buffer, 9));
 }
 
+static long bind_to(const char* address, int is_free) {
+  const struct sockaddr_in own = {AF_INET, 0, {inet_addr(address)}, {0}};
+  const int fd = socket(AF_INET, SOCK_DGRAM, 0);
+  setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &is_free, sizeof is_free);
+  return bind(fd, (struct sockaddr*)&own, sizeof own);
+}
+
+static void foreign_addresses(void) {
+  SEE(bind_to("203.0.113.9", 0));
+  SEE(bind_to("203.0.113.9", 1));
+  SEE(bind_to("239.1.2.3", 0));
+  SEE(bind_to("255.255.255.255", 0));
+}
+
 int main(void) {
   signal(SIGPIPE, SIG_IGN);
   tcp();
@@ -284,4 +300,6 @@ int main(void) {
   passing(SOCK_SEQPACKET);
   passing(SOCK_DGRAM);
   named_pipes();
+  forms_of_addresses(AF_INET);
+  foreign_addresses();
 }

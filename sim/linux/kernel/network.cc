@@ -30,6 +30,13 @@ constexpr Duration kTimeWait = milliseconds(60'000);
 
 bool is_loopback(Ip ip) { return static_cast<std::uint32_t>(ip) >> 24 == 127; }
 
+// Returns whether it is a multicast address of IPv4, or the broadcast address. A socket may bind to
+// one, but does not send from it.
+bool is_of_group(const Endpoint& endpoint) {
+  const auto bits = static_cast<std::uint32_t>(endpoint.ip);
+  return endpoint.versions == IpVersions::four && (IN_MULTICAST(bits) || bits == INADDR_BROADCAST);
+}
+
 bool meet(IpVersions a, IpVersions b) {
   return a == b || a == IpVersions::both || b == IpVersions::both;
 }
@@ -257,8 +264,10 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
     to.versions = IpVersions::six;
   }
   const Party owner = machine_at(to.ip, nodes);
-  require(to.ip == Ip::any || (is_loopback(to.ip) && (owner == 0 || owner == socket.machine)),
-          EADDRNOTAVAIL);
+  const bool is_own = is_loopback(to.ip) && (owner == 0 || owner == socket.machine);
+  const bool binds_freely = socket.option(IPPROTO_IP, IP_FREEBIND) != 0 ||
+                            socket.option(IPPROTO_IPV6, IPV6_FREEBIND) != 0;
+  require(to.ip == Ip::any || is_own || is_of_group(to) || binds_freely, EADDRNOTAVAIL);
   if (to.is_set()) require_vacant(to, socket);
   if (to.port != 0 && is_kept(to, socket)) {
     refused_ports.emplace(socket.machine, to.port);
@@ -303,7 +312,7 @@ void Network::bind_for(Socket& socket, const Endpoint& to) {
   if (socket.local.port == 0) bind(socket, socket.local, &to);
   require(meet(socket.local.versions, to.versions), ENETUNREACH);
   socket.local.versions = to.versions;
-  if (socket.local.ip == Ip::any)
+  if (socket.local.ip == Ip::any || is_of_group(socket.local))
     socket.local.ip = machine_at(to.ip, nodes) != 0 ? address_of(socket.machine) : Ip::localhost;
 }
 
