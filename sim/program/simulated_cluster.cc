@@ -10,6 +10,7 @@
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/scheduler/breakpoints.h"
+#include "sim/linux/scheduler/runtimes.h"
 #include "sim/linux/scheduler/scheduler.h"
 #include "sim/program/simulated/disk_export.h"
 #include "sim/program/simulated/leftovers.h"
@@ -28,6 +29,16 @@ constexpr int kSearchesPerNode = 8;
 
 // To parse, sum and copy this many bytes of a message costs a program about as much as one call.
 constexpr std::uint64_t kBytesPerCall = 256;
+
+void add_programs_without_table(const Kernel& kernel, reports::Observations& to) {
+  for (const auto& [party, machine] : kernel.machines)
+    for (const auto& [pid, process] : machine.processes)
+      if (lacks_go_table(machine, process))
+        to[{Observation::Kind::remark,
+            reading::shown(without_folder(process.program), 60) +
+                " has no function table of Go 1.18 or later, so its stacks, sites and holds are "
+                "coarser"}] = 1;
+}
 
 // Why a client is refused at that address. Empty if the cause is not known.
 std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
@@ -184,6 +195,7 @@ void SimulatedCluster::add_coverage(Coverage& to) const {
       to.observations[{Observation::Kind::remark,
                        "Python has restarted without its checkpoint, which is slow; that needs "
                        "version 3.11 to 3.14, and a command without a shell or $VARIABLE"}] = 1;
+  add_programs_without_table(simulated_->kernel(), to.observations);
   if (!remark_on_warm_up_.empty())
     to.observations[{Observation::Kind::remark, remark_on_warm_up_}] = 1;
   to.costs = program_costs();

@@ -8,6 +8,33 @@
 
 namespace quorate::sim::program {
 
+namespace {
+
+// The first word of a table: the number of its format, the least size of an instruction, and the
+// size of a pointer.
+bool begins_table(std::uint64_t word) { return (word | 1) == 0x0801'0000'ffff'fff1; }
+
+// Returns the words of `part` as they are if the program is loaded at its link-time addresses. In a
+// PIE, lld leaves pointers at 0, and has their values only in the relocations.
+std::vector<std::uint64_t> relocated_words(const InstalledFile& file, const Elf64_Shdr& part) {
+  auto words = items_of<std::uint64_t>(file, part);
+  if (words.empty()) return words;
+  for (const Elf64_Rela& one : items_of<Elf64_Rela>(file, file.section(".rela.dyn")))
+    if (const std::uint64_t nth = (one.r_offset - part.sh_addr) / sizeof(std::uint64_t);
+        ELF64_R_TYPE(one.r_info) == R_X86_64_RELATIVE && nth < words.size())
+      words[nth] = one.r_addend;
+  return words;
+}
+
+Elf64_Shdr part_of(Elf64_Shdr section, std::uint64_t offset, std::uint64_t size) {
+  section.sh_addr += offset;
+  section.sh_offset += offset;
+  section.sh_size = size;
+  return section;
+}
+
+}  // namespace
+
 // What has changed in the runtime's structures with Go 1.20. Offsets are in bytes.
 struct GoTable::Format {
   std::uint64_t function_bytes;  // of _func, whose last byte counts its items of data
@@ -21,18 +48,33 @@ const GoTable::Format& GoTable::format() const {
   return (header_.magic & 1) == 0 ? kGo118 : kGo120;
 }
 
-GoTable::GoTable(const InstalledFile& file) : file_(file), section_(file.section(".gopclntab")) {
+// An external linker, as for cgo, merges the table of a PIE into a larger section.
+Elf64_Shdr GoTable::find_in(const InstalledFile& file) {
+  for (const char* const name : {".gopclntab", ".data.rel.ro.gopclntab"})
+    if (const Elf64_Shdr own = file.section(name); own.sh_size > 0) return own;
+  if (!is_go_program(file)) return {};
+  const Elf64_Shdr merged = file.section(".data.rel.ro");
+  const auto words = items_of<std::uint64_t>(file, merged);
+  const std::uint64_t offset = 8 * (std::ranges::find_if(words, begins_table) - words.begin());
+  return part_of(merged, offset, merged.sh_size - offset);
+}
+
+GoTable::GoTable(const InstalledFile& file) : file_(file), section_(find_in(file)) {
   const auto headers = file.items<Header>(section_.sh_offset, 1);
-  if (section_.sh_size < sizeof(Header) || headers.empty() || (headers[0].magic | 1) != 0xffff'fff1)
+  if (section_.sh_size < sizeof(Header) || headers.empty() || !begins_table(headers[0].magic))
     return;
   header_ = headers[0];
   words_ = file.items<std::uint32_t>(section_.sh_offset + header_.table, 2 * header_.functions + 1);
   // A header need not say where the code is. Without C in the program, it is all of .text.
   const Elf64_Shdr text = file.section(".text");
   if (!words_.empty() && words_.back() == text.sh_size) header_.code = text.sh_addr;
-  constexpr std::size_t kTextInModule = 22;  // runtime.moduledata has a section since Go 1.26
-  const auto module = items_of<std::uint64_t>(file, file.section(".go.module"));
-  if (header_.code == 0 && module.size() > kTextInModule) header_.code = module[kTextInModule];
+  if (header_.code != 0) return;
+  constexpr std::uint64_t kTextInModule = 176;  // runtime.moduledata has a section since Go 1.26
+  const Elf64_Shdr module = file.section(".go.module");
+  const auto code = relocated_words(file, module.sh_size > kTextInModule
+                                              ? part_of(module, kTextInModule, 8)
+                                              : part_of(section_, offsetof(Header, code), 8));
+  if (!code.empty()) header_.code = code[0];
 }
 
 std::vector<FunctionRange> GoTable::ranges_if(
@@ -92,7 +134,7 @@ GoCall GoTable::call(const Function& function, std::uint32_t name, std::uint64_t
 std::optional<std::uint64_t> GoTable::function_data() const {
   const std::array beginning{section_.sh_addr, section_.sh_addr + header_.names};
   for (const char* const name : {".go.module", ".noptrdata"}) {
-    const auto words = items_of<std::uint64_t>(file_, file_.section(name));
+    const auto words = relocated_words(file_, file_.section(name));
     const std::span module(
         std::search(words.begin(), words.end(), beginning.begin(), beginning.end()), words.end());
     if (module.size_bytes() <= format().data_in_module) continue;

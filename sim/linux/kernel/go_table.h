@@ -1,5 +1,5 @@
 // The table in which a Go program describes its functions, .gopclntab, in its formats since Go
-// 1.18. Even a stripped program has it.
+// 1.18. Even a stripped program has it. Before Go 1.26, a PIE has it among its relocated data.
 #pragma once
 
 #include <optional>
@@ -19,10 +19,15 @@ struct GoFrame {
   std::uint64_t bytes = 0;      // the size of the stack frame at this address
 };
 
+// Throws CallFails.
+inline bool is_go_program(const InstalledFile& file) {
+  return file.section(".go.buildinfo").sh_size > 0;
+}
+
 // All addresses are link-time addresses. Each function throws CallFails.
 class GoTable {
  public:
-  // The table is empty if the file has no .gopclntab of a known format.
+  // The table is empty if the file has no table of a known format.
   explicit GoTable(const InstalledFile& file);
 
   std::size_t size() const {
@@ -36,8 +41,7 @@ class GoTable {
 
  private:
   struct Header {
-    std::uint32_t magic, sizes;
-    std::uint64_t functions, files, code, names, units, file_names, values, table;
+    std::uint64_t magic, functions, files, code, names, units, file_names, values, table;
   };
   // The beginning of a runtime._func. `stack_bytes`, `file` and `line` are offsets of pc-value
   // tables, which value() decodes.
@@ -50,6 +54,7 @@ class GoTable {
   };
   struct Format;
 
+  static Elf64_Shdr find_in(const InstalledFile& file);
   template <class Item>
   Item item(std::uint64_t offset_in_file) const;
   const Format& format() const;

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "sim/linux/kernel/code_sites.h"
+#include "sim/linux/kernel/errors.h"
+#include "sim/linux/kernel/go_table.h"
+#include "sim/linux/kernel/paths.h"
 #include "sim/linux/kernel/unwinder.h"
 #include "sim/support/endings/go_names.h"
 #include "sim/support/endings/origins.h"
@@ -63,6 +66,17 @@ std::vector<std::string> own_callers(const Process& process, const Thread& threa
   for (const CodeAddress& code : stack_of(process, thread, most + kMostForeignFrames).frames)
     if (names.size() < most && names_site(code)) names.push_back(plain_name_of(code));
   return names;
+}
+
+bool lacks_go_table(const Machine& machine, const Process& process) try {
+  const InstalledFile* const file =
+      find_path(machine.disk, {}, process.program, true).file.installed;
+  const auto look = [file] {
+    return is_go_program(*file) && GoTable(*file).size() == 0 ? "yes" : "no";
+  };
+  return file != nullptr && file->derived("lacks Go's table", look) == "yes";
+} catch (const CallFails&) {  // the program has been removed
+  return false;
 }
 
 bool has_runtime_name(const Thread& thread) {

@@ -1,7 +1,7 @@
 // Tells the threads and the code of a language's runtime from those of the user's program.
 #pragma once
 
-#include "sim/linux/kernel/process.h"
+#include "sim/linux/kernel/kernel.h"
 
 namespace quorate::sim::program {
 
@@ -10,6 +10,9 @@ namespace quorate::sim::program {
 // their stack once they have blocked.
 bool has_runtime_name(const Thread& thread);
 bool has_runtime_stack(const Process& process, const Thread& thread);
+
+// Returns whether the process runs a Go program whose table of functions can't be found or read.
+bool lacks_go_table(const Machine& machine, const Process& process);
 
 // Returns the thread's stack without the frames of an interpreter or a virtual machine, which say
 // nothing about the program that it runs.

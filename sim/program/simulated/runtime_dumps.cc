@@ -7,6 +7,7 @@
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/functions.h"
+#include "sim/linux/kernel/go_table.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/unwinder.h"
 #include "sim/program/simulated/epilogue.h"
@@ -28,7 +29,7 @@ bool is_go(const Process& process) {
   return process.actions[SIGSTKFLT].handler > kIgnored &&
          std::ranges::any_of(process.space->regions(), [](const auto& entry) {
            return is_code_of_file(entry.second) &&
-                  InstalledFile::at(entry.second.path)->section(".go.buildinfo").sh_size > 0;
+                  is_go_program(*InstalledFile::at(entry.second.path));
          });
 }
 

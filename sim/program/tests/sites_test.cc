@@ -176,6 +176,34 @@ TEST_CASE_FIXTURE(Followers,
   CHECK(replay(at_site + R"("fault": "stall", "for_ms": 1, "by_us": 1})") == 2);
 }
 
+TEST_CASE_FIXTURE(Programs,
+                  "sites: those of a stripped program in Go have its functions, also in a PIE" *
+                      Needs{"go"}) {
+  write("a.go", R"(package main
+    import "syscall"
+    func save(file int) { syscall.Fsync(file) }
+    func main() {
+      file, _ := syscall.Open("log", syscall.O_CREAT|syscall.O_WRONLY, 0600)
+      save(file)
+      for { syscall.Pause() }
+    })");
+  write("system.json", R"({"nodes": 1, "run": "./a", "warm_up_ms": 0, "finally": "sleep 0.1"})");
+  write("s.json", R"({"about": "A test.", "faults": [{"fault": "crash", "kills": true,
+      "node": "node-1", "at_ms": 0, "restart_after_ms": 1, "site": "fsync log < main.save"}]})");
+  const std::string replay = "$Q replay s.json --system system.json --trace";
+  const std::string note = "a has no function table of Go";
+  for (const std::string flags : {"-buildmode=pie -ldflags='-s -w -linkmode=external'",
+                                  "-buildmode=pie -ldflags='-s -w'", "-ldflags='-s -w'"}) {
+    CAPTURE(flags);
+    REQUIRE_MESSAGE(run("GOCACHE=$PWD/cache go build " + flags + " a.go") == 0, err);
+    CHECK(run(replay) == 0);
+    CHECK(says("right after fsync log < main.save"));
+    CHECK(out.find(note) == out.npos);
+  }
+  run("sed -i s/gopclntab/elsewhere/ a && " + replay);
+  CHECK(says(note));
+}
+
 TEST_CASE_FIXTURE(Followers, "sites: most faults are injected in a cluster whose nodes differ") {
   write_system("sound");
   run("$Q sweep system.json struck_sites --seeds 30 --keep-going --jobs 1 --json");
