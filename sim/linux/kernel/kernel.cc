@@ -91,6 +91,8 @@ void pass_on_failure(Machine& machine, Process& ended) {
     parent->second.failed_child = exit_of(ended);
 }
 
+void reuse_pids(Machine& machine) { machine.last_pid = kFirstPid + machine.pid_offset - 1; }
+
 int likeness_to_server(const Process& process) {
   return process.has_listened ? 2 : process.session != Process::kInit ? 1 : 0;
 }
@@ -136,7 +138,7 @@ Machine& Kernel::add_machine(Party party, FileSystem disk) {
   machine.party = party;
   machine.name = machine.host_name = host_name_of(party, network.roles);
   machine.disk = std::move(disk);
-  machine.last_pid = kFirstPid - 1;
+  reuse_pids(machine);
   constexpr unsigned kOfClients = 24;
   const unsigned of_node = (Window::kCount - kOfClients) / std::max(network.nodes, kMaxPeers);
   machine.first_window = is_client(party) ? 1 : kOfClients + (party - 1) * of_node;
@@ -507,7 +509,7 @@ void Kernel::kill_all(Machine& machine) {
                 "files and locks end with their processes");
   // Sockets that were passed through each other keep each other open.
   while (!machine.files.empty()) close_file(machine, machine.files.begin()->second);
-  machine.last_pid = kFirstPid + machine.pid_offset - 1;
+  if (!machine.keeps_pids) reuse_pids(machine);
   machine.disk.drop_mirrors(std::min(now(), machine.busy_until));
 }
 
@@ -535,6 +537,7 @@ void Kernel::lose_power(Machine& machine, const PowerLoss& loss) {
   for (auto& [id, thread] : machine.threads) thread.wait.mark = {};
   for (auto& [pid, process] : machine.processes) process.aio.clear();
   kill_all(machine);
+  reuse_pids(machine);
   machine.segments.clear();
   for (const Loss& one : machine.disk.lose_power(loss, now()))
     if (trace().is_traced) trace().note_loss(machine.party, one, false);

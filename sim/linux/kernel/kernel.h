@@ -12,6 +12,7 @@
 #include "sim/harness/world/digest.h"
 #include "sim/harness/world/seen_threads.h"
 #include "sim/harness/world/sim_clock.h"
+#include "sim/linux/interface/process_ids.h"
 #include "sim/linux/kernel/holding.h"
 #include "sim/linux/kernel/process.h"
 #include "sim/linux/kernel/thread_list.h"
@@ -75,7 +76,9 @@ struct Machine {
   std::uint64_t numbers_given = 0;
   unsigned first_window = 0, end_of_windows = 0;  // the address windows that its processes may use
   int last_pid = 0;
-  int pid_offset = 0;        // its process ids begin at Kernel::kFirstPid + pid_offset
+  int pid_offset = 0;        // its process ids begin at kFirstPid + pid_offset
+  int skipped_pids = 0;      // by its node's last start, since earlier processes have had them
+  bool keeps_pids = false;   // it outlives Kernel::kill_all(), unlike a client's or a container
   int starts = 0;            // how often its node has been started
   bool has_written = false;  // a program has changed the disk since the set-up
   bool has_data = false;     // a program has written more than temporary, pid or .pyc files
@@ -151,8 +154,6 @@ struct SharedLoop {
 
 class Kernel {
  public:
-  static constexpr int kFirstPid = 100;
-
   // Required before anything else, and again for a copy.
   void attach(const KernelHooks& hooks);
   Time now() const { return agenda.now; }

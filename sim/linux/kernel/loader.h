@@ -22,7 +22,7 @@ struct Command {
   // The machine's container; set for a command's first process.
   const Container* container = nullptr;
   bool keeps_input_open = false;  // a read of its standard input waits, as at a terminal
-  bool is_restart = false;        // it begins a later life of its node, with a pid that will recur
+  bool is_restart = false;        // it begins a later life of its node
 };
 
 // Loads the program, and sets the thread's registers. If it throws CallFails, nothing has changed.

@@ -203,7 +203,7 @@ std::optional<Hold> Holder::at_start() {
 void Holder::note_creator(int child) {
   for (const auto& [from, one] : holding_.listed)
     if (one.is_named && one.hold.call == kThreadStart &&
-        (one.hold.thread == 0 || one.hold.thread == child))
+        (one.hold.thread == 0 || one.hold.thread == listed_id(child)))
       holding_.creators[child] = {stack_without_interpreter(process_, thread_)};
 }
 

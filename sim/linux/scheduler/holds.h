@@ -45,8 +45,10 @@ class Holder {
   void hold(Hold hold);
 
  private:
-  // Returns the thread's id as in Hold::thread, which means the same on every node.
-  int listed_id() const { return thread_.id - machine_.pid_offset; }
+  // Returns a thread's id as in Hold::thread, which means the same on every node, however many
+  // ids its earlier lives have used.
+  int listed_id(int id) const { return id - machine_.pid_offset - machine_.skipped_pids; }
+  int listed_id() const { return listed_id(thread_.id); }
   std::int64_t draw(std::int64_t bound);
   std::int64_t setting(std::uint64_t which, std::uint64_t bound) const;
   std::int64_t about(std::int64_t most_us) { return most_us - draw(most_us / 2 + 1); }

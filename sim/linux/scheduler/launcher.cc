@@ -311,9 +311,9 @@ Started start_without_image(Kernel& kernel, Machine& machine, const Command& com
 
 }  // namespace
 
-Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python,
-                                     ImportView& imports) {
-  const auto& [kernel, machine, command, id, window, seed, with_sockets] = recipe;
+Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, ImportView& imports,
+                                     std::optional<ProcessContents>* contents) {
+  const auto& [kernel, machine, command, id, window, seed, pid, with_sockets] = recipe;
   Kernel scratch;
   scratch.attach({});
   scratch.mechanics = kernel.mechanics;
@@ -323,8 +323,8 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python,
   Machine& copy = scratch.add_machine(std::min(machine.party, kFirstClient), machine.disk);
   copy.first_window = window.number;
   copy.end_of_windows = window.number + 1;
-  copy.last_pid = machine.last_pid;
-  const int pid = start_without_image(scratch, copy, command, id).pid;
+  copy.last_pid = pid - 1;
+  start_without_image(scratch, copy, command, id);
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
   Lookups lookups;
@@ -341,9 +341,19 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python,
   Image image = python.is_later() ? Image() : process.space->image(is_client(machine.party));
   process.has_imports_in_image = python.has_imported();
   python.finish(Call(scratch, copy, process, thread));
+  if (contents != nullptr) *contents = ProcessContents::of(*process.space, thread.registers);
   process.space.reset();
   return {std::move(process), std::move(thread), std::move(copy.files), std::move(image), {},
           knows_host_name,    std::move(lookups)};
+}
+
+std::optional<PidPlaces> Launcher::find_pid(Recipe recipe, std::size_t readings, ImportView imports,
+                                            const ProcessContents& contents) {
+  recipe.pid = kTrialPids[1];
+  PythonStart python(readings, false);
+  std::optional<ProcessContents> other;
+  attempt(recipe, python, imports, &other);
+  return other ? PidPlaces::between(contents, *other) : std::nullopt;
 }
 
 // Each attempt that has gone too far is followed by a shorter one.
@@ -355,7 +365,13 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
   ImportView imports;            // of all attempts, for the same reason
   for (std::size_t readings = SIZE_MAX, step = 1;;) {
     PythonStart python(readings, false), later(readings, true);
-    Prepared prepared = attempt(recipe, python, imports);
+    std::optional<ProcessContents> contents;
+    Prepared prepared =
+        attempt(recipe, python, imports, recipe.is_for_any_pid() ? &contents : nullptr);
+    const auto finish = [&, most_readings = readings] {
+      if (contents) prepared.pid_places = find_pid(recipe, most_readings, imports, *contents);
+      return std::move(prepared);
+    };
     prepared.imports = imports;
     knows_host_name = knows_host_name || prepared.knows_host_name;
     prepared.knows_host_name = knows_host_name;
@@ -363,7 +379,7 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
       recipe.with_sockets = false;  // one that stays open belongs into the network of the run
       continue;
     }
-    if (python.readings() == 0) return prepared;
+    if (python.readings() == 0) return finish();
     readings = std::min(readings == SIZE_MAX ? python.readings_of_imports() : readings,
                         python.find_generators(prepared.renewables));
     if (readings < python.readings()) continue;
@@ -372,7 +388,7 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
       prepared.imports = imports;
       if (python.find_draws(later, prepared.renewables) &&
           python.find_times(later, prepared.renewables))
-        return prepared;
+        return finish();
     }
     readings -= std::min(readings, std::exchange(step, 2 * step));
   }
@@ -400,7 +416,7 @@ const Launcher::Prepared& Launcher::image_for(const Recipe& recipe, const Origin
     return Key{recipe.command.words,
                recipe.command.environment,
                recipe.id,
-               recipe.machine.last_pid,
+               recipe.pid,
                recipe.window.number,
                recipe.seed,
                knows_host_name ? recipe.machine.party : 0,
@@ -418,26 +434,39 @@ const Launcher::Prepared& Launcher::image_for(const Recipe& recipe, const Origin
   return kept.back();
 }
 
+const Launcher::Prepared* Launcher::choose_image(Kernel& kernel, Machine& machine,
+                                                 const Command& command, CommandId id, Party aim) {
+  const std::optional<Origin> origin = origin_of(machine, command, id);
+  if (!origin) return nullptr;
+  const bool draws = is_client(machine.party) && aim == 0;
+  const auto drawn = static_cast<unsigned>(draws ? kernel.draw(machine) % kImagesPerClient : 0);
+  const Window window = aim == 0 ? window_for(kernel, machine, drawn, kImagesPerClient)
+                                 : window_for(kernel, machine, aim - 1, kernel.network.nodes);
+  std::uint64_t seed = window.number == 0 ? drawn : window.number;
+  // Successive lives of a node differ in pid_before_start(), and so in the seed of hash().
+  if (command.is_restart)
+    seed += std::uint64_t{Window::kCount} * (machine.last_pid - machine.skipped_pids);
+  const int pid = machine.starts > 1 ? kTrialPids[0] : machine.last_pid + 1;
+  const Recipe recipe{kernel, machine, command, id, window, seed, pid};
+  const Prepared& prepared = image_for(recipe, *origin);
+  return recipe.is_for_any_pid() && !prepared.pid_places ? nullptr : &prepared;
+}
+
 Started Launcher::start(Kernel& kernel, Machine& machine, const Command& command, CommandId id,
                         Party aim) {
   Started started;
-  if (const std::optional<Origin> origin = origin_of(machine, command, id); !origin) {
+  if (const Prepared* const image = choose_image(kernel, machine, command, id, aim); !image) {
     started = start_without_image(kernel, machine, command, id);
   } else {
-    const bool draws = is_client(machine.party) && aim == 0;
-    const auto drawn = static_cast<unsigned>(draws ? kernel.draw(machine) % kImagesPerClient : 0);
-    const Window window = aim == 0 ? window_for(kernel, machine, drawn, kImagesPerClient)
-                                   : window_for(kernel, machine, aim - 1, kernel.network.nodes);
-    std::uint64_t seed = window.number == 0 ? drawn : window.number;
-    // Successive lives of a node differ in their pids, and so in the seed of hash().
-    if (command.is_restart) seed += std::uint64_t{Window::kCount} * machine.last_pid;
-    const Prepared& prepared = image_for({kernel, machine, command, id, window, seed}, *origin);
+    const Prepared& prepared = *image;
     const int pid = ++machine.last_pid;
-    machine.threads[pid] = prepared.thread;
+    Thread& thread = machine.threads[pid] = prepared.thread;
     Process& process = machine.processes[pid] = prepared.process;
+    process.pid = process.group = thread.pid = thread.id = pid;
     process.space = std::make_shared<Space>(prepared.image, kernel.mechanics);
     process.memory = ++machine.numbers_given;
     process.directory = working_folder_of(machine, command);
+    if (prepared.pid_places) prepared.pid_places->fill(pid, *process.space, thread.registers);
     draw_random_bytes(kernel, machine, *process.space);
     prepared.renewables.renew(kernel, machine, *process.space);
     const std::vector<Descriptor> were = std::exchange(process.descriptors, {});

@@ -9,8 +9,12 @@
 //
 // A node in Python has its imports in the image only when it restarts (import_view.h). Its first
 // start is mostly part of a warm-up, and draws its own seed of hash().
+//
+// An image is made for one pid, except after a node's restart, whose pids do not recur
+// (pid_places.h).
 #pragma once
 
+#include <algorithm>
 #include <list>
 #include <map>
 #include <optional>
@@ -22,6 +26,7 @@
 #include "sim/linux/kernel/loader.h"
 #include "sim/linux/scheduler/import_view.h"
 #include "sim/linux/scheduler/lookups.h"
+#include "sim/linux/scheduler/pid_places.h"
 #include "sim/linux/scheduler/python_start.h"
 
 namespace quorate::sim::program {
@@ -57,6 +62,7 @@ class Launcher {
     bool knows_host_name = false;
     Lookups lookups = {};     // only for a node in a container or a project
     ImportView imports = {};  // takes the place of `lookups` for the restart of a Python node
+    std::optional<PidPlaces> pid_places = {};  // set if the image can start with any pid
   };
   struct Recipe {
     const Kernel& kernel;
@@ -65,12 +71,15 @@ class Launcher {
     CommandId id;
     Window window;
     std::uint64_t seed = 0;
+    int pid = 0;
     bool with_sockets = true;
+
+    bool is_for_any_pid() const { return std::ranges::count(kTrialPids, pid) > 0; }
   };
   // What such a node's start depends on, besides its look-ups: the working folder, and the files
   // of the program.
   using Origin = std::tuple<const Container*, std::string, std::vector<const InstalledFile*>>;
-  // The command's words, environment and id, the machine's last pid, the address window, the
+  // The command's words, environment and id, the pid, the address window, the
   // image's seed, the machine whose host name the process has read (or 0), and the Origin.
   using Key = std::tuple<std::vector<std::string>, std::vector<std::string>, CommandId, int,
                          unsigned, std::uint64_t, Party, Origin>;
@@ -78,10 +87,18 @@ class Launcher {
   // Returns nothing if the command must start without an image.
   static std::optional<Origin> origin_of(const Machine& machine, const Command& command,
                                          CommandId id);
+  // Returns null if the command must start without an image.
+  const Prepared* choose_image(Kernel& kernel, Machine& machine, const Command& command,
+                               CommandId id, Party aim);
   const Prepared& image_for(const Recipe& recipe, const Origin& origin);
   static Prepared prepare(Recipe recipe);
   // Runs the beginning of the program. It makes no image if `python` is the later execution.
-  static Prepared attempt(const Recipe& recipe, PythonStart& python, ImportView& imports);
+  // Sets `contents`, unless that is null.
+  static Prepared attempt(const Recipe& recipe, PythonStart& python, ImportView& imports,
+                          std::optional<ProcessContents>* contents = nullptr);
+  // Repeats the attempt that has left `contents`, with another pid.
+  static std::optional<PidPlaces> find_pid(Recipe recipe, std::size_t readings, ImportView imports,
+                                           const ProcessContents& contents);
 
   std::map<Key, std::list<Prepared>> prepared_;
 };

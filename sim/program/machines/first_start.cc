@@ -176,7 +176,7 @@ void FirstStart::pass_time(Time end) {
   for (const auto& [node, exit] : std::exchange(ended_, {})) take_exit(node, exit);
   for (const auto& [party, node] : nodes_) {
     if (node.restarts_at > now()) continue;
-    // Its processes take the first pids again, so a step that has begun meanwhile must go.
+    // A start needs an empty machine, so a step that has begun meanwhile must go.
     kill(party);
     for (Stage& stage : stages_)
       if (stage.runs_on(party)) stage.steps.front().tries_at = now();

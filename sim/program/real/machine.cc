@@ -13,6 +13,7 @@
 
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/linux/interface/process_ids.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/real/call_trap.h"
 #include "sim/program/real/sandbox.h"
@@ -24,6 +25,8 @@ namespace {
 
 constexpr uid_t kProgramsUser = 1000;
 constexpr int kFirstFree = STDERR_FILENO + 1;
+// That of the PID namespace of the process that uses the file.
+constexpr const char* kLastPidFile = "/proc/sys/kernel/ns_last_pid";
 
 struct PipeEnds {
   PipeEnds() {
@@ -125,13 +128,26 @@ Machine::Machine(const System& system, Party of, bool can_lose_power)
   assertions.in = Fd(::open(pipe.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
 }
 
-void Machine::boot(bool has_shared_folder) {
+// Returns the pid after which the machine's next PID namespace must continue. Each of the machine's
+// pids has also taken one of the sandbox's, so those tell how many it can have used.
+int Machine::skip_used_pids(bool starts_node) {
+  const int of_sandbox = std::atoi(text_of_file(kLastPidFile).c_str());
+  const int last = std::max(pids_ahead_ ? of_sandbox + *pids_ahead_ : 0,
+                            starts_node ? pid_before_start(starts_++) : 1);
+  pids_ahead_ = last - of_sandbox;
+  return last;
+}
+
+void Machine::boot(CommandId first) {
+  const bool keeps_pids = container_ == nullptr && !is_client(party);
+  const int last_pid = keeps_pids ? skip_used_pids(first.is_of_node()) : 0;
   PipeEnds errors;
   must(::unshare(CLONE_NEWPID), "make a PID namespace");
   init = fork_into_machine(std::move(errors.writer), [&] {
     must(::unshare(CLONE_NEWNS | CLONE_NEWIPC | CLONE_NEWUTS), "make a machine's namespaces");
     must(::sethostname(host_name_.data(), host_name_.size()), "name a machine");
-    root.enter(has_shared_folder);
+    if (keeps_pids) put_text(kLastPidFile, std::to_string(last_pid));
+    root.enter(has_shared_folder_ && first.kind == CommandKind::test);
     std::signal(SIGCHLD, SIG_IGN);  // which reaps orphans
     ::syscall(SYS_close_range, 0, ~0U, 0);
     for (;;) ::pause();
@@ -143,7 +159,7 @@ void Machine::boot(bool has_shared_folder) {
 
 Machine::Command& Machine::start(const SystemCommand& command, CommandId id, const Fd& network,
                                  const std::set<long>& trapped) {
-  if (init == 0) boot(has_shared_folder_ && id.kind == CommandKind::test);
+  if (init == 0) boot(id);
   const bool has_input = id.traits.has_input_channel || (project_ != nullptr && id.is_of_node()),
              has_channel = id.traits.has_output_channel;
   PipeEnds input, output, log;

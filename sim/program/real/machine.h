@@ -42,6 +42,8 @@ class Machine {
   void ask_to_stop() const;
   // Returns whether any thread that is not in `held` computes or waits for a disk.
   bool is_busy(const std::set<pid_t>& held) const;
+  // Lets the next commands get the pids of earlier ones, as after a reboot.
+  void reuse_pids() { pids_ahead_.reset(); }
 
   const Party party;
   const std::string name;
@@ -55,12 +57,15 @@ class Machine {
   LogFiles log_files;
 
  private:
-  void boot(bool has_shared_folder);
+  int skip_used_pids(bool starts_node);
+  void boot(CommandId first);
 
   std::string host_name_;
   const Container* container_;
   const Project* project_;
   bool has_shared_folder_;
+  int starts_ = 0;                 // of its node
+  std::optional<int> pids_ahead_;  // its last pid minus the sandbox's, at the last boot()
 };
 
 }  // namespace quorate::sim::program::real

@@ -91,6 +91,7 @@ void Rack::power_off(Party node, const HarmedFiles* harmed) {
   router_.unplug(node);
   kill(node);
   machine.root.empty_memory();
+  machine.reuse_pids();
 }
 
 // Held threads are traced, so their stops and ends show here, too.

@@ -261,7 +261,8 @@ void Testbed::set_up(Kernel& kernel) {
     Machine& machine = kernel.add_machine(node, disk_of(system, node));
     machine.host_name = system.own_name_of(node);
     if (has_distinct_pids_) machine.pid_offset = static_cast<int>(node - 1) * kPidsBetweenNodes;
-    machine.last_pid += machine.pid_offset;
+    machine.keeps_pids = system.container_of(node) == nullptr;
+    machine.last_pid = machine.pid_offset + (machine.keeps_pids ? Process::kInit : kFirstPid - 1);
     first_new_files_[node] = machine.disk.end();
     for (const SystemCommand& command : system.nodes[node - 1].setup) {
       launcher_.start(kernel, machine, command_on(system, node, command), {});
@@ -283,15 +284,14 @@ void Testbed::set_up(Kernel& kernel) {
 }
 
 void Testbed::start_node(Kernel& kernel, Party node, const std::vector<SystemCommand>& commands) {
-  // Knot DNS takes its own pid in a stale pid file for another instance. Each pid costs an image,
-  // so two take turns.
-  constexpr int kPidsApart = 1000;
   Machine& machine = kernel.machines.at(node);
   const bool is_empty = std::ranges::all_of(
       machine.processes, [](const auto& entry) { return entry.second.status.has_value(); });
-  if (is_empty)
-    machine.last_pid =
-        Kernel::kFirstPid + machine.pid_offset - 1 + machine.starts++ % 2 * kPidsApart;
+  if (is_empty) {
+    const int least = machine.pid_offset + pid_before_start(machine.starts++);
+    machine.last_pid = machine.keeps_pids ? std::max(machine.last_pid, least) : least;
+    machine.skipped_pids = machine.last_pid - least;
+  }
   if (is_empty && system.container_of(node) != nullptr)
     empty_memory(kernel, machine, *system.container_of(node));
   int number = 0;
@@ -333,9 +333,8 @@ Started Testbed::start_client(Kernel& kernel, Party client, Party node) {
       kernel.machines.contains(client) && !kernel.machines.at(client).pipes.empty();
   Machine& machine = has_others ? kernel.machines.at(client) : fresh_client(kernel, client);
   const int nth = node == 0 ? 0 : static_cast<int>(node) - 1;
-  const int last_reserved =
-      Kernel::kFirstPid + (node == 0 ? 0 : static_cast<int>(system.nodes.size()) - 1);
-  const int last_pid = std::exchange(machine.last_pid, Kernel::kFirstPid + nth - 1);
+  const int last_reserved = kFirstPid + (node == 0 ? 0 : static_cast<int>(system.nodes.size()) - 1);
+  const int last_pid = std::exchange(machine.last_pid, kFirstPid + nth - 1);
   const SystemCommand command = system.client_command(node);
   const Started started = launcher_.start(kernel, machine, command_on(system, client, command),
                                           command_id(CommandKind::client, nth), node);

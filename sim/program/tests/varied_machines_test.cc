@@ -20,7 +20,7 @@ struct Printers : Programs {
     write("s.json", R"({"about": "A test.")" + scenario_keys + '}');
     run("for seed in " + seeds +
         "; do $Q replay s.json --system system.json --seed $seed --trace; done | "
-        "sed -n 's/.*node| got //p'");
+        "sed -n 's/.*| got //p'");
     const auto lines = split_lines(out);
     return {lines.begin(), lines.end()};
   }
@@ -38,6 +38,66 @@ TEST_CASE_FIXTURE(Printers, "varied machines: nodes have different pids, also af
   CHECK(printed("1", restart).size() == 6);
   CHECK(printed("1", restart + R"(, "cluster": {"distinct_pids": false})") ==
         Values{"100", "1100"});
+}
+
+// Returns the key `faults`, with four kills or four power losses.
+std::string four_crashes(const std::string& kills) {
+  std::string faults;
+  for (const char* const at : {"20", "40", "60", "80"})
+    faults += R"(,{"fault": "crash", "node": "node-1", "restart_after_ms": 1, "kills": )" + kills +
+              R"(, "at_ms": )" + at + '}';
+  return R"(, "faults": [)" + faults.substr(1) + ']';
+}
+
+TEST_CASE_FIXTURE(Printers, "varied machines: only a reboot lets a pid return") {
+  make_system(R"(fork(), dprintf(1, "got %d\n", getpid()))", R"("nodes": 1)");
+  CHECK(printed("1", four_crashes("true")).size() == 10);
+  CHECK(printed("1", four_crashes("false")) == Values{"100", "101", "1100", "1101"});
+}
+
+TEST_CASE_FIXTURE(Printers, "varied machines: a node does not get the pid of its `setup`") {
+  make_system(R"(dprintf(1, "got %d\n", system("kill -0 $(cat pid) 2>&-") == 0))",
+              R"("nodes": 1, "setup": "sh -c 'echo $$ >pid'")");
+  CHECK(printed("1") == Values{"0"});
+}
+
+TEST_CASE_FIXTURE(Printers, "varied machines: each start from a checkpoint knows its own pid") {
+  // The C library keeps the id of the thread, as the owner of the mutexes that it locks.
+  const std::string keeps = R"(
+      const int early = getpid();
+      pthread_mutex_t lock = {0};
+      lock.__data.__kind = 1, pthread_mutex_lock(&lock);)";
+  const std::string checks = R"(
+      usleep(1);
+      if (early == getpid() && lock.__data.__owner == early && pthread_mutex_unlock(&lock) == 0)
+        dprintf(1, "got %s\n", text))";
+  const std::string formats = R"(sprintf(text, "%d", early);)";
+  const auto count_calls_of = [this](const std::string& call) {
+    run("$Q replay s.json --system system.json --trace --calls | grep -c '] " + call + "('");
+    return std::stoi(out);
+  };
+  make_system("char text[20];" + keeps + "usleep(1);" + formats + checks, R"("nodes": 1)");
+  CHECK(printed("1", four_crashes("true")).size() == 5);
+  CHECK(count_calls_of("set_tid_address") == 0);
+
+  INFO("a checkpoint with the digits of its pid is of no use for a restart");
+  make_system("char text[20];" + keeps + formats + checks, R"("nodes": 1)");
+  CHECK(printed("1", four_crashes("true")).size() == 5);
+  CHECK(count_calls_of("set_tid_address") == 4);
+}
+
+TEST_CASE_FIXTURE(Printers, "varied machines: Python keeps its imports for each new pid" *
+                                Needs{"/usr/bin/python3"}) {
+  write("node.py", R"(import os, signal, threading
+early = os.getpid()
+os.sched_yield()
+if early == os.getpid() == threading.main_thread().native_id: print("got", early, flush=True)
+signal.pause())");
+  write("system.json",
+        R"({"nodes": 1, "run": "/usr/bin/python3 ./node.py", "finally": "sleep 0.1"})");
+  CHECK(printed("1", four_crashes("true")) == Values{"100", "1100", "1101", "1102", "1103"});
+  run("$Q replay s.json --system system.json --trace --calls | grep -c 'openat(.*/threading.*pyc'");
+  CHECK(out == "1\n");
 }
 
 TEST_CASE_FIXTURE(Printers, "varied machines: the seeds share four warm-ups") {
