@@ -1,10 +1,31 @@
 #include "sim/program/real/port_owners.h"
 
+#include <arpa/inet.h>
+
 #include <cstdio>
+#include <optional>
 
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program::real {
+
+namespace {
+
+// Returns the place of the socket in a line of a table, if that takes connections or datagrams. An
+// address of IPv6 ends with that of IPv4 which it maps.
+std::optional<PortOwners::Place> receiver_in(const std::string& line, bool is_udp) {
+  constexpr unsigned kListens = 10;
+  constexpr std::size_t kDigitsOfIp = 8;
+  const std::size_t port_at = line.find(':', line.find(':') + 1);
+  unsigned ip = 0, port = 0, state = 0;
+  if (port_at == line.npos || port_at < kDigitsOfIp ||
+      std::sscanf(&line[port_at - kDigitsOfIp], "%x:%x %*s %x", &ip, &port, &state) != 3 ||
+      (!is_udp && state != kListens))
+    return {};
+  return PortOwners::Place{Ip{ntohl(ip)}, static_cast<std::uint16_t>(port), is_udp};
+}
+
+}  // namespace
 
 // The further machine is that of `finally`.
 PortOwners::PortOwners(const System& system, ReadTables read_tables)
@@ -20,16 +41,17 @@ std::string PortOwners::ephemeral_ports_of(Party machine) const {
   return std::to_string(kFirst + nth * size) + ' ' + std::to_string(kFirst + (nth + 1) * size - 1);
 }
 
-Party PortOwners::owner_of(std::uint16_t port, bool is_udp) {
-  constexpr unsigned kListens = 10;
-  if (doubted_.erase(port) > 0 || owners_[{port, is_udp}] == 0)
-    for (const auto& [machine, table] : read_tables_(is_udp))
-      for (const std::string& line : split_lines(table))
-        if (unsigned bound = 0, state = 0;
-            std::sscanf(line.c_str(), "%*d: %*[0-9A-F]:%x %*s %x", &bound, &state) == 2 &&
-            (is_udp || state == kListens))
-          owners_[{static_cast<std::uint16_t>(bound), is_udp}] = machine;
-  return owners_[{port, is_udp}];
+Party PortOwners::owner_of(Place place) {
+  Party& owner = owners_[place];
+  if (doubted_.erase(place) == 0 && owner != 0) return owner;
+  std::map<Place, Party> bound;
+  for (const auto& [machine, table] : read_tables_(place.is_udp))
+    for (const std::string& line : split_lines(table))
+      if (const std::optional<Place> one = receiver_in(line, place.is_udp)) bound[*one] = machine;
+  for (const Ip ip : {place.ip, Ip::any})
+    if (const auto found = bound.find({ip, place.port, place.is_udp}); found != bound.end())
+      return owner = found->second;
+  return owner;
 }
 
 }  // namespace quorate::sim::program::real

@@ -1,6 +1,7 @@
-// Finds the machine that has a port of a shared 127.0.0.1.
+// Finds the machine that has an address and a port of a shared loopback interface.
 //
-// A port belongs to the machine that was last seen to listen at it, or to send from it. Each
+// They belong to the machine that was last seen to listen there, or to send from there. As in the
+// simulator, a socket with that very address comes before one with the wildcard address. Each
 // machine has its own range of ephemeral ports, so that those do not collide.
 #pragma once
 
@@ -15,6 +16,13 @@ namespace quorate::sim::program::real {
 
 class PortOwners {
  public:
+  struct Place {
+    Ip ip = Ip::any;
+    std::uint16_t port = 0;
+    bool is_udp = false;
+
+    friend auto operator<=>(const Place&, const Place&) = default;
+  };
   // Returns each machine's text of /proc/net/tcp and tcp6, or of udp and udp6.
   using ReadTables = std::function<std::map<Party, std::string>(bool of_udp)>;
 
@@ -22,19 +30,17 @@ class PortOwners {
 
   // Returns the value for the machine's net.ipv4.ip_local_port_range.
   std::string ephemeral_ports_of(Party machine) const;
-  // Returns 0 if nobody has bound the port.
-  Party owner_of(std::uint16_t port, bool is_udp);
-  void note_sender(Party machine, std::uint16_t port, bool is_udp) {
-    owners_[{port, is_udp}] = machine;
-  }
-  // Call it when a machine has reset a connection at that port, which another may have by now.
-  void doubt(std::uint16_t port) { doubted_.insert(port); }
+  // Returns 0 if nobody has bound the place.
+  Party owner_of(Place place);
+  void note_sender(Party machine, Place place) { owners_[place] = machine; }
+  // Call it when a machine has reset a connection at that place, which another may have by now.
+  void doubt(Place place) { doubted_.insert(place); }
 
  private:
   unsigned nodes_, ranges_;
   ReadTables read_tables_;
-  std::map<std::pair<std::uint16_t, bool>, Party> owners_;
-  std::set<std::uint16_t> doubted_;
+  std::map<Place, Party> owners_;
+  std::set<Place> doubted_;
 };
 
 }  // namespace quorate::sim::program::real

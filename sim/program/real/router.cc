@@ -5,6 +5,7 @@
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <net/if.h>
+#include <netinet/ip_icmp.h>
 #include <netinet/tcp.h>
 #include <sched.h>
 
@@ -29,25 +30,50 @@ void enter_space(const Fd& space) {
 
 void run_ip(const std::string& lines) { run_system_tool({"ip", "-batch", "-"}, "iproute2", lines); }
 
-// `address` is in the network's byte order.
+// For these two, `address` is in the network's byte order.
+Ip ip_at(const std::uint8_t* address) {
+  std::uint32_t bits = 0;
+  std::memcpy(&bits, address, sizeof bits);
+  return Ip{ntohl(bits)};
+}
+
 Party machine_with(const std::uint8_t* address, bool is_ipv6) {
   if (is_ipv6 && address[0] == 0xfd)
     return machine_at(Ip{0x7f00'0000U | address[13] << 8 | address[15]}, kMaxNodes);
-  std::uint32_t bits = 0;
-  std::memcpy(&bits, address + (is_ipv6 ? 12 : 0), sizeof bits);
-  return machine_at(Ip{ntohl(bits)}, kMaxNodes);
+  return machine_at(ip_at(address + (is_ipv6 ? 12 : 0)), kMaxNodes);
+}
+
+// The following read a packet of IPv4.
+constexpr std::size_t kProtocolAt = 9;
+enum class End : std::uint8_t { source, destination };
+
+const std::uint8_t* payload_of(const std::uint8_t* ip) { return ip + 4 * (ip[0] & 15); }
+
+// Requires TCP or UDP.
+PortOwners::Place place_in(const std::uint8_t* ip, End end) {
+  const std::uint8_t* const port = payload_of(ip) + (end == End::source ? 0 : 2);
+  return {ip_at(ip + (end == End::source ? 12 : 16)),
+          static_cast<std::uint16_t>(port[0] << 8 | port[1]), ip[kProtocolAt] == IPPROTO_UDP};
+}
+
+union SocketAddress {
+  sockaddr any;
+  sockaddr_in four;
+  sockaddr_in6 six;
+};
+
+// Its family is AF_UNSPEC if the socket has no peer.
+SocketAddress peer_address_of(const Fd& socket) {
+  SocketAddress peer{};
+  socklen_t size = sizeof peer;
+  ::getpeername(socket.get(), &peer.any, &size);
+  return peer;
 }
 
 }  // namespace
 
 Party peer_of_socket(const Fd& socket, Party own) {
-  union {
-    sockaddr any;
-    sockaddr_in four;
-    sockaddr_in6 six;
-  } peer{};
-  socklen_t size = sizeof peer;
-  ::getpeername(socket.get(), &peer.any, &size);
+  const SocketAddress peer = peer_address_of(socket);
   Party machine = 0;
   if (peer.any.sa_family == AF_INET6) machine = machine_with(peer.six.sin6_addr.s6_addr, true);
   if (peer.any.sa_family == AF_INET)
@@ -104,13 +130,19 @@ void Router::plug(Party machine, Port& port) {
   if (system_.shares_localhost) {
     put_text("/proc/sys/net/ipv4/ip_local_port_range", owners_.ephemeral_ports_of(machine));
     put_text("/proc/sys/net/ipv4/tcp_tw_reuse", "1");
+    put_text("/proc/sys/net/ipv4/icmp_ratemask", "0");  // as on a loopback device
     put_text("/proc/sys/net/ipv4/conf/all/accept_local", "1");
     for (const std::string device : {"all", "eth0"})
       put_text("/proc/sys/net/ipv4/conf/" + device + "/rp_filter", "0");
-    // For the machine's own packets, this route comes before those of its local addresses.
+    // All loopback addresses are shared, but for those of the nodes and of the clients. For the
+    // machine's own packets, table 7 comes before the routes of its local addresses.
     lines +=
-        "route add 127.0.0.0/24 dev eth0 src 127.0.0.1 table 7\nrule add pref 1 iif lo table 7\n"
-        "rule add pref 2 table local\nrule del pref 0\n";
+        "route add local 127.0.0.0/8 dev lo table local\n"
+        "route add 127.0.0.0/8 dev eth0 src 127.0.0.1 table 7\n"
+        "rule add pref 1 iif lo table 7\nrule add pref 2 table local\nrule del pref 0\n";
+    for (const char* const table : {"7", "local"})
+      for (const char* const machines : {"127.0.1.0/24", "127.0.2.0/24"})
+        lines += std::string("route add throw ") + machines + " table " + table + '\n';
   }
   run_ip(lines);
 }
@@ -126,28 +158,34 @@ std::map<Party, std::string> Router::socket_tables(bool of_udp) {
   return tables;
 }
 
-// `header` is that of TCP or UDP. If nobody has the port, the sender's own kernel refuses the
-// packet.
-Party Router::local_destination(Party from, const std::uint8_t* header, bool is_udp) {
-  const auto port_at = [header](int at) {
-    return static_cast<std::uint16_t>(header[at] << 8 | header[at + 1]);
-  };
-  if (!is_udp && (header[13] & TH_RST) != 0)
-    owners_.doubt(port_at(0));
-  else
-    owners_.note_sender(from, port_at(0), is_udp);
-  const Party owner = owners_.owner_of(port_at(2), is_udp);
+// `ip` is a packet of IPv4. If nobody has its destination, the sender's own kernel refuses it.
+Party Router::local_destination(Party from, const std::uint8_t* ip) {
+  const std::uint8_t* const header = payload_of(ip);
+  Party owner = 0;
+  if (ip[kProtocolAt] == IPPROTO_ICMP && header[0] == ICMP_DEST_UNREACH) {
+    // It quotes the refused datagram. Without it, each query for a missing DNS server takes
+    // seconds.
+    owner = owners_.owner_of(place_in(header + ICMP_MINLEN, End::source));
+  } else if (ip[kProtocolAt] == IPPROTO_UDP || ip[kProtocolAt] == IPPROTO_TCP) {
+    if (ip[kProtocolAt] == IPPROTO_TCP && (header[13] & TH_RST) != 0)
+      owners_.doubt(place_in(ip, End::source));
+    else
+      owners_.note_sender(from, place_in(ip, End::source));
+    owner = owners_.owner_of(place_in(ip, End::destination));
+  } else {
+    return 0;
+  }
   return owner == 0 ? from : owner;
 }
 
 Party Router::peer_of(const Fd& socket, Party own) {
   if (const Party peer = peer_of_socket(socket, own); peer != 0 || !system_.shares_localhost)
     return peer;
-  sockaddr_in6 peer{};  // both families have their port at the same offset
-  socklen_t size = sizeof peer;
-  ::getpeername(socket.get(), reinterpret_cast<sockaddr*>(&peer), &size);
-  if (peer.sin6_family != AF_INET && peer.sin6_family != AF_INET6) return 0;
-  return owners_.owner_of(ntohs(peer.sin6_port), /*is_udp=*/false);
+  const SocketAddress peer = peer_address_of(socket);
+  if (peer.any.sa_family == AF_INET6)
+    return owners_.owner_of({ip_at(peer.six.sin6_addr.s6_addr + 12), ntohs(peer.six.sin6_port)});
+  if (peer.any.sa_family != AF_INET) return 0;
+  return owners_.owner_of({Ip{ntohl(peer.four.sin_addr.s_addr)}, ntohs(peer.four.sin_port)});
 }
 
 Fd Router::connect(Party machine, const Endpoint& to) {
@@ -176,14 +214,13 @@ void Router::receive(Party from) {
     if (size < 0) return;
     const std::uint8_t* const ip = &frame[kIpHeaderAt];
     const bool is_ipv6 = ip[0] >> 4 == 6;
-    const std::uint8_t protocol = ip[is_ipv6 ? 6 : 9];
-    const std::uint8_t* const payload = ip + (is_ipv6 ? 40 : 4 * (ip[0] & 15));
+    const std::uint8_t protocol = ip[is_ipv6 ? 6 : kProtocolAt];
+    const std::uint8_t* const payload = is_ipv6 ? ip + 40 : payload_of(ip);
     const bool is_udp = protocol == IPPROTO_UDP;
     const bool has_data = is_udp || (protocol == IPPROTO_TCP &&
                                      payload + 4 * (payload[12] >> 4) < frame.data() + size);
     Party to = machine_with(ip + (is_ipv6 ? 24 : 16), is_ipv6);
-    if (to == 0 && system_.shares_localhost && !is_ipv6 && (is_udp || protocol == IPPROTO_TCP))
-      to = local_destination(from, payload, is_udp);
+    if (to == 0 && system_.shares_localhost && !is_ipv6) to = local_destination(from, ip);
     if (to == from) {
       ::send(ports_.at(to).socket.get(), frame.data(), static_cast<std::size_t>(size), 0);
       continue;

@@ -4,8 +4,8 @@
 // way to another network.
 //
 // If the machines share 127.0.0.1, their packets for it take the links, too, and go to the owner of
-// their port. Linux does not allow that for ::1. So a run that needs no links has none, and all its
-// machines share one namespace.
+// their address and port. Linux does not allow that for ::1. So a run that needs no links has none,
+// and all its machines share one namespace.
 #pragma once
 
 #include <deque>
@@ -56,7 +56,7 @@ class Router {
 
   void plug(Party machine, Port& port);
   void receive(Party from);
-  Party local_destination(Party from, const std::uint8_t* header, bool is_udp);
+  Party local_destination(Party from, const std::uint8_t* ip);
   std::map<Party, std::string> socket_tables(bool of_udp);
 
   const System& system_;
