@@ -10,6 +10,9 @@ namespace quorate::sim::program::real {
 struct RealMachines::Injector {
   // The real ext4 decides which unsynced data survives.
   void operator()(const effects::PowerOff& off) const {
+    machines.recorder_.changed(
+        {RecordedRun::Change::Kind::power_loss, machines.now(), off.node.value()});
+    machines.recorder_.killed(machines.now(), off.node.value());
     machines.rack_.power_off(off.node.value(),
                              machines.plan_.unwritten_files(off.node, machines.now()));
     machines.calls_.forget(off.node.value());
@@ -57,6 +60,7 @@ struct RealMachines::Injector {
   void operator()(const effects::Pause& /*pause*/) const {}
 
   void operator()(const effects::Terminate& stop) const {
+    machines.recorder_.asked_to_stop(stop.node.value());
     machines.rack_.at(stop.node.value()).ask_to_stop();
   }
 

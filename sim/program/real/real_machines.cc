@@ -102,6 +102,7 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
   const Partners partners = warm_up_.partners;
   warm_up_ = first.reported();
   warm_up_.partners = partners;
+  recorder_.warmed_up(warm_up_, system);
   rack_.reset_clock();
   moved_at_ = real_now();
   is_warm_ = true;
@@ -150,6 +151,11 @@ void RealMachines::pass_time() {
 
 // ---- processes
 
+void RealMachines::start_node(NodeId node, const std::vector<SystemCommand>& commands) {
+  recorder_.changed({RecordedRun::Change::Kind::start, now(), node.value()});
+  rack_.start_node(node.value(), commands);
+}
+
 std::unique_ptr<Channel> RealMachines::start_client(Party client, NodeId node) {
   return start(client, system_.client_command(node.value()), command_id(CommandKind::client));
 }
@@ -162,6 +168,9 @@ std::unique_ptr<Channel> RealMachines::start(Party machine, const SystemCommand&
 }
 
 void RealMachines::kill(Party machine) {
+  if (!is_client(machine) && !rack_.is_running(machine))
+    recorder_.exited(now(), machine, {command_id(CommandKind::node), 0, {}, {}});
+  recorder_.killed(now(), machine);
   rack_.kill(machine);
   calls_.forget(machine);
 }
@@ -185,11 +194,15 @@ void RealMachines::restart_command(NodeId node, const SystemCommand& command, Co
 void RealMachines::note_try(Party client, const Request& request) {
   answered_.erase(client);
   clients_.began(now(), client, request);
+  recorder_.began(now(), client, request);
+  // Without links no message is seen, so each try counts as one that has reached a node.
+  if (!plan_.has_links) recorder_.sent(now(), client, request.node.value());
 }
 
 // Gives the client a turn when its try is ended, as a simulated client has one then.
 void RealMachines::note_end(Party client, TryEnd end) {
   clients_.ended(client, end);
+  recorder_.ended(now(), client, end);
   if (end == TryEnd::abandoned) wake(client);
 }
 
@@ -218,6 +231,7 @@ std::optional<Deadline> RealMachines::admit(Party from, Party to, bool has_data,
   }
   if (!is_warm_ || !has_data) return Deadline(rack_.now(), {});
   events_.transmitted(from, to);
+  recorder_.sent(now(), from, to);
   if (is_client(from) || is_client(to)) rack_.has_started(from);
   Link& link = world_.link(from, to);
   const auto draw = [&](const auto& range) {

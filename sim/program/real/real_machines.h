@@ -14,6 +14,8 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
 
   const Rack::Logs& logs() const { return rack_.logs(); }
   const Course& course() const { return calls_.course(); }
+  // It has the first leaders, the clients' tries, the nodes' lives and their power losses.
+  const RecordedRun& recorded() const { return recorder_.recorded; }
 
   const System& system() const override { return system_; }
   const WarmUp& warm_up() const override { return warm_up_; }
@@ -24,9 +26,7 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
   void run_due() override;
   void wake(Party machine) override { woken_.insert(machine); }
 
-  void start_node(NodeId node, const std::vector<SystemCommand>& commands) override {
-    rack_.start_node(node.value(), commands);
-  }
+  void start_node(NodeId node, const std::vector<SystemCommand>& commands) override;
   std::unique_ptr<Channel> start_client(Party client, NodeId node) override;
   std::unique_ptr<Channel> start(Party machine, const SystemCommand& command,
                                  CommandId id) override;
@@ -55,6 +55,9 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
 
   void note_try(Party client, const Request& request) override;
   void note_end(Party client, TryEnd end) override;
+  void note_answer(Party client, const std::string& literal, const std::string& text) override {
+    recorder_.answered(client, literal, text);
+  }
 
   std::optional<Deadline> admit(Party from, Party to, bool has_data, bool is_udp) override;
   bool is_blocked(Party from, Party to) const override { return now() < blocked_until(from, to); }
@@ -76,6 +79,7 @@ class RealMachines final : public Machines, MachineFacts, Journal, Rack::Owner {
   Rack rack_;
   ClientPacer clients_;
   CallPacer calls_;
+  RunRecorder recorder_;
   WarmUp warm_up_;
   bool is_warm_ = false;
   std::map<Party, State> states_;

@@ -105,15 +105,34 @@ class TryPlans {
   std::size_t first_unmoved_ = 0;  // of the anchors
 };
 
+// A try that was cut off has left no record, so its steps are those that it was to take.
+PlainRun shown_run(const PlainRun& simulated, const RealRun& real) {
+  if (!real.recorded) return simulated;
+  PlainRun run{simulated.scenario, simulated.system, real.result, *real.recorded};
+  run.recorded.failed_calls = simulated.recorded.failed_calls;  // the plan has repeated them
+  return run;
+}
+
+// Returns the plan without the faults that a run has not reached. Only for its words: the numbers
+// of the faults change.
+RealPlan part_until(RealPlan plan, Time end) {
+  std::erase_if(plan.scenario.faults,
+                [end](const FaultEntry& one) { return Time(one.time_us()) > end; });
+  std::erase_if(plan.failed_calls, [end](const auto& one) { return one.second.at > end; });
+  std::erase_if(plan.holds, [end](const RecordedRun::HeldCall& one) { return one.at > end; });
+  return plan;
+}
+
 void show_try(const PlainRun& simulated, const TryPlans& plans, const RealRun& run,
               reports::Confirmation& to) {
   const RealPlan& plan = plans.current();
   const Violated seen = run.result.has_failed() ? *run.result.violated() : Violated();
   to.seen = seen.sentence;
   to.cycle = reports::cycle_text(seen.cycle);
-  to.steps = steps_of(simulated, plan);
-  to.by_kernel = done_by_kernel(plan);
-  to.injected = done_by_quorate(plan);
+  to.steps = steps_of(shown_run(simulated, run), plan);
+  const RealPlan done = run.recorded ? part_until(plan, run.result.ended_at) : plan;
+  to.by_kernel = done_by_kernel(done);
+  to.injected = done_by_quorate(done);
   to.fallbacks.clear();
   if (run.result.has_failed() || !run.course.miss)
     to.fallbacks = fallbacks_of(simulated.system, plans.original(), run.course);

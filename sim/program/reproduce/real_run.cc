@@ -12,7 +12,7 @@
 namespace quorate::sim::program {
 
 void members(auto& each, RealRun& of) {
-  each.all_of(of, of.result, of.course, of.logs, of.has_started);
+  each.all_of(of, of.result, of.course, of.logs, of.recorded, of.has_started);
 }
 
 namespace {
@@ -54,7 +54,8 @@ std::string run_here(const ProgramKind& kind, const RealPlan& plan, bool needs_s
         &wanted = plan.recorded->first_leaders;
   if (needs_same_leader && !leaders.empty() && !wanted.empty() && leaders.back() != wanted.back())
     return {};
-  return packed(RealRun{runner.finish(), machines->course(), machines->logs()});
+  return packed(
+      RealRun{runner.finish(), machines->course(), machines->logs(), machines->recorded()});
 }
 
 }  // namespace

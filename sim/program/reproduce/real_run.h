@@ -14,6 +14,8 @@ struct RealRun {
   RunResult result;
   real::Course course = {};
   real::Rack::Logs logs = {};
+  std::optional<RecordedRun> recorded =
+      {};                   // see RealMachines::recorded(); unset if it was cut off
   bool has_started = true;  // false: this machine lacks something, or the warm-up has failed
 };
 

@@ -201,18 +201,19 @@ std::multimap<Time, std::string> fault_steps(const System& system, const RealPla
 }
 
 // Those that no crash has caused, such as an operator's after an error of the disk.
-void add_further_restarts(const System& system, const RealPlan& plan,
+void add_further_restarts(const PlainRun& run, const RealPlan& plan,
                           std::multimap<Time, std::string>& to) {
   using Life = RecordedRun::Life;
-  const RecordedRun& recorded = *plan.recorded;
+  const RecordedRun& recorded = run.recorded;
   for (auto life = recorded.lives.begin(); life != recorded.lives.end(); ++life) {
     const auto next = std::ranges::find(life + 1, recorded.lives.end(), life->node, &Life::node);
     const auto has_ended_it = [&](const Anchor& anchor) {
-      return anchor.node.value() == life->node && anchor.at == life->ended &&
+      // A planned fault comes just after its anchor.
+      return (anchor.at == life->ended || anchor.at + microseconds(1) == life->ended) &&
              plan.scenario.faults[anchor.fault].fault == FaultKind::crash;
     };
     if (next == recorded.lives.end() || std::ranges::any_of(plan.anchors, has_ended_it)) continue;
-    const std::string node = system.name_of(life->node);
+    const std::string node = run.system.name_of(life->node);
     to.emplace(next->began + microseconds(life->ending == Life::Ending::stop ? 1 : 0),
                (life->ending == Life::Ending::kill ? "kill " + node + "; then "
                                                    : "when " + node + " has ended, ") +
@@ -222,13 +223,15 @@ void add_further_restarts(const System& system, const RealPlan& plan,
 }
 
 // A real run leaves them out. One may have the very time of a crash, whose steps come first.
-void add_failed_opens(const PlainRun& run, std::multimap<Time, std::string>& to) {
-  for (const RecordedRun::FailedCall& call : run.recorded.failed_calls)
+void add_failed_opens(const System& system, const RealPlan& plan,
+                      std::multimap<Time, std::string>& to) {
+  for (const RecordedRun::FailedCall& call : plan.recorded->failed_calls)
     if (!call.what.is_on_file())
-      to.emplace(call.at + microseconds(1), "on " + run.system.name_of(call.node) + ", let " +
+      to.emplace(call.at + microseconds(1), "on " + system.name_of(call.node) + ", let " +
                                                 name_of_call(call.what.number) + "() of " +
                                                 call.file + " fail with " +
-                                                (call.error == CallError::eio ? "EIO" : "ENOSPC"));
+                                                (call.error == CallError::eio ? "EIO" : "ENOSPC") +
+                                                " (skipped in the real run)");
 }
 
 }  // namespace
@@ -245,7 +248,7 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
       steps.push_back("repeat on " + system.name_of(node) +
                       " until it succeeds, now and when the faults are over: " + line_of(*ready));
   if (system.starts_early) {
-    const std::vector<NodeId>& leaders = plan.recorded->first_leaders;
+    const std::vector<NodeId>& leaders = run.recorded.first_leaders;
     steps.push_back(
         "wait until the system serves" +
         (leaders.empty() ? "" : " (here " + system.name_of(leaders.back().value()) + " leads)") +
@@ -260,8 +263,9 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
   if (system.has_client()) steps.push_back(clients_step(system, plan));
   for (const SystemCommand& test : system.tests) steps.push_back("run the test: " + line_of(test));
   std::multimap<Time, std::string> timed = fault_steps(system, plan);
-  add_further_restarts(system, plan, timed);
-  add_failed_opens(run, timed);
+  add_failed_opens(system, plan, timed);
+  timed.erase(timed.upper_bound(run.result.ended_at), timed.end());
+  add_further_restarts(run, plan, timed);
   timed.merge(request_steps(run));
   for (auto step = timed.begin(); step != timed.end();) {
     const auto other =

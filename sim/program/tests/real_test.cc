@@ -356,6 +356,62 @@ TEST_CASE_FIXTURE(RealRuns, "real: a machine has only its cluster's network, and
   CHECK(says("    all is as it should be\n"));
 }
 
+TEST_CASE_FIXTURE(RealRuns, "real: no pid returns after a kill, or after `setup`") {
+  if (!can_make_namespaces()) return;
+  write("node.sh", R"(sleep 99 &
+      for one in $$ $!; do grep -x $one pids && exit 3; echo $one >>pids; done
+      [ "$1" = setup ] || wait)");
+  write("system.json", R"({"nodes": 1, "setup": "sh ./node.sh setup", "run": "sh ./node.sh",
+                           "finally": "sleep 0.1", "failover_ms": 50})");
+  std::string faults;
+  for (const char* const at : {"100", "200", "300"})
+    faults += R"(,{"fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1,
+                   "at_ms": )" +
+              std::string(at) + '}';
+  write("s.json", R"({"about": "A test.", "faults": [)" + faults.substr(1) + "]}");
+  CHECK(replay() == 0);
+  CHECK(says("passed with real processes"));
+}
+
+// Each node answers with its number, over TCP and UDP. The last one takes all other addresses.
+// Datagrams to a port that nobody has are refused.
+TEST_CASE_FIXTURE(RealRuns, "real: nodes with one port are told apart by their addresses") {
+  if (!can_make_namespaces()) return;
+  compile_main(R"(
+    const char* const addresses[] = {"127.0.0.1", "127.0.0.2", "127.9.0.3", "0.0.0.0"};
+    struct sockaddr_in at = {AF_INET, htons(7), inet_addr(addresses[*argv[1] - '1'])};
+    const int is_udp = fork() == 0, own = socket(AF_INET, is_udp ? SOCK_DGRAM : SOCK_STREAM, 0);
+    if (bind(own, &at, sizeof at) != 0) return 3;
+    for (char byte; is_udp; sendto(own, argv[1], 1, 0, &at, sizeof at))
+      recvfrom(own, &byte, 1, 0, &at, &(socklen_t){sizeof at});
+    for (listen(own, 9);;) write(accept(own, 0, 0), argv[1], 1);)");
+  write("check.sh", R"sh(ask() { exec 3<>/dev/$1/$2/7 && echo >&3 && timeout 9 head -c1 <&3; }
+      for kind in tcp udp; do for to in 127.0.0.1 127.0.0.2 127.9.0.3 127.0.0.2 127.0.0.1; do
+        [ "$(ask $kind $to)" = "${to##*.}" ] || exit 1
+      done; done
+      [ "$(ask tcp 127.0.0.9)" = 4 ] || exit 2
+      exec 4<>/dev/udp/127.0.0.1/8
+      for try in $(seq 20); do echo >&4; timeout 9 head -c1 <&4; [ $? = 1 ] || exit 3; done)sh");
+  write("system.json",
+        R"({"nodes": 4, "run": "./node {id}", "finally": "bash ./check.sh", "failover_ms": 50})");
+  write("s.json", R"({"about": "A test.",
+      "faults": [{"fault": "partition", "node": "node-1", "at_ms": 1, "for_ms": 1}]})");
+  CHECK(replay() == 0);
+  CHECK(says("passed with real processes"));
+}
+
+TEST_CASE_FIXTURE(RealRuns, "real: the steps have the real answers, and end with the real run") {
+  if (!can_make_namespaces()) return;
+  make_server(kIsReal, R"(answer = is_real ? "-ERR real\r\n" : "-ERR simulated\r\n";
+      if (is_real && access("asked", F_OK) == 0) abort();
+      creat("asked", 0600))");
+  write_scenario(R"({"fault": "pause", "node": "node-1", "at_ms": 9000, "for_ms": 1})");
+  CHECK(replay("| sed -n '/with real processes/,$p'") == 0);
+  CHECK(says(R"(and gets "-ERR real")"));
+  CHECK_MESSAGE(out.find("simulated\"") == out.npos, out);
+  CHECK_MESSAGE(out.find("pause") == out.npos, out);
+}
+
 TEST_CASE_FIXTURE(RealRuns, "real: a violation in the real run alone counts, too") {
   if (!can_make_namespaces()) return;
   make_script(R"(truncate -s 0 $ANTITHESIS_SDK_LOCAL_OUTPUT
