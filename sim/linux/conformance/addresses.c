@@ -1,5 +1,7 @@
 // Included by sockets.c and ipv6.c: which forms of an address the calls accept. Each address is the
 // wildcard or the loopback address.
+#include "see.c"
+
 #include <arpa/inet.h>
 
 union any_address {

@@ -1,9 +1,7 @@
 // IPv6 on the loopback address. It prints nothing where the real kernel has none.
-#include "see.c"
+#include "addresses.c"
 
 #include <arpa/inet.h>
-
-#include "addresses.c"
 
 static struct sockaddr_in6 place;
 #define PLACE (struct sockaddr*)&place, sizeof place

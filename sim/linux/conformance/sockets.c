@@ -1,13 +1,11 @@
 // TCP, UDP and Unix sockets on the loopback address, pipes, and waiting for them.
-#include "see.c"
+#include "addresses.c"
 
 #include <arpa/inet.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <sys/un.h>
-
-#include "addresses.c"
 
 static struct sockaddr_in place;
 #define PLACE (struct sockaddr*)&place, sizeof place
