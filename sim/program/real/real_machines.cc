@@ -168,7 +168,10 @@ std::unique_ptr<Channel> RealMachines::start(Party machine, const SystemCommand&
 }
 
 void RealMachines::kill(Party machine) {
-  if (!is_client(machine) && !rack_.is_running(machine))
+  const auto has_exited = [](const Machine::Command& command) {
+    return command.is_reported && command.exit.command.is_of_node();
+  };
+  if (!is_client(machine) && std::ranges::any_of(rack_.at(machine).commands, has_exited))
     recorder_.exited(now(), machine, {command_id(CommandKind::node), 0, {}, {}});
   recorder_.killed(now(), machine);
   rack_.kill(machine);
