@@ -192,7 +192,8 @@ void BlackBoxChecker::answered(NodeId node, std::uint32_t client, ByteSpan bytes
   }
 }
 
-void BlackBoxChecker::ended(const Request& request, const Answer& answer) {
+void BlackBoxChecker::ended(const Request& request, const Answer& given) {
+  const Answer answer = final_reads_.disregards(request, given) ? Answer{Outcome::error} : given;
   evidence_.workload->ended(request, answer, evidence_.now());
   evidence_.count(request, answer.outcome);
   if (answer.outcome == Outcome::ok ||

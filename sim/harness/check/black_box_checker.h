@@ -68,7 +68,7 @@ class BlackBoxChecker final : public Checker {
   void answered(NodeId node, std::uint32_t client, ByteSpan bytes, bool all) override;
   void began(const Request& request) override;
   void sent(const Request& request) override;
-  void ended(const Request& request, const Answer& answer) override;
+  void ended(const Request& request, const Answer& given) override;
 
  private:
   struct List;

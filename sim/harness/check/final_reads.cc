@@ -17,6 +17,10 @@ using workload::Sequel;
 // node misses it in several visits.
 constexpr std::uint32_t kMissesPerVisit = 3, kVisitsPerNode = 3;
 
+NodeId answerer_of(const Request& request, const Answer& answer) {
+  return answer.by.is_none() ? request.node : answer.by;
+}
+
 }  // namespace
 
 void FinalReads::on(const event::Settling& settling) {
@@ -48,11 +52,7 @@ void FinalReads::plan(const event::Settling& settling) {
   has_given_up_ = false;
   verdict().waited_for_writes = {};
   tasks_.clear();
-  nodes_ = evidence().nodes;
-  const NodeSet voters = Voters(world(), asked_nodes(world().roles())).current() & ~settling.gone;
-  std::erase_if(nodes_, [&](NodeId node) { return !contains(voters & ~settling.leaving, node); });
-  asked_ = nodes_;
-  for (const NodeId node : EachOf{voters & settling.leaving}) asked_.push_back(node);
+  choose_nodes(settling);
   excused_ = settling.excused;
   must_be_answered_ = settings_.must_be_answered && (settling.may_write || excused_ == 0);
   if (nodes_.empty() || !(settling.may_write || settings_.need_no_majority || excused_ != 0))
@@ -66,6 +66,28 @@ void FinalReads::plan(const event::Settling& settling) {
   if (world().node_count() > 1) next_.at = std::max(next_.at, faults_over_at_ + quiet);
   next_.reconnects = true;
   overdue_at_ = settled_at_ + within_;
+}
+
+void FinalReads::choose_nodes(const event::Settling& settling) {
+  const NodeSet all = asked_nodes(world().roles()) & world().nodes();
+  const NodeSet voters = Voters(world(), all).current();
+  const NodeSet members = voters & ~(settling.gone | settling.leaving);
+  nodes_ = evidence().nodes;
+  std::erase_if(nodes_, [members](NodeId node) { return !contains(members, node); });
+  asked_ = nodes_;
+  for (const NodeId node : EachOf{all & ~(members | settling.gone)})
+    if (world().is_up(node)) asked_.push_back(node);
+  removed_ = settling.leaving & ~voters;
+}
+
+bool FinalReads::is_outsider(NodeId node) const {
+  return node != last_writer_ && std::ranges::count(nodes_, node) == 0;
+}
+
+bool FinalReads::disregards(const Request& request, const Answer& answer) const {
+  if (!request.is_final || request.pinned.is_none() || answer.outcome != Outcome::ok) return false;
+  return is_outsider(request.pinned) && is_outsider(answerer_of(request, answer)) &&
+         evidence().workload->is_outdated(request, answer);
 }
 
 void FinalReads::add_tasks(const std::vector<Request>& reads, bool must_all_serve) {
@@ -115,6 +137,8 @@ void FinalReads::next_task() {
 void FinalReads::on(const event::RequestEnded& ended) {
   if (ended.answer.outcome == Outcome::ok && !ended.request.node.is_none())
     have_served_ |= bit(ended.request.node);
+  if (ended.answer.outcome == Outcome::ok && ended.request.is_write())
+    last_writer_ = answerer_of(ended.request, ended.answer);
   if (const Request& write = ended.request;
       settings_.replicas_agree && write.is_write() && !write.key.empty())
     writes_[{write.key, write.value}] = write.number;
@@ -125,27 +149,25 @@ void FinalReads::on(const event::RequestEnded& ended) {
   if (!ended.request.is_final || tasks_.empty() || !verdict().sound()) return;
   next_ = {ended.request, now()};
   if (!tasks_.back().sampled.is_none()) return hear_of_sampled(ended.answer);
-  if (ended.answer.outcome != Outcome::ok) {
-    next_.at = std::max(now() + microseconds(settings_.failover.us() / 4), settled_at_);
-    ++failures_;
-  }
+  if (ended.answer.outcome != Outcome::ok) count_failure();
   if (tasks_.back().is_of_each_node)
     hear_of_each(ended.answer);
   else
     hear_of_any(ended.answer);
 }
 
+void FinalReads::count_failure() {
+  next_.at = std::max(now() + microseconds(settings_.failover.us() / 4), settled_at_);
+  ++failures_;
+}
+
 void FinalReads::hear_of_any(const Answer& answer) {
-  if (answer.outcome != Outcome::ok) {
-    node_ = (node_ + 1) % asked_.size();
-    if (must_be_answered_ && misses_ == 0 && now() > overdue_at_)
-      report(EventuallyServes::kAbout, "no read succeeds for", EventuallyServes::kGroup,
-             hint_on_silent_nodes());
-    else if (must_be_answered_ ? now() > overdue_at_ : failures_ >= kTriesPerNode * asked_.size())
-      give_up();
-    return;
-  }
+  if (answer.outcome != Outcome::ok) return hear_of_failure();
   const Sequel sequel = evidence().workload->sequel(next_.read, answer);
+  if (sequel == Sequel::again && is_outsider(asked_[node_])) {
+    count_failure();
+    return hear_of_failure();
+  }
   if (sequel == Sequel::again) return hear_of_miss();
   if (overdue_) return hear_of_find();
   const bool watches = settings_.waits_for_writes && had_faults_ && now() < began_at_ + within_ &&
@@ -158,6 +180,15 @@ void FinalReads::hear_of_any(const Answer& answer) {
   misses_ = 0;
 }
 
+void FinalReads::hear_of_failure() {
+  ask_next_node();
+  if (must_be_answered_ && misses_ == 0 && now() > overdue_at_)
+    report(EventuallyServes::kAbout, "no read succeeds for", EventuallyServes::kGroup,
+           hint_on_silent_nodes());
+  else if (must_be_answered_ ? now() > overdue_at_ : failures_ >= kTriesPerNode * asked_.size())
+    give_up();
+}
+
 void FinalReads::hear_of_miss() {
   const bool has_tried_all = ++misses_ >= kMissesPerVisit * kVisitsPerNode * asked_.size();
   if (has_tried_all && !is_worth_waiting()) return give_up();
@@ -165,7 +196,13 @@ void FinalReads::hear_of_miss() {
       now() + (has_tried_all ? pause() : microseconds(settings_.failover.us() / 16)), settled_at_);
   // A new start is costly for a client program, and a lone node needs only a few.
   next_.reconnects = misses_ % kMissesPerVisit == 0 && (!has_tried_all || asked_.size() > 1);
-  if (next_.reconnects) node_ = (node_ + 1) % asked_.size();
+  if (next_.reconnects) ask_next_node();
+}
+
+void FinalReads::ask_next_node() {
+  do {
+    node_ = (node_ + 1) % asked_.size();
+  } while (misses_ > 0 && contains(removed_, asked_[node_]) && is_outsider(asked_[node_]));
 }
 
 bool FinalReads::is_worth_waiting() {

@@ -6,6 +6,12 @@
 // them. After the final writes (final_writes.h), only the keys that they wrote are read again. This
 // exposes a replica that caught up once and then stopped following.
 //
+// An `add` or `remove` that seems to have failed may have taken effect, so nothing tells for
+// certain which nodes are members. Where any node's answer will do, every node that is up is
+// therefore asked, the known members first. The others rightly lack writes, so their outdated
+// answers count as none, unless they have confirmed the latest write. And a write that a member
+// misses is not saved by a copy on a removed node.
+//
 // With `waits_for_writes`, a missing write has `recover_within_ms` to appear. Replicas have as long
 // to agree. After that the reads go into overtime (overtime.h).
 #pragma once
@@ -58,6 +64,8 @@ class FinalReads : public Check {
   }
   // Returns true if a write is missing or no node answers. Another request would hide that.
   bool have_given_up() const { return has_given_up_; }
+  // Returns true if no check may see this answer, since it is an outdated one of an outsider.
+  bool disregards(const Request& request, const Answer& answer) const;
   void on(const event::Settling& settling);
   void on(const event::RequestEnded& ended);
   void add_to(reports::EvidenceByPromise& to) const;
@@ -70,12 +78,17 @@ class FinalReads : public Check {
   };
 
   void plan(const event::Settling& settling);
+  void choose_nodes(const event::Settling& settling);
+  bool is_outsider(NodeId node) const;
   void add_tasks(const std::vector<Request>& reads, bool must_all_serve);
   bool is_settled_by_samples(const Task& task) const;
   void begin_task();
   void next_task();
+  void count_failure();
   void hear_of_any(const Answer& answer);
+  void hear_of_failure();
   void hear_of_miss();
+  void ask_next_node();
   void hear_of_find();
   bool is_worth_waiting();
   Duration pause() const;
@@ -105,8 +118,9 @@ class FinalReads : public Check {
   std::set<std::string> probed_keys_;
   Time settled_at_;  // a read that fails or misses a write before this time is retried at this time
   std::vector<NodeId> nodes_;  // the voters that are neither gone nor leaving
-  // Also the leaving ones. They need not answer, but after a failed removal one of them may lead.
-  std::vector<NodeId> asked_;
+  std::vector<NodeId> asked_;  // `nodes_`, and then the other nodes that are up
+  NodeSet removed_ = 0;        // the nodes whose removal is known to have happened
+  NodeId last_writer_;         // the node that has confirmed the latest write
   // With `replicas_agree`: the number of each write or delete, by key and value.
   std::map<std::pair<std::string, std::string>, std::uint32_t> writes_;
   NodeSet excused_ = 0;

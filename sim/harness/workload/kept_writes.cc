@@ -105,11 +105,14 @@ void KeptWrites::ended(const Request& request, const Answer& answer, Time at) {
   }
 }
 
-Sequel KeptWrites::sequel(Request& read, const Answer& answer) const {
+bool KeptWrites::is_outdated(const Request& read, const Answer& answer) const {
   const auto own = keys_.find(read.key);
-  const bool is_missed = own != keys_.end() && own->second.must_have_value() &&
-                         !own->second.was_written(answer.value());
-  return is_missed ? Sequel::again : Sequel::none;
+  if (own == keys_.end()) return Registers::is_outdated(read, answer);
+  return own->second.must_have_value() && !own->second.was_written(answer.value());
+}
+
+Sequel KeptWrites::sequel(Request& read, const Answer& answer) const {
+  return keys_.contains(read.key) && is_outdated(read, answer) ? Sequel::again : Sequel::none;
 }
 
 std::vector<Promise> KeptWrites::promises() const {

@@ -26,6 +26,7 @@ class KeptWrites final : public Registers {
   void ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) override;
 
   void ended(const Request& request, const Answer& answer, Time at) override;
+  bool is_outdated(const Request& read, const Answer& answer) const override;
   Sequel sequel(Request& read, const Answer& answer) const override;
   bool may_overwrite(const std::string& key) const override { return !keys_.contains(key); }
   Finding finding(bool is_whole) const override;

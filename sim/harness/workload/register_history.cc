@@ -84,6 +84,19 @@ bool RegisterHistory::found_own_later(const Request& read) const {
       all, [&](const linear::Operation& op) { return op.key == found.key && is_update(op.kind); });
 }
 
+bool RegisterHistory::is_outdated(const Request& read, std::string_view value) const {
+  Time replaced_at{-1}, written_until{-1};
+  for (linear::OpId id = 0; id < spans_.size(); ++id) {
+    const linear::Operation& op = history_.operations[id];
+    if (op.key != key_of(read) || !op.may_write()) continue;
+    if (is_update(op.kind)) return false;
+    if (op.held()) replaced_at = std::max(replaced_at, spans_[id].began_at);
+    if (op.value == linear::kNull ? value.empty() : values_.text(op.value - kFirstValue) == value)
+      written_until = std::max(written_until, op.held() ? spans_[id].ended_at : Time::never());
+  }
+  return written_until < replaced_at;
+}
+
 std::vector<linear::OpId> RegisterHistory::likely_operations() const {
   if (likely_order.empty()) return {};
   std::map<WriteId, linear::OpId> by_write;

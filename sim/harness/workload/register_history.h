@@ -45,6 +45,9 @@ class RegisterHistory {
   // was written to another key, adds the write to the sentence and the operations, and returns
   // true.
   bool add_write_to_other_key(linear::OpId read, std::string_view value, Finding& finding) const;
+  // Returns whether each write of `value` to the key of `read` had ended before a confirmed write
+  // began. An empty `value` is that of a missing key.
+  bool is_outdated(const Request& read, std::string_view value) const;
   bool has_updates() const { return has_updates_; }
   Finding check() const;
 

@@ -31,6 +31,9 @@ class Registers : public Workload {
   }
   void went_down(NodeId node) override { history.went_down(node); }
   std::vector<Request> final_reads() const override;
+  bool is_outdated(const Request& read, const Answer& answer) const override {
+    return history.is_outdated(read, answer.value());
+  }
   bool may_overwrite(const std::string& /*key*/) const override { return true; }
   Finding finding(bool /*is_whole*/) const override { return history.check(); }
   std::vector<Promise> promises() const override {

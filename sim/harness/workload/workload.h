@@ -82,6 +82,11 @@ class Workload {
   virtual void went_down(NodeId /*node*/) {}
   // Returns the reads that end a run. Together they cover all of the system's data.
   virtual std::vector<Request> final_reads() const { return {}; }
+  // Called before ended() of a successful final read. Returns true if a confirmed write has
+  // certainly replaced the state that `answer` shows.
+  virtual bool is_outdated(const Request& /*read*/, const Answer& /*answer*/) const {
+    return false;
+  }
   // Called after ended() of a final read. If it returns Sequel::more, it sets `read` to the next.
   virtual Sequel sequel(Request& /*read*/, const Answer& /*answer*/) const { return Sequel::none; }
   // Whether a later write may replace the value of `key`, and so hide that it was unreadable.
