@@ -36,7 +36,7 @@ void CatchUp::applied(const LogFact& fact, Time at) {
   Log& log = logs_[fact.log];
   const Time first = log.first_printed_at.try_emplace(fact.number, at).first->second;
   if (Entry& own = log.newest[fact.node]; fact.number >= own.index)
-    own = {fact.number, first, fact.quote};
+    own = {fact.number, first, fact.quote, fact.number > own.index ? at : own.reached_at};
 }
 
 NodeSet CatchUp::applying_since(Time since) const {
@@ -47,14 +47,22 @@ NodeSet CatchUp::applying_since(Time since) const {
   return nodes;
 }
 
+NodeSet CatchUp::advancing_since(Time since) const {
+  NodeSet nodes = 0;
+  for (const auto& [name, log] : logs_)
+    for (const auto& [node, entry] : log.newest)
+      if (entry.reached_at >= since) nodes |= bit(node);
+  return nodes;
+}
+
 NodeSet CatchUp::members_of(const Role& role) const {
   return may_be_silent_.contains(role.name) ? role.nodes & run_.status.healthy_nodes() : 0;
 }
 
-NodeSet CatchUp::stuck_nodes(Time since) const {
+NodeSet CatchUp::stuck_nodes(NodeSet working) const {
   NodeSet stuck = 0;
   for (const Role& role : run_.system.roles)
-    if (const NodeSet silent = members_of(role) & ~applying_since(since);
+    if (const NodeSet silent = members_of(role) & ~working;
         silent != 0 && count_of(silent) > may_be_silent_.at(role.name))
       stuck |= silent;
   return stuck;
@@ -66,7 +74,7 @@ bool CatchUp::must_continue(Time faults_over_at) {
   caught_up_ = 0;
   for (const Role& role : run_.system.roles)
     caught_up_ += count_of(members_of(role) & applying_since(faults_over_at));
-  if (stuck_nodes(faults_over_at) == 0) return false;
+  if (stuck_nodes(applying_since(faults_over_at)) == 0) return false;
   waits_since_ = now;
   writes_at_ = now + run_.pause_of_wait(now);  // a heartbeat may be all that is missing
   run_.world.set_alarm(writes_at_, World::kBackendAlarm);
@@ -76,25 +84,32 @@ bool CatchUp::must_continue(Time faults_over_at) {
 ExtraLoad CatchUp::extra_load(Time faults_over_at) {
   const Time now = may_write_at_ = run_.world.now();
   if (waits_since_ == Time::never()) return {};
-  const NodeSet stuck = stuck_nodes(faults_over_at);
-  if (stuck == 0 || faults_over_at > waits_since_) {
+  const NodeSet caught_up = applying_since(faults_over_at);
+  if (stuck_nodes(caught_up) == 0 || faults_over_at > waits_since_) {
     waits_since_ = Time::never();
     return {};
   }
   if (now < writes_at_) return {ExtraLoad::Next::wait};
-  if (now > waits_since_ + milliseconds(run_.scenario.recover_within_ms)) {
-    report(stuck);
+  const Duration limit = milliseconds(run_.scenario.recover_within_ms);
+  const Duration longest = microseconds(kMostLimits * limit.us());
+  const bool is_overdue = now > waits_since_ + limit;
+  const NodeSet halted = stuck_nodes(caught_up | advancing_since(Time(now.us() - limit.us())));
+  if (is_overdue && (halted != 0 || now > waits_since_ + longest)) {
+    if (halted != 0)
+      report(halted, " stays at index ", limit);
+    else
+      report(stuck_nodes(caught_up), " gets no further than index ", longest);
     waits_since_ = Time::never();
     checked_after_ = faults_over_at;
     return {};
   }
   writes_at_ = now + run_.pause_of_wait(waits_since_);
   run_.world.set_alarm(writes_at_, World::kBackendAlarm);
-  return {ExtraLoad::Next::write};
+  return {is_overdue ? ExtraLoad::Next::wait : ExtraLoad::Next::write};
 }
 
 // A node is behind only if its log has grown. With several logs, the writes may not have met it.
-void CatchUp::report(NodeSet stuck) const {
+void CatchUp::report(NodeSet stuck, const char* verb, Duration waited) const {
   for (const auto& [name, log] : logs_) {
     const auto& [first, newest] =
         *std::ranges::max_element(log.newest, {}, [](const auto& one) { return one.second.index; });
@@ -110,13 +125,13 @@ void CatchUp::report(NodeSet stuck) const {
     return run_.checker.verdict().violate(
         {.check = kCatchesUp.name,
          .clause = kCatchesUp.clause,
-         .sentence =
-             run_.system.name_of(first_of(behind).value()) +
-             (own == log.newest.end() ? " applies no entry"
-                                      : " stays at index " + std::to_string(own->second.index)) +
-             " for " + std::to_string(run_.scenario.recover_within_ms) + " ms " +
-             kAfterFaults.in(run_.checker.evidence()) + ", while " +
-             run_.system.name_of(first.value()) + " reaches index " + std::to_string(newest.index),
+         .sentence = run_.system.name_of(first_of(behind).value()) +
+                     (own == log.newest.end() ? " applies no entry"
+                                              : verb + std::to_string(own->second.index)) +
+                     " for " + std::to_string(waited.us() / 1000) + " ms " +
+                     kAfterFaults.in(run_.checker.evidence()) + ", while " +
+                     run_.system.name_of(first.value()) + " reaches index " +
+                     std::to_string(newest.index),
          .at = run_.world.now(),
          .anomaly = "a member does not catch up",
          .nodes = behind,

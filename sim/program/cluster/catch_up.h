@@ -4,6 +4,9 @@
 // a snapshot prints no line for it, so a client keeps writing while the check waits. That comes
 // after the final reads and the user's checks, since a write may repair what they should find.
 //
+// A member that is still working off a backlog at the limit is not stuck. The writes then end, and
+// it has `recover_within_ms` for each further entry, but kMostLimits times as long for all.
+//
 // Not every member prints such lines: a witness does not, and in some systems the leader. So as
 // many members of a role may stay silent as do in a run without faults.
 #pragma once
@@ -28,10 +31,13 @@ class CatchUp {
   void add_coverage(Coverage& to) const;
 
  private:
+  static constexpr std::int64_t kMostLimits = 10;
+
   struct Entry {
     std::uint64_t index = 0;
     Time first_printed_at{-1};  // by any node
     std::string line = {};
+    Time reached_at{-1};  // when this node first printed the index
   };
   struct Log {
     std::map<std::uint64_t, Time> first_printed_at;  // by index
@@ -39,9 +45,10 @@ class CatchUp {
   };
 
   NodeSet applying_since(Time since) const;
+  NodeSet advancing_since(Time since) const;
   NodeSet members_of(const Role& role) const;
-  NodeSet stuck_nodes(Time since) const;
-  void report(NodeSet stuck) const;
+  NodeSet stuck_nodes(NodeSet working) const;
+  void report(NodeSet stuck, const char* verb, Duration waited) const;
 
   const ProgramRun run_;
   std::map<std::string, std::uint32_t> may_be_silent_;  // for each role that is checked
