@@ -3,11 +3,25 @@
 #include "sim/harness/workload/registers.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/clients/calm_client.h"
+#include "sim/program/clients/replica_lag.h"
 #include "sim/program/system/scaled_swarms.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
 namespace {
+
+// With these, a quick system gets all its data in three batches, the last of more than 1 MiB.
+constexpr std::int64_t kFirstBatch = 32, kMostGrowth = 8;
+
+// Returns the size of the batch after one of `keys` that the replicas have got with that `lag`, or
+// 0 if there must be no more. A new member has to get all the data within `limit`, despite faults.
+// A lag that is a fixed delay allows ever larger batches. One that grows with the batch soon allows
+// no larger one, and the replicas then need about half of `limit` for all.
+std::int64_t next_batch(std::int64_t keys, Duration lag, Duration limit) {
+  constexpr std::int64_t kPartsOfLimit = 3;
+  const std::int64_t affordable = keys * limit.us() / kPartsOfLimit / (lag.us() + 1);
+  return affordable < keys + keys / 2 ? 0 : std::min(affordable, kMostGrowth * keys);
+}
 
 class DataWriter {
  public:
@@ -32,6 +46,7 @@ class DataWriter {
     const Reply reply = client_.read(node(), key, timeout_);
     return reply.kind == Reply::Kind::ok && !reply.text.value_or("").empty();
   }
+  ReplicaLag& lag() { return lag_; }
   void finish() {
     client_.hang_up();
     machines_.pause(timeout_ + timeout_);
@@ -44,6 +59,7 @@ class DataWriter {
   const System& system_ = machines_.system();
   const Duration timeout_ = milliseconds(3 * system_.failover_ms);
   CalmClient client_;
+  ReplicaLag lag_{machines_, client_, timeout_};
   std::uint64_t nth_node_ = 0;
 };
 
@@ -54,8 +70,20 @@ FirstData write_first_data(FirstStart& machines, const std::function<bool()>& is
   const std::int64_t wanted = std::exchange(data.keys, 0);
   if (wanted == 0) return data;
   DataWriter writer(machines);
-  for (; data.keys < wanted && !machines.has_failed() && !is_enough(); ++data.keys)
-    writer.write(FirstData::key(data.keys), data.value(data.keys));
+  const auto write_batch = [&](std::int64_t keys) {
+    const std::int64_t begin = data.keys, end = std::min(begin + keys, wanted);
+    for (; data.keys < end && !machines.has_failed() && !is_enough(); ++data.keys)
+      writer.write(FirstData::key(data.keys), data.value(data.keys));
+    return data.keys > begin;
+  };
+  if (write_batch(1)) writer.lag().await_first_lines();
+  const Duration limit = milliseconds(recovery_ms_of_swarms(machines.system()));
+  for (std::int64_t keys = kFirstBatch; write_batch(keys);) {
+    const std::optional<Duration> lag = writer.lag().await(FirstData::key(data.keys - 1), limit);
+    // A replica that never gets the data is stuck, or does not show it. That is for the run to say.
+    if (!lag) write_batch(wanted);
+    keys = lag ? next_batch(keys, *lag, limit) : 0;
+  }
   writer.finish();
   return data;
 }

@@ -7,8 +7,8 @@
 
 namespace quorate::sim::program {
 
-// Writes until all is stored, `is_enough` returns true, or a node has failed. The replicas then get
-// time to catch up. Returns what was written.
+// Writes until all is stored, `is_enough` returns true, or a node has failed. It writes in batches,
+// waits for the replicas after each, and stops early if they are slow. Returns what was written.
 FirstData write_first_data(FirstStart& machines, const std::function<bool()>& is_enough);
 
 // Checks that the keys of a run are still free, and that there is room for its writes. It fills

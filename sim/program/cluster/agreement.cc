@@ -5,6 +5,7 @@
 #include <set>
 
 #include "reports/model/warning.h"
+#include "sim/program/output/agree_outputs.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
@@ -13,32 +14,6 @@
 namespace quorate::sim::program {
 
 namespace {
-
-// Where two outputs first differ. npos: nowhere.
-std::size_t first_difference(std::string_view one, std::string_view other) {
-  return one == other ? std::string_view::npos
-                      : std::ranges::mismatch(one, other).in1 - one.begin();
-}
-
-// Likewise, but other than by each node's own address or name.
-std::size_t first_difference(std::string_view one, Party of_one, std::string_view other,
-                             Party of_other, Roles roles) {
-  const std::pair<std::string, std::string> own[] = {
-      {to_text(address_of(of_one)), to_text(address_of(of_other))},
-      {host_name_of(of_one, roles), host_name_of(of_other, roles)}};
-  const auto begins_with = [](std::string_view text, const std::string& name) {
-    return text.starts_with(name) && text.substr(name.size(), 1).find_first_of("0123456789") != 0;
-  };
-  for (std::string_view rest = one; !rest.empty() || !other.empty();) {
-    if (rest.substr(0, 1) != other.substr(0, 1)) return one.size() - rest.size();
-    const auto* const names = std::ranges::find_if(own, [&](const auto& both) {
-      return begins_with(rest, both.first) && begins_with(other, both.second);
-    });
-    rest.remove_prefix(names == std::end(own) ? 1 : names->first.size());
-    other.remove_prefix(names == std::end(own) ? 1 : names->second.size());
-  }
-  return std::string_view::npos;
-}
 
 // In quotes: the line in which that byte is, or the part of it around the byte.
 std::string excerpt(std::string_view text, std::size_t at) {
@@ -248,10 +223,7 @@ std::string Agreement::disagreement(const Role& role) const {
     if (!statement->error)
       return "`agree` does not end on " + system.name_of(node) + " within " + ms;
     if (!statement->error->empty()) return "`agree` keeps failing: " + *statement->error;
-    const std::string &one = of_first->output, &other = statement->output;
-    at = std::min(at, system.role_settings.at(role.name).agrees_exactly
-                          ? first_difference(one, other)
-                          : first_difference(one, first, other, node, system.roles));
+    at = std::min(at, first_difference(system, first, of_first->output, node, statement->output));
   }
   if (at == std::string::npos) return {};
   std::string text = "the nodes still disagree " + ms + " after the faults:";

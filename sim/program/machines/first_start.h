@@ -26,6 +26,8 @@ class FirstStart : public ProgramEvents, public CalmMachines {
 
   const System& system() const override { return system_; }
   void wait(Duration longest, const std::function<bool()>& is_done) override;
+  // Starts the node's `agree`, and returns its standard output. Requires that it has that command.
+  virtual std::unique_ptr<Channel> start_agree(Party node) = 0;
   bool has_failed() const { return !reported_.failure.empty(); }
 
   const WarmUp& reported() const { return reported_; }

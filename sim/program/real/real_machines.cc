@@ -45,6 +45,10 @@ class RealFirstStart final : public FirstStart {
         rack_.start(client, system().client_command(node.value()), command_id(CommandKind::client)),
         [this, client] { kill(client); });
   }
+  std::unique_ptr<Channel> start_agree(Party node) override {
+    return channel_of(
+        rack_.start(node, *system().nodes[node - 1].agree, command_id(CommandKind::agree)), [] {});
+  }
   void run_until(Time end) override {
     while (!must_stop() && now() < end) {
       rack_.wait(end);

@@ -51,6 +51,21 @@ Command command_on(const System& system, Party machine, const SystemCommand& com
           is_server && system.project_on(machine) != nullptr};
 }
 
+// A disk keeps its deleted files, since a power loss may bring them back. A warm-up has no power
+// loss, and a store that replaces one file for each write would leave a thousand versions of it.
+void forget_deleted_files(Machine& machine, InodeId first, Time now) {
+  machine.disk.sync_all(now);
+  for (InodeId id = first; id < machine.disk.end(); ++id) {
+    const Inode& file = machine.disk.at(id);
+    const auto has_it_open = [id](auto& entry) { return entry.second.is_on(id); };
+    if (file.links > 0 || !file.is_stored() || file.data.size() == 0 || file.mirror ||
+        std::ranges::any_of(machine.files, has_it_open))
+      continue;
+    Inode& deleted = machine.disk.edit(id);
+    deleted.data = deleted.durable_data = {};
+  }
+}
+
 class SimulatedFirstStart final : public FirstStart, public GapCollector {
  public:
   SimulatedFirstStart(Testbed& bed, Kernel& kernel)
@@ -76,6 +91,8 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   }
 
  private:
+  static constexpr std::uint64_t kBytesBetweenCleanups = 8 << 20;
+
   void keep_line(Party machine, CommandId command, std::string_view process,
                  std::string_view line) {
     if (!line.empty() && !is_client(machine))
@@ -113,6 +130,11 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   std::unique_ptr<Channel> start_client(Party client, NodeId node) override {
     return pipe_channel(kernel_now_, client, bed_.start_client(kernel_, client, node.value()));
   }
+  std::unique_ptr<Channel> start_agree(Party node) override {
+    const SystemCommand& agree = *system().nodes[node - 1].agree;
+    return pipe_channel(kernel_now_, node,
+                        bed_.start_own(kernel_, node, agree, command_id(CommandKind::agree)));
+  }
 
   Time now() const override { return kernel_.now(); }
   void start_node(Party node, const std::vector<SystemCommand>& commands) override {
@@ -128,6 +150,15 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
       call_site->at_us = now().us();
     }
     if (!must_stop()) kernel_.agenda.now = end;
+    if (bytes_written_ >= next_cleanup_) clean_up_disks();
+  }
+  // Files from before the first call stay: a deleted program or library may still be in use.
+  void clean_up_disks() {
+    next_cleanup_ = bytes_written_ + kBytesBetweenCleanups;
+    for (auto& [party, machine] : kernel_.machines) {
+      const InodeId first = first_new_files_.try_emplace(party, machine.disk.end()).first->second;
+      if (!is_client(party)) forget_deleted_files(machine, first, now());
+    }
   }
   void settle() override {
     const Time end = now();
@@ -145,7 +176,8 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   Kernel& kernel_;
   const KernelNow kernel_now_ = [this]() -> Kernel& { return kernel_; };
   std::vector<EarlyLine> lines_;
-  std::uint64_t bytes_written_ = 0;
+  std::uint64_t bytes_written_ = 0, next_cleanup_ = kBytesBetweenCleanups;
+  std::map<Party, InodeId> first_new_files_;
 };
 
 void empty_folder(Kernel& kernel, Machine& machine, InodeId folder) {
@@ -219,6 +251,7 @@ void Testbed::check_room_for_run() {
       Kernel kernel = begin_run();
       kernel.counting_loops.insert(loops.begin(), loops.end());
       SimulatedFirstStart machines(*this, kernel);
+      machines.watches_calls = true;  // to count the bytes that are written
       return program::check_room_for_run(machines, warm_up_.data);
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;
