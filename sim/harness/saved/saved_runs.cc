@@ -248,7 +248,7 @@ class KeptRuns {
         story_about(kind_, scenario, failure, file_.is_known,
                     story_of(kind_, scenario, scenario.seed, shrunk->run, options_.history));
     if (std::optional<reports::ShortStory>& story = kept_.story->short_story) {
-      describe_shrink(*shrunk, *story);
+      describe_shrink(kind_, *shrunk, *story);
       story->scenario = scenario.file;
       story->seed = scenario.seed;
     }

@@ -10,6 +10,7 @@
 #include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/work_budget.h"
+#include "sim/harness/spec/program_skew.h"
 #include "sim/harness/spec/topology.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/text/words.h"
@@ -45,14 +46,23 @@ void name_unshrunk_run(const NodeKind& kind, Scenario whole, reports::Failure& f
            whole.seed, *failure.first);
 }
 
-// The clocks of programs differ in every run, so that is worth a word only if nothing else has
-// disturbed the run.
-bool needs_only_skew(const NodeKind& kind, const Shrunk& shrunk) {
-  Scenario even = shrunk.scenario;
-  if (!even.offers.has_files || !even.faults.empty() || !shrunk.has_tested_conditions) return false;
-  even.clock.skew_us = 0;
-  const RunResult run = run_one(kind, even, even.seed, {.checks_repeats = false});
-  return !run.violated() && !run.is_given_up();
+// The clocks of programs differ in every run, so that is worth a word only if it is a cause. Any
+// change may make a race disappear. So the run must pass both with equal and with nearly equal
+// clocks, and still fail if they are a little further apart.
+bool needs_skew(const NodeKind& kind, const Shrunk& shrunk) try {
+  const std::int64_t skew_us = skew_us_of_programs(shrunk.scenario.clock);
+  if (!shrunk.scenario.offers.has_files || skew_us == 0) return false;
+  const auto run_with = [&](std::int64_t other_us) {
+    Scenario other = shrunk.scenario;
+    other.clock.skew_us = other_us;
+    return run_one(kind, other, other.seed, {.checks_repeats = false});
+  };
+  for (const std::int64_t small_us : {std::int64_t{0}, std::min<std::int64_t>(skew_us / 100, 50)})
+    if (const RunResult run = run_with(small_us); run.violated() || run.is_given_up()) return false;
+  const RunResult wider = run_with(skew_us + skew_us / 10);
+  return wider.violated() && wider.violated()->check == shrunk.violated.check;
+} catch (const CannotRun&) {
+  return false;
 }
 
 // Returns false if an interrupt has called off the run for the new story.
@@ -64,9 +74,7 @@ bool tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& 
   if (!told || !told->short_story) return false;
   reports::ShortStory& story = *first.short_story;
   story = *story_about(kind, scenario, failure, /*is_known=*/true, std::move(*told)).short_story;
-  describe_shrink(shrunk, story);
-  if (story.nodes.size() > 1 && needs_only_skew(kind, shrunk))
-    story.conditions.emplace_back("clocks that differ between the nodes");
+  describe_shrink(kind, shrunk, story);
   const auto size = topology_of(scenario).size;
   if ((scenario.cluster.*size).max < (whole.cluster.*size).max && story.nodes.size() < kUsualNodes)
     story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));
@@ -76,10 +84,12 @@ bool tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& 
 
 }  // namespace
 
-void describe_shrink(const Shrunk& shrunk, reports::ShortStory& story) {
+void describe_shrink(const NodeKind& kind, const Shrunk& shrunk, reports::ShortStory& story) {
   story.shrunk_to = load_and_faults(shrunk);
   story.is_partly_shrunk = shrunk.is_partial;
   if (!shrunk.has_tested_conditions) story.conditions.clear();
+  if (story.nodes.size() > 1 && needs_skew(kind, shrunk))
+    story.conditions.emplace_back("clocks that differ between the nodes");
 }
 
 void keep_shrunk_runs(const std::vector<reports::Failure>& earlier, reports::SweepResult& later) {

@@ -1,5 +1,6 @@
 #include "sim/program/simulated/run_processors.h"
 
+#include "sim/harness/spec/program_skew.h"
 #include "sim/linux/scheduler/holds.h"
 
 namespace quorate::sim::program {
@@ -26,10 +27,7 @@ void RunProcessors::draw_settings() {
 
 // Programs that the warm-up has started see a step of the wall clock, and none of the other clocks.
 void RunProcessors::set_clocks_apart() {
-  constexpr std::int64_t kUsualSkewUs = 5000;
-  const ClockSpec& spec = world_.settings().clock;
-  const bool is_stated = spec.states_default_skew || spec.skew_us != ClockSpec().skew_us;
-  const Range range{0, (is_stated ? spec.skew_us : kUsualSkewUs) - 1};
+  const Range range{0, skew_us_of_programs(world_.settings().clock) - 1};
   for (auto& [node, machine] : run_.kernel.machines) {
     const Duration skew = skews_[NodeId(node)] =
         microseconds(world_.choice().in(range, Purpose::clock_offset, node - 1, 0));
