@@ -11,6 +11,7 @@
 #include "sim/program/preflight/node_keys.h"
 #include "sim/program/preflight/survey.h"
 #include "sim/program/system/date.h"
+#include "sim/program/system/weaker_promises.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/system/tool.h"
@@ -70,6 +71,7 @@ class SystemDraft : public Survey {
     } else if (to_do = add_blank_client(*port); to_do.empty()) {
       return kNotWritten;
     }
+    state_promise();
     if (!save()) return kNotWritten;
     print("\nWrote " + reports::printable(file) + ":\n" + text() + '\n');
     say(to_do.empty() ? "Next:" : to_do);
@@ -83,6 +85,14 @@ class SystemDraft : public Survey {
 
  private:
   std::string text() const { return json_in(sim::reading::JsonLayout::expanded, keys) + '\n'; }
+
+  // It is the default, but nothing else would ask whether the store makes that promise.
+  void state_promise() {
+    if (find(keys, "promises") != nullptr || find(keys, "workload") != nullptr) return;
+    keys.push_back({"promises", "linearizable"});
+    say(std::string("The promise `linearizable` forbids stale reads; ") +
+        sim::program::kIfReadsMayBeStale + '.');
+  }
 
   // Starts a sweep that has only the time to try the system out. This process can't, since it has
   // itself run programs. Returns an empty string if a longer sweep would go on.

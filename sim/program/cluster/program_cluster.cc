@@ -1,9 +1,11 @@
 #include "sim/program/cluster/program_cluster.h"
 
 #include "reports/model/result.h"
+#include "sim/harness/workload/history.h"
 #include "sim/program/cluster/idle_server.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/system/scenario_extras.h"
+#include "sim/program/system/weaker_promises.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -438,6 +440,13 @@ bool ProgramCluster::has_stuck_nodes() const {
   for (const NodeId node : EachOf{last->nodes})
     if (status_->state(node) == NodeState::up) return true;
   return last->nodes == 0;
+}
+
+std::string ProgramCluster::remedy_for(const Violated& violated) const {
+  std::string advice = clients_->guessed_bodies().advice_on(violated);
+  const bool may_be_lag = violated.anomaly == workload::kStaleRead && !violated.is_loss &&
+                          system().is_linearizable && system().nodes.size() > 1;
+  return advice.empty() && may_be_lag ? kIfReadsMayBeStale : advice;
 }
 
 std::string ProgramCluster::last_line_of(NodeId node) const { return last_lines_[node].text(); }

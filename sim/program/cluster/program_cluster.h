@@ -41,9 +41,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   std::string lead_words(NodeId node, Generation term) const override;
   std::string harm_to(NodeId node) const override { return status_->harm_words(node); }
   std::string last_line_of(NodeId node) const override;
-  std::string remedy_for(const Violated& violated) const override {
-    return clients_->guessed_bodies().advice_on(violated);
-  }
+  std::string remedy_for(const Violated& violated) const override;
 
   HeldServer make(const ServerSettings& settings) override;
   void apply(const Effect& effect) override;

@@ -72,10 +72,12 @@ TEST_CASE("init: the printed command sweeps a server that speaks RESP, and no fi
   )" + date + R"(,
   "nodes": 1,
   "run": "./node node.c --conf=node.c 'a b' missing",
-  "client": "resp://127.0.0.1:6379"
+  "client": "resp://127.0.0.1:6379",
+  "promises": "linearizable"
 }
 )";
   CHECK(programs.text_of("system.json") == system);
+  CHECK(programs.says("replicas_agree"));
   CHECK(programs.says(R"("without")"));
   const std::string next = programs.out.substr(programs.out.rfind("Next:\n") + 6);
   CHECK(programs.run(next.substr(0, next.size() - 1) + " calm --seeds 2") == 0);
