@@ -7,10 +7,14 @@
 //   skips          a batch omits a record that does not fit, and goes on with smaller ones
 //   gives_up       a follower pulls nothing any more after one failure
 //   witness        sound, but node 3 prints no entries
+//   slow           sound, but a batch has four records; /tmp/count says how many a node has
+//   slow_stops     the same, but a follower gets no more than 70
+//   trails         after the first 20 records, a follower never gets the newest 50
 //   few_slots      sound, but it refuses writes after 300
 //   freezes        after the request FREEZE, reads wait for ever
 // In these, each node takes writes:
 //   any_newest     sound: the write with the latest time wins
+//   any_slow       the same, with the batches of `slow`
 //   any_once       the same, and a node refuses to overwrite a value
 //   any_arrival    the write that arrives last wins, so crossed writes diverge
 #include <arpa/inet.h>
@@ -45,9 +49,16 @@ static void wait_until_thawed(void) {
   while (is_frozen) monitor_wait();
 }
 
+static int is_withheld(int nth, int first) {
+  if (is(variant, "trails")) return nth >= 20 && nth >= count - 50;
+  return strstr(variant, "slow") && (nth >= first + 4 || (is(variant, "slow_stops") && nth >= 70));
+}
+
 static void apply(long version, const char* key, const char* value, int is_own) {
   records[count++] = (struct Record){version, strdup(key), strdup(value), is_own};
   if (id != 3 || !is(variant, "witness")) dprintf(STDOUT_FILENO, "applied %d: %s\n", count, key);
+  FILE* const file = is(variant, "slow") ? fopen("/tmp/count", "w") : NULL;
+  if (file) fprintf(file, "%d\n", count), fclose(file);
 }
 
 static const struct Record* winner_of(const char* key) {
@@ -64,6 +75,7 @@ static void write_batch(FILE* out, int first) {
   int nth = -1;
   for (const struct Record* one = records; one < records + count; ++one) {
     if (!one->is_own || ++nth < first) continue;
+    if (is_withheld(nth, first)) break;
     const int fits = bytes + strlen(one->value) <= kBatchBytes;
     if (fits) bytes += fprintf(out, "%d %ld %s %s\n", nth, one->version, one->key, one->value);
     if (!fits && !is(variant, "skips")) break;
