@@ -165,11 +165,10 @@ struct SmallSystems : Programs {
     const std::string action = "\"sh -c 'exit " + std::to_string(code) + "'\"";
     write("join",
           "[ $1 = 4 ] && way=" + fourth + " || way=" + fifth + "\nexec python3 $2 $3 $4 $way\n");
-    make(
-        node,
-        R"("spares": 2, "join": "sh ./join {id} ./handover.py {address} {address:1}", "without": "crash",
-        "actions": {"add": )" +
-            action + R"(, "remove": )" + action + R"(}, "promises": )" + promises);
+    make(node,
+         R"("spares": 2, "join": "sh ./join {id} ./handover.py {address} {address:1}",
+        "without": "crash", "actions": {"add": )" +
+             action + R"(, "remove": )" + action + R"(}, "promises": )" + promises);
     write("s.json", R"({"cluster": {"nodes": 5, "spares": 2}, "reads_at_end": true,
         "tests_recovery": true, "workload": {"writes": 6, "reads_percent": 0}, "faults": [
         {"fault": "action", "name": "add", "node": "node-1", "subject": "node-4", "at_ms": 500},
@@ -191,8 +190,8 @@ TEST_CASE_FIXTURE(SmallSystems, "replicas: an empty outsider does not hide an ou
 
 TEST_CASE_FIXTURE(SmallSystems, "replicas: a copy on a removed node does not hide a loss") {
   CHECK(add_nodes("idles", "forgets", R"("keeps_writes")", 0, R"(,
-      {"fault": "action", "name": "remove", "node": "node-5", "subject": "node-1", "at_ms": 2500})") ==
-        1);
+      {"fault": "action", "name": "remove", "node": "node-5", "subject": "node-1",
+       "at_ms": 2500})") == 1);
   CHECK(says("is lost"));
 }
 
