@@ -145,7 +145,7 @@ TEST_CASE_FIXTURE(OneHost, "first runs: pasted commands and the skeleton's own e
       "run": "./primary {id} 7000 joins", "start_apart_ms": 5000,
       "node-1": {"run": "./primary 1 7000 joins first", "server": "127.0.0.1:7000"},
       "node-2": {"server": "127.0.0.1:7001"}, "node-3": {"server": "127.0.0.1:7002"},
-      "client": "python3 {here}/client.py tcp {server}"})"));
+      "client": "python3 {here}/client.py tcp {server}", "promises": "linearizable"})"));
   const std::string quorate = "PATH=/usr/bin:$PATH $Q ";
   CHECK((run(quorate + "init --measure system.json") == 2 && says("write() is not filled in")));
   REQUIRE(run("sed -i '/kv.Client/d; /raise NotImplemented/d; s/#   //' client.py") == 0);
