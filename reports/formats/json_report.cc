@@ -246,6 +246,18 @@ void map_nodes(const JsonMapping& parent, std::vector<ShortStory::Node>& nodes) 
   });
 }
 
+void map_differences(const JsonMapping& parent, Differences& all) {
+  if (!parent.has("differences", !all.empty())) return;
+  parent["differences"].list(all, [](const JsonMapping& item, Difference& one) {
+    map_word(item["kind"], one.kind,
+             {Difference::kKindWords.begin(), Difference::kKindWords.end()});
+    item["subject"].text(one.subject);
+    item["text"].text(one.text);
+    item["remedy"].text(one.remedy);
+    item["open"].flag(one.is_open);
+  });
+}
+
 void map_short_story(const JsonMapping& json, ShortStory& story) {
   json["rows"].list(story.rows, [](const JsonMapping& item, ShortStory::Row& row) {
     item["at_us"].integer(row.at_us);
@@ -258,6 +270,7 @@ void map_short_story(const JsonMapping& json, ShortStory& story) {
   });
   if (json.has("faults", story.faults > 0)) json["faults"].count(story.faults);
   map_nodes(json, story.nodes);
+  map_differences(json, story.differences);
   if (json.has("conditions", !story.conditions.empty())) json["conditions"].texts(story.conditions);
   if (json.has("advice", !story.advice.empty())) json["advice"].text(story.advice);
   map_finding(json, story.finding);
@@ -300,6 +313,7 @@ void map_replay(const JsonMapping& json, ReplayResult& run) {
   json["not_judged"].text_or_null(run.not_judged);
   if (json.has("reason", !run.reason.empty())) json["reason"].text(run.reason);
   map_nodes(json, run.nodes);
+  map_differences(json, run.differences);
   map_coverage(json, run);
   json["violations"].list(run.violations, map_violation);
   if (json.has("build_ids", !run.build_ids.empty())) json["build_ids"].texts(run.build_ids);

@@ -15,13 +15,14 @@
 #include "reports/model/clue.h"
 #include "reports/model/confirmation.h"
 #include "reports/model/cycle.h"
+#include "reports/model/difference.h"
 #include "reports/model/fault_notice.h"
 #include "reports/model/needed_hold.h"
 #include "reports/model/observation.h"
 #include "reports/model/other_run.h"
 #include "reports/model/promise_evidence.h"
-#include "reports/model/why_result.h"
 #include "reports/model/short_story.h"
+#include "reports/model/why_result.h"
 #include "sim/support/endings/finding.h"
 
 namespace quorate::reports {
@@ -128,6 +129,7 @@ struct ReplayResult {
   std::string saved_repro = {};  // the command that replays the file in which a sweep has saved it
   std::vector<ShortStory::Node> nodes = {};  // only if the run has no verdict
   std::string subject = {};                  // as in SweepResult
+  Differences differences = {};              // only if the run has failed, or has no verdict
 
   bool is_given_up() const { return violations.empty() && not_judged == kTooLong; }
 };

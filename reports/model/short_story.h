@@ -8,6 +8,7 @@
 
 #include "reports/model/clue.h"
 #include "reports/model/cycle.h"
+#include "reports/model/difference.h"
 #include "sim/support/endings/finding.h"
 
 namespace quorate::reports {
@@ -55,6 +56,7 @@ struct ShortStory {
   std::uint64_t faults = 0;                  // how many were injected before the violation
   std::uint64_t named_rows = 0;  // the first ranks are the events that the sentence names
   std::string anomaly = {};      // set if the sentence names it more exactly than its group does
+  Differences differences = {};  // as in ReplayResult, but of this run
 };
 
 }  // namespace quorate::reports

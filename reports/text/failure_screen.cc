@@ -4,6 +4,7 @@
 #include <set>
 
 #include "reports/model/summary.h"
+#include "reports/text/differences_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/endings/symbolizer.h"
 #include "sim/support/text/shell_command.h"
@@ -31,6 +32,7 @@ ShortStory story_to_show(const ReplayResult& run) {
   story.holds = first.holds;
   story.finding = first.finding;
   story.advice = first.advice;
+  story.differences = run.differences;
   return story;
 }
 
@@ -183,7 +185,10 @@ std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
   what.wrap("", story.sentence + (story.cause.empty() ? "" : " (" + story.cause + ')'));
   const Screen clues = clue_lines(story, columns),
                nodes = story.nodes.size() > 1 ? node_lines(story.nodes, columns) : Screen(columns);
-  const std::size_t used = kFrameLines + what.size() + clues.size() + nodes.size();
+  const std::string differences = differences_text(
+      story.differences, run.short_story ? story.faults > 0 : may_need_faults(run), columns);
+  const std::size_t used = kFrameLines + what.size() + clues.size() + nodes.size() +
+                           sim::split_lines(differences).size();
   const std::size_t room = std::max(most_lines, used + kLeastStoryLines) - used;
   const Screen events = story.rows.empty() ? last_lines_of(run.violations.front(), room, columns)
                                            : events_that_fit(story, room, columns);
@@ -192,7 +197,7 @@ std::string failure_screen(const ReplayResult& run, std::size_t most_lines,
   };
   return painted("VIOLATED", Paint::bad, options.colour) + ": " + printable(run.scenario) +
          ", seed " + std::to_string(run.seed) + remark_on_shrinking(story, run.seed) + '\n' +
-         what.text() + clues.text() + paragraph(events) + paragraph(nodes) + '\n';
+         what.text() + clues.text() + paragraph(events) + paragraph(nodes) + differences + '\n';
 }
 
 void add_next_steps(const ReplayResult& run, Screen& to) {

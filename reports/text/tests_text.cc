@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "reports/model/test_outcome.h"
+#include "reports/text/differences_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/endings/groups.h"
 #include "sim/support/text/shell_command.h"
@@ -231,6 +232,9 @@ std::string failed_test_text(const Failure& failure, const SweepResult& sweep) {
   for (std::string& line : circumstances_of(first)) lines.push_back(std::move(line));
   lines.resize(std::min(lines.size(), kMostLinesOfFailure - 2));
   for (std::string& line : output_lines(*failure.first, kMostLinesOfFailure - 2 - lines.size()))
+    lines.push_back(std::move(line));
+  for (std::string& line : difference_lines(failure.first->differences,
+                                            broken.runs < sweep.scenarios[broken.scenario].runs))
     lines.push_back(std::move(line));
   lines.push_back(shown_command(failure.first->repro));
   if (const std::string& saved = failure.first->saved_repro; !saved.empty())

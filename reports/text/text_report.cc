@@ -4,6 +4,7 @@
 #include <string>
 
 #include "reports/model/summary.h"
+#include "reports/text/differences_text.h"
 #include "reports/text/failure_screen.h"
 #include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
@@ -120,6 +121,8 @@ void write_text(std::ostream& out, const ReplayResult& run, TextOptions options)
   text += ": " + printable(run.scenario) + ", seed " + std::to_string(run.seed) + '\n';
   text += wrapped(printable(run.about), 2, options.columns) + '\n' + figures_of(run);
   if (!run.nodes.empty()) text += '\n' + node_lines(run.nodes, options.screen_columns).text();
+  if (run.violations.empty())
+    text += differences_text(run.differences, may_need_faults(run), options.screen_columns);
   if (options.details)
     text += reached_by(run) + evidence_text(run.evidence, 1) + ends_text(run.observations);
   else

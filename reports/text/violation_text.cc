@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/text/differences_text.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
@@ -138,6 +139,7 @@ std::string violation_text(const ReplayResult& run) {
   out += listed("What led to it", first.last_lines);
   if (!first.followed.empty()) out += waits_text(first.waits);
   out += listed("The states of the nodes", first.standings);
+  out += differences_text(run.differences, may_need_faults(run));
   std::vector<std::string> others;
   for (std::size_t i = 1; i < run.violations.size(); ++i) {
     const Violation& also = run.violations[i];

@@ -9,8 +9,10 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <iostream>
 
 #include "core/base/config/config.h"
+#include "reports/text/differences_text.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/test_runs.h"
 #include "sim/harness/commands/cli.h"
@@ -60,10 +62,7 @@ int run_lone(const RunRequest& given) {
          if (descriptor == STDOUT_FILENO) return print(std::string(bytes));
          return std::fwrite(bytes.data(), 1, bytes.size(), stderr) == bytes.size();
        }});
-  if (!result.missing.empty())
-    complain("the command has asked for what the simulator lacks: " +
-             reports::printable(sim::reading::joined(
-                 sim::reading::Words(result.missing.begin(), result.missing.end()))));
+  std::cerr << reports::differences_text(result.differences, /*needs_faults=*/false);
   const sim::program::ProgramHints hints = sim::program::hints_on_program(given.subject.words);
   for (const std::string& hint : {hints.on_version, hints.on_build})
     if (result.status != 0 && !hint.empty()) complain(reports::printable(hint));

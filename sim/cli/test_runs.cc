@@ -4,6 +4,7 @@
 #include <iostream>
 #include <stdexcept>
 
+#include "reports/text/differences_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/cli/packing.h"
 #include "sim/cli/test_subject.h"
@@ -142,8 +143,7 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
   if (!run.violated() && !run.is_given_up()) return kFine;
   complain(reports::printable(
       run.violated()
-          ? "the test fails: " + run.violated()->sentence +
-                kind.remark_on(scenario, seed, *run.violated())
+          ? "the test fails: " + run.violated()->sentence
           : "no verdict: " + (run.cannot_run().empty() ? reports::kAtLimit : run.cannot_run())));
   if (run.violated()) {
     for (const sim::FurtherFailure& also : run.violated()->also)
@@ -151,6 +151,7 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
     std::cerr << reports::listed("The stack", sim::stack_lines(run.violated()->finding.frames));
   }
   std::cerr << reports::waits_text(sim::clues_of(run.failure_details.waits));
+  std::cerr << reports::differences_text(run.failure_details.differences, /*needs_faults=*/false);
   return run.violated() ? kViolated : kUndecided;
 }
 

@@ -4,6 +4,7 @@
 
 #include "reports/model/result.h"
 #include "reports/model/warning.h"
+#include "sim/harness/check/always_alive.h"
 #include "sim/harness/fault/site_faults.h"
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/world/cannot_run.h"
@@ -12,6 +13,7 @@
 #include "sim/linux/scheduler/breakpoints.h"
 #include "sim/linux/scheduler/runtimes.h"
 #include "sim/linux/scheduler/scheduler.h"
+#include "sim/program/simulated/differences.h"
 #include "sim/program/simulated/disk_export.h"
 #include "sim/program/simulated/leftovers.h"
 #include "sim/program/simulated/log_paths.h"
@@ -214,6 +216,22 @@ FailureDetails SimulatedCluster::failure_details() const {
   if (has_stuck_nodes())
     add_waits(*simulated_, output(), checker().verdict().violated()->nodes, found);
   return found;
+}
+
+// If `client` finds a port closed, the report says so in its own words.
+reports::Differences SimulatedCluster::differences() const {
+  const auto& violated = checker().verdict().violated();
+  const NodeSet ended =
+      violated && violated->check == AlwaysAlive::kAbout.name ? violated->nodes : NodeSet{0};
+  const auto counts = [&](Party machine) {
+    if (is_client(machine)) return ended == 0 && !system().has_client();
+    return ended == 0 || contains(ended, NodeId(machine));
+  };
+  return differences_of(
+      simulated_->observer().gaps(),
+      {.has_system_file = true,
+       .has_printed = [this](std::string_view text) { return output().contains(text); },
+       .counts_connections_of = counts});
 }
 
 std::string SimulatedCluster::breakpoints(NodeId node) const {

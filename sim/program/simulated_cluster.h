@@ -36,6 +36,7 @@ class SimulatedCluster final : public ProgramCluster, MachineAccess {
   void add_coverage(Coverage& to) const override;
   std::vector<MadeHold> made_holds() const override { return simulated_->kernel().holds; }
   FailureDetails failure_details() const override;
+  reports::Differences differences() const override;
   bool follows_values() const override { return true; }
   std::string cause_of_loss() const override {
     return words_for(simulated_->trace().trail()->cause());

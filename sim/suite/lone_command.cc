@@ -3,6 +3,7 @@
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
+#include "sim/program/simulated/differences.h"
 #include "sim/suite/lone_machine.h"
 
 namespace quorate::sim::program {
@@ -21,7 +22,8 @@ LoneResult run_to_end(LoneMachine& machine) {
   if (const std::optional<std::string> limit = gaps.limit_met();
       limit && gaps.has_crashed_at_limit && machine.status() != 0)
     throw CannotRun("the command has failed after " + *limit);
-  return {*machine.status(), machine.status() == 0 ? std::vector<std::string>() : gaps.lacking()};
+  return {*machine.status(),
+          machine.status() == 0 ? reports::Differences() : differences_of(gaps, {})};
 }
 
 }  // namespace

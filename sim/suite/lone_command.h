@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/model/difference.h"
+
 namespace quorate::sim::program {
 
 // RLIMIT_NOFILE. A run may depend on it: Go and Node raise their limit if they can.
@@ -43,7 +45,7 @@ struct LoneCommand {
 
 struct LoneResult {
   int status = 0;                    // as wait() gives it
-  std::vector<std::string> missing;  // Gaps::lacking(), if the command has failed
+  reports::Differences differences;  // only if the command has failed
 };
 
 // Runs the command in this process, and takes over its signal handlers. Throws ScenarioError and

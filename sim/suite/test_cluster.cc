@@ -22,10 +22,6 @@ namespace {
 
 constexpr const char* kAdviceOnTogether = "; --without together runs the tests only one by one";
 
-std::string words_of_gaps(const std::vector<std::string>& gaps) {
-  return gaps.empty() ? "" : "the simulator lacks what it has asked for: " + join(gaps, ", ");
-}
-
 class TestCluster final : public BlackBoxCluster {
  public:
   TestCluster(const TestKind& kind, RunTiming::WeightsByTest& weights)
@@ -104,6 +100,7 @@ class TestCluster final : public BlackBoxCluster {
     found.holds = machine_->kernel().named_holds;
     return found;
   }
+  reports::Differences differences() const override { return machine_->differences(); }
   std::string breakpoints(NodeId /*node*/) const override {
     return breakpoints_in(machine_->machine());
   }
@@ -167,9 +164,11 @@ class TestCluster final : public BlackBoxCluster {
 
   std::string with_gaps(const std::string& skip_reason) const {
     constexpr std::size_t kLongestReason = 200;
-    const std::string text = reading::shown(skip_reason, kLongestReason),
-                      gaps = words_of_gaps(machine_->gaps().lacking());
-    return text + (text.empty() || gaps.empty() ? "" : "; ") + gaps;
+    const std::string text = reading::shown(skip_reason, kLongestReason);
+    const std::vector<std::string> gaps = machine_->gaps().lacking();
+    if (gaps.empty()) return text;
+    return text + (text.empty() ? "" : "; ") +
+           "the simulator lacks what it has asked for: " + join(gaps, ", ");
   }
 
   // The gravest comes first.
@@ -184,8 +183,7 @@ class TestCluster final : public BlackBoxCluster {
                                  .is_at_extreme_speed = timing_.is_extreme(machine_->kernel()),
                                  .also = {failures.begin() + 1, failures.end()},
                                  .test = failures.front().test,
-                                 .finding = failures.front().finding,
-                                 .caveat = words_of_gaps(machine_->suspect_gaps())});
+                                 .finding = failures.front().finding});
   }
 
   std::vector<SeenFailure> hang(Duration limit) {

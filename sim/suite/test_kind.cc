@@ -203,11 +203,6 @@ Arguments TestKind::run_options() const {
   return words;
 }
 
-std::string TestKind::remark_on(const Scenario& /*scenario*/, std::uint64_t /*seed*/,
-                                const Violated& violated) const {
-  return violated.caveat.empty() ? "" : "; " + violated.caveat;
-}
-
 void TestKind::diagnose(const Scenario& scenario, const Violated& seen,
                         reports::ReplayResult& story) const {
   failed_seeds_.emplace(scenario.file, story.seed);

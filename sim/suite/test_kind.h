@@ -30,8 +30,6 @@ class TestKind final : public NodeKind {
   std::string subject(std::span<const Scenario> scenarios) const override;
   reports::SystemId system_id() const override;
   std::unique_ptr<Cluster> make_cluster() const override;
-  std::string remark_on(const Scenario& scenario, std::uint64_t seed,
-                        const Violated& violated) const override;
   void diagnose(const Scenario& scenario, const Violated& seen,
                 reports::ReplayResult& story) const override;
   const ScenarioFormat& format() const override;

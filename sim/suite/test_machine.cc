@@ -6,6 +6,7 @@
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/unwinder.h"
+#include "sim/program/simulated/differences.h"
 #include "sim/program/simulated/runtime_dumps.h"
 #include "sim/program/simulated/waits.h"
 #include "sim/support/endings/excerpt.h"
@@ -356,13 +357,15 @@ bool TestMachine::examine_hang(FailureDetails& to) {
   return to.is_deadlock;
 }
 
-std::vector<std::string> TestMachine::suspect_gaps() const {
-  std::vector<std::string> names = gaps().lacking();
-  std::erase_if(names, [this](const std::string& name) {
-    const std::string path = name.starts_with("/proc/PID/") ? between(name, "PID") : name;
-    return gaps().missing_paths.contains(name) && !contains_any(output_, {path});
-  });
-  return names;
+reports::Differences TestMachine::differences() const {
+  reports::Differences all = differences_of(gaps(), {.has_printed = [this](std::string_view text) {
+                                              return contains_any(output_, {text});
+                                            }});
+  for (reports::Difference& one : all) {
+    one.subject = invocation_.without_values(one.subject);
+    one.text = invocation_.without_values(one.text);
+  }
+  return all;
 }
 
 bool TestMachine::has_skipped_leak_check() {

@@ -1,6 +1,7 @@
 // The machine of one run of a test: its speed, its output, and how the test has ended.
 #pragma once
 
+#include "reports/model/difference.h"
 #include "sim/harness/run/failure_details.h"
 #include "sim/program/output/ending.h"
 #include "sim/suite/frameworks/framework.h"
@@ -67,9 +68,8 @@ class TestMachine final : public LoneMachine {
   // continue afterwards, since its runtime is made to print those stacks.
   bool examine_hang(FailureDetails& to);
 
-  // Returns the missing features of the simulator that may have made the command fail. Programs
-  // look for many files that they do not need, so a file counts only if the output names it.
-  std::vector<std::string> suspect_gaps() const;
+  // Returns the differences from the user's machine that may have made the command fail.
+  reports::Differences differences() const;
   // Whether a process that has ended would have been checked for leaks on a real machine.
   bool has_skipped_leak_check();
 

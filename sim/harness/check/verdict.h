@@ -68,7 +68,6 @@ struct Violated {
   NodeSet nodes = 0;        // the nodes that the check names
   std::string subject = {};  // the disputed record or command, as the nodes' own lines have it
   std::string detail = {};   // a clause after the sentence, which does not affect the grouping
-  std::string caveat = {};  // a clause on what the simulator has refused before the failure
   // add_users_frames() turns these two into fields of `finding`.
   std::vector<std::vector<CodeAddress>> stuck_stacks = {};
   std::optional<std::vector<CodeAddress>> throw_stack = {};

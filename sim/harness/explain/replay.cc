@@ -85,6 +85,7 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.holds = needed_holds(kind, scenario, result.seed);
   first.followed = followed;
   first.trail = recorded.failure_details.trail;
+  story.differences = result.differences = recorded.failure_details.differences;
   if (!run.violated()->detail.empty()) first.sentence += ": " + run.violated()->detail;
   first.sentence += kind.remark_on(scenario, result.seed, *run.violated());
   first.advice = kind.advice_on(scenario, result.seed, *run.violated());
@@ -122,6 +123,7 @@ void add_figures(const NodeKind& kind, const Scenario& scenario, const RunResult
   if (run.is_given_up()) result.not_judged = reports::kTooLong;
   result.reason = run.cannot_run();
   result.nodes = run.failure_details.nodes;
+  result.differences = run.failure_details.differences;
   if (const auto& reason = run.coverage.skip_reason) {
     result.not_judged = reports::kTooLong;
     result.reason = "the test is skipped" + (reason->empty() ? "" : ": " + *reason);

@@ -127,6 +127,9 @@ class Cluster {
                                   Duration took) const = 0;
   // Called at the end of a run that has a violation, after add_coverage(). It may end the nodes.
   virtual FailureDetails failure_details() const { return {}; }
+  // Returns the differences from the user's machine that the run has met. Called at the end of a
+  // run, and only if that has no verdict or its details are wanted.
+  virtual reports::Differences differences() const { return {}; }
   // Returns whether the cluster can follow RunContext::followed_value. If so, cause_of_loss() says
   // at the end of the run what has become of that value.
   virtual bool follows_values() const { return false; }

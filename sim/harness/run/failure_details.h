@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/model/clue.h"
+#include "reports/model/difference.h"
 #include "reports/model/short_story.h"
 #include "sim/harness/spec/node_set.h"
 #include "sim/harness/world/seen_threads.h"
@@ -27,6 +28,7 @@ struct FailureDetails {
   bool has_lossy_datagrams = false;  // nodes have sent datagrams that the network may lose
   std::vector<reports::ShortStory::Node> nodes = {};  // only if the run has no verdict
   std::string first_data = {};  // describes the data with which the run began, if any
+  reports::Differences differences = {};  // see Cluster::differences()
 };
 
 }  // namespace quorate::sim

@@ -20,6 +20,9 @@ void members(sim::Packing& each, Clue& of) {
 void members(sim::Packing& each, ShortStory::Node& of) {
   each.all_of(of, of.name, of.state, of.value, of.last_line, of.status);
 }
+void members(sim::Packing& each, Difference& of) {
+  each.all_of(of, of.kind, of.subject, of.text, of.remedy, of.is_open);
+}
 void members(sim::Packing& each, Observation& of) {
   each.all_of(of, of.kind, of.text, of.last_words, of.took_ms, of.stated_ms, of.fault,
               of.is_unprovoked_abort, of.warning, of.abort_message, of.is_minor, of.reason);
@@ -63,8 +66,7 @@ void members(Packing& each, Violated& of) {
   each.all_of(of, of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly,
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
               of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy,
-              of.nodes, of.subject, of.detail, of.caveat, of.stuck_stacks, of.throw_stack,
-              of.events);
+              of.nodes, of.subject, of.detail, of.stuck_stacks, of.throw_stack, of.events);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);
@@ -91,7 +93,8 @@ void members(Packing& each, Hold& of) {
 void members(Packing& each, MadeHold& of) { each.all_of(of, of.fault, of.hold); }
 void members(Packing& each, FailureDetails& of) {
   each.all_of(of, of.holds, of.waits, of.trail, of.output, of.focus, of.have_value, of.had_value,
-              of.all_stacks, of.is_deadlock, of.has_lossy_datagrams, of.nodes, of.first_data);
+              of.all_stacks, of.is_deadlock, of.has_lossy_datagrams, of.nodes, of.first_data,
+              of.differences);
 }
 
 void members(Packing& each, Coverage& of) {

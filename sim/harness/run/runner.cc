@@ -232,7 +232,11 @@ RunResult Runner::finish() {
   } catch (const CannotRun& why) {
     RunResult none = aborted_by(why, kind_);
     none.ended_at = world_.now();
-    if (!call_site->is_in_set_up) none.failure_details.nodes = node_table();
+    if (!call_site->is_in_set_up) {
+      none.faults = faults_.struck();
+      none.failure_details.nodes = node_table();
+      none.failure_details.differences = cluster_->differences();
+    }
     return sanitized(std::move(none), secrets());
   }
 }
@@ -670,8 +674,11 @@ RunResult Runner::raw_result() {
   result.openings = std::move(openings_);
   if (options_.lists_holds) result.holds = cluster_->made_holds();
   if (result.is_given_up()) result.failure_details.nodes = node_table();
+  if (result.is_given_up() || options_.wants_failure_details)
+    result.failure_details.differences = cluster_->differences();
   if (!result.has_failed()) return result;
   FailureDetails details = cluster_->failure_details();
+  details.differences = result.failure_details.differences;
   result.violated()->waiting_stacks = std::exchange(details.all_stacks, {});
   for (const auto& wait : details.waits) result.violated()->waiting_stacks.push_back(wait.stack);
   record_stuck_threads(details, *result.violated());

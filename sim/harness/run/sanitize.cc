@@ -39,7 +39,6 @@ class Sanitizer {
     const std::string sentence = violated.sentence;
     clean_failure(violated.sentence, violated.finding);
     if (is_own) make_utf8(violated.sentence = secrets_.hidden_in_own_words(sentence));
-    clean(violated.caveat);
     clean(violated.subject);
     for (NamedEvent& event : violated.events) clean(event.line);
     clean(violated.detail);
@@ -56,6 +55,10 @@ class Sanitizer {
     for (ThreadWait& wait : details.waits) clean(wait.words);
     for (reports::Clue& clue : details.trail) clean(clue.words);
     for (reports::ShortStory::Node& node : details.nodes) clean(node.last_line);
+    for (reports::Difference& one : details.differences) {
+      clean(one.subject);
+      clean(one.text);
+    }
     if (details.output)
       for (std::string& line : *details.output) clean(line);
   }

@@ -123,6 +123,17 @@ bool is_only_for_root(const FileSystem& disk, FileRef file) {
          std::ranges::none_of(disk.users_folders, has_it);
 }
 
+void require_permission(const Call& call, FileRef file) {
+  require(call.process.credentials.may_write(owner_of(call.disk, file), mode_of(call.disk, file)) ||
+              (file.inode != 0 && call.disk.at(file.inode).special != Special::none),
+          EACCES);
+}
+
+[[noreturn]] void refuse_change(const Call& call, const std::string& path, int error) {
+  call.kernel.observer().meets_read_only(path);
+  fail(error);
+}
+
 }  // namespace
 
 // Runtimes and start scripts write scratch files even for a program that keeps no data: the JVM
@@ -147,18 +158,26 @@ std::string path_in(const Call& call, const Found& found) {
 }
 
 void require_writable(const Call& call, FileRef file) {
-  require(file.installed == nullptr || call.disk.may_change(*file.installed), EROFS);
-  require(!is_only_for_root(call.disk, file), EACCES);
-  require(call.process.credentials.may_write(owner_of(call.disk, file), mode_of(call.disk, file)) ||
-              (file.inode != 0 && call.disk.at(file.inode).special != Special::none),
-          EACCES);
+  if (file.installed != nullptr && !call.disk.may_change(*file.installed))
+    refuse_change(call, path_of(call.disk, file), EROFS);
+  if (is_only_for_root(call.disk, file)) refuse_change(call, path_of(call.disk, file), EACCES);
+  require_permission(call, file);
+}
+
+void require_on_disk(const Call& call, FileRef file) {
+  if (file.inode == 0) refuse_change(call, path_of(call.disk, file), EROFS);
 }
 
 void require_changeable(const Call& call, const Found& found) {
-  require(found.directory.inode != 0 && found.file.installed == nullptr, EROFS);
+  if (found.directory.inode == 0 || found.file.installed != nullptr)
+    refuse_change(call, path_in(call, found), EROFS);
   const Inode& directory = call.disk.at(found.directory.inode);
   require(directory.links > 0 && directory.special == Special::none, ENOENT);
-  require_writable(call, found.directory);
+  if (starts_empty(call.disk, found.directory.inode))
+    call.kernel.observer().changes_entry(path_in(call, found));
+  if (is_only_for_root(call.disk, found.directory))
+    refuse_change(call, path_in(call, found), EACCES);
+  require_permission(call, found.directory);
   require(!found.file || call.disk.at(found.file.inode).special != Special::assertions, EBUSY);
 }
 

@@ -45,6 +45,8 @@ void require_changeable(const Call& call, const Found& found);
 // Fails with EROFS or EACCES unless the caller may write to the file. For a node's own files, only
 // the permissions to write and to execute are enforced.
 void require_writable(const Call& call, FileRef file);
+// Fails with EROFS if the file is still the host's after Call::for_change().
+void require_on_disk(const Call& call, FileRef file);
 std::string path_in(const Call& call, const Found& found);
 
 }  // namespace quorate::sim::program

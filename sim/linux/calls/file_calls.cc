@@ -358,7 +358,7 @@ long sys_truncate(Call& call, Path path, long size) {
   require(size >= 0, EINVAL);
   const FileRef file = call.for_change(call.find_existing(AT_FDCWD, path, 0));
   require(!S_ISDIR(mode_of(call.disk, file)), EISDIR);
-  require(file.inode != 0, EROFS);
+  require_on_disk(call, file);
   resize_on_disk(call, file.inode, size);
   return 0;
 }

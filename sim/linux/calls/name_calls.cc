@@ -193,7 +193,7 @@ long sys_getcwd(Call& call, Address to, std::size_t size) {
 
 long set_mode(Call& call, FileRef file, mode_t mode) {
   file = call.for_change(file);
-  require(file.inode != 0, EROFS);
+  require_on_disk(call, file);
   const Credentials& own = call.process.credentials;
   require(own.is_privileged || owner_of(call.disk, file).user == own.user.effective, EPERM);
   call.disk.edit(file.inode).mode = (mode_of(call.disk, file) & S_IFMT) | (mode & 07777);
@@ -270,7 +270,7 @@ long sys_utimensat(Call& call, int directory, Path path, Address times, int flag
   const FileRef file =
       call.for_change(path == Path{} ? call.file_as<DiskFile>(directory, EINVAL).file
                                      : call.find_existing(directory, path, flags));
-  require(file.inode != 0, EROFS);
+  require_on_disk(call, file);
   constexpr timespec kNow{0, UTIME_NOW};
   const auto [read, written] =
       times == 0 ? std::array{kNow, kNow} : call.get<std::array<timespec, 2>>(times);

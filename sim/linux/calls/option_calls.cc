@@ -80,7 +80,7 @@ long sys_setsockopt(Call& call, int descriptor, int level, int name, Address fro
   require_known(name);
   if ((level == IPPROTO_IP && name == IP_ADD_MEMBERSHIP) ||
       (level == IPPROTO_IPV6 && name == IPV6_JOIN_GROUP))
-    call.lacks("multicast", ENODEV);
+    call.lacks(kMulticast, ENODEV);
   require(level != IPPROTO_IPV6 || name != IPV6_V6ONLY || !socket.local.is_set(), EINVAL);
   std::string value(size_of_option(level, name), '\0');
   require(size >= (level == IPPROTO_IP ? 1 : std::ssize(value)), EINVAL);

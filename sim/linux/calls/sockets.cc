@@ -34,6 +34,22 @@ Endpoint ipv6_endpoint(const Ipv6& bytes, std::uint16_t port) {
           .versions = IpVersions::six};
 }
 
+// Reports a destination that the simulated network can't serve. `at` is its socket address.
+void tell_if_unreachable(const Call& call, const Socket& socket, const Endpoint& to, Address at) {
+  const auto ip = static_cast<std::uint32_t>(to.ip);
+  const bool is_ipv6 = to.versions == IpVersions::six;
+  KernelObserver& observer = call.kernel.observer();
+  if (!socket.is_stream && !is_ipv6 && (ip & 0xff) == 0xff &&
+      socket.option(SOL_SOCKET, SO_BROADCAST) != 0)
+    return observer.misses(kBroadcast);
+  if (ip >> 24 == IN_LOOPBACKNET) return;
+  const bool is_group = is_ipv6
+                            ? call.get<std::uint8_t>(at + offsetof(sockaddr_in6, sin6_addr)) == 0xff
+                            : IN_MULTICAST(ip);
+  if (is_group && !socket.is_stream) return observer.misses(kMulticast);
+  observer.leaves_network(to);
+}
+
 }  // namespace
 
 Socket& socket_of(const Call& call, int descriptor) {
@@ -114,6 +130,7 @@ Endpoint get_destination(const Call& call, const Socket& socket, Address at, uns
   require(use != AddressUse::send || socket.is_unix || to.port != 0, EINVAL);
   if (!socket.is_unix && to.ip == Ip::any) to.ip = Ip::localhost;
   if (to.versions == IpVersions::both) to.versions = IpVersions::six;
+  if (!socket.is_unix) tell_if_unreachable(call, socket, to, at);
   if (!has_file(to)) return to;
   const FileRef file = find_path(call.disk, call.viewpoint(), to.path, true).file;
   require(static_cast<bool>(file), ENOENT);

@@ -13,6 +13,10 @@ namespace quorate::sim::program {
 
 class Call;  // sim/linux/calls/call.h
 
+// The names by which KernelObserver::misses() reports datagrams for many receivers.
+inline constexpr const char* kMulticast = "multicast";
+inline constexpr const char* kBroadcast = "broadcast";
+
 class KernelObserver {
  public:
   virtual ~KernelObserver() = default;
@@ -43,6 +47,10 @@ class KernelObserver {
   virtual void direct_child_ended(const Exit& /*exit*/) {}
   // Nothing listens where a program has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
+  // A program has bound a TCP socket to this port, other than by connecting.
+  virtual void bound(std::uint16_t /*port*/) {}
+  // A program has tried to reach an address beyond the simulated network.
+  virtual void leaves_network(const Endpoint& /*to*/) {}
   // Returns whether these bytes, which a server writes to a regular file, may explain its end. The
   // kernel then adds them to Exit::own_words, as if they had gone to standard error.
   virtual bool is_diagnostic(std::string_view /*bytes*/) const { return false; }
@@ -56,6 +64,13 @@ class KernelObserver {
   virtual void misses(const std::string& /*call*/) {}
   // The simulator lacks this path below /proc or /sys. A process's number is written as "PID".
   virtual void misses_path(const std::string& /*path*/) {}
+  // A program may not change `path`, because the simulator keeps that folder read-only.
+  virtual void meets_read_only(const std::string& /*path*/) {}
+  // `entry` is missing from a folder for which starts_empty() is true. `rest` follows it in the
+  // path that the program has given.
+  virtual void misses_entry(const std::string& /*entry*/, std::string_view /*rest*/) {}
+  // A program tries to create or remove an entry of such a folder.
+  virtual void changes_entry(const std::string& /*entry*/) {}
   // A program has been denied what Linux would have given, and continues. `limit` says what it has
   // asked for, as in "more than 15 TiB of addresses". Limits that end the run are in limits.h.
   virtual void exceeds(const std::string& /*limit*/) {}

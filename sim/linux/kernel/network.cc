@@ -290,6 +290,8 @@ void Network::bind(Socket& socket, Endpoint to, const Endpoint* destination) {
     }
   }
   if (socket.is_stream) refused_ports.erase({socket.machine, to.port});
+  if (socket.is_stream && !socket.is_unix && destination == nullptr)
+    hooks_.observer->bound(to.port);
   // Nobody dials the port of an outgoing connection, so it must not displace a server's.
   if (shares_localhost && !(socket.is_stream && destination != nullptr))
     owners_[{socket.is_stream, to.port, to.ip}] = socket.machine;

@@ -6,6 +6,7 @@
 #include <climits>
 
 #include "sim/linux/host/host_files.h"
+#include "sim/linux/interface/machine_paths.h"
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/kernel.h"
 #include "sim/support/system/links.h"
@@ -55,6 +56,8 @@ void tell_if_missing(const FileSystem& disk, const Viewpoint& from, const Found&
   const Inode& directory = disk.at(found.directory.inode);
   if (found.name == "ptmx" && disk.path_of(found.directory.inode) == "/dev")
     from.observer->misses("terminals");
+  if (starts_empty(disk, found.directory.inode))
+    from.observer->misses_entry(disk.path_of(found.directory.inode) + '/' + found.name, rest);
   if (directory.special == Special::none || is_numbered(directory, found.name)) return;
   std::string path = disk.path_of(found.directory.inode) + '/' + found.name + std::string(rest);
   if (path.starts_with("/proc/0/")) path.replace(path.find('0'), 1, "PID");
@@ -125,6 +128,16 @@ Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view 
   Found found = walk(disk, from, from.directory, path, follows, links);
   require(!found.must_be_directory || !found.file || S_ISDIR(mode_of(disk, found.file)), ENOTDIR);
   return found;
+}
+
+// Every failed lookup calls this, so it builds a path only where that is likely to match.
+bool starts_empty(const FileSystem& disk, InodeId folder) {
+  const Inode& inode = disk.at(folder);
+  if (inode.under != nullptr || disk.at(FileSystem::kRoot).under != &InstalledFile::root())
+    return false;
+  if (inode.parent == FileSystem::kRoot) return inode.name == "var" || inode.name == "run";
+  return disk.at(inode.parent).name == "var" &&
+         std::ranges::count(kDiskFolders, disk.path_of(folder)) > 0;
 }
 
 std::uint32_t mode_of(const FileSystem& disk, FileRef file) {

@@ -42,7 +42,7 @@ struct Viewpoint {
   FileRef directory;  // where a relative path begins
   int pid = 0;
   const Machine* machine = nullptr;    // null: /proc shows no processes
-  KernelObserver* observer = nullptr;  // is told of paths missing from /proc and /sys
+  KernelObserver* observer = nullptr;  // is told of paths that the simulator lacks
   FileRef root{FileSystem::kRoot};     // where an absolute path begins
 };
 
@@ -50,6 +50,10 @@ struct Viewpoint {
 // other failures throw CallFails. A link in /proc/PID/fd to something without a path resolves to
 // itself.
 Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view path, bool follows);
+
+// Returns whether the folder is /run, /var or one of the initial folders in /var, and hides the
+// host's folder of that name.
+bool starts_empty(const FileSystem& disk, InodeId folder);
 
 std::uint32_t mode_of(const FileSystem& disk, FileRef file);
 std::uint64_t size_of(const FileSystem& disk, FileRef file);

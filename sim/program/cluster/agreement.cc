@@ -81,9 +81,7 @@ bool Agreement::take(Party machine, const Exit& exit) {
       machine,
       "`agree` prints: " + statement.output.substr(0, statement.output.find_last_not_of('\n') + 1));
   run_.journal.note(machine, end_of(machine, exit, run_.system.roles));
-  statement.error = exit.status == 0
-                        ? ""
-                        : run_.output.failure_of(machine, exit, "").sentence + run_.facts.caveat();
+  statement.error = exit.status == 0 ? "" : run_.output.failure_of(machine, exit, "").sentence;
   return true;
 }
 

@@ -241,7 +241,7 @@ void ClientMachines::has_ended(Party machine, const Exit& exit) {
     ++run_.observations[{Observation::Kind::client_failure, run_.output.summary_of(machine, exit)}];
   if (is_preflight_ && !run_.status.has_confirmed_write() && exit.status != 0 &&
       !run_.facts.has_used_network(machine))
-    throw FaultyClient("before it has tried to reach a node, " + words + run_.facts.caveat());
+    throw FaultyClient("before it has tried to reach a node, " + words);
 }
 
 // Time-skipping is off for two seconds in the middle of `recover_within_ms`, so that a loop which

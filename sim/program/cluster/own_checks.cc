@@ -142,9 +142,7 @@ OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
     tell_of_lost_failure(machine, exit.command, "exited with 0");
     return {};
   }
-  Failure failure = run_.output.failure_of(machine, exit, whose);
-  failure.sentence += run_.facts.caveat();
-  return failure;
+  return run_.output.failure_of(machine, exit, whose);
 }
 
 // It is no violation, as a script may expect the failure of a program that it calls.

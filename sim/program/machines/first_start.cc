@@ -1,5 +1,6 @@
 #include "sim/program/machines/first_start.h"
 
+#include "reports/text/differences_text.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/endings/log_lines.h"
 #include "sim/support/text/wording.h"
@@ -218,15 +219,18 @@ void FirstStart::fail(Party node, const Exit& exit) {
 }
 
 std::string FirstStart::explained(Party node, const std::string& problem) {
-  std::string text = problem + caveat() + '\n';
+  std::string text = problem + '\n';
   for (const OutputTail* const lines : {&nodes_[node].own_lines, &nodes_[node].step_lines})
     if (!lines->text().empty()) text += lines->text() + '\n';
+  text = reports::with_differences(text, differences(node, nodes_[node].output));
   const bool is_awaited =
       (system_.has_roles || system_.nodes[node - 1].ready) && !contains(ready_, NodeId(node));
   return is_awaited ? system_.name_of(node) + " is never ready: " + text : text;
 }
 
 void FirstStart::complain(Party node, const std::string& problem) {
+  if (reports::lacks_group_traffic(differences(node, nodes_[node].output)))
+    throw CannotRun(explained(node, problem));
   throw FaultySystem(explained(node, problem));
 }
 

@@ -4,6 +4,7 @@
 
 #include <deque>
 
+#include "reports/model/difference.h"
 #include "sim/program/machines/machines.h"
 #include "sim/program/output/output_tail.h"
 
@@ -49,7 +50,10 @@ class FirstStart : public ProgramEvents, public CalmMachines {
   virtual void run_until(Time end) = 0;
   // Called at the end of the warm-up. It may call pass_time().
   virtual void settle() {}
-  virtual std::string caveat() const { return {}; }  // as in MachineFacts
+  // Returns the differences that may explain the failure of a node that has printed `output`.
+  virtual reports::Differences differences(Party /*node*/, const ObservedOutput& /*output*/) const {
+    return {};
+  }
 
   bool must_stop() const { return !ended_.empty() || (is_done_ && is_done_()); }
   // Runs the programs until `end`, or until a command ends or a node is restarted.

@@ -36,8 +36,8 @@ class MachineFacts {
   // `has_waited`, also returns true if it accepted connections before that start, but has not
   // since. Returns false if this is unknown.
   virtual bool has_given_up_serving(NodeId /*node*/, bool /*has_waited*/) const { return false; }
-  // Returns a clause to append to a sentence that blames the programs, such as "; the programs have
-  // asked for ...", or an empty string.
+  // Returns a clause that says why a run has no verdict, such as "; the programs have asked for
+  // ...", or an empty string.
   virtual std::string caveat() const { return {}; }
   // Returns whether a program on the machine was refused a call that the simulator lacks, and has
   // not been seen to do without it.

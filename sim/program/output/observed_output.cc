@@ -131,6 +131,12 @@ void ObservedOutput::hear(Party machine, CommandId command, std::string_view pro
   printed.lines.emplace_back(line);
 }
 
+bool ObservedOutput::contains(std::string_view text) const {
+  return std::ranges::any_of(printed_, [text](const auto& entry) {
+    return endings::Output(entry.second.lines).find(0, {text}).has_value();
+  });
+}
+
 void ObservedOutput::forget(Party machine) {
   std::erase_if(printed_, [&](const auto& entry) { return entry.first.first == machine; });
 }

@@ -53,6 +53,8 @@ class ObservedOutput {
   std::string message_of(Party machine, const Exit& exit) const;
   // Returns whether one of the command's last lines matches.
   bool has_printed(Party machine, CommandId command, const LinePattern& pattern) const;
+  // Returns whether the last lines of any command contain the text.
+  bool contains(std::string_view text) const;
   // Returns the exit as a violation. `whose` is put before the name of the process.
   Failure failure_of(Party machine, const Exit& exit, const std::string& whose = {}) const;
   // Returns the violation for one of the user's checks that does not end. `sentence` describes the

@@ -2,11 +2,14 @@
 
 #include <fcntl.h>
 
+#include "reports/text/differences_text.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/scheduler/scheduler.h"
+#include "sim/program/simulated/differences.h"
 #include "sim/program/simulated/leftovers.h"
 #include "sim/support/endings/log_lines.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
 
@@ -125,10 +128,25 @@ bool CalmCluster::revive() {
   return !std::exchange(exits, {}).empty();
 }
 
+reports::Differences CalmCluster::differences(Party node) const {
+  const auto has_printed = [this](std::string_view text) {
+    return std::ranges::any_of(
+        lines, [text](const NodeLine& one) { return contains_any(one.text, {text}); });
+  };
+  const auto counts = [node](Party machine) {
+    return !is_client(machine) && (is_client(node) || machine == node);
+  };
+  return differences_of(
+      gaps(),
+      {.has_system_file = true, .has_printed = has_printed, .counts_connections_of = counts});
+}
+
 std::string CalmCluster::explained(Party node, const std::string& problem) {
   std::string output = output_[node].text();
   if (const std::string note = leftovers(); !note.empty()) output += "\n\nNote that " + note + '.';
-  return with_hints(problem + gaps().caveat() + (output.empty() ? "" : "\n") + output, bed_.system);
+  return with_hints(
+      reports::with_differences(problem + (output.empty() ? "" : "\n") + output, differences(node)),
+      bed_.system);
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {

@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "reports/model/difference.h"
 #include "sim/program/output/observed_output.h"
 #include "sim/program/output/output_tail.h"
 #include "sim/program/preflight/leader_lines.h"
@@ -39,7 +40,10 @@ class CalmCluster final : GapCollector {
   void kill(Party node) { kernel_.kill_all(kernel_.machines.at(node)); }
   // Restarts each node whose command has ended. Returns whether there was one.
   bool revive();
-  // Returns `problem`, followed by the node's last lines of output and the system's hints.
+  // Returns the differences that may explain a failure of that node, or of the client.
+  reports::Differences differences(Party node) const;
+  // Returns `problem`, followed by the node's last lines of output, those differences and the
+  // system's hints.
   std::string explained(Party node, const std::string& problem);
 
   Listener on_error;                      // gets the errors that nodes print; may be empty
@@ -49,7 +53,9 @@ class CalmCluster final : GapCollector {
   std::vector<NodeLine> lines;            // what the nodes have printed, without secrets
 
  private:
-  explicit CalmCluster(Testbed& bed) : bed_(bed), kernel_(bed.begin_run()) {}
+  explicit CalmCluster(Testbed& bed) : bed_(bed), kernel_(bed.begin_run()) {
+    take_over(bed.gaps());
+  }
 
   void did(Party machine, Moment what) override {
     if (!is_client(machine)) moments.insert(what);

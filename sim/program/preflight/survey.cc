@@ -6,6 +6,7 @@
 
 #include "core/base/bad_input.h"
 #include "core/wire/resp.h"
+#include "reports/text/differences_text.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/clients/http_interpreter.h"
 #include "sim/program/preflight/node_answers.h"
@@ -119,6 +120,10 @@ class Surveyor {
       survey_.say("Clients will ask " + join(port.servers, ", ") +
                   ", but nodes connect there, too. If one of those is only for replication, "
                   R"(make the address for clients the only "server".)");
+    const reports::Differences differences = cluster_.differences(kFirstClient);
+    if (!differences.empty()) survey_.say("No usual request has written a value.");
+    for (const std::string& line : reports::difference_lines(differences, /*needs_faults=*/false))
+      survey_.quote(system_.all_secrets.values.hidden_in(line));
     return port;
   }
 
@@ -134,7 +139,7 @@ class Surveyor {
     refuse_exits();
     const std::int64_t write_ms = ms_until_write();
     refuse_exits();
-    if (write_ms < 0) throw BadInput(cluster_.explained(kFirstClient, why_no_write()));
+    if (write_ms < 0) give_up(kFirstClient, why_no_write());
     survey_.say("A write was confirmed, and read back.");
     ready_ms_ = listens_ms + write_ms;
     if (ready_ms_ >= kSlowStartMs || calls >= kCallsOfSlowStart) {
@@ -178,10 +183,16 @@ class Surveyor {
     return places.empty() ? "no port" : join(places, ", ");
   }
 
+  [[noreturn]] void give_up(Party machine, const std::string& problem,
+                            const std::string& hint = {}) const {
+    const std::string message = cluster_.explained(machine, problem) + hint;
+    if (reports::lacks_group_traffic(cluster_.differences(machine))) throw CannotRun(message);
+    throw BadInput(message);
+  }
+
   void refuse_exits() const {
     for (const auto& [node, words] : cluster_.exits)
-      throw BadInput(cluster_.explained(node, "a server must keep running, but " + words) +
-                     hint_on_date(system_));
+      give_up(node, "a server must keep running, but " + words, hint_on_date(system_));
   }
 
   // Matches a port of the first node with one of each other node: the same port, or else the one

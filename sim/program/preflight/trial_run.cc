@@ -7,6 +7,7 @@
 #include "reports/model/liveness.h"
 #include "reports/model/result.h"
 #include "reports/model/warning.h"
+#include "reports/text/differences_text.h"
 #include "reports/text/failure_screen.h"
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/check/always_applied_alike.h"
@@ -46,7 +47,8 @@ class TrialRun {
     RunResult run;
     try {
       RunOptions options{.records_events = true,
-                         .on_event = [this](const RunEvent& event) { see(event); }};
+                         .on_event = [this](const RunEvent& event) { see(event); },
+                         .wants_failure_details = true};
       run = run_one(kind_, calm_, calm_.seed, options);
     } catch (const FaultySystem& why) {
       throw BadInput(why.what() + hints(why.what()));
@@ -66,13 +68,19 @@ class TrialRun {
                        (run.violated() && run.violated()->check == AlwaysAlive::kAbout.name);
     if (run.is_bad_input()) throw BadInput(explained(run.cannot_run(), run));
     if (Supervisor::calls_off()) return {};
+    const reports::Differences& differences = run.failure_details.differences;
+    const bool lacks_group_traffic = reports::lacks_group_traffic(differences);
     if (works(run)) {
+      if (lacks_group_traffic && fails_in_isolation(run))
+        throw CannotRun(
+            explained("even without faults the run fails, and no node has reached another", run));
       if (!has_node_failed_ && !run.is_given_up()) warnings.merge(idle_.find(kind_, calm_));
       return warnings;
     }
     if (!run.cannot_run().empty())
-      throw CannotRun(run.cannot_run() + " (" + calm_.file + ", seed " +
-                      std::to_string(calm_.seed) + ')');
+      throw CannotRun(reports::with_differences(
+          run.cannot_run() + " (" + calm_.file + ", seed " + std::to_string(calm_.seed) + ')',
+          differences));
     const std::string message = explained(
         never_stays_up(run)    ? "even without faults a machine does not stay up and ready"
         : system_.has_client() ? "even without faults no write is confirmed"
@@ -80,9 +88,7 @@ class TrialRun {
         run);
     const auto missing =
         texts_of(run.coverage.observations, Observation::Kind::missing_call, /*with_minor=*/false);
-    if (!missing.empty())
-      throw CannotRun(message + '\n' +
-                      reports::listed("The simulator lacks what the programs asked for", missing));
+    if (lacks_group_traffic || !missing.empty()) throw CannotRun(message);
     throw BadInput(message);
   }
 
@@ -107,6 +113,12 @@ class TrialRun {
     return !run.violated() || is_answered_ || run.violated()->check != AlwaysAlive::kAbout.name;
   }
 
+  // Nodes that talk to each other have evidently found their peers without multicast. And a crash
+  // is a bug, whatever the network does.
+  bool fails_in_isolation(const RunResult& run) const {
+    return run.violated() && !has_node_failed_ && system_.nodes.size() > 1 && !have_nodes_talked_;
+  }
+
   void see(const RunEvent& event) {
     constexpr std::size_t kLines = 4;
     has_begun_ = true;
@@ -114,7 +126,12 @@ class TrialRun {
     errors_.see(event);
     is_confirmed_ = is_confirmed_ || (event.type == RunEvent::Type::answer && event.is_write &&
                                       event.outcome == Outcome::ok);
-    is_answered_ = is_answered_ || (event.type == RunEvent::Type::send && is_client(event.peer));
+    if (event.type == RunEvent::Type::send) {
+      is_answered_ = is_answered_ || is_client(event.peer);
+      have_nodes_talked_ =
+          have_nodes_talked_ ||
+          (!is_client(event.party) && !is_client(event.peer) && event.party != event.peer);
+    }
     if (event.text.empty()) return;
     doubts_date_ = doubts_date_ || (!is_confirmed_ && doubts_date(event.text));
     if (!is_client(event.party) || event.is_routine || event.salience == RunEvent::Salience::low)
@@ -153,7 +170,7 @@ class TrialRun {
     } else {
       if (run.violated()) text += run.violated()->sentence + '\n';
       for (const std::string& line : last_lines_) text += line + '\n';
-      text += '\n';
+      text = reports::with_differences(text, run.failure_details.differences) + '\n';
     }
     next.verbatim("replay", reports::shown_command(kind_.repro(calm_.file, calm_.seed)));
     text += errors_.text(system_) + next.text();
@@ -167,7 +184,7 @@ class TrialRun {
   IdleNodes idle_;
   NodeErrors errors_;
   std::deque<std::string> last_lines_;  // about the clients
-  bool has_begun_ = false;
+  bool has_begun_ = false, have_nodes_talked_ = false;
   std::vector<std::string> remarks_;
   bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false, has_node_failed_ = false;
 };

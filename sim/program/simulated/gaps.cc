@@ -11,6 +11,9 @@ namespace quorate::sim::program {
 
 namespace {
 
+// Bounds each list of paths, ports or addresses, which every run copies from its warm-up.
+constexpr std::size_t kMostSubjects = 100;
+
 // A program that gives up needs fewer calls and less time to print a stack and to clean up.
 constexpr int kCallsToGiveUp = 300;
 constexpr Duration kTimeToGiveUp = milliseconds(100);
@@ -48,6 +51,13 @@ void merge_repeated(std::vector<Gaps::Refusal>& open, const Call& call) {
 
 bool Gaps::is_open(const std::string& what) const {
   return std::ranges::count(open_refusals, what, &Refusal::what) > 0;
+}
+
+std::set<std::string> Gaps::refused_calls() const {
+  std::set<std::string> all = missing_calls;
+  for (const long call : limited_calls)
+    if (is_refusal(call)) all.insert(name_of_call(call));
+  return all;
 }
 
 bool Gaps::may_need_more(Party machine) const {
@@ -101,10 +111,38 @@ void Gaps::add_to(reports::Observations& all) const {
 }
 
 void GapCollector::misses_path(const std::string& path) {
-  constexpr std::size_t kMostPaths = 100;
-  if (gaps_.missing_paths.size() >= kMostPaths) return;
+  if (gaps_.missing_paths.size() >= kMostSubjects) return;
   gaps_.missing_paths.insert(path);
   refuse(path);
+}
+
+void GapCollector::meets_read_only(const std::string& path) {
+  // Python tries to store bytecode beside each module that it imports.
+  if (gaps_.read_only_paths.size() < kMostSubjects && path.find("/__pycache__") == path.npos)
+    gaps_.read_only_paths.try_emplace(path.substr(0, path.rfind('/')), path);
+}
+
+void GapCollector::misses_entry(const std::string& entry, std::string_view rest) {
+  if (gaps_.paths_in_empty_folders.size() < kMostSubjects)
+    gaps_.paths_in_empty_folders.try_emplace(entry, entry + std::string(rest));
+}
+
+void GapCollector::changes_entry(const std::string& entry) {
+  if (const auto found = gaps_.paths_in_empty_folders.find(entry);
+      found != gaps_.paths_in_empty_folders.end())
+    found->second.clear();
+}
+
+void GapCollector::refused(Party machine, const Endpoint& to) {
+  if (gaps_.refused_ports.size() < kMostSubjects && !gaps_.bound_ports.contains(to.port))
+    gaps_.refused_ports.emplace(to.port, machine);
+}
+
+// An Endpoint does not keep a foreign address of IPv6.
+void GapCollector::leaves_network(const Endpoint& to) {
+  if (gaps_.outside_addresses.size() < kMostSubjects)
+    gaps_.outside_addresses.insert(to.versions == IpVersions::six ? "An address of IPv6"
+                                                                  : to_text(to.ip));
 }
 
 void GapCollector::meets_limit(long call) {

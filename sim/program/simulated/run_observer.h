@@ -53,6 +53,7 @@ class RunObserver final : public GapCollector {
   void exited(Party machine, const Exit& exit) override;
   void child_failed(Party machine, const Exit& exit) override { exited(machine, exit); }
   void refused(Party machine, const Endpoint& to) override {
+    GapCollector::refused(machine, to);
     if (is_client(machine)) last_refusal_ = to;
   }
   void asserted(Party machine, const std::string& process, std::string_view line) override {

@@ -14,6 +14,7 @@
 #include "sim/program/machines/first_start.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/simulated/channels.h"
+#include "sim/program/simulated/differences.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/workers/call_site.h"
 
@@ -170,7 +171,12 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
       pass_time(kernel_.agenda.next_at());
     }
   }
-  std::string caveat() const override { return gaps().caveat(); }
+  reports::Differences differences(Party node, const ObservedOutput& output) const override {
+    return differences_of(
+        gaps(), {.has_system_file = true,
+                 .has_printed = [&](std::string_view text) { return output.contains(text); },
+                 .counts_connections_of = [node](Party machine) { return machine == node; }});
+  }
 
   Testbed& bed_;
   Kernel& kernel_;

@@ -91,7 +91,9 @@ void WarmUps::require_start() {
   for (std::uint64_t number = 1; number < affordable_count(); ++number)
     if (is_prepared(number) && testbed(number).warm_up().failure.empty()) return;
   if (!first.gaps().caveat().empty()) throw CannotRun(failure);
-  if (!first.warm_up().has_crashed) throw FaultySystem(failure);
+  if (first.warm_up().has_crashed) return;
+  if (std::ranges::any_of(first.gaps().missing_calls, is_group_traffic)) throw CannotRun(failure);
+  throw FaultySystem(failure);
 }
 
 Testbed& WarmUps::testbed(std::uint64_t number) {

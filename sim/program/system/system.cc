@@ -85,9 +85,7 @@ std::set<std::string> hints_for(const System& system, const std::string& report)
   if (contains_any(report, {"ModuleNotFoundError", "ImportError", "SyntaxError", "LoadError",
                             "Cannot find module", "UnsupportedClassVersionError"}))
     hints.insert(system.hints_on_versions.begin(), system.hints_on_versions.end());
-  if (!system.project && !system.has_containers() &&
-      (contains_ignoring_case(report, "no such file") ||
-       contains_ignoring_case(report, "read-only file")))
+  if (!system.project && !system.has_containers() && contains_ignoring_case(report, "no such file"))
     hints.insert(R"(Commands start in an empty /data. With "project": "." they start beside the )"
                  "system file, and can write anywhere.");
   return hints;

@@ -66,7 +66,7 @@ TEST_CASE("run: the seed decides, and a signal, a missing call and a hang are na
       "if (argc > 1) pause(); if (fork() == 0) pause(); syscall(101, 0);"
       "access(\"/proc/vmstat\", 0), abort();");
   CHECK(programs.run("$Q run -- ./node") == 134);
-  CHECK(programs.says("the simulator lacks: /proc/vmstat, ptrace"));
+  CHECK(programs.says("The simulator lacks ptrace.\n  The simulator lacks /proc/vmstat.\n"));
   CHECK(programs.says("ended by signal 6"));
   CHECK(programs.run("$Q run -- ./node waits") == 4);
   CHECK(programs.says("nothing will wake them"));
@@ -148,7 +148,7 @@ TEST_CASE("run: the seed draws ports as Linux does, who gets a shared one, and a
   CHECK(shares == std::set{0, 1, 2, 3});
 }
 
-TEST_CASE("run: what the simulator lacks is named, but not what the program has done without") {
+TEST_CASE("run: what the simulator lacks is named, but not what runtimes probe for") {
   Programs programs;
   programs.compile_main(R"(
     syscall(425, 8, 0), access("/sys/fs/cgroup/cpu.max", R_OK), listxattr(".", 0, 0L);
@@ -159,7 +159,8 @@ TEST_CASE("run: what the simulator lacks is named, but not what the program has 
   CHECK(programs.run("$Q run -- ./node") == 1);
   CHECK(programs.err.empty());
   CHECK(programs.run("$Q run -- ./node needs") == 1);
-  CHECK(programs.says("the simulator lacks: RLIMIT_FSIZE, setxattr, terminals\n"));
+  for (const std::string name : {"RLIMIT_FSIZE", "setxattr", "terminals"})
+    CHECK(programs.says("The simulator lacks " + name + ".\n"));
   CHECK(programs.run("$Q test --jobs 1 --seeds 1 -- ./node") == 1);
   CHECK(programs.out.find("io_uring_setup") == std::string::npos);
 }

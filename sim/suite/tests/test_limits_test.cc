@@ -39,16 +39,18 @@ TEST_CASE_FIXTURE(Suites, "limits: a failure counts after a refusal, which is na
     const nlohmann::json failure = nlohmann::json::parse(out).at("failures").at(0);
     CHECK(failure.at("runs") == 3);
     CHECK(failure.value("place", "").find("lacks") == std::string::npos);
-    return failure.at("first").at("violations").at(0).value("sentence", "");
+    const nlohmann::json& first = failure.at("first");
+    return first.contains("differences") ? first.at("differences").at(0).value("subject", "")
+                                         : first.at("violations").at(0).value("sentence", "");
   };
   compile_main(R"(return open("/dev/ptmx", O_RDWR) < 0;)");
-  CHECK(failure_of("./node").ends_with("asked for: terminals"));
+  CHECK(failure_of("./node") == "terminals");
   CHECK(run("$Q run --test node -- ./node") == 1);
-  CHECK(says("asked for: terminals"));
+  CHECK(says("The simulator lacks terminals."));
   // OpenJDK 25 tries random addresses until it gets one.
   compile_main("mmap(0x7100L << 32, 1, 0, MAP_PRIVATE | MAP_ANON | MAP_FIXED, -1, 0); return 1;");
   CHECK(failure_of("./node").ends_with("own addresses"));
-  CHECK(failure_of("cat /proc/vmstat").ends_with("asked for: /proc/vmstat"));
+  CHECK(failure_of("cat /proc/vmstat") == "/proc/vmstat");
   CHECK(failure_of("sh -c 'test -e /proc/vmstat; false'") == "exit code 1");
   CHECK(failure_of("sh -ec 'mkdir d; echo 1 >d/a; sed -i s/1/2/ d/a; cp -a d e; install e/a b; "
                    "cat b; false'") == "exit code 1: 2");

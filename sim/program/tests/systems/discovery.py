@@ -1,6 +1,6 @@
-"""Sound uses of multicast, which the simulator lacks. A thread meets the error, and carries on.
+"""Sound uses of multicast and broadcast, which the simulator lacks. A thread outlives the error.
 
-usage: discovery.py [ADDRESS]
+usage: discovery.py [ADDRESS [broadcast]]
 With an address, this is a node that accepts writes once it has heard a peer. Without one, it is a
 test that passes if it hears itself.
 """
@@ -11,7 +11,8 @@ import time
 
 from http_node import Reply, found, serve
 
-GROUP = ("239.7.7.7", 7777)
+BROADCASTS = "broadcast" in sys.argv
+GROUP = ("255.255.255.255" if BROADCASTS else "239.7.7.7", 7777)
 heard: set[str] = set()
 values: dict[str, str] = {}
 
@@ -22,9 +23,12 @@ def announce(address: str) -> None:
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as beacon:
             try:
                 beacon.bind(("", GROUP[1]))
-                beacon.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP,
-                                  socket.inet_aton(GROUP[0]) + interface)
-                beacon.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, interface)
+                if BROADCASTS:
+                    beacon.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
+                else:
+                    beacon.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP,
+                                      socket.inet_aton(GROUP[0]) + interface)
+                    beacon.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, interface)
                 while True:
                     beacon.sendto(address.encode(), GROUP)
                     heard.add(beacon.recv(64).decode())
