@@ -6,7 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "reports/formats/differences_json.h"
 #include "reports/formats/json_parts.h"
+#include "reports/formats/json_words.h"
 #include "reports/model/match.h"
 #include "reports/model/summary.h"
 #include "reports/model/test_outcome.h"
@@ -168,16 +170,6 @@ void map_evidence(const JsonMapping& json, std::string& promise, PromiseEvidence
   map_entries(json, "by_settings", evidence.by_settings, map_settings);
 }
 
-// An enumerator as its word; the words are in the order of the enumerators.
-template <class Enum>
-void map_word(const JsonMapping& json, Enum& value, const std::vector<std::string_view>& words) {
-  std::string word(words[static_cast<std::size_t>(value)]);
-  json.text(word);
-  const auto found = std::ranges::find(words, word);
-  json.require(found != words.end(), "this word is not known");
-  value = static_cast<Enum>(found - words.begin());
-}
-
 void map_drill(const JsonMapping& json, Drill& drill) {
   map_word(json["drill"], drill.kind,
            {to_text(Drill::Kind::cut_off), to_text(Drill::Kind::data_loss)});
@@ -243,18 +235,6 @@ void map_nodes(const JsonMapping& parent, std::vector<ShortStory::Node>& nodes) 
     item["value"].text_or_null(node.value);
     item["last_line"].text_or_null(node.last_line);
     if (item.has("status", !node.status.empty())) item["status"].text(node.status);
-  });
-}
-
-void map_differences(const JsonMapping& parent, Differences& all) {
-  if (!parent.has("differences", !all.empty())) return;
-  parent["differences"].list(all, [](const JsonMapping& item, Difference& one) {
-    map_word(item["kind"], one.kind,
-             {Difference::kKindWords.begin(), Difference::kKindWords.end()});
-    item["subject"].text(one.subject);
-    item["text"].text(one.text);
-    item["remedy"].text(one.remedy);
-    item["open"].flag(one.is_open);
   });
 }
 

@@ -161,7 +161,8 @@ TEST_CASE_FIXTURE(Differing, "differences: a cluster that does without multicast
       creat("began", 0644);)",
               "");
   write_scenario(
-      R"({"at_ms": 300, "fault": "crash", "kills": true, "node": "node-1", "restart_after_ms": 1})");
+      R"({"at_ms": 300, "fault": "crash", "kills": true,
+          "node": "node-1", "restart_after_ms": 1})");
   CHECK(run("$Q replay s.json --system system.json") == 1);
   CHECK(says("FAULT"));
   CHECK_FALSE(mentions(kHeading));
