@@ -87,7 +87,8 @@ std::string moment_of(const HeldThread& held, const Hold& listed) {
 
 reports::NeededHold in_users_words(const HeldThread& held, const Hold& listed) {
   constexpr std::size_t kMostOthers = 4;
-  const OwnFrames frames = last_own_frames(held.thread);
+  const OwnFrames of_goroutine = users_frames_of(held.goroutine.stack),
+                  frames = of_goroutine.empty() ? last_own_frames(held.thread) : of_goroutine;
   reports::NeededHold hold{.thread = words_for(held.thread, frames),
                            .for_us = listed.for_us,
                            .moment = moment_of(held, listed)};
@@ -97,6 +98,10 @@ reports::NeededHold in_users_words(const HeldThread& held, const Hold& listed) {
   } else if (!frames.empty()) {
     hold.place = place_of(frames.front());
     if (frames.front().function != frames.back().function) hold.function = frames.front().function;
+  }
+  if (!of_goroutine.empty()) {
+    hold.thread = "the goroutine " + hold.thread;
+    hold.moment = held.goroutine.was_running ? "within Go's runtime" : "when it is ready to run";
   }
   if (listed.is_whole) hold.thread = "the process of " + hold.thread;
   // A thread whose timer has run out is the likeliest to have seen that the held one is late.

@@ -82,9 +82,12 @@ void members(Packing& each, SeenThread& of) {
   each.all_of(of, of.process, of.name, of.id, of.is_main, of.is_of_runtime, of.has_ended, of.stacks,
               of.slept, of.stack_of_sleep);
 }
+void members(Packing& each, LateGoroutine& of) {
+  each.all_of(of, of.stack, of.was_running, of.list, of.looks, of.runnable_since, of.longest_wait);
+}
 void members(Packing& each, HeldThread& of) {
   each.all_of(of, of.words, of.event, of.stack, of.fault, of.nth, of.machine, of.until,
-              of.calls_of_others, of.thread, of.was_woken, of.others);
+              of.calls_of_others, of.thread, of.was_woken, of.others, of.goroutine);
 }
 void members(Packing& each, Hold& of) {
   each.all_of(of, of.wait_us, of.thread, of.call, of.code, of.for_us, of.count, of.is_whole,

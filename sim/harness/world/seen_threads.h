@@ -36,6 +36,18 @@ struct SeenThread {
   CodeStack stack_of_sleep = {};
 };
 
+// The goroutine that is late because a thread was held within Go's scheduler.
+struct LateGoroutine {
+  CodeStack stack = {};      // empty: there is none, or it is not known
+  bool was_running = false;  // the thread was working for it; otherwise it waited for a thread
+
+  // These serve the search for it while the hold lasts.
+  std::uint64_t list = 0;  // the address of the runtime's list of goroutines; 0: no search
+  std::uint32_t looks = 0;
+  std::map<std::uint64_t, Time> runnable_since = {};  // by the goroutine and its place
+  Duration longest_wait = {};
+};
+
 // A thread that a fault suspended. Only a fault's last kMostNamed listed holds are recorded.
 struct HeldThread {
   static constexpr std::size_t kMostNamed = 3;
@@ -50,6 +62,7 @@ struct HeldThread {
   SeenThread thread = {};
   bool was_woken = false;  // the thread was woken in the call after which it is held
   std::vector<SeenThread> others = {};
+  LateGoroutine goroutine = {};
 };
 
 }  // namespace quorate::sim

@@ -4,6 +4,7 @@
 #include "sim/linux/calls/table.h"
 #include "sim/linux/kernel/code_sites.h"
 #include "sim/linux/kernel/unwinder.h"
+#include "sim/linux/scheduler/late_goroutine.h"
 #include "sim/linux/scheduler/meanwhile.h"
 #include "sim/linux/scheduler/runtimes.h"
 #include "sim/linux/scheduler/switch_points.h"
@@ -404,6 +405,8 @@ void Holder::tell(const Hold& hold) {
        .until = kernel_.now() + microseconds(hold.for_us),
        .thread = std::move(seen),
        .was_woken = finished_.waited > Duration() && !finished_.has_timed_out});
+  if (!is_at_start)
+    kernel_.named_holds.back().goroutine = late_goroutine_of(process_, thread_, kernel_.now());
 }
 
 }  // namespace quorate::sim::program

@@ -2,6 +2,7 @@
 
 #include "core/base/add_once.h"
 #include "sim/linux/calls/table.h"
+#include "sim/linux/scheduler/late_goroutine.h"
 #include "sim/linux/scheduler/runtimes.h"
 
 namespace quorate::sim::program {
@@ -49,8 +50,12 @@ void note_meanwhile(Kernel& kernel, const Machine& machine, const Thread& thread
     auto& calls = held.calls_of_others[name_of(process, thread)];
     const std::string call = name_of_call(number);
     add_once(calls, call);
-    if (SeenThread* const seen = see_thread(held, process, thread))
-      seen->has_ended = number == SYS_exit || number == SYS_exit_group;
+    SeenThread* const seen = see_thread(held, process, thread);
+    if (seen == nullptr) continue;
+    seen->has_ended = number == SYS_exit || number == SYS_exit_group;
+    if (const auto late = machine.threads.find(held.thread.id);
+        late != machine.threads.end() && late->second.pid == thread.pid)
+      look_at_goroutines(process, thread, kernel.now(), held.goroutine);
   }
 }
 

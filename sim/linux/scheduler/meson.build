@@ -2,5 +2,5 @@
 scheduler_hot_sources = files('scheduler.cc')
 scheduler_sources = files(
   'breakpoints.cc', 'computing.cc', 'holds.cc', 'import_view.cc', 'interpreter_lock.cc',
-  'launcher.cc', 'long_hold.cc', 'lookups.cc', 'meanwhile.cc', 'pid_places.cc', 'python_start.cc',
-  'runaways.cc', 'runtimes.cc', 'snapshot.cc')
+  'late_goroutine.cc', 'launcher.cc', 'long_hold.cc', 'lookups.cc', 'meanwhile.cc',
+  'pid_places.cc', 'python_start.cc', 'runaways.cc', 'runtimes.cc', 'snapshot.cc')
