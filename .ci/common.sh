@@ -27,8 +27,8 @@ packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-
   default-jdk-headless python3 nodejs etcd-server redis-server redis-tools libraft-dev libuv1-dev gdb
   libpq-dev libmariadb-dev golang-etcd-server-dev dpkg-dev postgresql-15 e2fsprogs
   cmake libgtest-dev chromium groff-base iproute2 procps python3-venv python3-pytest rustc cargo
-  catch2 junit5 python3-pytest-xdist libarchive-dev nettle-dev busybox-static zstd strace curl
-  nginx haproxy tini make libdw-dev)
+  catch2 junit5 python3-pytest-cov python3-pytest-xdist libarchive-dev nettle-dev busybox-static
+  zstd strace curl nginx haproxy tini make libdw-dev)
 
 # attempt NAME COMMAND...: one line for the step, and the end of what it printed if it fails. A
 # command that lacks something exits with 77, and says why. Sets `outcome`.

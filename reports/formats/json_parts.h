@@ -5,6 +5,7 @@
 
 #include "reports/model/failure_rate.h"
 #include "reports/model/result.h"
+#include "reports/model/sweep_result.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/words.h"
@@ -29,5 +30,8 @@ void map_signature(const sim::JsonMapping& parent, const std::string& check,
 void map_confirmation(const sim::JsonMapping& parent, std::optional<Confirmation>& given);
 void map_cycle(const sim::JsonMapping& json, Cycle& cycle);
 void map_clues(const sim::JsonMapping& json, std::vector<Clue>& clues);
+
+// Maps the keys of a scenario that are about a test.
+void map_test(const sim::JsonMapping& json, SweptScenario& scenario, const SweepResult& sweep);
 
 }  // namespace quorate::reports

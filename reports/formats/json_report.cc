@@ -365,14 +365,7 @@ void map_swept(const JsonMapping& json, SweptScenario& scenario, const SweepResu
   };
   map_entries(json, "warned", scenario.warned, map_run);
   map_entries(json, "waived", scenario.waived, map_run);
-  if (json.has("together_of", scenario.together_of > 0))
-    json["together_of"].count(scenario.together_of);
-  if (json.has("skipped", scenario.skipped > 0)) {
-    json["skipped"].count(scenario.skipped, 0, scenario.runs);
-    json["skip_reason"].text(scenario.skip_reason);
-  }
-  if (!json.reads() && is_of_tests(sweep))
-    json.derived("outcome", to_text(outcome_of(scenario, sweep)));
+  map_test(json, scenario, sweep);
   if (json.has("cost", scenario.cost > 0)) json["cost"].count(scenario.cost);
   map_aimed(json, "aimed_at_sites", scenario.aimed_faults.at_sites);
   map_aimed(json, "aimed_at_events", scenario.aimed_faults.at_events);

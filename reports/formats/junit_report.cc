@@ -133,8 +133,15 @@ TestCase scenario_case(const SweepResult& sweep, const Summary& summary, std::si
   const SweptScenario& scenario = sweep.scenarios[index];
   TestCase test{.name = scenario.file, .file = scenario.path, .seconds = scenario.seconds};
   if (scenario.runs == 0) {
-    test.outcome = "skipped";
-    test.message = sweep.interrupted ? "not run: the sweep was interrupted" : "not run";
+    const RunTogether& together = scenario.together;
+    if (together.state == RunTogether::State::passed) {
+      test.output = "it ran only together with the other tests";
+    } else {
+      test.outcome = "skipped";
+      test.message = sweep.interrupted ? "not run: the sweep was interrupted" : "not run";
+    }
+    if (together.state == RunTogether::State::skipped)
+      test.message = together.skip_reason.empty() ? "skipped" : together.skip_reason;
     add_failures_among_others(sweep, summary, test);
     return test;
   }

@@ -93,8 +93,10 @@ void check_warning_in_all_formats(SweepResult sweep, const std::string& name) {
   const std::string& text = summary.warnings[0].text;
   Rendered warned(sweep);
   for (const std::string& report : {warned.screen, warned.details}) {
-    CHECK(has(report, '[' + name + "]: " + text));
-    CHECK(report.ends_with(", 1 warning\n"));
+    const bool is_apart = !is_told_with_test(summary.warnings[0]);
+    CHECK(has(report, '[' + name + "]: " + text) == is_apart);
+    CHECK(report.ends_with(", 1 warning\n") == is_apart);
+    if (is_of_tests(sweep)) CHECK(has(report, "Tests that depend on speed") != is_apart);
   }
   CHECK(warned.json["warnings"] == nlohmann::json::array({{{"name", name}, {"text", text}}}));
   CHECK(has(warned.junit, "<testcase name=\"" + name + '"'));

@@ -22,7 +22,7 @@ std::string omitted_tests_text(const SweepResult& sweep) {
   if (!is_of_tests(sweep) || !is_whole(sweep)) return {};
   std::uint64_t omitted = 0;
   for (const SweptScenario& test : sweep.scenarios)
-    omitted += test.runs == 0 && test.together_of == 0 ? 1 : 0;
+    omitted += test.together_of == 0 && outcome_of(test, sweep) == TestOutcome::not_run ? 1 : 0;
   return omitted == 0 ? ""
                       : "the sweep has ended before " + counted(omitted, "test") +
                             " could run; --for gives it more time, or try --whole";

@@ -88,7 +88,8 @@ std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
   if (const std::string nodes = unasked_nodes(sweep.observations); !nodes.empty())
     items.push_back("requests to " + nodes + ", which no client has asked");
   std::uint64_t not_run = 0, unreached = 0;
-  for (const SweptScenario& scenario : sweep.scenarios) not_run += scenario.runs == 0;
+  for (const SweptScenario& scenario : sweep.scenarios)
+    not_run += scenario.runs == 0 && scenario.together.state == RunTogether::State::unknown;
   if (not_run > 0) items.push_back(counted(not_run, sweep.scenario_noun));
   for (const auto& [promise, evidence] : sweep.evidence)
     if (evidence.judged == 0) items.push_back(promise);
@@ -124,7 +125,8 @@ std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
 std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
   std::string text =
       is_of_tests(sweep) ? count_of_tests(sweep) : count_of_runs(sweep, summary.verdict);
-  if (!summary.warnings.empty()) text += ", " + counted(summary.warnings.size(), "warning");
+  const auto warnings = std::ranges::count_if(summary.warnings, std::not_fn(is_told_with_test));
+  if (warnings > 0) text += ", " + counted(warnings, "warning");
   if (summary.verdict != SweepVerdict::violated)
     return summary.has_passed_so_far() ? text : text + "; " + summary.objections.front().text;
   const auto failures = std::ranges::count_if(summary.failures, &FailureSummary::is_told);
@@ -226,6 +228,10 @@ std::vector<std::string> tolerated_exits(const Observations& all) {
   std::vector<std::string> items;
   for (const auto& [reason, count] : exits) items.push_back(counted(count, "exit") + ' ' + reason);
   return items;
+}
+
+bool is_told_with_test(const Warning& warning) {
+  return warning.name == WarningName::depends_on_speed;
 }
 
 std::string word_for(SweepVerdict verdict) {

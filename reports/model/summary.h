@@ -68,6 +68,9 @@ bool adds_failure(const KeptFailure& kept, const SweepResult& sweep);
 // Returns a phrase such as "6 exits after SIGTERM" for each excuse.
 std::vector<std::string> tolerated_exits(const Observations& all);
 
+// Returns whether the text report has the warning in its list of tests, and counts it among those.
+bool is_told_with_test(const Warning& warning);
+
 // Returns "PROBES MISSED" for the verdict that JSON calls "probes_missed".
 std::string word_for(SweepVerdict verdict);
 

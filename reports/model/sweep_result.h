@@ -22,6 +22,7 @@
 #include "reports/model/fault_counts.h"
 #include "reports/model/kept_failure.h"
 #include "reports/model/result.h"
+#include "reports/model/run_together.h"
 #include "reports/model/system_id.h"
 #include "sim/support/endings/source_line.h"
 
@@ -85,6 +86,7 @@ struct SweptScenario {
   AimedFaults aimed_faults = {};
   std::map<std::string, WarnedRun> warned = {};  // by warned_key()
   std::map<std::string, WarnedRun> waived = {};  // by waiver_key()
+  RunTogether together = {};  // for a test; it matters only while the test has no run of its own
 };
 
 // The runs of one scenario that failed in the same way.

@@ -153,6 +153,12 @@ void add_scenario_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
 
 void add_seed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   if (!is_of_tests(sweep) || !is_whole(sweep) || sweep.violations > known_runs(sweep)) return;
+  if (const std::uint64_t tests = count_only_together(sweep); tests > 0)
+    to.push_back({WarningName::few_seeds,
+                  counted(tests, "test") +
+                      " ran only together with the others, for lack of time, so even a frequent "
+                      "flake may be missed",
+                  "Raise --for, or select fewer tests."});
   if (const std::uint64_t seeds = fewest_seeds_of_passed_tests(sweep);
       seeds > 0 && seeds < kFewestTellingSeeds)
     to.push_back({WarningName::few_seeds,

@@ -7,9 +7,20 @@
 
 namespace quorate::reports {
 
+namespace {
+
+TestOutcome outcome_together(const SweptScenario& test) {
+  using enum RunTogether::State;
+  return test.together.state == passed    ? TestOutcome::passed
+         : test.together.state == skipped ? TestOutcome::skipped
+                                          : TestOutcome::not_run;
+}
+
+}  // namespace
+
 TestOutcome outcome_of(const SweptScenario& test, const SweepResult& sweep) {
   TestOutcome outcome = test.given_up.runs > 0      ? TestOutcome::undecided
-                        : test.runs == 0            ? TestOutcome::not_run
+                        : test.runs == 0            ? outcome_together(test)
                         : test.skipped == test.runs ? TestOutcome::skipped
                                                     : TestOutcome::passed;
   for (const Failure& failure : sweep.failures) {
@@ -43,7 +54,14 @@ const SweptScenario* together_with(const SweptScenario& test, const SweepResult&
   return nullptr;
 }
 
+std::uint64_t count_only_together(const SweepResult& sweep) {
+  return std::ranges::count_if(sweep.scenarios, [&sweep](const SweptScenario& test) {
+    return test.runs == 0 && outcome_of(test, sweep) == TestOutcome::passed;
+  });
+}
+
 std::uint64_t fewest_seeds_of_passed_tests(const SweepResult& sweep) {
+  if (count_only_together(sweep) > 0) return 0;
   std::uint64_t fewest = 0;
   for (const SweptScenario& test : sweep.scenarios)
     if (test.together_of == 0 && outcome_of(test, sweep) == TestOutcome::passed)
@@ -78,6 +96,8 @@ std::string count_of_tests(const SweepResult& sweep) {
   for (const auto& [outcome, count] : counts)
     text += std::exchange(separator, ", ") + grouped(count) + ' ' +
             kWords[static_cast<std::size_t>(outcome)];
+  if (const std::uint64_t count = count_only_together(sweep); count > 0)
+    text += " (" + grouped(count) + " only together with the others)";
   if (sweep.stopped_early) text += "; stopped at the first failure";
   if (sweep.interrupted) text += "; not finished";
   if (std::ranges::any_of(sweep.kept, &KeptFailure::fails_sweep))

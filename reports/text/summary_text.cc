@@ -15,6 +15,7 @@ std::string warnings_text(const Summary& summary, const TextOptions& options) {
   std::map<WarningName, std::size_t> counts;
   std::uint64_t omitted = 0;
   for (const Warning& warning : summary.warnings) {
+    if (is_told_with_test(warning)) continue;
     if (++counts[warning.name] > kMostOfOneName && !options.details) {
       ++omitted;
       continue;

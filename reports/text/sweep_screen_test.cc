@@ -8,6 +8,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "reports/model/test_outcome.h"
 #include "reports/text/tests_text.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
@@ -117,6 +118,40 @@ TEST_CASE("screen: a test that has passed is listed if some of its runs were ski
   sweep.scenarios[1].skipped = 19;
   sweep.scenarios[1].skip_reason = "too slow";
   CHECK(skipped_tests_text(sweep, false) == "\nSkipped:\n  dense (in 19 of 20 runs)   too slow\n");
+}
+
+// Adds a test that fails in 2 of its 20 runs. With a margin, that does not fail the sweep.
+void add_failed_test(SweepResult& sweep, const std::string& name, std::int64_t margin_us = 0) {
+  ReplayResult run;
+  run.repro = "quorate run --test " + name;
+  Violation& violation = run.violations.emplace_back();
+  violation.sentence = name + " has timed out";
+  violation.margin_us = margin_us;
+  violation.is_tolerated = margin_us > 0;
+  sweep.failures.push_back({.check = std::string(kTestCheck),
+                            .place = name,
+                            .broken = {{sweep.scenarios.size(), 2, {3, 7}}},
+                            .first = run,
+                            .extreme_runs = margin_us > 0 ? 2U : 0U});
+  sweep.scenarios.push_back({name, "", 20, 2, 1, 1, {}});
+  sweep.runs += 20;
+  sweep.violations += 2;
+}
+
+TEST_CASE("screen: a test with a margin has one line, and the failed tests come last") {
+  SweepResult sweep;
+  sweep.scenario_noun = kTestNoun;
+  add_failed_test(sweep, "TestBroken");
+  add_failed_test(sweep, "TestLogin", 140'000);
+  add_failed_test(sweep, "TestLogout", 50'000);
+  check_snapshot("tests", text_of(sweep));
+  CHECK(text_of(sweep, {.details = true}).find("--test TestLogin") != std::string::npos);
+  sweep.denied_warnings = {"depends_on_speed"};
+  CHECK(text_of(sweep).find("--deny forbids depends_on_speed") != std::string::npos);
+
+  for (int nth = 0; nth < 9; ++nth) add_failed_test(sweep, "Test" + std::to_string(nth));
+  const std::string text = text_of(sweep);
+  CHECK(std::ranges::count(text.substr(text.rfind("\n  TestBroken ")), '\n') < 24);
 }
 
 TEST_CASE("screen: the wording of a pass with a warning, and of an undecided sweep") {

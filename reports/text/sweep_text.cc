@@ -55,17 +55,19 @@ class SweepText {
         idle_faults_.push_back(scenario.file + ": " + fault);
   }
 
-  // What failed comes first, and the simulator's own figures only on request.
+  // What failed comes last, where a terminal and a CI log end. The simulator's own figures are only
+  // on request.
   std::string of_tests() const {
-    std::string text = failed_tests_text(sweep_, summary_, options_.details) + kept_stories() +
-                       named("Runs without a verdict", given_up_runs(sweep_)) +
-                       skipped_tests_text(sweep_, options_.details) +
-                       listed("Worth knowing", observed(Kind::remark)) + kept();
+    std::string text = skipped_tests_text(sweep_, options_.details) +
+                       listed("Worth knowing", observed(Kind::remark)) +
+                       tolerated_tests_text(sweep_, summary_, options_.details) +
+                       named("Runs without a verdict", given_up_runs(sweep_));
     if (options_.details)
-      text += failures() + '\n' + rows() + totals() + details() + evidence() +
+      text += '\n' + rows() + totals() + details() + evidence() +
               listed("Calls that failed because the simulator lacks them",
                      observed(Kind::missing_call));
-    text += objections_text(summary_, options_) + warnings_text(summary_, options_) + '\n';
+    text += objections_text(summary_, options_) + warnings_text(summary_, options_) +
+            failures_of_tests() + '\n';
     if (const std::string late = overrun_text(sweep_); !late.empty() && !options_.details)
       text += "The sweep went " + late + ".\n";
     if (!options_.details && summary_.has_passed_so_far() && !summary_.injected.empty())
@@ -89,6 +91,15 @@ class SweepText {
   }
 
  private:
+  // Names the tests once more if the first of them would not be on the last screen.
+  std::string failures_of_tests() const {
+    constexpr std::ptrdiff_t kLinesOfTerminal = 24;
+    const std::string text = failed_tests_text(sweep_, summary_, options_.details) +
+                             (options_.details ? failures() : "") + kept_stories() + kept();
+    if (std::ranges::count(text, '\n') <= kLinesOfTerminal) return text;
+    return text + names_of_failed_tests(sweep_, summary_, options_.screen_columns);
+  }
+
   std::string alarm(std::string_view word) const {
     return painted(word, Paint::bad, options_.colour) + ": ";
   }
@@ -111,7 +122,11 @@ class SweepText {
       return {"VIOLATED in " + counted(violations_in(scenario), "run"), Paint::bad};
     if (scenario.given_up.runs > 0)
       return {"UNDECIDED in " + counted(scenario.given_up.runs, "run"), Paint::bad};
-    if (scenario.runs == 0) return {"not run"};
+    if (scenario.runs == 0) {
+      const TestOutcome outcome = outcome_of(scenario, sweep_);
+      return {outcome == TestOutcome::not_run ? "not run"
+                                              : std::string(to_text(outcome)) + " together"};
+    }
     if (scenario.skipped == scenario.runs) return {"skipped"};
     if (scenario.violations > 0)
       return {"known failures in " + counted(scenario.violations, "run")};

@@ -1,10 +1,12 @@
 #include "reports/text/tests_text.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "reports/model/test_outcome.h"
 #include "reports/text/differences_text.h"
+#include "reports/text/screen.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/endings/groups.h"
 #include "sim/support/text/shell_command.h"
@@ -152,26 +154,19 @@ TextLines output_lines(const ReplayResult& run, std::size_t most) {
 // Failures of different tests that have one message. The first is described in full.
 using SameFailures = std::vector<const Failure*>;
 
-// Empty if the failure needs an entry of its own. One that fails the sweep must have the same line.
+// Empty if the failure needs an entry of its own.
 std::string shared_message(const Failure& failure) {
   if (!failure.first || failure.first->violations.empty()) return {};
   const sim::endings::Finding& finding = failure.first->violations.front().finding;
   if (!finding.source) return {};
-  return (is_tolerated(failure)
-              ? ""
-              : finding.source->file + ':' + std::to_string(finding.source->line)) +
-         '\n' + sim::endings::without_numbers(finding.message);
+  return finding.source->file + ':' + std::to_string(finding.source->line) + '\n' +
+         sim::endings::without_numbers(finding.message);
 }
 
 std::vector<SameFailures> entries_of_tests(const Summary& summary, bool names_all) {
-  const auto margin_of = [](const Failure* one) {
-    return one->first->violations.front().margin_us;
-  };
   std::vector<SameFailures> entries;
   std::map<std::string, std::size_t> by_message;
-  for (const FailureSummary& one : summary.failures) {
-    if (one.failure == nullptr || (one.is_known && !one.is_tolerated)) continue;
-    const Failure& failure = *one.failure;
+  for (const Failure& failure : new_failures_of(summary)) {
     const std::string message = names_all ? "" : shared_message(failure);
     const auto [found, is_new] = by_message.try_emplace(message, entries.size());
     if (is_new || message.empty() ||
@@ -179,9 +174,7 @@ std::vector<SameFailures> entries_of_tests(const Summary& summary, bool names_al
       entries.push_back({&failure});
       continue;
     }
-    SameFailures& same = entries[found->second];
-    same.insert(margin_of(&failure) < margin_of(same.front()) ? same.begin() : same.end(),
-                &failure);
+    entries[found->second].push_back(&failure);
   }
   return entries;
 }
@@ -199,7 +192,7 @@ std::string other_tests_line(const SameFailures& same, const SweepResult& sweep)
 
 bool have_same_story(const Failure& one, const Failure& other) {
   return one.first && other.first && one.test == other.test &&
-         one.first->repro == other.first->repro && is_tolerated(one) == is_tolerated(other);
+         one.first->repro == other.first->repro;
 }
 
 // For a failure with the same story as an earlier one. Its rate is given only if that differs.
@@ -210,6 +203,16 @@ std::string further_failure_line(const Failure& failure, const Failure& previous
   return "    also in that run: " +
          (rate == rate_in(previous.broken.front(), sweep) ? "" : rate + ": ") +
          printable(has_sentence ? failure.first->violations.front().sentence : failure.place) +
+         '\n';
+}
+
+// Requires is_tolerated(failure).
+std::string tolerated_test_line(const Failure& failure, const SweepResult& sweep) {
+  const Violation& first = failure.first->violations.front();
+  const std::string need = first.needed_speed.empty()
+                               ? "if a thread is held for " + rough_time(first.margin_us)
+                               : "on " + first.needed_speed;
+  return "  " + printable(test_of(failure, sweep) + "   fails " + need + ": " + first.sentence) +
          '\n';
 }
 
@@ -257,22 +260,59 @@ std::string failed_tests_text(const SweepResult& sweep, const Summary& summary, 
       story = stories.emplace(story, &failure, '\n' + failed_test_text(failure, sweep));
     story->second += other_tests_line(same, sweep);
   }
-  std::string failed, tolerated;
-  for (const auto& [first, text] : stories) (is_tolerated(*first) ? tolerated : failed) += text;
-  return (failed.empty() ? "" : "\nFailed tests:\n" + failed) +
-         (tolerated.empty() ? ""
-                            : "\nTests that depend on speed, which does not fail the sweep (see "
-                              "--hold and --any-speed):\n" +
-                                  tolerated);
+  std::string failed;
+  for (const auto& [first, text] : stories) failed += text;
+  return failed.empty() ? "" : "\nFailed tests:\n" + failed;
+}
+
+std::string names_of_failed_tests(const SweepResult& sweep, const Summary& summary,
+                                  std::size_t columns) {
+  constexpr std::size_t kMostNames = kScreenLines / 2;
+  std::set<std::string> names;
+  Screen lines(columns);
+  for (const FailureSummary& one : summary.failures) {
+    if (one.is_known) continue;
+    const std::string& name =
+        one.failure != nullptr ? test_of(*one.failure, sweep) : one.run->scenario;
+    const bool has_run = one.run != nullptr && !one.run->violations.empty();
+    if (!names.insert(name).second || names.size() > kMostNames) continue;
+    // The message gives way to a long name.
+    const std::size_t room = std::max(columns - std::min(columns, name.size() + 5), columns / 3);
+    lines.verbatim(
+        "  ",
+        name + "   " + fitted(has_run ? one.run->violations.front().sentence : one.cause, room));
+  }
+  if (names.size() > kMostNames)
+    lines.row("  ", "and " + counted(names.size() - kMostNames, "other"));
+  return names.empty() ? "" : "\nThe failed tests, in short:\n" + lines.text();
+}
+
+std::string tolerated_tests_text(const SweepResult& sweep, const Summary& summary, bool in_full) {
+  std::vector<const Failure*> failures;
+  for (const FailureSummary& one : summary.failures)
+    if (one.is_tolerated) failures.push_back(one.failure);
+  std::ranges::stable_sort(
+      failures, {}, [](const Failure* one) { return one->first->violations.front().margin_us; });
+  std::string text;
+  std::set<std::string> named;
+  for (const Failure* const failure : failures)
+    if (in_full)
+      text += '\n' + failed_test_text(*failure, sweep);
+    else if (named.insert(test_of(*failure, sweep)).second)
+      text += tolerated_test_line(*failure, sweep);
+  if (text.empty()) return {};
+  return std::string("\nTests that depend on speed, which does not fail the sweep (see ") +
+         (in_full ? "" : "--details, ") + "--hold and --any-speed):\n" + text;
 }
 
 std::string skipped_tests_text(const SweepResult& sweep, bool names_all) {
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const SweptScenario& test : sweep.scenarios) {
-    if (test.together_of > 0 || test.skipped == 0) continue;
+    if (test.together_of > 0) continue;
     const TestOutcome outcome = outcome_of(test, sweep);
-    if (outcome == TestOutcome::skipped) by_reason[test.skip_reason].push_back(test.file);
-    if (outcome == TestOutcome::passed)
+    if (outcome == TestOutcome::skipped)
+      by_reason[test.runs > 0 ? test.skip_reason : test.together.skip_reason].push_back(test.file);
+    if (outcome == TestOutcome::passed && test.skipped > 0)
       by_reason[test.skip_reason].push_back(test.file + " (in " + grouped(test.skipped) + " of " +
                                             counted(test.runs, "run") + ')');
   }

@@ -12,6 +12,7 @@
 #include "sim/program/simulated/waits.h"
 #include "sim/suite/blame.h"
 #include "sim/suite/run_outcome.h"
+#include "sim/suite/tests_together.h"
 #include "sim/support/endings/groups.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -20,6 +21,7 @@ namespace quorate::sim::program {
 
 namespace {
 
+constexpr std::size_t kLongestSkipReason = 200;
 constexpr const char* kAdviceOnTogether = "; --without together runs the tests only one by one";
 
 class TestCluster final : public BlackBoxCluster {
@@ -33,6 +35,8 @@ class TestCluster final : public BlackBoxCluster {
     failure_details_ = {};
     skip_reason_.reset();
     remarks_.clear();
+    failed_tests_.clear();
+    together_.clear();
     test_ = &kind_.test_of(*run.scenario);
     const TestProgram& program = *test_->program;
     const std::string date = kind_.date_of(*run.scenario);
@@ -41,6 +45,7 @@ class TestCluster final : public BlackBoxCluster {
     });
     machine_ = program.start(*test_, {run.plan->world.seed, date}, timing_.speed(), exchanged_);
     machine_->is_traced = run.recorder != nullptr;
+    if (test_->together_of() > 0) machine_->watch_concurrency(*program.framework());
     return BlackBoxCluster::begin(run);
   }
   HeldServer make(const ServerSettings& /*settings*/) override {
@@ -80,6 +85,7 @@ class TestCluster final : public BlackBoxCluster {
   void add_coverage(Coverage& to) const override {
     InstalledFile::require_unchanged();
     to.skip_reason = skip_reason_;
+    to.tests = together_;
     for (const std::string& remark : remarks_)
       to.observations[{Observation::Kind::remark, remark}] = 1;
     const std::uint64_t judged = skip_reason_ ? 0 : 1;
@@ -113,7 +119,8 @@ class TestCluster final : public BlackBoxCluster {
     if (test_->together_of() > 0 && machine_->machine().bytes_printed > printed)
       machine_->kernel().counted_passes = 0;
   } catch (CannotRun& limit) {  // such as that of a loop without a call
-    add_waits(machine_->kernel(), machine_->machine(), failure_details_);
+    add_waits(waits_on(machine_->kernel(), machine_->machine(), failure_details_),
+              failure_details_);
     limit.waits = failure_details_.waits;
     if (test_->together_of() == 0 || dynamic_cast<CannotRunAny*>(&limit) != nullptr ||
         dynamic_cast<FaultySystem*>(&limit) != nullptr)
@@ -139,6 +146,26 @@ class TestCluster final : public BlackBoxCluster {
     const Framework* const framework = test_->program->framework();
     const Outputs outputs = machine_->outputs();
     const TestResults results = framework != nullptr ? framework->results(outputs) : TestResults();
+    judge(outputs, results);
+    if (test_->together_of() > 0) note_each_test(outputs, results);
+  }
+
+  void note_each_test(const Outputs& outputs, const TestResults& results) {
+    std::vector<ListedTest> listed;
+    std::set<std::string> failed;
+    for (const Test& test : test_->program->tests()) {
+      if (test.is_listed()) listed.push_back(test.listed);
+      if (failed_tests_.contains(test.name)) failed.insert(test.listed.name);
+    }
+    together_ = tests_together(listed, results, failed, machine_->concurrent_tests_in(outputs));
+    for (reports::RunTogether& test : together_)
+      if (!test.skip_reason.empty())
+        test.skip_reason = reading::shown(
+            test_->program->invocation().without_values(test.skip_reason), kLongestSkipReason);
+  }
+
+  void judge(const Outputs& outputs, const TestResults& results) {
+    const Framework* const framework = test_->program->framework();
     if (!machine_->status()) return violate(blame(*test_, results, hang(time_limit())));
     if (test_->scope == Test::Scope::together && run().plan->world.seed == 0)
       remarks_ = differences_from_list(*test_->program, results);
@@ -163,8 +190,7 @@ class TestCluster final : public BlackBoxCluster {
   }
 
   std::string with_gaps(const std::string& skip_reason) const {
-    constexpr std::size_t kLongestReason = 200;
-    const std::string text = reading::shown(skip_reason, kLongestReason);
+    const std::string text = reading::shown(skip_reason, kLongestSkipReason);
     const std::vector<std::string> gaps = machine_->gaps().lacking();
     if (gaps.empty()) return text;
     return text + (text.empty() ? "" : "; ") +
@@ -176,6 +202,7 @@ class TestCluster final : public BlackBoxCluster {
     if (const auto limit = machine_->gaps().limit_met();
         limit && machine_->gaps().has_crashed_at_limit)
       throw CannotRun("it has failed after " + *limit);
+    for (const FurtherFailure& failure : failures) failed_tests_.insert(failure.test);
     checker().verdict().violate({.check = std::string(reports::kTestCheck),
                                  .clause = {},
                                  .sentence = failures.front().sentence,
@@ -217,6 +244,8 @@ class TestCluster final : public BlackBoxCluster {
   FailureDetails failure_details_;
   std::optional<std::string> skip_reason_;
   std::vector<std::string> remarks_;
+  std::set<std::string> failed_tests_;  // the names of their scenarios
+  std::vector<reports::RunTogether> together_;
 };
 
 }  // namespace

@@ -1,17 +1,23 @@
 #include "sim/suite/test_machine.h"
 
+#include <sys/syscall.h>
+
 #include <csignal>
 
 #include "sim/harness/world/cannot_run.h"
+#include "sim/linux/calls/call.h"
 #include "sim/linux/kernel/fresh_disk.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/unwinder.h"
+#include "sim/linux/scheduler/long_hold.h"
 #include "sim/program/simulated/differences.h"
 #include "sim/program/simulated/runtime_dumps.h"
 #include "sim/program/simulated/waits.h"
+#include "sim/suite/tests_together.h"
 #include "sim/support/endings/excerpt.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/groups.h"
+#include "sim/support/endings/origins.h"
 #include "sim/support/endings/thread_dump.h"
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
@@ -135,6 +141,43 @@ std::vector<SeenFailure> seen_in(const endings::Causes& checks, const Invocation
   return failures;
 }
 
+// Whether the call has started a thread or a process, has opened a socket, or has ended a sleep.
+bool shows_concurrency(const Call& call, long number) {
+  constexpr long kCalls[] = {SYS_clone, SYS_fork, SYS_vfork, SYS_socket, SYS_socketpair};
+  const Wait& wait = call.thread.wait;
+  return std::ranges::count(kCalls, number) > 0 ||
+         (wait.has_begun && FinishedCall{.waited = call.now() - wait.began_at,
+                                         .has_timed_out = call.now() >= wait.deadline}
+                                .ends_sleep());
+}
+
+// Leaves out the frames of the test framework and of libraries, unless the thread has no others.
+CodeStack users_python_frames(const CodeStack& frames) {
+  CodeStack own = frames;
+  std::erase_if(own, [](const CodeAddress& code) {
+    return endings::origin_of_frame(code) != endings::Origin::user ||
+           !contains_any(code.place, {".py:"}) || code.place.starts_with(kExchangeFolder);
+  });
+  return own.empty() ? frames : own;
+}
+
+// A thread that waits in the user's own native code keeps that stack. The others become remarks, as
+// the group of a test's deadlock is not named after Python's functions.
+void add_python_stacks(const RuntimeDump& dump, std::vector<SeenWait>& seen, FailureDetails& to) {
+  for (const endings::DumpedThread& thread :
+       endings::python_threads_in(endings::Output(dump.lines)))
+    for (SeenWait& one : seen) {
+      if (one.pid != dump.pid || one.pthread != thread.id ||
+          std::ranges::count(one.wait.stack, endings::Origin::user, endings::origin_of_frame) > 0)
+        continue;
+      to.all_stacks.push_back(std::exchange(one.wait.stack, users_python_frames(thread.frames)));
+      one.kind = endings::WaitKind::remark;
+    }
+  // The main thread runs the test, and a short report begins with the last.
+  std::ranges::stable_partition(seen,
+                                [&dump](const SeenWait& one) { return one.thread != dump.pid; });
+}
+
 void put_files(FileSystem& disk, const Launch& launch) {
   make_folder(disk, kExchangeFolder);
   for (const auto& [name, text] : launch.files) put_file(disk, exchange_path(name), text);
@@ -209,6 +252,35 @@ void TestMachine::hear(int descriptor, std::string_view bytes) {
 
 void TestMachine::direct_child_ended(const Exit& exit) {
   if (invocation_.declared) children_.emplace_back(exit).is_child = false;
+}
+
+void TestMachine::watch_concurrency(const Framework& framework) {
+  watched_ = &framework;
+  watches_calls = framework.traits.progress != FrameworkTraits::Progress::none;
+}
+
+void TestMachine::called(const Call& call, long number, long /*result*/) {
+  const FrameworkTraits& traits = watched_->traits;
+  if (!shows_concurrency(call, number) ||
+      (traits.progress == FrameworkTraits::Progress::ends && call.thread.id == call.thread.pid))
+    return;
+  std::size_t mark = machine().bytes_printed;
+  if (traits.progress_file != nullptr) {
+    const FileRef file = find_path(call.disk, {}, exchange_path(traits.progress_file), true).file;
+    mark = file ? size_of(call.disk, file) : 0;
+  }
+  if (marks_.empty() || marks_.back() < mark) marks_.push_back(mark);
+}
+
+std::set<std::string> TestMachine::concurrent_tests_in(const Outputs& outputs) const {
+  if (!watches_calls) return {};
+  if (const char* const file = watched_->traits.progress_file)
+    return concurrent_tests(*watched_, outputs.file(file), marks_);
+  const std::size_t dropped = machine().bytes_printed - output_.size();
+  std::vector<std::size_t> marks;
+  for (const std::size_t mark : marks_)
+    if (mark >= dropped) marks.push_back(mark - dropped);
+  return concurrent_tests(*watched_, output_, marks);
 }
 
 std::string TestMachine::without_hidden_bytes(std::string text) const {
@@ -334,7 +406,7 @@ bool TestMachine::examine_hang(FailureDetails& to) {
   const bool is_deadlocked = waits_forever();
   const endings::Lines all = lines();
   to.output = excerpt_at(all, all.size());
-  add_waits(kernel(), machine(), to);
+  std::vector<SeenWait> seen = waits_on(kernel(), machine(), to);
   std::set<int> of_java;
   bool is_only_java = true;  // apart from the scripts that wait for it
   for (const auto& [id, thread] : machine().threads) {
@@ -346,7 +418,11 @@ bool TestMachine::examine_hang(FailureDetails& to) {
   }
   std::map<Runtime, endings::Lines> printed;
   for (const RuntimeDump& one : ask_runtimes(kernel()))
-    std::ranges::copy(one.lines, std::back_inserter(printed[one.runtime]));
+    if (one.runtime == Runtime::python)
+      add_python_stacks(one, seen, to);
+    else
+      std::ranges::copy(one.lines, std::back_inserter(printed[one.runtime]));
+  add_waits(std::move(seen), to);
   const endings::ThreadDump dump = endings::thread_dump_in(endings::Output(printed[Runtime::java]));
   if (!dump.threads.empty() && is_only_java) to.waits.clear();
   for (const endings::DumpedThread& thread : dump.threads)

@@ -52,6 +52,12 @@ class TestMachine final : public LoneMachine {
   // Returns a snapshot, or nullopt if the command has ended or the machine can't be copied.
   std::optional<TestImage> image();
 
+  // From now on, notes where the progress of `framework` stands whenever the command uses a thread,
+  // a process, a timer or a socket.
+  void watch_concurrency(const Framework& framework);
+  // Returns concurrent_tests() for what was noted. `outputs` are this machine's.
+  std::set<std::string> concurrent_tests_in(const Outputs& outputs) const;
+
   // Only the end of a long output is kept.
   std::string_view printed_so_far() const { return output_; }
   Outputs outputs() const;
@@ -79,6 +85,7 @@ class TestMachine final : public LoneMachine {
   Duration wall_step(Party /*machine*/) const override { return times_.wall_step; }
   void exited(Party party, const Exit& exit) override { LoneMachine::exited(party, exit_ = exit); }
   void direct_child_ended(const Exit& exit) override;
+  void called(const Call& call, long number, long result) override;
 
   std::function<void(int, std::string_view)> on_output = [](int, std::string_view) {};
   std::string_view hidden_bytes;  // as in FrameworkTraits
@@ -104,6 +111,9 @@ class TestMachine final : public LoneMachine {
   std::string tap_;  // as in Outputs
   Exit exit_;
   std::vector<Exit> children_;  // the exits of a declared test's direct children, in order
+  const Framework* watched_ = nullptr;
+  std::vector<std::size_t>
+      marks_;  // for concurrent_tests(); in the output, they count all its bytes
 };
 
 }  // namespace quorate::sim::program

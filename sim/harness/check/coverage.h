@@ -10,6 +10,7 @@
 
 #include "reports/model/observation.h"
 #include "reports/model/promise_evidence.h"
+#include "reports/model/run_together.h"
 #include "sim/harness/spec/site.h"
 #include "sim/harness/world/program_cost.h"
 
@@ -52,6 +53,8 @@ struct Coverage {
   std::vector<Site> sites;  // filled only for programs, and on request
   NodeSet applying_nodes =
       0;  // the programs that applied a new entry after the first confirmed write
+  // For a run of a whole test suite: each of its NodeKind::together_of() tests, or none of them.
+  std::vector<reports::RunTogether> tests;
 };
 
 }  // namespace quorate::sim

@@ -34,6 +34,9 @@ void members(sim::Packing& each, PromiseEvidence& of) {
   each.all_of(of, of.unit, of.judged, of.after_fault, of.why_none, of.is_needed, of.runs,
               of.faults_are_holds, of.by_settings);
 }
+void members(sim::Packing& each, RunTogether& of) {
+  each.all_of(of, of.state, of.skip_reason, of.is_concurrent);
+}
 void members(sim::Packing& each, SourceLine& of) { each.all_of(of, of.file, of.line); }
 
 }  // namespace quorate::reports
@@ -103,7 +106,7 @@ void members(Packing& each, FailureDetails& of) {
 void members(Packing& each, Coverage& of) {
   each.all_of(of, of.probe_counts, of.reached, of.requests, of.observations, of.evidence,
               of.settings, of.not_looked_at, of.excused_errors, of.build_ids, of.costs, of.work,
-              of.skip_reason, of.drill, of.sites, of.applying_nodes);
+              of.skip_reason, of.drill, of.sites, of.applying_nodes, of.tests);
 }
 void members(Packing& each, RunEvent& of) {
   each.all_of(of, of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged,

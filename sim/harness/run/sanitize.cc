@@ -78,6 +78,7 @@ class Sanitizer {
     }
     for (std::string& error : coverage.excused_errors) clean(error);
     if (coverage.skip_reason) clean(*coverage.skip_reason);
+    for (reports::RunTogether& test : coverage.tests) clean(test.skip_reason);
   }
 
  private:

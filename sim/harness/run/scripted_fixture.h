@@ -45,7 +45,11 @@ class ScriptedKind final : public NodeKind {
   std::unique_ptr<Cluster> make_cluster() const override { return std::make_unique<Nodes>(*this); }
   std::vector<NamedScenario> scenarios() const override { return named; }
   Prepared prepare(const std::vector<Scenario>& /*scenarios*/) const override { return prepared; }
+  std::optional<std::uint64_t> together_of(const Scenario& scenario) const override {
+    return suites.contains(scenario.file) ? std::optional(suites.at(scenario.file)) : std::nullopt;
+  }
 
+  std::map<std::string, std::uint64_t> suites;  // scenarios, with their numbers of tests
   std::vector<NamedScenario> named;
   Prepared prepared;
   std::function<void()> on_set_up = [] {};

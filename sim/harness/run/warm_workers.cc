@@ -168,6 +168,11 @@ void WarmWorkers::expect(const std::vector<RunOrder>& orders, const Jobs& jobs) 
   }
 }
 
+bool WarmWorkers::has_begun(const RunOrder& order) {
+  const auto expected = find_expected(*task_for(order));
+  return expected != expected_.end() && (*expected)->has_begun();
+}
+
 auto WarmWorkers::find_expected(const Task& task) -> std::vector<std::shared_ptr<Task>>::iterator {
   return std::ranges::find_if(expected_, [&order = task.order](const auto& one) {
     return one->order.seed == order.seed && one->order.file == order.file &&

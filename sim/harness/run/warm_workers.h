@@ -34,6 +34,8 @@ class WarmWorkers {
   // on_event.
   void expect(const std::vector<RunOrder>& orders, const Jobs& jobs);
   void forget_expected() { expected_.clear(); }
+  // Returns whether a worker has begun this expected run.
+  bool has_begun(const RunOrder& order);
 
  private:
   struct Task;

@@ -121,6 +121,28 @@ TEST_CASE("costly runs: one that outlasts the sweep is given up, and the next ge
   CHECK(has(text_of(result), "longer than the whole sweep may (--for)"));
 }
 
+TEST_CASE("costly runs: a suite that runs first and does not end leaves the time to its tests") {
+  ScriptedKind kind;
+  kind.suites["all"] = 20;
+  kind.on_start = [](const Start& start) {
+    if (start.seed == 0) ::pause();  // only the suite has this seed
+  };
+  std::vector<Scenario> scenarios(21, kind.two_crashes);
+  scenarios.back().file = "all";
+  for (const int jobs : {1, 2}) {
+    // The clock stands still just before the limit.
+    const reports::SweepResult result =
+        sweep(kind, scenarios,
+              {.plan = {.first_seed = 1, .last_seed = 1, .lasts_us = 2},
+               .jobs = {jobs},
+               .deadline = Deadline([] { return 0; }).lasting(2),
+               .progress = {}});
+    CHECK(result.runs == 20);
+    CHECK(result.scenarios.back().runs == 0);
+    CHECK(reports::given_up_text(result).empty());
+  }
+}
+
 TEST_CASE("costly runs: runs without a verdict are named in every report, and the sweep goes on") {
   ScriptedKind kind;
   kind.on_start = [](const Start& start) {

@@ -50,6 +50,7 @@ void keep_common_notices(std::vector<reports::FaultNotice>& sum,
 }
 
 void add_scenario(reports::SweptScenario& sum, const reports::SweptScenario& part) {
+  add_together(sum.together, part.together);
   if (part.runs == 0) return;
   if (sum.runs == 0) sum.idle_faults = part.idle_faults;
   keep_common(sum.idle_faults, part.idle_faults);

@@ -4,7 +4,7 @@
 #include <bit>
 #include <cmath>
 #include <set>
-#include <span>
+#include <tuple>
 
 #include "sim/harness/fault/variations.h"
 
@@ -93,6 +93,8 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
                       .together_of = is_together ? plan.together_of.at(lanes_.size()) : 0,
                       .shares = shares,
                       .left = seeds.size()});
+    has_suites_ = has_suites_ || lanes_.back().together_of > 0;
+    first_runs_ += lanes_.back().together_of == 0 && seeds.size() > 0 ? 1 : 0;
   }
 }
 
@@ -105,6 +107,10 @@ void Schedule::add_runs(std::size_t scenario, std::uint64_t most,
 
 // Without a time limit a round has all the stages that can be foreseen.
 std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
+  if (are_suites_first_ && !is_out_of_time(elapsed_us)) {
+    if (std::vector<PlannedRun> suites = suites_to_run_first(); !suites.empty()) return suites;
+    if (std::vector<PlannedRun> tests = urgent_tests(); !tests.empty()) return tests;
+  }
   if (lasts_us_) drop_suites_longer_than(*lasts_us_ - elapsed_us);
   if (has_costly_runs_)
     return is_out_of_time(elapsed_us) ? std::vector<PlannedRun>() : next_costly_round();
@@ -133,6 +139,83 @@ std::vector<PlannedRun> Schedule::likely_after(std::vector<PlannedRun> round,
   }
   likely.resize(std::min(likely.size(), count));
   return likely;
+}
+
+// A job's first run also starts its worker, and so says little about the others.
+bool Schedule::switches_to_suites(std::int64_t elapsed_us) {
+  constexpr std::uint64_t kFewestTimedRuns = 4;
+  if (!lasts_us_ || !has_suites_ || are_suites_first_ || made_first_runs_ >= first_runs_ ||
+      made_first_runs_ < jobs_ + kFewestTimedRuns)
+    return false;
+  const double run_us = warm_first_runs_us_ / static_cast<double>(made_first_runs_ - jobs_);
+  const auto pending = static_cast<double>(first_runs_ - made_first_runs_);
+  are_suites_first_ =
+      run_us * pending / static_cast<double>(jobs_) > static_cast<double>(*lasts_us_ - elapsed_us);
+  return are_suites_first_;
+}
+
+// At most one for each job, so that all begin at once and one limit holds for them.
+std::vector<PlannedRun> Schedule::suites_to_run_first() const {
+  std::vector<PlannedRun> round;
+  for (std::size_t i = 0; i < lanes_.size() && round.size() < jobs_; ++i) {
+    const Lane& suite = lanes_[i];
+    if (suite.together_of == 0 || suite.together_of > i || suite.counted_runs > 0) continue;
+    const auto tests = std::span(lanes_).subspan(i - suite.together_of, suite.together_of);
+    if (std::ranges::count(tests, 0U, &Lane::runs) > 1) add_runs(i, 1, round);
+  }
+  return round;
+}
+
+// Nothing tells beforehand whether a suite will end. So single tests keep a job or, if there is
+// none to spare, a quarter of the time.
+std::optional<std::int64_t> Schedule::limit_of_suites(const std::vector<PlannedRun>& round,
+                                                      std::int64_t elapsed_us) const {
+  const std::vector<PlannedRun> suites = suites_to_run_first();
+  if (!are_suites_first_ || suites.empty() || suites.front().scenario != round.front().scenario)
+    return {};
+  const std::int64_t left_us = *lasts_us_ - elapsed_us;
+  return round.size() < jobs_ ? left_us : left_us - left_us / 4;
+}
+
+std::vector<PlannedRun> Schedule::first_runs() const {
+  std::vector<PlannedRun> runs = urgent_tests();
+  std::erase_if(runs, [this](const PlannedRun& run) {
+    const Lane& lane = lanes_[run.scenario];
+    return lane.runs > 0 || lane.has_run_together || run.seed != lane.seeds[0];
+  });
+  return runs;
+}
+
+// A test that only computes gains little from a run of its own, and a concurrent one needs several
+// seeds to show a flake.
+std::vector<PlannedRun> Schedule::urgent_tests() const {
+  using enum Urgency;
+  std::set<std::tuple<Urgency, std::uint64_t, std::size_t>> queue;  // with the run and the lane
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Lane& lane = lanes_[i];
+    if (lane.together_of > 0) continue;
+    const std::uint64_t end = lane.is_favoured || lane.is_concurrent ? kFirstStage : 1;
+    const Urgency later = lane.is_favoured     ? has_failed
+                          : lane.is_concurrent ? is_concurrent
+                                               : other;
+    const Urgency first = lane.is_favoured        ? has_failed_together
+                          : lane.has_run_together ? later
+                                                  : has_not_run;
+    for (std::uint64_t nth = lane.runs; nth < end && nth - lane.runs < lane.left; ++nth)
+      queue.emplace(nth == 0 ? first : later, nth, i);
+  }
+  std::vector<PlannedRun> round;
+  for (const auto& [urgency, nth, i] : queue) round.push_back({i, lanes_[i].seeds[nth]});
+  return round;
+}
+
+void Schedule::learn(std::size_t suite, std::span<const reports::RunTogether> tests) {
+  if (tests.size() > suite) return;
+  for (std::size_t i = suite - tests.size(); const reports::RunTogether& test : tests) {
+    Lane& lane = lanes_[i++];
+    lane.has_run_together |= test.state != reports::RunTogether::State::unknown;
+    lane.is_concurrent |= test.is_concurrent;
+  }
 }
 
 // Before its first run, a suite is expected to take as long as its single tests. But it starts
@@ -246,6 +329,8 @@ void Schedule::played(const PlannedRun& run, std::int64_t took_us, std::uint64_t
   // A run that has died has counted nothing.
   lane.work += work > 0 ? work : most_work_;
   most_work_ = std::max(most_work_, work);
+  if (lane.runs == 0 && lane.together_of == 0 && ++made_first_runs_ > jobs_)
+    warm_first_runs_us_ += static_cast<double>(took_us);
   ++lane.counted_runs;
   ++lane.runs;
   --lane.left;
@@ -259,6 +344,7 @@ void Schedule::skip(std::size_t scenario, std::uint64_t runs, double took_us,
   lane.first_events = runs <= kFirstStage ? events : events / runs * kFirstStage;
   lane.runs = std::min(runs, lane.left);
   lane.left -= lane.runs;
+  if (lane.runs > 0 && lane.together_of == 0) --first_runs_;
   lane.spent_us = std::max(took_us, static_cast<double>(lane.runs));
 }
 

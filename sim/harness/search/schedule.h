@@ -14,14 +14,19 @@
 // order, with or without a time limit: the next run goes to the scenario that is furthest below its
 // share of the work. Within a round the work is estimated, so the order does not depend on the
 // number of jobs.
+//
+// The one exception is a sweep of tests whose first round turns out not to fit into its time limit.
+// Then whole suites run first, and single tests follow in the order of Schedule::Urgency.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "reports/model/run_together.h"
 #include "sim/harness/search/shard.h"
 #include "sim/harness/spec/scenario.h"
 
@@ -44,7 +49,7 @@ struct SweepPlan {
   Shard shard = {};
   bool has_costly_runs = false;
   // For each scenario that runs a whole test suite, its number of tests (NodeKind::together_of()).
-  // Such a scenario begins with seed 0, after the first round.
+  // Such a scenario begins with seed 0, after the first round if that fits into the time.
   std::map<std::size_t, std::uint64_t> together_of = {};
   // If false, the time limit ends even the first round.
   bool runs_each_scenario = true;
@@ -71,6 +76,8 @@ class Schedule {
   void favour(std::size_t test) { lanes_[test].is_favoured = lanes_[test].together_of == 0; }
   // Records a finished run. `work` is its number of events plus Coverage::work.
   void played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work = 1);
+  // Records what a run of the whole `suite` has shown about each of its tests.
+  void learn(std::size_t suite, std::span<const reports::RunTogether> tests);
   // Skips the first `runs` of `scenario`, which an earlier process made. Call it before any round.
   void skip(std::size_t scenario, std::uint64_t runs, double took_us, std::uint64_t events);
   // Ends the sweep soon after a failure. Call it before played() for the failing run. `scenario`
@@ -78,6 +85,16 @@ class Schedule {
   // first, so none is left out and the result does not depend on the number of jobs. A sweep of
   // costly runs ends at once.
   void wind_down(std::size_t scenario);
+
+  // Call it after played(). Returns true once, when it becomes clear that single runs of all tests
+  // won't fit into the time. The rest of the round must then be planned again.
+  bool switches_to_suites(std::int64_t elapsed_us);
+  // Returns the real time that each run of `round` may take, if those are suites that run first. A
+  // suite that exceeds it is to be dropped, and its run not counted.
+  std::optional<std::int64_t> limit_of_suites(const std::vector<PlannedRun>& round,
+                                              std::int64_t elapsed_us) const;
+  // Returns the first runs of the tests that have not run yet, neither alone nor together.
+  std::vector<PlannedRun> first_runs() const;
 
   // Returns whether the time limit has passed. It stays false until each scenario has had a run or,
   // without `runs_each_scenario`, until one of them has.
@@ -110,6 +127,8 @@ class Schedule {
     bool is_test = false;           // a regression test, which has to leave time to swarms
     std::uint64_t together_of = 0;  // for a whole suite: how many preceding lanes are its tests
     bool is_favoured = false;
+    bool has_run_together = false;  // it has passed, or was skipped, in a run of its suite
+    bool is_concurrent = false;     // as in RunTogether
     double shares = 1;  // its weight among the swarms, or among the tests
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
@@ -120,6 +139,17 @@ class Schedule {
     std::uint64_t lead = 1;          // multiplies the length of this lane's stages
   };
 
+  // The order of single runs after suites have run first.
+  enum class Urgency : std::uint8_t {
+    has_failed_together,  // its first run
+    has_not_run,          // its first run; it has no result from its suite
+    has_failed,           // up to 16 runs
+    is_concurrent,        // up to 16 runs
+    other,                // its first run
+  };
+
+  std::vector<PlannedRun> suites_to_run_first() const;
+  std::vector<PlannedRun> urgent_tests() const;
   std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);
   std::vector<PlannedRun> next_costly_round() const;
   void drop_suites_longer_than(std::int64_t us);
@@ -137,6 +167,12 @@ class Schedule {
   std::uint64_t reached_;
   std::uint64_t most_work_ = 1;  // the greatest work of a single run
   bool are_leads_final_ = false;
+  bool are_suites_first_ = false;
+  // The first runs of single tests: how many there are, how many were made, and the time of those
+  // that came after each job's first.
+  std::uint64_t first_runs_ = 0, made_first_runs_ = 0;
+  double warm_first_runs_us_ = 0;
+  bool has_suites_ = false;
   std::vector<Lane> lanes_;  // by scenario
 };
 

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace quorate::sim::schedule_test {
 
@@ -32,7 +33,7 @@ std::vector<Seeds> played(const std::vector<Scenario>& scenarios, const SweepPla
       seeds[run.scenario].push_back(run.seed);
       schedule.played(run, run_us[run.scenario]);
       now_us += run_us[run.scenario];
-      if (schedule.is_out_of_time(now_us)) break;
+      if (schedule.switches_to_suites(now_us) || schedule.is_out_of_time(now_us)) break;
     }
   }
   return seeds;
@@ -179,6 +180,35 @@ TEST_CASE("single tests come first, and their suite runs only if it fits into th
   CHECK(within(500) == std::vector<Seeds>{{0}, {0}, {0}, {0}});
   CHECK(within(300) == std::vector<Seeds>{{0}, {0}, {0}, {}});
   CHECK(within(50) == std::vector<Seeds>{{0}, {0}, {}, {}});
+}
+
+TEST_CASE("a suite runs early only if single runs of all its tests won't fit into the time") {
+  static constexpr std::size_t kTests = 20;
+  const auto runs_before_suite = [](std::optional<std::int64_t> lasts_us, int jobs) {
+    Schedule schedule(std::vector(kTests + 1, swarm()),
+                      {.lasts_us = lasts_us,
+                       .has_costly_runs = true,
+                       .together_of = {{kTests, kTests}},
+                       .runs_each_scenario = false},
+                      jobs);
+    std::int64_t now_us = 0;
+    std::size_t runs = 0;
+    for (auto round = schedule.next_round(0); !round.empty(); round = schedule.next_round(now_us))
+      for (const PlannedRun& run : round) {
+        if (run.scenario == kTests) return runs;
+        // Each job's first run is slow, and says nothing about the others.
+        const std::int64_t took_us = std::cmp_less(runs++, jobs) ? 1000 : 100;
+        schedule.played(run, took_us);
+        now_us += took_us / jobs;
+        if (schedule.switches_to_suites(now_us)) break;
+      }
+    return runs;
+  };
+  CHECK(runs_before_suite({}, 1) == kTests);
+  CHECK(runs_before_suite(5000, 1) == kTests);
+  CHECK(runs_before_suite(2500, 1) == 5);
+  CHECK(runs_before_suite(4000, 2) == kTests);
+  CHECK(runs_before_suite(1500, 2) == 6);
 }
 
 TEST_CASE("a test that has failed gets 16 runs, however long they are") {

@@ -124,6 +124,10 @@ void add_requests(reports::SweepResult& sum, const reports::RequestCount& part) 
   });
 }
 
+void add_together(reports::RunTogether& sum, const reports::RunTogether& part) {
+  if (part.state > sum.state) sum = part;
+}
+
 void add_longest(reports::LongestRun& sum, const reports::LongestRun& part) {
   if (part.events > sum.events || (part.events == sum.events && part.seed < sum.seed)) sum = part;
 }

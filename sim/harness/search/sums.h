@@ -14,6 +14,7 @@ void add_probe(reports::SweepResult& sum, const reports::Probe& part);
 void add_observations(reports::SweepResult& sum, const reports::Observations& part);
 void add_evidence(reports::SweepResult& sum, const reports::EvidenceByPromise& part);
 void add_requests(reports::SweepResult& sum, const reports::RequestCount& part);
+void add_together(reports::RunTogether& sum, const reports::RunTogether& part);
 void add_longest(reports::LongestRun& sum, const reports::LongestRun& part);
 void add_given_up(reports::GivenUp& sum, const reports::GivenUp& part);
 // Keeps the run with the lowest seed for each key.

@@ -16,6 +16,8 @@ namespace quorate::sim {
 
 namespace {
 
+constexpr std::size_t kLongRound = 2048;  // no more runs are announced to the workers
+
 SweepPlan plan_for(const NodeKind& kind, const std::vector<Scenario>& scenarios, SweepPlan plan) {
   plan.has_costly_runs = !kind.shares_process();
   for (std::size_t i = 0; i < scenarios.size(); ++i)
@@ -127,7 +129,7 @@ RunOrder Sweeper::order_for(const PlannedRun& run) const {
 // Keeps warm workers busy during second runs and stories, and behind the round's slowest run. A
 // long round loses little to these.
 void Sweeper::expect(const std::vector<PlannedRun>& round) const {
-  constexpr std::size_t kLongRound = 2048, kGuessesPerJob = 8;
+  constexpr std::size_t kGuessesPerJob = 8;
   const auto jobs = static_cast<std::size_t>(options_.jobs.count);
   if (!plan_.has_costly_runs || jobs < 2 || round.size() > kLongRound) return;
   std::vector<RunOrder> orders;
@@ -135,6 +137,48 @@ void Sweeper::expect(const std::vector<PlannedRun>& round) const {
   for (const PlannedRun& run : schedule_.likely_after(round, kGuessesPerJob * jobs))
     orders.push_back(order_for(run));
   kind_.warm_workers().expect(orders, options_.jobs);
+}
+
+void Sweeper::make_runs(const std::vector<PlannedRun>& runs, const Jobs& jobs, const Take& take) {
+  std::size_t taken = 0;
+  const auto order = [&](std::size_t nth) { return order_for(runs[nth]); };
+  const auto take_nth = [&](std::size_t nth, const RunResult& outcome) {
+    taken = nth + 1;
+    return take(runs[nth], outcome);
+  };
+  try {
+    jobs_ = std::max(jobs_, run_all(kind_, runs.size(), order, jobs, take_nth));
+  } catch (const CannotRun& why) {  // no further run can be made, but the finished ones count
+    if (tally_.runs() == 0) throw;
+    tally_.add(runs[std::min(taken, runs.size() - 1)], without_verdict(why.what()));
+    is_spoiled_ = true;
+  }
+}
+
+// Meanwhile, spare workers continue with single tests.
+void Sweeper::run_suites_first(const std::vector<PlannedRun>& suites, std::int64_t limit_us,
+                               const Take& take) {
+  WarmWorkers& workers = kind_.warm_workers();
+  std::vector<PlannedRun> tests = schedule_.first_runs();
+  tests.resize(std::min(tests.size(), options_.jobs.count > 1 ? kLongRound : 0));
+  std::vector<RunOrder> orders;
+  for (const PlannedRun& test : tests) orders.push_back(order_for(test));
+  workers.expect(orders, options_.jobs);
+
+  Jobs limited = options_.jobs;
+  limited.longest_run_us = limit_us;
+  bool continues = true;
+  make_runs(suites, limited, [&](const PlannedRun& suite, const RunResult& outcome) {
+    if (outcome.is_given_up() && outcome.took_us >= limit_us)
+      schedule_.drop(suite.scenario);
+    else
+      continues = take(suite, outcome);
+    return continues;
+  });
+  if (!continues || is_spoiled_) return;
+  std::erase_if(tests, [&](const PlannedRun& test) { return !workers.has_begun(order_for(test)); });
+  workers.expect({}, options_.jobs);
+  make_runs(tests, options_.jobs, take);
 }
 
 reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_us) {
@@ -148,10 +192,7 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
   Pace checkpoints(1'000'000);
   std::uint64_t total = 0;
 
-  std::vector<PlannedRun> round;
-  const auto order = [&](std::size_t nth) { return order_for(round[nth]); };
-  const auto take = [&](std::size_t nth, const RunResult& outcome) {
-    const PlannedRun& planned = round[nth];
+  const auto take = [&](const PlannedRun& planned, const RunResult& outcome) {
     const bool is_costly = plan_.has_costly_runs;
     const bool is_news = tally_.add(planned, outcome);
     const bool stops =
@@ -161,6 +202,7 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
       schedule_.wind_down(planned.scenario);
     }
     schedule_.played(planned, outcome.took_us, outcome.cost());
+    schedule_.learn(planned.scenario, outcome.coverage.tests);
     if (is_of_tests && outcome.violated())
       favour_failed_tests(*outcome.violated(), scenarios_, schedule_);
     if (options_.checkpoint && (is_news || checkpoints.is_due(options_.deadline.elapsed_us())))
@@ -175,21 +217,22 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
       options_.progress(tally_.runs(), total,
                         tally_.violations() + (earlier_ ? earlier_->violations : 0));
     // After a stop the rest of the round is planned again.
-    return !stops && !schedule_.is_out_of_time(elapsed_us()) && !options_.jobs.is_interrupted();
+    return !stops && !options_.jobs.is_interrupted();
+  };
+  const auto take_in_time = [&](const PlannedRun& planned, const RunResult& outcome) {
+    const bool continues = take(planned, outcome);
+    const std::int64_t now_us = elapsed_us();
+    return !schedule_.switches_to_suites(now_us) && continues && !schedule_.is_out_of_time(now_us);
   };
   while (!options_.jobs.is_interrupted() && !is_spoiled_) {
-    round = schedule_.next_round(elapsed_us());
+    const std::vector<PlannedRun> round = schedule_.next_round(elapsed_us());
     if (round.empty()) break;
     total = schedule_.runs_left() == 0 ? 0 : tally_.runs() + schedule_.runs_left();
-    expect(round);
-    const std::uint64_t runs_before = tally_.runs();
-    try {
-      jobs_ = std::max(jobs_, run_all(kind_, round.size(), order, options_.jobs, take));
-    } catch (const CannotRun& why) {  // no further run can be made, but the finished ones count
-      if (tally_.runs() == 0) throw;
-      tally_.add(round[std::min(tally_.runs() - runs_before, round.size() - 1)],
-                 without_verdict(why.what()));
-      is_spoiled_ = true;
+    if (const auto limit_us = schedule_.limit_of_suites(round, elapsed_us())) {
+      run_suites_first(round, *limit_us, take);
+    } else {
+      expect(round);
+      make_runs(round, options_.jobs, take_in_time);
     }
   }
   kind_.warm_workers().forget_expected();

@@ -68,8 +68,13 @@ class Sweeper {
   const RunResult* told_run(const PlannedRun& run) const { return tally_.told_run(run); }
 
  private:
+  using Take = std::function<bool(const PlannedRun&, const RunResult&)>;  // false ends the round
+
   RunOrder order_for(const PlannedRun& run) const;
   void expect(const std::vector<PlannedRun>& round) const;
+  void make_runs(const std::vector<PlannedRun>& runs, const Jobs& jobs, const Take& take);
+  void run_suites_first(const std::vector<PlannedRun>& suites, std::int64_t limit_us,
+                        const Take& take);
   bool repeats(reports::SweepResult& earlier) const;
   void take_first_runs();
   bool fails(const RunResult& run);

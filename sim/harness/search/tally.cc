@@ -100,6 +100,9 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   if (result.coverage.skip_reason && ++swept.skipped == 1)
     swept.skip_reason = *result.coverage.skip_reason;
   spent_us_[run.scenario] += result.took_us;
+  if (const auto& tests = result.coverage.tests; tests.size() <= run.scenario)
+    for (std::size_t nth = 0; nth < tests.size(); ++nth)
+      add_together(result_.scenarios[run.scenario - tests.size() + nth].together, tests[nth]);
 
   add_faults(run, result);
   add_effects(run, result);

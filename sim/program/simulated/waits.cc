@@ -299,9 +299,13 @@ void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeSe
   choose_waits(std::move(seen), named, kernel.network.roles, to);
 }
 
-void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to) {
+std::vector<SeenWait> waits_on(Kernel& kernel, Machine& machine, FailureDetails& to) {
   std::vector<SeenWait> seen;
   NodeWaits(kernel, machine, {}, seen, to.focus).add_processes();
+  return seen;
+}
+
+void add_waits(std::vector<SeenWait> seen, FailureDetails& to) {
   while (!seen.empty()) {
     const SeenWait first = seen.front();
     const std::size_t count = std::erase_if(

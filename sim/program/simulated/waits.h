@@ -6,6 +6,7 @@
 #include "sim/harness/run/failure_details.h"
 #include "sim/program/output/observed_output.h"
 #include "sim/program/simulated/simulated_machines.h"
+#include "sim/program/simulated/wait_choice.h"
 
 namespace quorate::sim::program {
 
@@ -14,7 +15,10 @@ namespace quorate::sim::program {
 // so the run must be over.
 void add_waits(SimulatedMachines& machines, const ObservedOutput& output, NodeSet named,
                FailureDetails& to);
-// Adds the waits of all threads, for a machine that is not part of a cluster.
-void add_waits(Kernel& kernel, Machine& machine, FailureDetails& to);
+
+// These two are for a machine that is not part of a cluster. waits_on() returns the waits of all
+// its threads, and may set FailureDetails::focus. add_waits() lists equal ones only once.
+std::vector<SeenWait> waits_on(Kernel& kernel, Machine& machine, FailureDetails& to);
+void add_waits(std::vector<SeenWait> seen, FailureDetails& to);
 
 }  // namespace quorate::sim::program

@@ -26,12 +26,13 @@ AdapterEvents::AdapterEvents(const Outputs& outputs) {
   using enum TestResult::State;
   static const std::map<std::string, TestResult::State> kStates{
       {"running", running}, {"passed", passed}, {"failed", failed}, {"skipped", skipped}};
-  for (const std::string& line : split_lines(outputs.file("events"))) {
+  for (const std::string& line : split_lines(outputs.file(kFile))) {
     std::map<std::string, std::string> texts = texts_of_event(line);
     const std::string &event = texts["event"], &test = texts["test"];
     if (event == "listed")
       listed.push_back({test, reading::json_line(reading::JsonList{listed.size(), test})});
-    if (kStates.contains(event)) results[test] = {test, kStates.at(event), texts["reason"]};
+    if (kStates.contains(event))
+      results[test] = {test, kStates.at(event), texts["reason"], texts["waited"] == "yes"};
     results.is_complete = results.is_complete || event == "done";
   }
 }

@@ -3,6 +3,7 @@
 //   {"event": "skipped", "test": "test_log.py::test_sync", "reason": "no disk"}
 //
 // The events are `listed`, `running`, `passed`, `failed` and `skipped`, and last `done`.
+// "waited": "yes" sets TestResult::has_waited.
 #pragma once
 
 #include "sim/suite/frameworks/framework.h"
@@ -10,6 +11,8 @@
 namespace quorate::sim::program {
 
 struct AdapterEvents {
+  static constexpr const char* kFile = "events";
+
   explicit AdapterEvents(const Outputs& outputs);
 
   std::vector<ListedTest> listed;  // the selector of each is its number and its name, in JSON

@@ -114,7 +114,9 @@ class Catch2Version3 final : public CatchTests {
                     .failure_exit_code = 0,
                     .selects_by_pattern = true,
                     .usage_exit_codes = {2, 3},
-                    .nothing_ran_exit_code = 4}) {}
+                    .nothing_ran_exit_code = 4,
+                    .progress = FrameworkTraits::Progress::starts,
+                    .progress_file = kFile}) {}
 
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
     remove_reporters(launch);

@@ -29,7 +29,10 @@ void TestResults::set_count(TestResult::State state, std::uint64_t count) {
 
 void TestResults::add_part(const TestResult& part) {
   const bool is_first = !index_.contains(part.name);
-  if (TestResult& whole = (*this)[part.name]; is_first || part.state > whole.state) whole = part;
+  TestResult& whole = (*this)[part.name];
+  const bool has_waited = whole.has_waited || part.has_waited;
+  if (is_first || part.state > whole.state) whole = part;
+  whole.has_waited = has_waited;
 }
 
 std::vector<ListedTest> Framework::list_by_running(Launch launch, const Lister& run) const {

@@ -52,6 +52,8 @@ struct TestResult {
   std::string name;  // empty: the framework has only counted it
   State state = State::passed;
   std::string skip_reason = {};
+  // It has taken more simulated time than a test that only computes. Only for Progress::none.
+  bool has_waited = false;
 };
 
 struct TestResults {
@@ -84,6 +86,12 @@ struct FrameworkTraits {
   std::string_view hidden_bytes = {};  // bytes that mark lines for results(), hidden from users
   // Whether the framework supports Framework::wait_for_choice().
   bool can_wait = false;
+
+  // What the framework reports while its tests run, such that results() can read any part of it.
+  // With `ends`, the main thread starts a thread for each test.
+  enum class Progress : std::uint8_t { none, starts, ends };
+  Progress progress = Progress::none;
+  const char* progress_file = nullptr;  // in kExchangeFolder; null: the progress is in the output
 };
 
 class Framework {
@@ -98,7 +106,8 @@ class Framework {
   virtual std::vector<ListedTest> list(Launch launch, const Lister& run) const = 0;
   // Changes the command so that it writes what results() needs. It still runs the same tests.
   virtual void ask_for_results(Launch& launch) const = 0;
-  // Narrows the command to one of the listed tests. Call it after ask_for_results().
+  // Narrows the command to one of the listed tests, and disables any measuring of coverage that its
+  // arguments or variables ask for. Call it after ask_for_results().
   virtual void select(Launch& launch, const ListedTest& test) const = 0;
   virtual TestResults results(const Outputs& outputs) const = 0;
 

@@ -76,4 +76,18 @@ TEST_CASE("frameworks: Catch2 3 says what it has skipped, and where it has crash
         "a passed; b skipped (no disk); c failed; d running; cut short");
 }
 
+TEST_CASE("frameworks: a single test of Node or JUnit runs without coverage") {
+  const auto selected = [](Launch launch) {
+    framework_of(launch, "")->select(launch, {"a"});
+    return join(launch.words, " ") + (launch.variables.empty() ? "" : " with variables");
+  };
+  CHECK(selected({"node",
+                  {"node", "--test", "--experimental-test-coverage", "--test-coverage-lines=90"},
+                  {{"NODE_V8_COVERAGE", "out"}}}) == "node --test-name-pattern=^a$ --test");
+  CHECK(selected({"java",
+                  {"java", "-javaagent:lib/jacocoagent.jar=append=true",
+                   "-javaagent:mocks.jar=skip=jacoco", "-jar", "junit-platform-console.jar"}}) ==
+        "java -javaagent:mocks.jar=skip=jacoco -jar junit-platform-console.jar --select-method=a");
+}
+
 }  // namespace quorate::sim::program::framework_test

@@ -66,7 +66,9 @@ class GoLog {
 class GoTests final : public Framework {
  public:
   explicit GoTests(bool has_marks)
-      : Framework({.may_be_empty = true, .hidden_bytes = has_marks ? kGoMarks : ""}),
+      : Framework({.may_be_empty = true,
+                   .hidden_bytes = has_marks ? kGoMarks : "",
+                   .progress = FrameworkTraits::Progress::starts}),
         has_marks_(has_marks) {}
 
   // Go can't list subtests, so the part of a filter that selects them becomes a part of the name.

@@ -12,6 +12,8 @@ namespace {
 
 class GoogleTests final : public Framework {
  public:
+  GoogleTests() : Framework({.progress = FrameworkTraits::Progress::starts}) {}
+
   // Its list ignores shards. It deals the tests out in turn, except the disabled ones.
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
     const std::uint64_t shards = std::max<std::uint64_t>(take_number(launch, kShards), 1),

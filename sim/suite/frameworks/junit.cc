@@ -59,6 +59,9 @@ class JunitTests final : public Framework {
           {"--select", "--scan-", "-c=", "-m=", "-p=", "-u=", "-f=", "-d=", "-r=", "-o=", "-i="});
       word = selects ? words.erase(word, std::find_if(word + 1, words.end(), is_option)) : word + 1;
     }
+    std::erase_if(words, [](const std::string& word) {
+      return word.starts_with("-javaagent:") && contains_any(between(word, ":", "="), {"jacoco"});
+    });
     words.push_back("--select-method=" + test.name);
   }
 
@@ -88,6 +91,9 @@ class JunitTests final : public Framework {
         result = {{}, TestResult::State::skipped, one.text.substr(0, one.text.find('\n'))};
       if (one.name == "system-out" && id.empty()) id = between(one.text, "unique-id: ");
     }
+    // Times are in whole milliseconds, so a test that only computes may have one.
+    const std::string seconds = elements.front()["time"];
+    result.has_waited = seconds.find_first_not_of("0.") != seconds.npos && seconds != "0.001";
     result.name = junit_method_of(elements.front(), id);
     return result;
   }

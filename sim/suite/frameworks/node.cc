@@ -37,6 +37,14 @@ std::size_t first_file_of_node(const Arguments& words) {
                                   "--disable-warning"});
 }
 
+// A single test would also miss the thresholds that are meant for all.
+void remove_coverage(Launch& launch) {
+  std::erase(launch.words, "--experimental-test-coverage");
+  for (const std::string what : {"include", "exclude", "lines", "branches", "functions"})
+    take_option(launch.words, "-test-coverage-" + what);
+  launch.variables.erase("NODE_V8_COVERAGE");
+}
+
 class NodeTests final : public Framework {
  public:
   NodeTests() : Framework({.was_one_test = true, .usage_exit_codes = {kBadOptionExitCode}}) {}
@@ -64,6 +72,7 @@ class NodeTests final : public Framework {
   void select(Launch& launch, const ListedTest& test) const override {
     Arguments& words = launch.words;
     take_option(words, "-test-name-pattern");
+    remove_coverage(launch);
     std::string name = test.name;
     if (!test.selector.empty()) {
       take_option(words, "-test-shard");

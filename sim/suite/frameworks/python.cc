@@ -69,7 +69,9 @@ class Pytest final : public PythonTests {
   Pytest()
       : PythonTests({.usage_exit_codes = {2, 3, 4},
                      .nothing_ran_exit_code = kNoTestsExitCode,
-                     .can_wait = true}) {}
+                     .can_wait = true,
+                     .progress = FrameworkTraits::Progress::starts,
+                     .progress_file = AdapterEvents::kFile}) {}
 
   // The plugin takes itself out of both variables again.
   void ask_for_results(Launch& launch) const override {
@@ -94,8 +96,11 @@ class Pytest final : public PythonTests {
 class Unittest final : public PythonTests {
  public:
   Unittest()
-      : PythonTests(
-            {.was_one_test = true, .nothing_ran_exit_code = kNoTestsExitCode, .can_wait = true}) {}
+      : PythonTests({.was_one_test = true,
+                     .nothing_ran_exit_code = kNoTestsExitCode,
+                     .can_wait = true,
+                     .progress = FrameworkTraits::Progress::starts,
+                     .progress_file = AdapterEvents::kFile}) {}
 
   void ask_for_results(Launch& launch) const override {
     add_exchange(launch);

@@ -83,14 +83,18 @@ class Plugin:
 
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)  # type: ignore[misc]
-def pytest_cmdline_main(config: Any) -> Generator[None, None, None]:
+def pytest_load_initial_conftests(early_config: Any) -> Generator[None, None, None]:
+    """One test can't reach the coverage of all, whose report may take longer than the test."""
     if exchange.choice() != "all":
-        # One test needs no workers of xdist, and can't reach the coverage of all.
-        if hasattr(config.option, "numprocesses"):
-            config.option.numprocesses, config.option.dist, config.option.tx = None, "no", []
-        coverage = config.pluginmanager.get_plugin("_cov")
-        if coverage is not None:
-            coverage.options.cov_fail_under = 0
+        early_config.known_args_namespace.cov_source = []  # so pytest-cov does not start
+    yield
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)  # type: ignore[misc]
+def pytest_cmdline_main(config: Any) -> Generator[None, None, None]:
+    if exchange.choice() != "all" and hasattr(config.option, "numprocesses"):
+        # One test needs no workers of xdist.
+        config.option.numprocesses, config.option.dist, config.option.tx = None, "no", []
     config.pluginmanager.register(Plugin(config))
     yield
 

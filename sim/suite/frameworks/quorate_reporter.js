@@ -10,13 +10,15 @@ const path = require('path');
 /**
  * @typedef {{name: string, nesting: number, file?: string, line?: number,
  *            skip?: string | boolean, todo?: string | boolean,
- *            details?: {type?: string}}} Data
- * @typedef {{event: string, test: string, reason: string}} End
+ *            details?: {type?: string, duration_ms?: number}}} Data
+ * @typedef {{event: string, test: string, reason: string, waited?: string}} End
  */
 
 const GRAVITY = ['skipped', 'passed', 'running', 'failed'];
 const NOT_SELECTED = ['test name does not match pattern', '\'only\' option not set'];
 const EVENTS = path.join(__dirname, 'events');
+// A test that only computes takes less simulated time than this.
+const LEAST_WAIT_MS = 0.5;
 const FOLDER = process.cwd();
 const HAS_PATTERN = process.execArgv.some((word) => word.startsWith('--test-name-pattern'));
 
@@ -56,6 +58,7 @@ function endOf(data, hasPassed) {
     event: skip !== false ? 'skipped' : hasPassed ? 'passed' : 'failed',
     test: isFile(data) ? file : file + data.name,
     reason: typeof skip === 'string' ? skip : data.todo === true ? 'todo' : '',
+    waited: (data.details?.duration_ms ?? 0) >= LEAST_WAIT_MS ? 'yes' : 'no',
   };
 }
 

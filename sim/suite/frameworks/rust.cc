@@ -11,7 +11,10 @@ namespace {
 
 class RustTests final : public Framework {
  public:
-  RustTests() : Framework({.may_be_empty = true, .failure_exit_code = 101}) {}
+  RustTests()
+      : Framework({.may_be_empty = true,
+                   .failure_exit_code = 101,
+                   .progress = FrameworkTraits::Progress::ends}) {}
 
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
     ask_for_results(launch);

@@ -188,4 +188,37 @@ TEST_CASE_FIXTURE(Suites, "java: a deadlock fails, with its stacks" * Needs{"jav
   CHECK(says("it has not ended"));
 }
 
+TEST_CASE_FIXTURE(Suites, "pytest: only the whole command measures coverage" * Needs{"pytest-3"}) {
+  if (run("/usr/bin/python3 -c 'import pytest_cov'") != 0) {
+    MESSAGE("skipped: pytest-cov is not installed");
+    return;
+  }
+  write("pytest.ini", "[pytest]\naddopts = --cov=. --cov-fail-under=100\n");
+  write("test_two.py", R"(import pytest, sys
+def test_traced(): print("traced:", sys.gettrace() is not None)
+@pytest.mark.no_cover
+def test_other(): pass
+)");
+  CHECK(run("$Q run --test test_two.py::test_traced -- pytest-3 -s") == 0);
+  CHECK(says("traced: False"));
+  CHECK(run("$Q run --test test_two.py::test_other -- pytest-3 -s") == 0);
+  run("$Q run --test '(all together)' --seed 0 -- pytest-3 -s");
+  CHECK(says("traced: True"));
+}
+
+TEST_CASE_FIXTURE(Suites, "python: a deadlock shows its lines of Python" * Needs{"python3"}) {
+  write("test_stuck.py", R"(import queue, threading, unittest
+def work(jobs): jobs.get()
+class Stuck(unittest.TestCase):
+    def test_it(self):
+        threading.Thread(target=work, args=[queue.Queue()]).start()
+        threading.Event().wait()
+)");
+  CHECK(sweep("--seeds 1 --failures kept -- /usr/bin/python3 -m unittest") == 1);
+  CHECK(says("\n      test_it at test_stuck.py:6\n    python3 ["));
+  CHECK(says("\n      work at test_stuck.py:2\n"));
+  CHECK_FALSE(mentions("PyThread"));
+  CHECK(run("grep waiting kept/*") == 1);  // files of earlier releases have the same group
+}
+
 }  // namespace scripted_tests_test

@@ -136,6 +136,8 @@ TEST_CASE_FIXTURE(Suite, "test: what needs only an extreme speed is listed apart
     ualarm(900000, 0), write(file, "x", 1), fsync(file);
     return 900000 - ualarm(0, 0) < 400;)");
   CHECK(sweep("--seeds 120 --failures kept -- ./node") == 0);
+  CHECK(says("\n  node   fails on a very fast machine: "));
+  CHECK(sweep("--seeds 120 --details -- ./node") == 0);
   CHECK(says("depends on speed: only a very fast machine shows it"));
   CHECK(std::filesystem::is_empty(path() / "kept"));
   CHECK(sweep("--seeds 120 --any-speed -- ./node") == 1);
@@ -251,7 +253,7 @@ TEST_CASE_FIXTURE(Suite, "test: --fail-fast stops at a failure, but not at one t
     ualarm(900000, 0), write(file, "x", 1), fsync(file);
     return 900000 - ualarm(0, 0) < 400;)");
   CHECK(sweep("--seeds 60 --fail-fast -- ./node") == 0);
-  CHECK(says("60 runs of 1 test: 1 dependent on speed, 1 warning\n"));
+  CHECK(says("60 runs of 1 test: 1 dependent on speed\n"));
 }
 
 TEST_CASE_FIXTURE(Suite, "test: --without leaves out a kind of hold") {

@@ -73,7 +73,7 @@ TEST_CASE_FIXTURE(Timing, "timing: each kind of flake gets its margin, and is li
 
 TEST_CASE_FIXTURE(Timing, "timing: the report has the user's lines, and --hold decides the sweep") {
   compile_flaky(kSleepsAndChecks);
-  CHECK(sweep("--seeds 100 --failures kept -- ./flaky") == 0);
+  CHECK(sweep("--seeds 100 --failures kept --details -- ./flaky") == 0);
   CHECK(sums_up("fails if .* is held for 5. ms"));
   CHECK(sums_up("meanwhile `main` wakes after 50 ms at flaky.c:10.* gets to flaky.c:11"));
   CHECK(sums_up("--hold 5.ms makes this fail the sweep"));
@@ -87,7 +87,7 @@ TEST_CASE_FIXTURE(Timing, "timing: the report has the user's lines, and --hold d
     CHECK(sweep("--hold " + bad + " -- ./flaky") == 2);
   compile_flaky(
       "int main(void) { long from = now_ms(); usleep(9000); assert(now_ms() < from + 99); }");
-  CHECK(sweep("--seeds 50 -- ./flaky") == 0);
+  CHECK(sweep("--seeds 50 --details -- ./flaky") == 0);
   CHECK(sums_up("fails if `main` is held for 9. ms at flaky.c:8"));
 }
 
@@ -283,6 +283,31 @@ TEST_CASE_FIXTURE(Timing, "timing: a goroutine is held at its own line" * Needs{
   REQUIRE(run("go test -vet=off -c") == 0);
   CHECK(sweep("--seeds 2000 --hold 100ms --fail-fast -- ./late.test") == 1);
   CHECK(sums_up("fails if `late.finish` is held for 5. ms at late_test.go:4"));
+}
+
+TEST_CASE_FIXTURE(Timing, "timing: a hold in Go's scheduler names its goroutine" * Needs{"go"}) {
+  write("go.mod", "module late\n");
+  write("late_test.go", R"(package late
+    import ("sync/atomic"; "testing"; "time")
+    var done int32
+    func finish(sent chan int) {
+      time.Sleep(time.Millisecond)
+      sent <- 1
+      atomic.StoreInt32(&done, 1)
+    }
+    func check(t *testing.T) { if atomic.LoadInt32(&done) == 0 { t.Fatal("not done") } }
+    func TestSends(t *testing.T) { sent := make(chan int); go finish(sent); <-sent; check(t) }
+    func TestSleeps(t *testing.T) {
+      go finish(make(chan int, 1))
+      time.Sleep(3 * time.Millisecond)
+      check(t)
+    })");
+  REQUIRE(run("go test -vet=off -c -ldflags=-s") == 0);
+  const std::string arguments = "--seeds 400 --without preemption --fail-fast -- ./late.test ";
+  CHECK(sweep(arguments + "-test.run Sends") == 1);
+  CHECK(sums_up(".* if the goroutine `late.*` is held for .* at late_test.go:6"));
+  CHECK(sweep(arguments + "-test.run Sleeps") == 1);
+  CHECK(sums_up("fails if the goroutine `late.*` is held for .* at late_test.go:[45]"));
 }
 
 }  // namespace test_timing_test
