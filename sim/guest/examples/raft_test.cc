@@ -51,18 +51,23 @@ TEST_CASE("raft: the benchmark counts the same work in any number of jobs" * Nee
   CHECK(raft.run(benchmark + "--work 6e4 --baseline one.json") == 2);
 }
 
-TEST_CASE("raft: the benchmark times two builds, and ends a sweep whose time is spent" *
+TEST_CASE("raft: the benchmark times three builds, and ends a sweep whose time is spent" *
           Needs{"python3"}) {
   Raft raft;
   raft.write("finds", "#!/bin/sh\n[ $1 = sweep ] || exec ./raft $*\nexit 1\n");
   raft.write("misses", "#!/bin/sh\n[ $1 = sweep ] || exec ./raft $*\nwhile :; do :; done & wait\n");
-  const int code = raft.run("chmod +x finds misses && '" QUORATE_SOURCE_ROOT
-                            "/sim/swarms/benchmark' library finds reads_unconfirmed "
-                            "--beside misses --seconds 1 --starts 1 --out both.json");
+  const int code =
+      raft.run("chmod +x finds misses && '" QUORATE_SOURCE_ROOT
+               "/sim/swarms/benchmark' library finds reads_unconfirmed "
+               "--beside misses --beside finds --seconds 1 --starts 1 --out both.json");
   REQUIRE_MESSAGE(code == 0, raft.err);
   const nlohmann::json both = nlohmann::json::parse(raft.text_of("both.json"));
   CHECK(both.at("finds").at("reads_unconfirmed").at(0).is_number());
   CHECK(both.at("beside").at("reads_unconfirmed").dump() == "[null]");
+  const nlohmann::json& builds = both.at("builds");
+  CHECK(builds.at(1).at("cpu_ms") == 1000);
+  CHECK(builds.at(1).at("peak_bytes") > 0);
+  CHECK(builds.at(2).at("finds").at("reads_unconfirmed").at(0).is_number());
 }
 
 TEST_CASE("raft: 19 of 20 bugs are found, each with its known seed") {
