@@ -230,6 +230,17 @@ std::string place_of_fault(const Scenario& scenario, std::size_t index, FaultKin
          std::string(to_text(kind));
 }
 
+reports::ReplayResult outline_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                                 const RunResult& failed) {
+  Plan plan;
+  reports::ReplayResult result = summary_of(kind, scenario, seed, failed, plan);
+  result.violations = violations_of(kind, *failed.violated());
+  if (const std::string& detail = failed.violated()->detail; !detail.empty())
+    result.violations.front().sentence += ": " + detail;
+  set_commands(kind, scenario.file, seed, result);
+  return result;
+}
+
 std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario& scenario,
                                             std::uint64_t seed, const RunResult& failed) {
   Plan plan;

@@ -30,6 +30,11 @@ reports::ReplayResult replay(const NodeKind& kind, const Scenario& scenario, std
 std::optional<reports::ReplayResult> retell(const NodeKind& kind, const Scenario& scenario,
                                             std::uint64_t seed, const RunResult& failed);
 
+// Describes a failed run without repeating it. The result has its violations and commands, but
+// none of the events that led there.
+reports::ReplayResult outline_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
+                                 const RunResult& failed);
+
 // Sets the commands in `result` that repeat, explain and shrink a failing run.
 void set_commands(const NodeKind& kind, const std::string& file, std::uint64_t seed,
                   reports::ReplayResult& result);

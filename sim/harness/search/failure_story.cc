@@ -50,6 +50,13 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
   return story_of(kind, scenario, seed, *failed.violated(), history);
 }
 
+reports::ReplayResult outline_about(const NodeKind& kind, const Scenario& scenario,
+                                    std::uint64_t seed, const RunResult& failed) {
+  reports::ReplayResult outline = outline_of(kind, scenario, seed, failed);
+  for (reports::Violation& violation : outline.violations) use_project_paths(violation.finding);
+  return outline;
+}
+
 std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
                                                       const Scenario& scenario, std::uint64_t seed,
                                                       RunResult& failed, bool history) {

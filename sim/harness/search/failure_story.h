@@ -19,6 +19,10 @@ reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, s
 reports::ReplayResult story_of(const NodeKind& kind, const Scenario& scenario, std::uint64_t seed,
                                const RunResult& failed, bool history);
 
+// Takes the place of a story that is not worth a replay: see outline_of().
+reports::ReplayResult outline_about(const NodeKind& kind, const Scenario& scenario,
+                                    std::uint64_t seed, const RunResult& failed);
+
 // If a costly run has lost a value, and was made without RunOptions::finds_cause_of_loss, repeats
 // the run to set the cause in `failed`, and returns the story. Otherwise returns nothing.
 std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,

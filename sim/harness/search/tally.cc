@@ -264,16 +264,27 @@ const reports::ReplayResult& Tally::story(const RunId& run, const std::string& p
 }
 
 void Tally::tell_stories(reports::SweepResult& sum) {
-  for (const auto& [run, first] : firsts_)
-    if (auto& told = sum.scenarios[run.first].first; !told)
-      told = story(run, known_.place_of(*first.result.violated(), scenarios_[run.first]));
+  std::set<RunId> told_runs;
   for (std::size_t i = 0; i < sum.failures.size(); ++i) {
     reports::Failure& failure = sum.failures[i];
-    const reports::BrokenSeeds& broken = failure.broken.front();
-    if (gets_story(sum.failures, i))
-      failure.first = story({broken.scenario, broken.told_seed()}, failure.place);
-    else
+    if (!gets_story(sum.failures, i)) {
       failure.message.clear();  // it gets no file
+      continue;
+    }
+    const RunId run{failure.broken.front().scenario, failure.broken.front().told_seed()};
+    failure.first = story(run, failure.place);
+    told_runs.insert(run);
+  }
+  for (const auto& [run, first] : firsts_) {
+    std::optional<reports::ReplayResult>& told = sum.scenarios[run.first].first;
+    if (told) continue;
+    const Scenario& scenario = scenarios_[run.first];
+    const Violated& violated = *first.result.violated();
+    // A test's own output is the report of its failure, and only a replay gives that.
+    const bool is_worth_replay = kind_.shares_process() || history_ || told_runs.contains(run) ||
+                                 violated.check == reports::kTestCheck;
+    told = is_worth_replay ? story(run, known_.place_of(violated, scenario))
+                           : outline_about(kind_, scenario, run.second, first.result);
   }
 }
 

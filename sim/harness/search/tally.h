@@ -38,8 +38,9 @@ class Tally {
   // The first run of each scenario.
   const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
 
-  // Returns the result of the runs so far. To get their stories, replays the first failing run of
-  // each scenario and one run of each failure that gets_story() selects. The stories are cached.
+  // Returns the result of the runs so far. To get their stories, replays one run of each failure
+  // that gets_story() selects, and the first failing run of each scenario unless runs are costly.
+  // The stories are cached.
   reports::SweepResult sum();
 
  private:
