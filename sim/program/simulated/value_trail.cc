@@ -78,26 +78,29 @@ std::optional<std::uint64_t> ValueTrail::find(std::string_view bytes) const {
   return {};
 }
 
-std::optional<std::uint64_t> ValueTrail::find(const Contents& contents) const {
+std::optional<std::uint64_t> ValueTrail::find(const Contents& contents, PageSearch& search) const {
   std::string bytes;
-  for (const auto& [start, page] : contents.pages()) {
+  return search.find(contents, [&](std::uint64_t start) -> PageSearch::Outcome {
     bytes.resize(std::min<std::uint64_t>(kPage + 2 * SoughtText::kReach, contents.size() - start));
     contents.read(start, bytes);
-    if (const auto at = find(bytes); at && *at < kPage + SoughtText::kReach &&
-                                     (text_ || !is_torn(contents, start + *at, whole_value_)))
-      return start + *at;
-  }
-  return {};
+    const std::optional<std::uint64_t> at = find(bytes);
+    if (at && *at < kPage + SoughtText::kReach &&
+        (text_ || !is_torn(contents, start + *at, whole_value_)))
+      return {true, start + *at};
+    return {at.has_value()};
+  });
 }
 
-ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const {
+ValueTrail::File ValueTrail::state_of(Node& node, const FileSystem& disk, InodeId id) const {
   const Inode& inode = disk.at(id);
-  const std::optional<std::uint64_t> offset = inode.links > 0 ? find(inode.data) : std::nullopt;
+  if (inode.links == 0) return {};
+  auto& [of_data, of_durable_data] = node.searches[id];
+  const std::optional<std::uint64_t> offset = find(inode.data, of_data);
   if (!offset) return {};
   const auto covers = [&](const Inode::Change& change) {
     return change.offset < *offset + value_.size() && *offset < change.offset + change.bytes.size();
   };
-  const Held held = find(inode.durable_data)                      ? Held::synced
+  const Held held = find(inode.durable_data, of_durable_data)     ? Held::synced
                     : std::ranges::any_of(inode.unsynced, covers) ? Held::unsynced
                                                                   : Held::only_cached;
   return {{},
@@ -107,11 +110,12 @@ ValueTrail::File ValueTrail::state_of(const FileSystem& disk, InodeId id) const 
           with_relative_paths(disk.path_of(id), disk.project_folder)};
 }
 
-ValueTrail::File ValueTrail::state_at(const FileSystem& disk, const std::string& path) const {
+ValueTrail::File ValueTrail::state_at(Node& node, const FileSystem& disk,
+                                      const std::string& path) const {
   for (InodeId id = FileSystem::kRoot; id < disk.end(); ++id)
     if (disk.at(id).is_stored() && disk.at(id).links > 0 &&
         with_relative_paths(disk.path_of(id), disk.project_folder) == path)
-      return state_of(disk, id);
+      return state_of(node, disk, id);
   return {};
 }
 
@@ -166,7 +170,7 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor 
                    inode.unsynced.size(), inode.links);
     if (stamp == file.stamp && file.held == Held::no) continue;
     const File before =
-        std::exchange(file, inode.is_stored() ? state_of(machine.disk, id) : File());
+        std::exchange(file, inode.is_stored() ? state_of(node, machine.disk, id) : File());
     file.stamp = stamp;
     file.step = before.step;
     if (file.held != Held::no) node.holders.insert(id);
@@ -180,7 +184,7 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor 
       continue;
     }
     // A program may save its whole state in a new file, and rename that over the old one.
-    const File after = file.held == Held::no ? state_at(machine.disk, before.path) : file;
+    const File after = file.held == Held::no ? state_at(node, machine.disk, before.path) : file;
     if (file.held == Held::no && after.held == Held::synced) continue;
     if (!is_power_loss)  // the step tells of its failed sync
       std::erase_if(node.losses,

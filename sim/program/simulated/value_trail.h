@@ -15,6 +15,7 @@
 #include "sim/harness/run/sought_text.h"
 #include "sim/harness/workload/request.h"
 #include "sim/linux/kernel/kernel.h"
+#include "sim/program/simulated/page_search.h"
 #include "sim/program/system/system.h"
 
 namespace quorate::sim::program {
@@ -72,9 +73,13 @@ class ValueTrail {
     std::uint64_t nth = 0;  // its position among the losses of all nodes
     LossCause cause = LossCause::never_stored;
   };
+  struct Searches {
+    PageSearch of_data, of_durable_data;
+  };
   struct Node {
     std::optional<Gone> last_gone;  // the last time that any of the node's files lost the value
     std::map<InodeId, File> files;
+    std::map<InodeId, Searches> searches;
     std::vector<reports::Clue> steps;
     // The harm that power losses and failed syncs have done to any file.
     std::vector<std::pair<InodeId, reports::Clue>> losses;
@@ -84,12 +89,12 @@ class ValueTrail {
   // Returns the steps in the order of their times, and then what each node has in the end.
   std::vector<reports::Clue> clues() const;
   std::optional<std::uint64_t> find(std::string_view bytes) const;
-  std::optional<std::uint64_t> find(const Contents& contents) const;
+  std::optional<std::uint64_t> find(const Contents& contents, PageSearch& search) const;
   static std::string change_of(const File& before, const File& after, const std::string& action,
                                bool is_power_loss);
   static LossCause cause_of(const File& before, const FileSystem& disk, InodeId id, Actor actor);
-  File state_of(const FileSystem& disk, InodeId id) const;
-  File state_at(const FileSystem& disk, const std::string& path) const;
+  File state_of(Node& node, const FileSystem& disk, InodeId id) const;
+  File state_at(Node& node, const FileSystem& disk, const std::string& path) const;
 
   Roles roles_;
   std::string value_;
