@@ -62,33 +62,45 @@ std::size_t operand_length(std::uint8_t mod_rm, std::uint8_t sib) {
 
 }  // namespace
 
-std::size_t instruction_length(std::span<const std::uint8_t> code) {
-  constexpr std::size_t kLongest = 15;
+Instruction decode(std::span<const std::uint8_t> code) {
+  constexpr std::size_t kLongest = Instruction::kLongest;
   std::array<std::uint8_t, 2 * kLongest> bytes{};
   std::copy_n(code.begin(), std::min(code.size(), kLongest), bytes.begin());
+  Instruction parts;
   std::size_t at = 0;
-  bool is_short = false, is_wide = false, has_short_address = false;
+  bool is_short = false;
   for (; kFirstMap[bytes[at]] == 'p'; ++at) {
     is_short = is_short || bytes[at] == 0x66;
-    has_short_address = has_short_address || bytes[at] == 0x67;
-    is_wide = bytes[at] >> 3 == 0x48 >> 3;
+    parts.has_short_address = parts.has_short_address || bytes[at] == 0x67;
+    if (bytes[at] == Instruction::kFs || bytes[at] == Instruction::kGs) parts.segment = bytes[at];
+    parts.rex = bytes[at] >> 4 == 4 ? bytes[at] & 15 : 0;
   }
+  const bool is_wide = (parts.rex & 8) != 0;
   char shape = kFirstMap[bytes[at++]];
   if (shape == 'v') {
-    const std::uint8_t lead = bytes[at - 1];
-    const int map = lead == 0xc5 ? 1 : bytes[at] & 7;
+    const std::uint8_t lead = parts.vector_prefix = bytes[at - 1];
+    const int map = parts.map = lead == 0xc5 ? 1 : bytes[at] & 7;
+    if (lead != 0xc5) parts.rex = ~bytes[at] >> 5 & 3;
     at += lead == 0xc5 ? 1 : lead == 0xc4 ? 2 : 3;
     const char plain = kSecondMap[bytes[at++]];
     shape = map == 3 ? 'b' : map == 1 && (plain == 'b' || bytes[at - 1] == 0x77) ? plain : 'm';
-  } else if (shape == 'e' && (shape = kSecondMap[bytes[at++]]) == 'e') {
-    shape = bytes[at++ - 1] == 0x38 ? 'm' : 'b';
+  } else if (shape == 'e') {
+    parts.map = 1;
+    shape = kSecondMap[bytes[at++]];
+    if (shape == 'e') {
+      parts.map = bytes[at++ - 1] == 0x38 ? 2 : 3;
+      shape = parts.map == 2 ? 'm' : 'b';
+    }
   }
+  parts.opcode = bytes[at - 1];
   const std::size_t full = is_short && !is_wide ? 2 : 4;
   const bool is_test = (bytes[at] >> 3 & 7) < 2;
-  if (std::string_view("mbdtT").find(shape) != std::string_view::npos)
+  if (std::string_view("mbdtT").find(shape) != std::string_view::npos) {
+    parts.mod_rm_at = at;
     at += operand_length(bytes[at], bytes[at + 1]);
+  }
   switch (shape) {
-    case 'x': return 0;
+    case 'x': return {};
     case '1':
     case '2':
     case '3':
@@ -99,10 +111,15 @@ std::size_t instruction_length(std::span<const std::uint8_t> code) {
     case 't': at += is_test ? 1 : 0; break;
     case 'T': at += is_test ? full : 0; break;
     case 'q': at += is_wide ? 8 : full; break;
-    case 'a': at += has_short_address ? 4 : 8; break;
+    case 'a': at += parts.has_short_address ? 4 : 8; break;
     default: break;
   }
-  return at <= std::min(code.size(), kLongest) ? at : 0;
+  parts.length = at;
+  return at <= std::min(code.size(), kLongest) ? parts : Instruction();
+}
+
+[[gnu::flatten]] std::size_t instruction_length(std::span<const std::uint8_t> code) {
+  return decode(code).length;
 }
 
 std::vector<std::size_t> borders_in(std::string_view function) {

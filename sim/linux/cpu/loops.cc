@@ -24,10 +24,6 @@ bool comes_before(const GeneralRegisters& one, const GeneralRegisters& other) {
   return std::memcmp(&one, &other, sizeof one) < 0;
 }
 
-bool is_same(const GeneralRegisters& one, const GeneralRegisters& other) {
-  return std::memcmp(&one, &other, sizeof one) == 0;
-}
-
 class LoopWatch {
  public:
   LoopWatch(const RealMemory& memory, const Regions& regions, Registers& registers,
@@ -64,7 +60,7 @@ class LoopWatch {
     do {
       if (!run(kOneInstruction)) return false;
       states_.push_back(registers_);
-    } while (states_.size() < most && !is_same(registers_, wanted));
+    } while (states_.size() < most && registers_ != wanted);
     return true;
   }
 
@@ -72,12 +68,12 @@ class LoopWatch {
   bool look_for_cycle(std::size_t longest) {
     const GeneralRegisters first = registers_;
     if (!follow(first, longest)) return false;
-    if (!is_same(registers_, first)) return true;
+    if (registers_ != first) return true;
     const GeneralRegisters least = std::ranges::min(states_, comes_before);
-    if (!is_same(registers_, least) && !follow(least, longest)) return false;
+    if (registers_ != least && !follow(least, longest)) return false;
     const std::optional<std::uint64_t> before = digest_of_state();
     if (!follow(least, longest)) return false;
-    if (!before || !is_same(registers_, std::ranges::min(states_, comes_before)) ||
+    if (!before || registers_ != std::ranges::min(states_, comes_before) ||
         before != digest_of_state())
       return true;
     stop = {.kind = Stop::Kind::loops};

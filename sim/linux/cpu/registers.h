@@ -25,7 +25,16 @@ struct GeneralRegisters {
   std::uint64_t r8 = 0, r9 = 0, r10 = 0, r11 = 0, r12 = 0, r13 = 0, r14 = 0, r15 = 0;
   std::uint64_t rdi = 0, rsi = 0, rbp = 0, rbx = 0, rdx = 0, rax = 0, rcx = 0, rsp = 0;
   std::uint64_t rip = 0, flags = 0x202;
+
+  friend bool operator==(const GeneralRegisters&, const GeneralRegisters&) = default;
 };
+
+// By the numbers that instructions give them.
+inline constexpr std::array kRegisterByNumber = [] {
+  using R = GeneralRegisters;
+  return std::array{&R::rax, &R::rcx, &R::rdx, &R::rbx, &R::rsp, &R::rbp, &R::rsi, &R::rdi,
+                    &R::r8,  &R::r9,  &R::r10, &R::r11, &R::r12, &R::r13, &R::r14, &R::r15};
+}();
 
 // The x87, SSE, AVX and AVX-512 registers, in the format of XSAVE. Initially as after execve().
 struct alignas(64) VectorRegisters {

@@ -10,8 +10,10 @@
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/digest.h"
 #include "sim/linux/cpu/copied_code.h"
+#include "sim/linux/cpu/idle_pass.h"
 #include "sim/linux/cpu/low_memory.h"
 #include "sim/linux/cpu/memory_use.h"
+#include "sim/linux/cpu/processor.h"
 
 namespace quorate::sim::program {
 
@@ -200,6 +202,18 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
       !take_trap(registers.rip, stop))
     return run(registers, clock, most_bytes, loops);
   return stop;
+}
+
+std::optional<Stop> Space::follow(Registers& registers, ClockReadings& clock,
+                                  std::span<const Address> loops, IdlePass& pass) {
+  if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
+  loop_traps_.clear(memory_);
+  while (pass.add_instruction(*this, registers)) {
+    const Stop stop = memory_.run(registers, clock, kOneInstruction);
+    if (stop.kind != Stop::Kind::interrupted) return stop;
+    if (std::ranges::count(loops, registers.rip) > 0) return Stop{.kind = Stop::Kind::loops};
+  }
+  return {};
 }
 
 void Space::patch_call(const Registers& registers) {

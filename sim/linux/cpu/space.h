@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -18,6 +19,8 @@
 #include "sim/linux/cpu/saved_pages.h"
 
 namespace quorate::sim::program {
+
+class IdlePass;
 
 // Options that affect only the speed of a run, never its result.
 struct Mechanics {
@@ -54,6 +57,11 @@ class Space {
   // memory than `most_bytes` counts as spinning.
   Stop run(Registers& registers, ClockReadings& clock, std::uint64_t most_bytes,
            std::span<const Address> loops = {});
+  // Runs a thread one instruction at a time, and adds each to `pass`, until it makes a call or
+  // reaches one of `loops`. After a fault, call run(), which meets that fault again. Returns
+  // nothing if `pass` refuses an instruction.
+  std::optional<Stop> follow(Registers& registers, ClockReadings& clock,
+                             std::span<const Address> loops, IdlePass& pass);
 
   Window window() const { return window_; }
   ProcessFiles real_files() const { return memory_.files(); }

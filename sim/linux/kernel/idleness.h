@@ -45,15 +45,13 @@ class Idleness {
     return busy_us_ += us;
   }
   void has_read_clock(std::int64_t times, Time from) {
-    if (in_a_row_ == 0) since_ = from;
-    if (in_a_row_ == 0) pauses_ = 0;
+    if (in_a_row_ == 0) begin_row(from);
     in_a_row_ += times;
   }
   // Records the activity, and returns how long the thread may nap. A wait ends at most a sixteenth
   // later than it would have without the naps.
   Duration nap_after(Activity activity, Time now) {
-    if (in_a_row_ == 0) since_ = now;
-    if (in_a_row_ == 0) pauses_ = 0;
+    if (in_a_row_ == 0) begin_row(now);
     if (activity == Activity::pause) ++pauses_, activity = Activity::poll;
     in_a_row_ = activity == Activity::progress ? 0 : in_a_row_ + 1;
     if (activity == Activity::poll) polls_ = std::min(polls_ + 1, 2 * kFreePolls);
@@ -74,11 +72,29 @@ class Idleness {
                            : last == Activity::poll && std::min(in_a_row_, polls_) > kLongSpin;
     return spins ? hold : Duration();
   }
+  // Returns whether to check now that the thread's passes change nothing (scheduler/spins.h). The
+  // checks get ever rarer, and end after an hour, so that an endless wait still reaches a limit.
+  bool begins_check(Time now) {
+    constexpr Duration kLongestCheckedWait = milliseconds(3'600'000);
+    if (in_a_row_ == 0 || now < next_check_ || now - since_ > kLongestCheckedWait) return false;
+    next_check_ = now + microseconds((now - since_).us() / 4);
+    return true;
+  }
+  Time next_check() const { return next_check_; }
 
  private:
+  void begin_row(Time now) {
+    // Until then all passes are made, so that preemption can hold the thread within one.
+    constexpr Duration kFirstCheck = milliseconds(250);
+    since_ = now;
+    next_check_ = now + kFirstCheck;
+    pauses_ = 0;
+  }
+
   std::int64_t in_a_row_ = 0;
   Time since_;               // when the steps that `in_a_row_` counts began
   std::int64_t pauses_ = 0;  // how many of those steps were a PAUSE
+  Time next_check_;
   std::int64_t polls_ = 0;
   std::int64_t busy_us_ = 0;
   std::uint64_t busy_since_call_ = 0;

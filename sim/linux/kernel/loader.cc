@@ -270,6 +270,7 @@ void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Co
   process.memory = ++machine.numbers_given;
   process.credentials.renew();
   process.counting_loops.clear();
+  process.familiar_loops.clear();
   process.shared_loops_seen = 0;
   process.tries_addresses = false;
   process.relocations = 0;

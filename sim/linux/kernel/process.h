@@ -101,6 +101,8 @@ struct Thread {
   Duration skipped;         // the time spent in naps that the trace does not show yet
   Address loop = 0;         // the loop in which it has waited since its last call (cpu/loops.h)
   bool has_looped = false;  // it has been in a CountingLoop since its last call
+  bool has_spun = false;    // its last slice has ended in a loop, at a PAUSE or at sched_yield()
+  std::shared_ptr<const IdlePass> idle_pass;  // that slice, if it has changed nothing
   std::optional<std::string> name;  // nullopt: the name of its process
   int nice = 0;                     // this and `processors` are only kept for the program to read
   std::uint8_t processors = 0b11;
@@ -140,6 +142,15 @@ struct AioContext {
   };
 
   std::vector<Request> requests;
+};
+
+// A loop in which a thread has waited without a call (scheduler/spins.h).
+struct FamiliarLoop {
+  Address at = 0;
+  std::string file;
+  std::uint64_t offset = 0;
+  int credit = 0;  // what its breakpoint may cost before a thread spins there again
+  std::vector<Address> changing_words = {};  // they show that a pass has done work
 };
 
 struct Limit {
@@ -182,6 +193,7 @@ struct Process {
   // Disabled switch points, by the time at which they are enabled again.
   std::multimap<Time, Address> resting_points;
   std::vector<Address> counting_loops;
+  std::vector<FamiliarLoop> familiar_loops;
   std::size_t shared_loops_seen = 0;  // how many of Kernel::shared_loops it has looked at
   bool tries_addresses = false;       // an mmap() with MAP_FIXED_NOREPLACE has failed with EEXIST
   Address relocations = 0;          // the start of the RELRO segment of a non-PIE executable, or 0

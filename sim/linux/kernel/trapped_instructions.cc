@@ -96,15 +96,6 @@ Opcodes find_in_file(const InstalledFile& file) {
   return found;
 }
 
-// By the number that instructions give it.
-std::uint64_t& register_of(Registers& all, unsigned number) {
-  using R = GeneralRegisters;
-  constexpr std::array kInOrder{&R::rax, &R::rcx, &R::rdx, &R::rbx, &R::rsp, &R::rbp,
-                                &R::rsi, &R::rdi, &R::r8,  &R::r9,  &R::r10, &R::r11,
-                                &R::r12, &R::r13, &R::r14, &R::r15};
-  return all.*kInOrder[number];
-}
-
 }  // namespace
 
 std::string_view replaced_opcode(const Space& space, Address trap) {
@@ -155,7 +146,7 @@ bool emulate_instruction(Kernel& kernel, Machine& machine, Thread& thread, const
   if (opcode != kRandom) return !opcode.empty();
   registers.rip += prefixes + 1;
   const int rex = prefixes > 0 && code[prefixes - 1] >> 4 == 4 ? code[prefixes - 1] : 0;
-  std::uint64_t& to = register_of(registers, (code[prefixes + 2] & 7) | (rex & 1) << 3);
+  std::uint64_t& to = registers.*kRegisterByNumber[(code[prefixes + 2] & 7) | (rex & 1) << 3];
   if (code[0] == '\xf3') {
     to = 0;
     return true;

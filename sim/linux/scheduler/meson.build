@@ -1,5 +1,5 @@
 # sim/linux/scheduler: starts processes, and decides which thread runs next.
-scheduler_hot_sources = files('scheduler.cc')
+scheduler_hot_sources = files('scheduler.cc', 'spins.cc')
 scheduler_sources = files(
   'breakpoints.cc', 'computing.cc', 'holds.cc', 'import_view.cc', 'interpreter_lock.cc',
   'late_goroutine.cc', 'launcher.cc', 'long_hold.cc', 'lookups.cc', 'meanwhile.cc',

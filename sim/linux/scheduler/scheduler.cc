@@ -17,6 +17,7 @@
 #include "sim/linux/scheduler/interpreter_lock.h"
 #include "sim/linux/scheduler/meanwhile.h"
 #include "sim/linux/scheduler/runaways.h"
+#include "sim/linux/scheduler/spins.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim::program {
@@ -152,6 +153,7 @@ class Turn {
     for (Thread* const listed : machine_.all_threads()) {
       Thread& thread = *listed;
       if (thread.state == ThreadState::waits || thread.state == ThreadState::naps) {
+        if (thread.state == ThreadState::naps && thread.idle_pass) wake_unless_idle(thread);
         const Wait& wait = thread.wait;
         if (!(has_news && wait.wants_news) && wait.deadline > now_) {
           const bool can_wait = wait.is_sleep && dozes(thread) && kernel_.timing().may_skip_time();
@@ -236,8 +238,7 @@ class Turn {
     // Once a process has a second thread, it has mostly loaded its libraries.
     while (process.shared_loops_seen < kernel_.shared_loops.size() && thread.id != thread.pid)
       adopt_loop(process, kernel_.shared_loops[process.shared_loops_seen++]);
-    std::vector<Address> loops = process.counting_loops;
-    if (thread.loop != 0) loops.push_back(thread.loop);
+    SpinWatch spins(kernel_, machine_, process, thread);
     ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
     const std::int64_t first_ns = clock.next_ns;
     Holder holder(kernel_, machine_, machine_.preemption, process, thread);
@@ -254,8 +255,9 @@ class Turn {
     };
     const std::int64_t computed_us = process.cost->own_code_us;
     Stop stop;
-    do stop = run_within_limit(kernel_, machine_, process, thread.registers, clock, loops);
+    do stop = spins.run(clock);
     while (stop.kind == Stop::Kind::switch_point && !ends_at_point());
+    spins.finish(stop);
     if (process.cost->own_code_us != computed_us) [[unlikely]]
       charge_processor_time(kernel_, machine_, thread, process.cost->own_code_us - computed_us);
     if (const std::int64_t read = (clock.next_ns - first_ns) / ClockReadings::kStepNs; read > 0) {
@@ -280,7 +282,6 @@ class Turn {
   }
 
   void take_fault(Process& process, Thread& thread, const Stop& fault) {
-    const bool pauses = replaced_opcode(*process.space, thread.registers.rip) == kPause;
     if (!emulate_instruction(kernel_, machine_, thread, fault)) {
       // The JVM, for one, faults on purpose.
       const bool is_handled = process.actions[fault.signal].handler > kIgnored;
@@ -291,8 +292,10 @@ class Turn {
                                  ::strsignal(fault.signal),
                              is_handled ? Topic::routine : Topic::other);
       send_fault(kernel_, machine_, thread, {fault.signal, fault.code, 0, fault.address});
+    } else if (thread.has_spun && (!thread.pending.empty() || !process.pending.empty())) {
+      deliver_signals(kernel_, machine_, thread);
     }
-    nap(thread, spend_microsecond(thread, pauses ? Activity::pause : Activity::poll));
+    nap(thread, spend_microsecond(thread, thread.has_spun ? Activity::pause : Activity::poll));
   }
 
   void take_loop(Process& process, Thread& thread, const Stop& stop) {
@@ -385,11 +388,19 @@ class Turn {
 
   // `loses_nothing`: each pass of its loop is known to be like the one before.
   void nap(Thread& thread, Duration length, bool loses_nothing = false) {
-    if (length == Duration() || thread.state != ThreadState::runs ||
-        !(loses_nothing || kernel_.timing().may_skip_time()))
+    if (thread.state != ThreadState::runs) return;
+    if (thread.idle_pass)
+      thread.wait = {.deadline = std::max(now_, thread.idleness.next_check()), .began_at = now_};
+    else if (length > Duration() && (loses_nothing || kernel_.timing().may_skip_time()))
+      thread.wait = {.wants_news = true, .deadline = now_ + length, .began_at = now_};
+    else
       return;
     thread.state = ThreadState::naps;
-    thread.wait = {.wants_news = true, .deadline = now_ + length, .began_at = now_};
+  }
+
+  void wake_unless_idle(Thread& thread) const {
+    if (!is_still_idle(machine_.processes.at(thread.pid), thread))
+      thread.wait.deadline = std::min(thread.wait.deadline, now_);
   }
 
   void end_nap(Thread& thread) {
