@@ -258,9 +258,13 @@ long RealMemory::call(long number, Address at, std::uint64_t size, long c, long 
 }
 
 void RealMemory::move(Address from, std::uint64_t size, Address to) const {
-  need(call(SYS_mremap, from, size, static_cast<long>(size), MREMAP_MAYMOVE | MREMAP_FIXED,
-            static_cast<long>(to)),
-       "move");
+  const long result = call(SYS_mremap, from, size, static_cast<long>(size),
+                           MREMAP_MAYMOVE | MREMAP_FIXED, static_cast<long>(to));
+  if (result != -EFAULT || size == kPage) return need(result, "move");
+  // Before Linux 6.17, one call moves only the pages of one real mapping.
+  const std::uint64_t half = page_down(size / 2);
+  move(from, half, to);
+  move(from + half, size - half, to + half);
 }
 
 long RealMemory::map(Address at, std::uint64_t size, int protection, int flags,

@@ -40,7 +40,7 @@ class RealMemory {
   Stop run(Registers& registers, ClockReadings& clock, int ticks) const;  // see run_thread()
   // Makes a real system call on this memory: munmap, mprotect or madvise.
   long call(long number, Address at, std::uint64_t size, long c = 0, long d = 0, long e = 0) const;
-  // Moves pages with mremap(), replacing any at `to`. They must belong to one real mapping.
+  // Moves pages with mremap(), replacing any at `to`.
   void move(Address from, std::uint64_t size, Address to) const;
   // Like mmap(). `path` is empty for anonymous memory; /proc/self in it refers to the simulator.
   long map(Address at, std::uint64_t size, int protection, int flags, const std::string& path,

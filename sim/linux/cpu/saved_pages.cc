@@ -1,12 +1,14 @@
 #include "sim/linux/cpu/saved_pages.h"
 
 #include <sys/mman.h>
+#include <sys/syscall.h>
 
 #include <algorithm>
 #include <cstring>
 
-#include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/digest.h"
+#include "sim/linux/cpu/processor.h"
+#include "sim/linux/cpu/real_memory.h"
 
 namespace quorate::sim::program {
 
@@ -26,60 +28,79 @@ std::vector<PageRange> runs_to_save(ProcessFiles& files, PageRange real, bool is
   return runs;
 }
 
-// Writes only the pages that differ: after a fork, and in a new mapping, each write is a fault.
-void copy_pages(const char* from, PageRange to, bool finds_zeros) {
-  static constexpr std::array<char, kPage> kZeros{};
-  for (Address page = to.at; page < to.end; page += kPage, from += kPage)
-    if (std::memcmp(finds_zeros ? kZeros.data() : pointer_to(page), from, kPage) != 0)
-      std::memcpy(pointer_to(page), from, kPage);
+// `at` is relative to the start of the region, and within the extent.
+const char* page_in(const Extent& extent, std::uint64_t at) {
+  return extent.file ? extent.file->bytes() + extent.offset + (at - extent.at) : zero_page();
+}
+
+// Writes the page only if it differs: after a fork, and in a new mapping, each write is a fault.
+void copy_page(const char* from, Address to, bool finds_zeros) {
+  const char* const present = finds_zeros ? zero_page() : pointer_to(to);
+  if (present != from && std::memcmp(present, from, kPage) != 0)
+    std::memcpy(pointer_to(to), from, kPage);
 }
 
 }  // namespace
 
-SavedPages::SavedPages(const Regions& regions, const std::function<Address(Address)>& real)
-    : file_(::memfd_create("quorate-image", MFD_CLOEXEC)) {
+SavedPages::SavedPages(const Regions& regions, const std::function<Address(Address)>& real) {
   ProcessFiles files(0);
-  std::uint64_t size = kPage;
+  std::map<Address, std::vector<PageRange>> runs;
+  std::uint64_t size = 0;
   for (const auto& [at, region] : regions) {
     if (region.is_pristine || region.shared != 0) continue;
-    const Address begin = real(at), length = region.end - at;
-    std::vector<PageRange> runs = runs_to_save(files, {begin, begin + length}, region.path.empty());
-    if (!runs.empty()) parts_[at] = {std::exchange(size, size + length), std::move(runs)};
+    const Address begin = real(at);
+    runs[at] = runs_to_save(files, {begin, begin + (region.end - at)}, region.path.empty());
+    for (const PageRange& run : runs[at]) size += run.end - run.at;
   }
-  void* const all = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, file_.get(), 0);
-  if (all == MAP_FAILED ||  // NOLINT(performance-no-int-to-ptr)
-      ::ftruncate(file_.get(), static_cast<off_t>(size)) != 0)
-    throw CannotRun(std::string("this machine can't hold a program's image: ") +
-                    std::strerror(errno));
-  bytes_.reset(static_cast<char*>(all), [size](char* at) { ::munmap(at, size); });
-  for (const auto& [at, part] : parts_)
-    for (const PageRange& run : part.runs)
-      files.read(real(at) + run.at, {bytes_.get() + part.offset + run.at, run.end - run.at});
+  const auto file = std::make_shared<PageFile>(size);
+  std::string copy;
+  for (const auto& [at, own] : runs)
+    for (const PageRange& run : own) {
+      std::string_view pages(pointer_to(real(at) + run.at), run.end - run.at);
+      if ((regions.at(at).protection & PROT_READ) == 0) {
+        copy.resize(pages.size());
+        files.read(real(at) + run.at, copy);
+        pages = copy;
+      }
+      file->store(run.at, pages, extents_[at]);
+    }
 }
 
-std::span<const PageRange> SavedPages::runs_of(Address region) const {
-  const auto part = parts_.find(region);
-  return part == parts_.end() ? std::span<const PageRange>() : part->second.runs;
+std::span<const Extent> SavedPages::extents_of(Address region) const {
+  const auto found = extents_.find(region);
+  return found == extents_.end() ? std::span<const Extent>() : found->second;
 }
 
 std::uint64_t SavedPages::size_of(Address region) const {
   std::uint64_t size = 0;
-  for (const PageRange& run : runs_of(region)) size += run.end - run.at;
+  for (const Extent& extent : extents_of(region)) size += extent.end - extent.at;
   return size;
 }
 
 std::uint64_t SavedPages::digest_of(Address region) const {
   Digest digest;
-  for (const PageRange& run : runs_of(region)) {
-    digest.add(run.at);
-    digest.add(as_bytes(std::string_view(bytes_of(region) + run.at, run.end - run.at)));
-  }
+  for (const Extent& extent : extents_of(region))
+    for (std::uint64_t at = extent.at; at < extent.end; at += kPage) {
+      digest.add(at);
+      digest.add(as_bytes(std::string_view(page_in(extent, at), kPage)));
+    }
   return digest.value();
 }
 
+void SavedPages::lend(Address region, int protection) const {
+  for (const Extent& extent : extents_of(region))
+    if (extent.file)
+      need(real_call(SYS_mmap, static_cast<long>(region + extent.at),
+                     static_cast<long>(extent.end - extent.at), protection,
+                     MAP_PRIVATE | MAP_FIXED | MAP_NORESERVE, extent.file->descriptor(),
+                     static_cast<long>(extent.offset)),
+           "map");
+}
+
 void SavedPages::fill(Address region, Address real, bool is_anonymous) const {
-  for (const PageRange& run : runs_of(region))
-    copy_pages(bytes_of(region) + run.at, {real + run.at, real + run.end}, is_anonymous);
+  for (const Extent& extent : extents_of(region))
+    for (std::uint64_t at = extent.at; at < extent.end; at += kPage)
+      copy_page(page_in(extent, at), real + at, is_anonymous);
 }
 
 void SavedPages::refill(Address region, PageRange real) const {
@@ -87,9 +108,9 @@ void SavedPages::refill(Address region, PageRange real) const {
   const auto discard_up_to = [&](Address end) {
     if (done < end) ::madvise(pointer_to(done), end - done, MADV_DONTNEED);
   };
-  for (const PageRange& run : runs_of(region)) {
-    discard_up_to(real.at + run.at);
-    done = real.at + run.end;
+  for (const Extent& extent : extents_of(region)) {
+    discard_up_to(real.at + extent.at);
+    done = real.at + extent.end;
   }
   discard_up_to(real.end);
   fill(region, real.at, false);
@@ -97,8 +118,14 @@ void SavedPages::refill(Address region, PageRange real) const {
 
 // The pages stay private, since the next run will probably write them again.
 void SavedPages::put_back(Address region, PageRange real, ProcessFiles& files) const {
+  const std::span<const Extent> extents = extents_of(region);
+  auto extent = extents.begin();
   for (const PageRange& run : files.written(real))
-    copy_pages(bytes_of(region) + (run.at - real.at), run, false);
+    for (std::uint64_t at = run.at - real.at; at < run.end - real.at; at += kPage) {
+      while (extent != extents.end() && extent->end <= at) ++extent;
+      const bool is_saved = extent != extents.end() && extent->at <= at;
+      copy_page(is_saved ? page_in(*extent, at) : zero_page(), real.at + at, false);
+    }
 }
 
 }  // namespace quorate::sim::program

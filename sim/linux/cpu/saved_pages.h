@@ -1,12 +1,12 @@
 // The pages of an address space that differ from their files, or from zero, at one moment.
 //
-// They are kept in a sparse file. A region that is a private mapping of that file is *borrowed*:
+// They are kept in files (page_files.h). A region that maps those files privately is *borrowed*:
 // the real kernel then knows which of its pages were written, so only those have to be put back.
 #pragma once
 
 #include <functional>
-#include <memory>
 
+#include "sim/linux/cpu/page_files.h"
 #include "sim/linux/cpu/process_files.h"
 #include "sim/linux/cpu/region.h"
 
@@ -22,10 +22,9 @@ class SavedPages {
 
   std::uint64_t size_of(Address region) const;
   std::uint64_t digest_of(Address region) const;
-  // Return the file and the offset from which a saved region can be mapped.
-  std::string path() const { return "/proc/self/fd/" + std::to_string(file_.get()); }
-  std::uint64_t offset_of(Address region) const { return parts_.at(region).offset; }
 
+  // Maps the region's saved pages over a new anonymous mapping, which is at the region's address.
+  void lend(Address region, int protection) const;
   // Copies the region's saved pages into a new mapping.
   void fill(Address region, Address real, bool is_anonymous) const;
   // Copies the region's saved pages into a used mapping, and discards all its other pages.
@@ -34,17 +33,9 @@ class SavedPages {
   void put_back(Address region, PageRange real, ProcessFiles& files) const;
 
  private:
-  struct Part {
-    std::uint64_t offset = 0;
-    std::vector<PageRange> runs;  // the saved ranges, relative to the start of the region
-  };
+  std::span<const Extent> extents_of(Address region) const;
 
-  std::span<const PageRange> runs_of(Address region) const;
-  const char* bytes_of(Address region) const { return bytes_.get() + offset_of(region); }
-
-  Fd file_;
-  std::shared_ptr<char> bytes_;  // a mapping of the whole file
-  std::map<Address, Part> parts_;
+  std::map<Address, std::vector<Extent>> extents_;  // by region, each in order
 };
 
 }  // namespace quorate::sim::program

@@ -61,6 +61,14 @@ void renew_version(Address at, Region& region) {
 
 bool is_writable(const Region& region) { return (region.protection & PROT_WRITE) != 0; }
 
+// Whether a region may take much memory, although no image can take it over. A sweep uses about a
+// hundred windows, and each would keep the heap of its last process.
+bool is_dead_weight(Address at, const Region& region) {
+  constexpr std::uint64_t kLeastSize = 2 << 20;
+  return at >= kLowEnd && region.end - at >= kLeastSize && region.path.empty() &&
+         is_writable(region) && !region.is_borrowed && region.version < kByContents;
+}
+
 // Far regions are neither in low memory nor in a window. Several spaces can have theirs in this
 // process as long as they do not overlap, where a call costs a twentieth of one in a helper.
 std::set<unsigned> windows_with_far_regions;
@@ -137,6 +145,10 @@ Space::Space(const Space& other, RealMemory memory)
 Space::~Space() {
   if (!memory_.is_here()) return;
   loop_traps_.clear(memory_);
+  std::erase_if(regions_, [this](const auto& one) {
+    const auto& [at, region] = one;
+    return is_dead_weight(at, region) && memory_.call(SYS_munmap, at, region.end - at) == 0;
+  });
   leftover_in(window_).user = nullptr;
   leftover_in(window_).regions = std::move(regions_);
   leftover_in(window_).call_sites = std::move(call_sites_);
@@ -565,9 +577,10 @@ void Space::restore(const Image& image) {
 
 // Of one that is not mapped.
 void Space::restore_region(Address at, const Region& region, const SavedPages& saved) {
-  if (region.is_borrowed)
-    return map_really(at, {.end = region.end, .path = saved.path(), .offset = saved.offset_of(at)},
-                      region.protection);
+  if (region.is_borrowed) {
+    map_really(at, region, region.protection);
+    return saved.lend(at, region.protection);
+  }
   const int filling = saved.size_of(at) == 0 ? region.protection : PROT_READ | PROT_WRITE;
   map_really(at, region, filling);
   saved.fill(at, to_change(at), region.path.empty());

@@ -42,6 +42,22 @@ void Contents::write(std::uint64_t offset, std::string_view bytes) {
   }
 }
 
+void Contents::write_sharing(std::uint64_t offset, std::string_view bytes, const Contents& twin) {
+  while (!bytes.empty()) {
+    const std::string_view part = bytes.substr(0, kPage - offset % kPage);
+    const auto same = part.size() == kPage ? twin.pages_.find(offset) : twin.pages_.end();
+    if (same != twin.pages_.end() && part == std::string_view(same->second->data(), kPage) &&
+        part.find_first_not_of('\0') != part.npos) {
+      pages_[offset] = same->second;
+      size_ = std::max(size_, offset + kPage);
+    } else {
+      write(offset, part);
+    }
+    offset += part.size();
+    bytes.remove_prefix(part.size());
+  }
+}
+
 void Contents::resize(std::uint64_t size) {
   pages_.erase(pages_.lower_bound(size), pages_.end());
   if (Page* const last = size < size_ ? own_page(page_down(size), false) : nullptr)

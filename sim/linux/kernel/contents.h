@@ -24,6 +24,8 @@ class Contents {
   bool has_in_a_page(std::string_view bytes) const;
   // Makes the file longer if necessary.
   void write(std::uint64_t offset, std::string_view bytes);
+  // Like write(), but shares each whole page that `twin` has at the same offset.
+  void write_sharing(std::uint64_t offset, std::string_view bytes, const Contents& twin);
   void resize(std::uint64_t size);
 
  private:

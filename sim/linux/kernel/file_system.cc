@@ -212,6 +212,7 @@ void FileSystem::share(std::shared_ptr<SharedFiles> files, InodeId directory,
 void FileSystem::release(InodeId id) {
   if (is_shared(id)) return;  // another machine may have it open
   edit(id).extents = {};
+  edit(id).is_released = true;
   if (!is_strict && !at(id).mirror && !S_ISDIR(at(id).mode)) free_numbers_.insert(at(id).number);
 }
 
@@ -430,7 +431,8 @@ void FileSystem::settle(const Mark& up_to, bool fails) {
       for (std::uint64_t page = page_down(from); page < to; page += kPage)
         file.failed_pages.insert(page);
     } else {
-      durable.write(from, std::string_view(one->bytes).substr(from - one->offset, to - from));
+      const std::string_view bytes = one->bytes;
+      durable.write_sharing(from, bytes.substr(from - one->offset, to - from), file.data);
     }
     for (const auto& [first, size] : {std::pair{one->offset, from - one->offset}, {to, end - to}})
       if (size > 0)
@@ -542,6 +544,12 @@ void FileSystem::sync_all(Time now) {
   commit(changes_made_);
   for (InodeId id = kRoot; id < inodes_.size(); ++id) settle(mark(id, {}, now));
   drive_cache_.clear();
+}
+
+void FileSystem::drop_released_contents() {
+  for (InodeId id = kRoot; id < end(); ++id)
+    if (at(id).is_released && at(id).links == 0 && !at(id).mirror)
+      edit(id).data = edit(id).durable_data = {};
 }
 
 // ext4 writes a file out when it is closed after a truncation to nothing: auto_da_alloc again.

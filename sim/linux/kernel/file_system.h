@@ -76,6 +76,7 @@ struct Inode {
   bool has_failed_sync = false;          // since the last power loss
   std::int64_t changed_in_tick = -1;
   bool is_rewritten = false;  // truncated to nothing, and not closed since
+  bool is_released = false;   // see FileSystem::release()
   Extents extents;
   std::shared_ptr<Mirror> mirror;
   bool may_have_stores = false;  // a mapping of the mirror has been writable
@@ -237,6 +238,8 @@ class FileSystem {
   void show_disk(InodeId id, std::uint64_t offset, std::span<char> bytes) const;
   void drop_failed_pages(InodeId id, Scope scope);
   void sync_all(Time now);
+  // Frees the memory of released files. Requires that all is synced, so that none can come back.
+  void drop_released_contents();
   // Requires drop_mirrors(). Returns a sentence for each thing that is lost.
   std::vector<Loss> lose_power(const PowerLoss& loss, Time now);
 

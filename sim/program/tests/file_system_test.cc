@@ -21,6 +21,24 @@ using namespace quorate;
 using namespace quorate::sim::program;
 using namespace disk_fixture;
 
+TEST_CASE("file system: a synced page takes memory once, and a released file takes none") {
+  TestDisk disk;
+  const InodeId id = disk.create(S_IFREG);
+  disk.link(FileSystem::kRoot, "large", id, disk.now);
+  disk.write(id, 0, std::string(3 * kPage, 'a'), disk.now);
+  disk.sync_all(disk.now);
+  CHECK(disk.at(id).data.pages() == disk.at(id).durable_data.pages());
+  disk.write(id, kPage, "b", disk.now);
+  CHECK(disk.at(id).durable_data.pages().at(kPage)->front() == 'a');
+  disk.unlink(FileSystem::kRoot, "large", disk.now);
+  disk.sync_all(disk.now);
+  disk.drop_released_contents();
+  CHECK(disk.at(id).data.size() == 3 * kPage);  // it may still be open
+  disk.release(id);
+  disk.drop_released_contents();
+  CHECK(disk.at(id).data.pages().size() + disk.at(id).durable_data.pages().size() == 0);
+}
+
 // Two synced files: "f=ab g=x".
 struct TwoFiles : TestDisk {
   explicit TwoFiles(bool strictly = false) : TestDisk(strictly) {

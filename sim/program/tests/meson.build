@@ -13,7 +13,7 @@ end_to_end_tests += {'sim/program/tests': [
 # These test sim/linux, and are its suite. Most need a program, and so the fixtures of this folder.
 linux_tests = {'sim/program/tests': [
   'calls', 'conformance', 'ext4', 'file_system', 'installed_files', 'instruction_length',
-  'kernel_invariants', 'machines', 'memory_operand', 'network', 'spins']}
+  'kernel_invariants', 'machines', 'memory_operand', 'network', 'page_files', 'spins']}
 slow_tests += {'sim/program/tests': [
   'applications', 'bench', 'bug_reports', 'catch_ups', 'clients', 'conformance', 'crashes', 'disks',
   'drills', 'elsewhere', 'examples', 'generated_systems', 'hangs', 'holds', 'image_archives',
