@@ -146,7 +146,8 @@ void add_jobs_option(Command& command, int& to) {
 }
 
 int jobs_for(const sim::NodeKind& kind, int given) {
-  constexpr std::int64_t kBytesPerCostlyJob = 1 << 30;  // three JVMs take about this much
+  // Three JVMs take about this much. A container with 2 GiB has room for two, beside quorate.
+  constexpr std::int64_t kBytesPerCostlyJob = 950 << 20;
   if (given > 0) return given;
   if (kind.shares_process()) return default_jobs();
   return static_cast<int>(

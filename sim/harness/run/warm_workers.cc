@@ -19,6 +19,7 @@
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/kept_memory.h"
 #include "sim/support/workers/supervisor.h"
+#include "sim/support/workers/usable_processors.h"
 #include "sim/support/workers/wall_clock.h"
 #include "sim/support/workers/worker.h"
 
@@ -70,7 +71,8 @@ bool transfer_all(Transfer transfer, int socket, char* bytes, std::size_t size) 
 }
 
 // The life of a worker.
-void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<bool>& is_abandoned) {
+void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<bool>& is_abandoned,
+           const std::atomic<std::int64_t>& bytes_per_worker) {
   keep_freed_memory();
   std::signal(SIGINT, SIG_IGN);  // the parent decides what becomes of the run
   Brancher brancher(kind);
@@ -78,6 +80,7 @@ void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<boo
   std::string bytes(sizeof(std::size_t), '\0');
   const auto run = [&](std::uint64_t) {
     auto order = unpacked<WarmOrder>(bytes);
+    memory_share() = bytes_per_worker;
     if (known.size() > kMostScenarios) known.clear();
     const auto [entry, is_new] = known.try_emplace({order.file, order.scenario});
     if (is_new) entry->second = read_scenario(kind.format(), order.scenario, order.file);
@@ -118,11 +121,13 @@ struct WarmWorkers::Slot {
   std::unique_ptr<Worker> worker;  // null: none is alive
   Fd orders;
   SharedMemory<std::atomic<bool>> is_abandoned;
+  SharedMemory<std::atomic<std::int64_t>> memory_share;
   bool is_busy = false;
   std::weak_ptr<Task> task;  // expired: nobody waits for its result
 };
 
-WarmWorkers::WarmWorkers(const NodeKind& kind) : kind_(kind) {}
+WarmWorkers::WarmWorkers(const NodeKind& kind)
+    : kind_(kind), usable_bytes_(std::min(usable_memory(), memory_share())) {}
 WarmWorkers::~WarmWorkers() = default;
 
 int WarmWorkers::run(std::size_t count, const std::function<RunOrder(std::size_t)>& order,
@@ -215,7 +220,10 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
 // A worker that is warm already, if one is idle. Null: all are busy.
 WarmWorkers::Slot* WarmWorkers::free_slot(std::uint32_t avoided) {
   constexpr std::int64_t kCostlyWarmUpUs = 1'000'000;  // is not repeated just for a second run
-  if (most_slots_ == 1 && longest_warm_up_us_ > kCostlyWarmUpUs) avoided = 0;
+  constexpr std::int64_t kBytesForTwoWorkers = 1500 << 20;
+  if (most_slots_ == 1 &&
+      (longest_warm_up_us_ > kCostlyWarmUpUs || usable_bytes_ < kBytesForTwoWorkers))
+    avoided = 0;
   Slot* cold = nullptr;
   for (const auto& slot : slots_) {
     if (slot->is_busy || slot->number == avoided) continue;
@@ -244,7 +252,9 @@ void WarmWorkers::start(Slot& slot) {
     waiting->order.options.on_event(event);
   };
   slot.worker = std::make_unique<Worker>(settings);
-  slot.worker->start([&](Worker& self) { serve(self, theirs.get(), kind_, *slot.is_abandoned); });
+  slot.worker->start([&](Worker& self) {
+    serve(self, theirs.get(), kind_, *slot.is_abandoned, *slot.memory_share);
+  });
 }
 
 void WarmWorkers::send(Slot& slot) {
@@ -253,6 +263,7 @@ void WarmWorkers::send(Slot& slot) {
   ++task->attempts;
   slot.is_busy = true;
   *slot.is_abandoned = false;
+  *slot.memory_share = usable_bytes_ / static_cast<std::int64_t>(most_slots_);
   std::string bytes = packed(packed(task->order));  // with its size before it
   // If the worker has died, wait() learns of it.
   transfer_all(::send, slot.orders.get(), bytes.data(), bytes.size());

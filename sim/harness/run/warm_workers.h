@@ -1,7 +1,8 @@
 // A pool of worker processes that live as long as their NodeKind, and receive runs as messages.
 //
 // They are for nodes that are separate programs, whose set-up takes seconds. Each worker does the
-// set-up once, for all runs of a command. A worker that dies is replaced.
+// set-up once, for all runs of a command. A worker that dies is replaced. The workers get equal
+// parts of the usable memory as their memory_share().
 #pragma once
 
 #include <cstddef>
@@ -53,6 +54,7 @@ class WarmWorkers {
   void receive(Slot& slot, std::optional<JobResult> job);
 
   const NodeKind& kind_;
+  const std::int64_t usable_bytes_;  // for all workers together
   std::vector<std::unique_ptr<Slot>> slots_;
   std::size_t most_slots_ = 1;
   std::vector<std::shared_ptr<Task>> expected_;

@@ -41,6 +41,13 @@ std::uint64_t bytes_of_spaces(const std::string& folder, const std::vector<const
 
 }  // namespace
 
+std::uint64_t MemoryUse::proportional_bytes(const std::string& folder) {
+  std::ifstream sums(folder + "/smaps_rollup");
+  for (std::string word; sums >> word;)
+    if (std::uint64_t kib = 0; word == "Pss:" && sums >> kib) return kib * 1024;
+  return 0;
+}
+
 bool MemoryUse::exceeds(std::span<const Space* const> spaces, std::uint64_t bytes) {
   constexpr std::int64_t kPauseMs = 50, kPausePerWork = 10;
   const std::int64_t began_ms = now_ms();

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <ctime>
 #include <span>
+#include <string>
 
 namespace quorate::sim::program {
 
@@ -17,6 +18,8 @@ class MemoryUse {
   // Returns whether `spaces` together use more than `bytes`. A shared page is divided equally among
   // the processes that share it.
   static bool exceeds(std::span<const Space* const> spaces, std::uint64_t bytes);
+  // Returns what the process with that folder in /proc uses, with shared pages divided in that way.
+  static std::uint64_t proportional_bytes(const std::string& folder);
 
  private:
   static std::int64_t now_ms() {

@@ -1,6 +1,28 @@
 #include "sim/linux/scheduler/snapshot.h"
 
+#include "sim/linux/cpu/memory_use.h"
+
 namespace quorate::sim::program {
+
+namespace {
+
+Snapshot::Size size_of_snapshot(const Kernel& kernel,
+                                const std::map<std::pair<Party, int>, Image>& images) {
+  Snapshot::Size size;
+  for (const auto& [whose, image] : images) {
+    const std::uint64_t parked =
+        image.parked.is_here() ? 0 : MemoryUse::proportional_bytes(image.parked.files().folder());
+    size.beside_page_files += parked;
+    size.of_processes += parked;
+    for (const auto& [at, region] : image.regions) size.of_processes += image.saved.size_of(at);
+  }
+  for (const auto& [party, machine] : kernel.machines)
+    for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id)
+      size.beside_page_files += machine.disk.at(id).data.pages().size() * kPage;
+  return size;
+}
+
+}  // namespace
 
 bool Snapshot::is_possible(const Kernel& kernel) {
   for (const auto& [party, machine] : kernel.machines)
@@ -16,6 +38,7 @@ Snapshot Snapshot::of(const Kernel& kernel) {
     for (auto& [pid, process] : machine.processes)
       if (process.space)
         snapshot.images_[{party, pid}] = std::exchange(process.space, {})->image(true);
+  snapshot.size_ = size_of_snapshot(kernel, snapshot.images_);
   return snapshot;
 }
 

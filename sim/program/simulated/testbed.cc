@@ -239,15 +239,16 @@ Testbed::Testbed(const System& of, Launcher& launcher, Mechanics mechanics, bool
 }
 
 std::uint64_t Testbed::prepare() {
-  if (!warm_) begin_run();
+  if (!is_prepared_) begin_run();
   return work_;
 }
 
 Kernel Testbed::begin_run() {
   shared_files_ = std::make_shared<FileSystem::SharedFiles>();
-  if (warm_) return warm_->restore();
+  if (const Snapshot* const warm = warm_.use()) return warm->restore();
   Kernel kernel = make_warm_kernel();
-  warm_ = Snapshot::of(kernel);
+  warm_.keep(Snapshot::of(kernel));
+  is_prepared_ = true;
   return kernel;
 }
 
@@ -316,7 +317,10 @@ void Testbed::set_up(Kernel& kernel) {
     first.start_roles();
     first.warm_up([&first] { return first.write_data(); });
   }
-  for (auto& [party, machine] : kernel.machines) machine.disk.sync_all(kernel.now());
+  for (auto& [party, machine] : kernel.machines) {
+    machine.disk.sync_all(kernel.now());
+    machine.disk.drop_released_contents();
+  }
   warm_up_ = first.reported();
   gaps_ = first.gaps();
   early_lines_ = first.take_lines();

@@ -7,9 +7,9 @@
 #include <optional>
 
 #include "sim/linux/scheduler/launcher.h"
-#include "sim/linux/scheduler/snapshot.h"
 #include "sim/program/machines/machines.h"
 #include "sim/program/simulated/gaps.h"
+#include "sim/program/simulated/kept_snapshot.h"
 
 namespace quorate::sim::program {
 
@@ -40,7 +40,8 @@ class Testbed {
   void check_room_for_run();
 
   // Returns the kernel at time 0, which still needs Kernel::attach(). Its nodes run if the system
-  // starts early. Requires that the previous run's kernel is gone.
+  // starts early. Repeats the warm-up if its snapshot was dropped, which gives the same kernel.
+  // Requires that the previous run's kernel is gone.
   Kernel begin_run();
   // These three describe the time before 0. They require a call of begin_run().
   const WarmUp& warm_up() const { return warm_up_; }
@@ -78,7 +79,8 @@ class Testbed {
   std::map<Party, InodeId> first_new_files_;
   std::shared_ptr<FileSystem::SharedFiles> shared_files_;  // the present run's {shared}
   Launcher& launcher_;
-  std::optional<Snapshot> warm_;
+  bool is_prepared_ = false;
+  KeptSnapshot warm_;
   WarmUp warm_up_;
   Gaps gaps_;
   std::vector<EarlyLine> early_lines_;

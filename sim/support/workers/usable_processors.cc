@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <climits>
 #include <fstream>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,27 @@ long quota_of_group(const std::filesystem::path& folder) {
     std::ifstream(folder / "cpu.cfs_period_us") >> period_us;
   }
   return quota_us > 0 && period_us > 0 ? (quota_us - 1) / period_us + 1 : LONG_MAX;
+}
+
+std::optional<std::int64_t> number_after(const std::string& name,
+                                         const std::filesystem::path& path) {
+  std::ifstream file(path);
+  for (std::string word; file >> word;)
+    if (std::int64_t number = 0; word == name && file >> number) return number;
+  return {};
+}
+
+// In either version. The first also tells the limit of the groups that a container can't see.
+// Cached files do not count as used, since the kernel can drop them.
+std::int64_t room_in_group(const std::filesystem::path& folder) {
+  const std::filesystem::path sums = folder / "memory.stat";
+  std::int64_t room = number_after("hierarchical_memory_limit", sums).value_or(INT64_MAX);
+  for (const char* const name : {"memory.max", "memory.high", "memory.limit_in_bytes"})
+    if (std::int64_t limit = 0; std::ifstream(folder / name) >> limit) room = std::min(room, limit);
+  const std::optional<std::int64_t> anonymous = number_after("anon", sums);
+  room -= anonymous ? *anonymous : number_after("total_rss", sums).value_or(0);
+  room -= number_after(anonymous ? "shmem" : "total_shmem", sums).value_or(0);
+  return std::max<std::int64_t>(room, 0);
 }
 
 // Returns those of this process's control groups, and of the groups above them.
@@ -53,15 +75,16 @@ int usable_processors(const std::filesystem::path& root) {
 }
 
 std::int64_t usable_memory(const std::filesystem::path& root) {
-  std::int64_t least = INT64_MAX;
-  std::ifstream machine(root / "proc/meminfo");
-  for (std::string word; machine >> word;)
-    if (std::int64_t kib = 0; word == "MemAvailable:" && machine >> kib) least = kib * 1024;
+  const std::optional<std::int64_t> kib = number_after("MemAvailable:", root / "proc/meminfo");
+  std::int64_t least = kib ? *kib * 1024 : INT64_MAX;
   for (const std::filesystem::path& folder : folders_of_groups(root))
-    for (const char* const name : {"memory.max", "memory.limit_in_bytes"})
-      if (std::int64_t limit = 0; std::ifstream(folder / name) >> limit)
-        least = std::min(least, limit);
+    least = std::min(least, room_in_group(folder));
   return least;
+}
+
+std::int64_t& memory_share() {
+  static std::int64_t bytes = INT64_MAX;
+  return bytes;
 }
 
 }  // namespace quorate::sim

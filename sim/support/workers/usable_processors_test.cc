@@ -40,6 +40,18 @@ TEST_CASE("memory: the least of what is available and of the groups' limits coun
   CHECK(memory_with("3:memory:/docker/1\n", "memory/memory.limit_in_bytes", "2048\n") == 2048);
 }
 
+TEST_CASE("memory: what a group already uses is not available, except for its cached files") {
+  CHECK(measured(usable_memory, "0::/a\n",
+                 {{"a/memory.max", "9000\n"},
+                  {"a/memory.high", "8000\n"},
+                  {"a/memory.stat", "anon 1000\nfile 5000\nshmem 200\n"}}) == 6800);
+  CHECK(measured(usable_memory, "3:memory:/docker/1\n",
+                 {{"memory/memory.limit_in_bytes", "9223372036854771712\n"},
+                  {"memory/memory.stat",
+                   "shmem 1\nhierarchical_memory_limit 8000\ntotal_cache 5000\n"
+                   "total_rss 1000\ntotal_shmem 200\n"}}) == 6800);
+}
+
 TEST_CASE("processors: the least quota of a group and of those above it counts") {
   const int all = processors_with("", {});
   CHECK(all >= 1);
