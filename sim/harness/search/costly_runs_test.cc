@@ -86,7 +86,7 @@ TEST_CASE("costly runs: only the first run of a group is repeated for its story"
     kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };
     const reports::SweepResult result =
         sweep(kind, std::vector(scenarios, kind.two_crashes),
-              {.plan = {.last_seed = 0}, .keep_going = true, .progress = {}});
+              {.plan = {.last_seed = 0}, .jobs = {1}, .keep_going = true, .progress = {}});
     REQUIRE(result.failures.size() == 1);
     CHECK(result.failures[0].first.value().short_story);
     const reports::ReplayResult last = result.scenarios.back().first.value();

@@ -50,7 +50,7 @@ TEST_CASE("kept snapshots: a run is the same after its warm-up was dropped") {
                                           "s");
     ProgramKind kind("quorate");
     kind.load(read_system(json, "s", programs.path()), {});
-    Scenario scenario = kind.calm();
+    Scenario scenario = read_scenario(kind.format(), R"({"about": "No faults."})", "s");
     std::vector<std::uint64_t> digests;
     for (const std::int64_t warm_up : {0, 1, 4, 0, 2, 4, 1}) {
       scenario.cluster.warm_up = warm_up;
