@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "reports/page/diagram_layout.h"
+#include "reports/page/steps.h"
 
 namespace diagram_test {
 
@@ -94,6 +95,21 @@ TEST_CASE("diagram: users' text can't break the picture") {
   diagram.items = {{.lines = {{"<script>"}}}};
   CHECK(svg_of(diagram).find("a&lt;b&gt;&amp;&quot;c&quot;.json?") != std::string::npos);
   CHECK(svg_of(diagram).find("<script>") == std::string::npos);
+}
+
+TEST_CASE("diagram: a reply in pieces is shown by the first, but two replies by the later one") {
+  const auto reply_with = [](std::uint64_t turn_of_second_send) {
+    Page page;
+    page.events = {{.type = "request", .lane = 1, .step = 1, .request = 1},
+                   {.type = "send", .lane = 0, .peer = 1, .step = 2},
+                   {.type = "send", .lane = 0, .peer = 1, .step = turn_of_second_send},
+                   {.type = "receive", .lane = 1, .cause = 2, .step = 4},
+                   {.type = "receive", .lane = 1, .cause = 3, .step = 5},
+                   {.type = "answer", .lane = 1, .step = 5, .request = 1}};
+    return RunSteps(page).link_of(6);
+  };
+  CHECK(reply_with(2) == 2);
+  CHECK(reply_with(3) == 3);
 }
 
 TEST_CASE("diagram: an empty one is still a picture") {

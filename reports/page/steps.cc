@@ -38,6 +38,12 @@ void RunSteps::join(std::uint64_t number, std::uint64_t other) {
   entry(number) = {step_of(other), 0, false};
 }
 
+// Returns whether the messages of two arrivals have left one party in one turn.
+bool RunSteps::were_sent_together(std::uint64_t arrival, std::uint64_t other) const {
+  const Page::Event &send = event(step_of(arrival)), &other_send = event(step_of(other));
+  return send.type == "send" && send.lane == other_send.lane && send.step == other_send.step;
+}
+
 void RunSteps::link_messages() {
   for (std::uint64_t n = first(); n < end(); ++n) {
     const Page::Event& one = event(n);
@@ -50,7 +56,8 @@ void RunSteps::link_messages() {
 }
 
 // A try is shown by the first message that its client sends after it. The reply is the last message
-// before the answer, but pipelined requests are answered in the order of the replies.
+// before the answer, but pipelined requests are answered in the order of the replies. If a reply
+// arrives in pieces, the first one is its arrow, since that has the status.
 void RunSteps::link_requests() {
   struct Client {
     std::vector<std::uint64_t> unsent;
@@ -74,6 +81,9 @@ void RunSteps::link_requests() {
         return event(tried).request == request;
       });
     } else if (one.type == "receive") {
+      if (client.open.size() == 1 && !client.replies.empty() &&
+          were_sent_together(client.replies.back(), n))
+        continue;
       if (!client.replies.empty() && event(client.replies.back()).step != one.step)
         client.replies.clear();
       client.replies.push_back(n);

@@ -46,6 +46,7 @@ class RunSteps {
   const Entry& entry(std::uint64_t number) const { return entries_[number - first()]; }
   Entry& entry(std::uint64_t number) { return entries_[number - first()]; }
   void join(std::uint64_t number, std::uint64_t other);
+  bool were_sent_together(std::uint64_t arrival, std::uint64_t other) const;
   void link_messages();
   void link_requests();
   void link_turn(std::uint64_t from, std::uint64_t to);
