@@ -354,6 +354,15 @@ bool Storyteller::may_matter(const DistinctLines::Line& line) const {
   return !is_banner || (faults_.empty() && (event.is_alarming || is_crash_));
 }
 
+// A repeated line is shown where its series began. But if it was last printed with the wrong reply,
+// as in a log of requests, it belongs there.
+const RunEvent& Storyteller::shown_occurrence(const DistinctLines::Line& line) const {
+  const RunEvent *const last = recent(line.last), *const reply = recent(wrong_reply_);
+  const bool is_of_reply = last != nullptr && reply != nullptr && last->party == reply->party &&
+                           last->step == reply->step;
+  return is_of_reply && last->is_logged ? *last : line.event;
+}
+
 // Returns the wanted lines: first those of the named nodes, and each from one node only.
 template <class Predicate>
 Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
@@ -365,7 +374,8 @@ Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
   for (const DistinctLines::Line* const line : lines)
     if (is_wanted(*line) && may_matter(*line) &&
         told.insert(lines_.shape_of(line->event.words())).second)
-      rows.push_back({line->event, line->event.is_logged || is_stall_ ? line->count_text() : ""});
+      rows.push_back(
+          {shown_occurrence(*line), line->event.is_logged || is_stall_ ? line->count_text() : ""});
   return rows;
 }
 
