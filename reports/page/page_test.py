@@ -247,6 +247,14 @@ class Rest(PageTest):
         box = self.browser.box(f'[data-lane="{self.browser.texts("[data-lane]").index(name)}"]')
         return box["y"] + box["height"] / 2
 
+    def test_a_phone_has_the_verdict_in_one_line_and_all_lanes_in_view(self) -> None:
+        self.addCleanup(self.browser.resize, 1400, 900)
+        self.browser.resize(390, 844)
+        self.show("replay", "deposed_leader_that_reads", "--mistake=reads_unconfirmed")
+        self.assertEqual(self.browser.value("byId('verdict').getClientRects().length"), 1)
+        self.assertLessEqual(self.browser.box("#story-diagram svg")["right"], 390)
+        self.assertGreater(self.browser.box("#story")["height"], 0)
+
     def test_the_lesson_has_six_labelled_arrows_for_each_write(self) -> None:
         self.show("replay", "five_records", "--picture", "five.svg")
         browser = self.browser
