@@ -199,7 +199,7 @@ int init_from_nodes(const GivenNodes& nodes, const std::string& file,
   if (!draft.save()) return kNotWritten;
   if (!values.secret.empty())
     draft.say(
-        "Each command will read .env anew. Reports hide its secrets, but a pack has the whole "
+        "Each command will read .env again. Reports hide its secrets, but a pack has the whole "
         "file.");
   std::exception_ptr problem;
   for (const bool is_in_order : nodes.orders) {

@@ -48,7 +48,7 @@ std::vector<std::string> SecretValues::notices() const {
   };
   std::vector<std::string> all;
   if (!followed.empty())
-    all.push_back("Each command will read these from .env anew: " + names_of(followed) +
+    all.push_back("Each command will read these from .env again: " + names_of(followed) +
                   ". After you add a variable, run init again. Reports hide the secrets of .env, "
                   "but a pack has the whole file.");
   if (!secret.empty())

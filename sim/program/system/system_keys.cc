@@ -82,7 +82,7 @@ Fields<System> keys_of_nodes() {
                  kOfNode}),
       described(
           "env_file", a_text(),
-          "A file such as `.env`, which each command of quorate reads anew. Its variables are "
+          "A file such as `.env`, which each command of quorate reads again. Its variables are "
           "defaults for `env`. Results omit its [secrets](images.md#secrets)."),
       described("choose", map_of(list(of_kind(ShapeKind::any), 0, kUnlimited)),
                 "[Settings that the seeds draw](#settings-that-vary): for each name a list of "
