@@ -21,6 +21,9 @@ void add_check(Program& program);
 void add_demo(Program& program);
 void add_init(Program& program);
 void add_manual(Program& program);
+
+// Returns two lines that say where the manual is, without a final line feed.
+std::string place_of_manual();
 void add_node(Program& program);
 void add_run(Program& program);
 void add_stress(Program& program);

@@ -121,6 +121,23 @@ TEST_CASE(
   CHECK(shell.err == "quorate: there is no option \"--zzz\"\nSee '" QUORATE_BINARY " --help'.\n");
 }
 
+TEST_CASE("commands: several scenarios for one run get a short error that points to sweep") {
+  Scenarios shell;
+  for (const std::string more : {"six.json", "six.json misspelt.json truncated.json"}) {
+    CHECK(shell.run("$Q replay five.json " + more) == 2);
+    CHECK(shell.err.find("use `sweep`") != std::string::npos);
+    CHECK(shell.err.find("truncated.json") == std::string::npos);
+  }
+}
+
+TEST_CASE("commands: the help and `manual` say where the manual is") {
+  Shell shell;
+  for (const std::string arguments : {"--help", "manual"}) {
+    CHECK(shell.run("$Q " + arguments) == 0);
+    CHECK(shell.out.find("sim/docs/README.md") != std::string::npos);
+  }
+}
+
 TEST_CASE("commands: something is violated, and the exit code is 1") {
   Scenarios shell;
   CHECK(shell.run("$Q replay six.json") == 1);

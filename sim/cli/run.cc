@@ -81,7 +81,9 @@ int run(int argc, char** argv) {
           "and checks what their clients are told. Each failure has a seed that replays it.\n"
           "\n"
           "The same harness is a C++ library for testing replication code: see library.md\n"
-          "in the manual. Without a system file, commands test a built-in key-value store.",
+          "in the manual. Without a system file, commands test a built-in key-value store.\n"
+          "\n" +
+          place_of_manual(),
       .examples = {"replay five_records --trace", "sweep general_swarm", "test -- ./raft.test",
                    "init -- ./server {id} {addresses}", "sweep system.json"}};
   program.group("Main commands");

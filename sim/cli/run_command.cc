@@ -14,10 +14,12 @@
 #include "core/base/config/config.h"
 #include "reports/text/differences_text.h"
 #include "sim/cli/commands.h"
+#include "sim/cli/file_type.h"
 #include "sim/cli/test_runs.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/linux/interface/system_command.h"
 #include "sim/suite/lone_command.h"
+#include "sim/support/text/shell_command.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 #if QUORATE_RUNS_PROGRAMS
@@ -74,9 +76,22 @@ int run_lone(const RunRequest& given) {
   return 128 + signal;
 }
 
+// "Run" is what many would call the replay of a scenario.
+void check_is_not_json(const std::string& word) {
+  std::error_code none;
+  if (!word.ends_with(".json") || !std::filesystem::is_regular_file(word, none)) return;
+  const FileType type = type_of_file(word);
+  if (type == FileType::executable) return;
+  const char* const command = type == FileType::system ? "sweep" : "replay";
+  throw BadInput("run: " + reports::printable(word) +
+                 " is not a program. To run what it describes:\n  " +
+                 shown_command(reports::ShellCommand{{"quorate", command, word}}));
+}
+
 int run_lone_or_test(const RunRequest& request) {
   const TestCommand& subject = request.subject;
   if (subject.words.empty()) throw BadInput("run: a command must follow --");
+  check_is_not_json(subject.words.front());
   if (subject.chosen.empty()) return run_lone(request);
   RunArguments run;
   run.file = subject.chosen;

@@ -6,6 +6,7 @@
 #include "sim/cli/file_type.h"
 #include "sim/cli/packing.h"
 #include "sim/cli/system_subject.h"
+#include "sim/harness/commands/commands.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/store/store_kind.h"
 #include "sim/support/text/shell_command.h"
@@ -81,7 +82,8 @@ struct SortedWords {
 void check_at_most(std::size_t count, const CommandWords& arguments) {
   if (arguments.size() > count)
     throw UsageError("the argument " + sim::reading::in_quotes(arguments[count]) +
-                     " is not expected, and is not a system file");
+                     " is not expected, and is not a system file" +
+                     (count == 0 ? "" : std::string(". ") + kUseSweep));
 }
 
 Subject subject_without_tests(const SubjectOptions& options, const SortedWords& words) {

@@ -56,7 +56,10 @@ std::string why_refused(const Parsed& parsed, const Command* command) {
     const std::string name = word.substr(0, word.find('='));
     return "there is no option " + in_quotes(name) + did_you_mean(name, known);
   }
-  return parsed.error;
+  if (command == nullptr || parsed.left_over.empty()) return parsed.error;
+  // A wildcard may have given hundreds of them.
+  return "the argument " + in_quotes(parsed.left_over.front()) + " is not expected" +
+         (command->on_extra_argument.empty() ? "" : ". " + command->on_extra_argument);
 }
 
 bool is_for_default_command(const std::vector<std::string>& words) {

@@ -124,6 +124,7 @@ std::uint64_t RunArguments::seed_of(const sim::Scenario& scenario) const {
 void add_run_arguments(Command& command, const sim::NodeKind& kind, RunArguments& to) {
   command.group("Run");
   command.add("FILE", &to.file, scenario_help(kind)).required();
+  command.on_extra_argument = kUseSweep;
   command.add("--seed N", &to.seed, "the seed of the run (default: the scenario's own)");
   add_mistake_option(command, kind, to.mistake);
 }

@@ -21,6 +21,9 @@ namespace quorate::cli {
 
 // ---- one run
 
+// What to tell a user who names several scenarios for one run.
+inline constexpr const char* kUseSweep = "To run several scenarios, use `sweep`.";
+
 // Names one run.
 struct RunArguments {
   std::string file;

@@ -186,6 +186,8 @@ TEST_CASE_FIXTURE(Subjects, "subjects: a file or an option of another subject is
       {"sweep -- ./unit x", "quorate test -- ./unit x"},
       {"replay system.json", "name a scenario"},
       {"replay five.json s.json", "\"s.json\" is not expected"},
+      {"run five.json", "quorate replay five.json"},
+      {"run system.json", "quorate sweep system.json"},
       {"replay five.json --whole", "need the test's command"},
       {"replay other -- ./unit", "has no test \"other\""},
       {"replay unit --real -- ./unit", "not a test"},
