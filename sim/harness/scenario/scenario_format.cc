@@ -26,7 +26,7 @@ std::string ScenarioFormat::refusal(Features missing) const {
       {kRawSockets | kDamage | kCoarseDamage | kCalledCode | kWallClock | kWatchedDisks |
            kUsersCode | kCleanStop,
        "this is not simulated for these nodes"},
-      {kLooseMessages | kDatagrams, "these nodes speak TCP, which keeps the order of messages"},
+      {kLooseMessages | kDatagrams, "these nodes speak TCP, which neither loses nor reorders"},
       {kListedProbes, "the probes of these nodes are not known in advance; use sweep --need-probe"},
       {kFixedLeader, "this is for a cluster with a fixed leader, but here any node may lead"}};
   for (const auto& [feature, reason] : kReasons)
