@@ -140,7 +140,7 @@ TEST_CASE("summary: an interrupted sweep of tests says so in its last line") {
 
 TEST_CASE("summary: the manual describes each warning") {
   std::ostringstream page;
-  page << std::ifstream(QUORATE_SOURCE_ROOT "/sim/docs/warnings.md").rdbuf();
+  page << std::ifstream(QUORATE_SOURCE_ROOT "/sim/docs/reference/warnings.md").rdbuf();
   for (const std::string_view name : kWarningNames)
     CHECK_MESSAGE(has(page.str(), "\n| `" + std::string(name) + "` |"), name);
 }

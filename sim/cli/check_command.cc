@@ -147,7 +147,7 @@ void add_check(Program& program) {
       "found another value, its ok has \"swapped\": false. The ok of an incr or append\n"
       "has the sum or the length as \"result\".\n"
       "Jepsen's and Maelstrom's histories of registers, list-append and kafka are read\n"
-      "as they are, and so are Porcupine's. histories.md in the manual has the details.\n"
+      "as they are, and so are Porcupine's. See reference/histories.md in the manual.\n"
       "Exit codes: 0 passed; 1 violated; 2 bad input; 4 undecided: the search was given\n"
       "up, or answers are missing.\n"
       "A data folder is only read, and its member may be running. Corruption is exit\n"

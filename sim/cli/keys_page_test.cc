@@ -18,15 +18,15 @@ constexpr const char* kOpening = R"(# Scenario keys
 
 <!-- Generated from the parsers' tables of keys; hacking.md says how. Do not edit. -->
 
-This page lists the keys of [a scenario](scenarios.md). Those of [the system
-file](programs.md#the-system-file) and of [the cluster file](store/cluster.md) are elsewhere.
+This page lists the keys of [a scenario](../scenarios.md). Those of [the system
+file](programs.md#the-system-file) and of [the cluster file](../store/cluster.md) are elsewhere.
 
 The parentheses give a key's [kind of value](#values), unless that is a number or a
 boolean, and its default. After "only" come the kinds of node that have the key: programs, replicas,
 the store, or one of the store's profiles (`ack_quorum` has a fixed leader, and `replicated_log` an
 elected one). The keys of a fault exist only where that fault does.
 
-[The schema](../../scenarios/schema/scenario.schema.json) has the limits of each value, and [the
+[The schema](../../../scenarios/schema/scenario.schema.json) has the limits of each value, and [the
 fault model](faults.md) says what each fault does.
 
 ## Values
@@ -53,7 +53,7 @@ constexpr const char* kOpeningOfSwarmKeys = R"(
 ## Keys for swarms
 
 The built-in swarms tune their search with these further keys, which a scenario of your own does not
-need. [The schema](../../scenarios/schema/scenario.schema.json) describes each.
+need. [The schema](../../../scenarios/schema/scenario.schema.json) describes each.
 
 )";
 
@@ -241,7 +241,7 @@ class PageWriter {
 }  // namespace
 
 TEST_CASE("keys_page: the reference of all keys is up to date") {
-  check_generated("sim/docs/keys.md", PageWriter().text());
+  check_generated("sim/docs/reference/keys.md", PageWriter().text());
 }
 
 TEST_CASE("keys_page: the page of faults says which kinds of node suffer each") {
@@ -252,14 +252,14 @@ TEST_CASE("keys_page: the page of faults says which kinds of node suffer each") 
   }
   std::string rows;
   for (const auto& [kinds, faults] : by_kinds) rows += "| " + kinds + " | " + faults + " |\n";
-  check_table("sim/docs/faults.md", "| kinds of node | faults |\n|---|---|\n", rows);
+  check_table("sim/docs/reference/faults.md", "| kinds of node | faults |\n|---|---|\n", rows);
 }
 
 TEST_CASE("keys_page: the page of faults lists the checks of every kind of node") {
   std::string rows;
   for (const About& check : black_box_checks())
     rows += "| " + quoted(check.name) + " | " + check.sentence + " |\n";
-  check_table("sim/docs/faults.md", "| check | what must be true |\n|---|---|\n", rows);
+  check_table("sim/docs/reference/faults.md", "| check | what must be true |\n|---|---|\n", rows);
 }
 
 }  // namespace keys_page_test

@@ -339,7 +339,7 @@ TEST_CASE("the diagrams of the manual are those that their commands draw" *
           doctest::test_suite("smoke")) {
   Folder folder;
   for (const auto& [page, name] : std::map<std::string, std::string>{
-           {"README.md", "stale.svg"}, {"sim/docs/store/lesson.md", "late.svg"}}) {
+           {"README.md", "stale.svg"}, {"sim/docs/lesson.md", "late.svg"}}) {
     for (const Example& example : examples_of(page))
       if (example.arguments.find("--picture " + name) != std::string::npos)
         folder.play(example.arguments);
@@ -508,7 +508,7 @@ TEST_CASE("each command and option of quorate that a page names is in its help")
 }
 
 TEST_CASE("the page on changing the code names each folder") {
-  const std::string text = text_of(kRoot / "sim/docs/hacking.md");
+  const std::string text = text_of(kRoot / "sim/docs/project/hacking.md");
   int folders = 0;
   for (const char* top : {"core", "reports", "sim"}) {
     for (const auto& entry : fs::recursive_directory_iterator(kRoot / top)) {

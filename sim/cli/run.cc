@@ -80,8 +80,9 @@ int run(int argc, char** argv) {
           "Linux programs as a cluster, with crashes, power losses, partitions and delays,\n"
           "and checks what their clients are told. Each failure has a seed that replays it.\n"
           "\n"
-          "The same harness is a C++ library for testing replication code: see library.md\n"
-          "in the manual. Without a system file, commands test a built-in key-value store.\n"
+          "The same harness is a C++ library for testing replication code: see the manual's\n"
+          "reference/library.md. Without a system file, commands test a built-in key-value\n"
+          "store.\n"
           "\n" +
           place_of_manual(),
       .examples = {"replay five_records --trace", "sweep general_swarm", "test -- ./raft.test",

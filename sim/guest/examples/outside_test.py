@@ -17,7 +17,7 @@ import unittest
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 EXAMPLES = pathlib.Path(__file__).resolve().parent
 SOURCE = EXAMPLES.parents[2]
-PAGES = SOURCE / "sim/docs"
+PAGES = SOURCE / "sim/docs/reference"
 
 
 def blocks(page):

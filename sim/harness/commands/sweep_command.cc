@@ -549,7 +549,7 @@ void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind)
   command.footer =
       "Without --seeds or --for, programs are swept for two minutes, and other nodes\nwith " +
       std::to_string(kind.traits().default_seeds) +
-      " seeds. sweeps.md in the manual says how the scenarios share them.\n"
+      " seeds. reference/sweeps.md in the manual says how they are shared.\n"
       "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
 }
 

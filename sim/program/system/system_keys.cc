@@ -333,7 +333,7 @@ const Fields<System>& system_keys() {
     all.add(described("about", of_kind(ShapeKind::any), "A comment."));
     all.add(described(
         "$schema", a_text(),
-        "For editors: the path of [the schema](../../scenarios/schema/system.schema.json)."));
+        "For editors: the path of [the schema](../../../scenarios/schema/system.schema.json)."));
     return all;
   }();
   return table;

@@ -63,7 +63,8 @@ TEST_CASE("system keys: the schema and the tables of the manual are up to date")
       "scenarios/schema/system.schema.json",
       SchemaWriter(without_links)
           .text(system_shape(), "A quorate system file", "sim/program/system/system_keys.cc"));
-  const std::string page = "sim/docs/programs.md", rest = " | default | meaning |\n|---|---|---|\n";
+  const std::string page = "sim/docs/reference/programs.md",
+                    rest = " | default | meaning |\n|---|---|---|\n";
   const Shape system = shape_of(system_keys()), client = shape_of(http_client_keys());
   for (const auto& [name, keys] : tables_of(system))
     check_table(page, "| " + name + rest, rows_of(system, keys));

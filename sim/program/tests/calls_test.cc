@@ -51,7 +51,7 @@ names it as a call that the simulator lacks, and likewise a missing flag of a pa
 }  // namespace
 
 TEST_CASE("calls: the page is generated from the table") {
-  const std::string path = QUORATE_SOURCE_ROOT "/sim/docs/calls.md";
+  const std::string path = QUORATE_SOURCE_ROOT "/sim/docs/reference/calls.md";
   if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) std::ofstream(path) << page_of_calls();
   CHECK_MESSAGE(Shell().text_of(path) == page_of_calls(),
                 "stale: run QUORATE_WRITE_PAGES=1 meson test -C build --suite system "

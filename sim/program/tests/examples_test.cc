@@ -190,7 +190,7 @@ TEST_CASE("gallery: its page has each entry") {
   CHECK(programs.run_filtered(
             kPath + std::string(kGallery) + "--list",
             "while read -r name rest; do grep -c \"^| .$name. \" '" QUORATE_SOURCE_ROOT
-            "/sim/docs/gallery.md'; done | sort -u") == 0);
+            "/sim/docs/project/gallery.md'; done | sort -u") == 0);
   CHECK(programs.out == "1\n");
 }
 
