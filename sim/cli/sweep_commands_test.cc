@@ -251,7 +251,8 @@ TEST_CASE("options that can't work are refused before the sweep") {
 TEST_CASE("the job on the page has at most eight lines, and works for two nights") {
   Job job;
   job.has_details = true;
-  job.run("sed -n '/^# sweep.sh/,/^```/p' '" QUORATE_SOURCE_ROOT "/sim/docs/ci.md' | sed '$d'");
+  job.run("sed -n '/^# sweep.sh/,/^```/p' '" QUORATE_SOURCE_ROOT
+          "/sim/docs/reference/shards.md' | sed '$d'");
   CHECK(std::count(job.out.begin(), job.out.end(), '\n') <= 8);
   job.write("sweep.sh", job.out);
   // All four machines are this one, and `quorate` has a bug on demand.

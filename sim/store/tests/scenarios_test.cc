@@ -193,7 +193,7 @@ TEST_CASE("scenarios: each file, holds with its own seed and with the first 20")
 }
 
 TEST_CASE("scenarios: those that the manual recommends exist") {
-  std::ifstream file(QUORATE_SOURCE_ROOT "/sim/docs/scenarios.md");
+  std::ifstream file(QUORATE_SOURCE_ROOT "/sim/docs/store/testing.md");
   const std::string page{std::istreambuf_iterator<char>(file), {}};
   const std::size_t begin = page.find("\n- The quorum");
   std::istringstream list(page.substr(begin, page.find("\n\n", begin) - begin));
