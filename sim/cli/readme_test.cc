@@ -426,6 +426,24 @@ TEST_CASE("every page is in the index, and README.md links to the index") {
   }
 }
 
+TEST_CASE("the guide, which is the top of the manual, has at most 9,000 words") {
+  std::size_t words = 0;
+  for (const fs::path& page : pages())
+    if (page.parent_path() == "sim/docs") words += words_of(text_of(kRoot / page)).size();
+  CHECK(words > 0);
+  CHECK(words <= 9'000);
+}
+
+TEST_CASE("each page that a message, a comment or a script names exists") {
+  Shell shell;
+  REQUIRE(shell.run("cd '" + kRoot.string() +
+                    "' && grep -rhoIE --exclude='*.md' --exclude-dir=released "
+                    "'(sim/docs|reference|store|project)/[a-z_/]+[.]md' "
+                    ".ci core meson.build reports scenarios sim") == 0);
+  for (const std::string& page : lines_of(shell.out))
+    CHECK_MESSAGE(fs::exists(kRoot / (page.starts_with("sim/") ? "" : "sim/docs") / page), page);
+}
+
 TEST_CASE("an earlier release is told from this one, from addresses and from other versions") {
   CHECK(earlier_releases_in("Release 0.4.0. In quorate_0.2.1_amd64.deb (0.1.0)", "0.5.0") ==
         Lines{"0.4.0", "0.2.1", "0.1.0"});
