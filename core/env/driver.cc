@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kLeastRoom = 256;
 
 // Was that decided about bytes that the disk has refused? `sends` are those that still leave. A
-// state that was built anew stays so, and builds up again.
+// state that was rebuilt stays so, and builds up again.
 bool is_undone(const Fact& fact, const std::vector<Send>& sends) {
   switch (fact.kind) {
     case FactKind::appended:

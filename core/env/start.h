@@ -2,6 +2,9 @@
 //
 // `quorate node` and the simulator both start each process with plan_start(), so a simulated node
 // knows no more than a real one. In particular, nobody tells it that its cluster is new.
+//
+// Every release of quorate that writes a checksum into the file `member` also stores the mark in
+// `durable`. So if `member` has a checksum and the mark is missing, the mark was lost.
 #pragma once
 
 #include <cstdint>

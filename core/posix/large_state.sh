@@ -1,6 +1,6 @@
 #!/bin/bash
 # large_state.sh QUORATE [KEYS] [PORT]: measures pauses and restart of three elected members on
-# loopback that hold about KEYS keys of 100 bytes (sim/docs/figures.md).
+# loopback that hold about KEYS keys of 100 bytes (sim/docs/project/figures.md).
 # Uses the six ports after PORT, a folder in $TMPDIR, redis-cli and redis-benchmark.
 set -euo pipefail
 quorate=${1:?usage: large_state.sh QUORATE [KEYS] [PORT]} keys=${2:-1100000} port=${3:-7400}

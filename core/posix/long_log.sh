@@ -1,6 +1,6 @@
 #!/bin/bash
 # long_log.sh QUORATE [WRITES] [PORT]: measures memory, pauses and restart of a fixed leader and two
-# followers on loopback whose log has WRITES values of 100 kB (sim/docs/figures.md).
+# followers on loopback whose log has WRITES values of 100 kB (sim/docs/project/figures.md).
 # Uses the six ports after PORT, a folder in $TMPDIR, redis-cli and redis-benchmark.
 set -euo pipefail
 quorate=${1:?usage: long_log.sh QUORATE [WRITES] [PORT]} writes=${2:-12000} port=${3:-7400}

@@ -6,6 +6,9 @@
 // *hint*. No record is written before a quorum has joined its generation, and a leader that has
 // lost its log hears from a member of every quorum (restore.h). One of its hints is therefore the
 // right one.
+//
+// The leader takes the newest of the hints. A log whose records have no origin gains one with its
+// next write.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // What does one event of a client's history look like in a file? The one writer of the lines that
-// `quorate check` reads; sim/docs/histories.md tells the format.
+// `quorate check` reads; sim/docs/reference/histories.md tells the format.
 //
 // Keys and values are bytes, and a line is UTF-8: what is not, and what begins with "bytes:", is
 // written as "bytes:" and hexadecimal digits. So different bytes stay different.

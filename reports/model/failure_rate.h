@@ -1,4 +1,7 @@
 // How often a failure occurs, and a statistical test of whether that rate has jumped.
+//
+// A known file records a rate for each scenario. The first sweep records it, and a later sweep
+// replaces it only if that sweep has four times as many runs.
 #pragma once
 
 #include <cstdint>

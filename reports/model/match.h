@@ -1,5 +1,15 @@
 // Reports which failures a known file covers, and which others it could cover. A known file is a
 // saved failure that the user has marked as known; the failures that it covers do not fail a sweep.
+//
+// A sweep also gives the warning `known_covers_more` if a known file without `match` covers a
+// failure whose source lines differ from those of the file's own run, or whose message differs from
+// the file's `wording`. The lines are those of the two innermost frames of the user's code; in a
+// hang, each stuck thread counts. Messages that differ only in digits, or that the file lists in
+// `symptoms`, do not count.
+//
+// That warning has two limits. If one edit fixes the known bug, and makes the file's own run crash
+// at another line of the same function, quorate assumes that the line has only shifted. And a known
+// deadlock may raise it merely because other threads have queued at the lock.
 #pragma once
 
 #include <optional>

@@ -2,6 +2,9 @@
 // the index page all render this, so they can't disagree.
 //
 // The strings may contain text from users' programs. Each writer escapes them.
+//
+// All reports list the groups in one order: new ones first, and then by descending frequency. Only
+// JSON sorts them by check and place.
 #pragma once
 
 #include <functional>

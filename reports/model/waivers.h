@@ -2,6 +2,9 @@
 // faults of those runs went beyond what the system guarantees.
 //
 // A waiver is not a warning, since the user has nothing to correct. It never changes a verdict.
+//
+// To add a waiver: where a check does not apply because of a run's faults, call Verdict::waive().
+// Replays and sweeps then report it under `not checked`.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,10 @@
 // Warnings: what weakens a sweep's "passed" without failing it. A user accepts one by its name with
 // --allow, or makes it fatal with --deny.
 //
-// To add one, give it a name here, raise it with warn(), and describe it in sim/docs/warnings.md.
+// To add a warning: name it in this file, call warn() where a run meets it, and give it a row in
+// warnings (sim/docs/reference/warnings.md). If the user needs to replay that run, add the name to
+// is_about_one_run(). A warning that depends on all runs together is raised in
+// reports/model/sweep_warnings.cc. Every format gets it from the summary (reports/model/summary.h).
 #pragma once
 
 #include <cstdint>

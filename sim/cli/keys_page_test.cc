@@ -1,4 +1,5 @@
-// Generates sim/docs/keys.md from the tables of keys, and the tables of sim/docs/faults.md.
+// Generates sim/docs/reference/keys.md from the tables of keys, and the tables of
+// sim/docs/reference/faults.md.
 #include <doctest/doctest.h>
 
 #include <list>

@@ -1,4 +1,5 @@
-// --pack: writes a pack, an archive of a failure and its programs' files (sim/docs/real.md).
+// --pack: writes a pack, an archive of a failure and its programs' files
+// (sim/docs/reference/real.md).
 #pragma once
 
 #include "sim/cli/subject_options.h"

@@ -30,7 +30,8 @@ struct TestCommand {
   std::string chosen;  // for one run: the name of a test, or the file of its failure
 };
 
-// A failure with the files of its programs (sim/docs/real.md). `system.file` is the archive.
+// A failure with the files of its programs (sim/docs/reference/real.md). `system.file` is the
+// archive.
 struct Pack {
   SystemArguments system;
   ProgramArguments programs;

@@ -1,5 +1,5 @@
 # Builds the libraries of this source tree for a CMake project that has fetched it, and defines
-# quorate::quorate and quorate::serve. See sim/docs/library.md.
+# quorate::quorate and quorate::serve. See sim/docs/reference/library.md.
 #
 # Meson does the work while CMake configures, with the project's compiler and CMAKE_CXX_FLAGS, less
 # its warnings. The result is installed into the build folder, and used like any installed package.

@@ -1,4 +1,4 @@
-// Ordinary Linux programs as a kind of node (sim/docs/programs.md).
+// Ordinary Linux programs as a kind of node (sim/docs/reference/programs.md).
 #pragma once
 
 #include <functional>

@@ -3,6 +3,9 @@
 // A hold stops one thread for a while. Seed 0 is the plain run, without holds. Any other seed has
 // one long hold, many short holds, or none. Only a run without holds may have a slow machine or one
 // on which computing takes time, so that delays of different kinds never add up.
+//
+// Short holds take at most 20 ms plus 15 % of any interval of time, so that tests with tight
+// timeouts do not fail needlessly.
 #pragma once
 
 #include <functional>

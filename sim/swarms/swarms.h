@@ -5,6 +5,10 @@
 // that only some kinds report, `loose_messages`, or words that a kind defines. If a need is unmet,
 // or none of its faults is supported, a variation is dropped, and a swarm is left out of the
 // default sweep.
+//
+// To add a swarm: write sim/swarms/NAME.json for a failover of 200 ms, and add it to that folder's
+// meson.build and swarms.cc. It must not be specific to one system. Each new swarm takes runs away
+// from the others, so for a new fault just add a line to `composed` (sim/swarms/composed.json).
 #pragma once
 
 #include <functional>

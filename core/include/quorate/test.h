@@ -74,7 +74,7 @@ struct Testing {
 
   // One of quorate's workloads, in place of `workload`: "registers", "transactions" or "log".
   // `promises` selects which of that workload's guarantees are checked, such as
-  // "snapshot_isolation". See sim/docs/workloads.md.
+  // "snapshot_isolation". See sim/docs/reference/workloads.md.
   std::string workload_name = "registers";
   std::vector<std::string> promises = {};
 

@@ -1,6 +1,10 @@
 // Detects nodes that would keep a run from ever ending, before time or memory runs out.
 //
 // A run can't report its own death: the process that watches it does (sim/harness/run/runs.cc).
+//
+// A node is stuck in a loop of events if a timer fires 10,000 times at one instant; if it stops
+// itself 1,000 times; if 50,000 messages are in flight and their number keeps growing; or if
+// sockets stay full in both directions for 8 MB.
 #pragma once
 
 #include "sim/harness/check/check.h"

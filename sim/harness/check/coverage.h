@@ -19,7 +19,7 @@ namespace quorate::sim {
 using reports::Observation;
 using reports::Observations;
 
-// What has become of the drill of a run (sim/docs/verdicts.md).
+// What has become of the drill of a run (sim/docs/reference/verdicts.md).
 enum class DrillFate : std::uint8_t {
   pending,  // not injected yet, or the run has no drill
   injected,

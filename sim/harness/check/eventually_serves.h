@@ -6,6 +6,9 @@
 //
 // Only a request that is tried after the deadline shows that the cluster has missed it. An earlier
 // one may have been lost just before the cluster recovered.
+//
+// Before it is reported that programs have stopped serving, the request is tried at each healthy
+// node, with up to 20 more tries for each.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,15 @@
 // The evidence that the checks of every kind of node have: what the clients asked and were told.
 //
 // The checker keeps it up to date, and checks only read it.
+//
+// To add a check: write sim/harness/check/always_NAME.h, which may use only the common events
+// (sim/harness/check/events.h) and evidence, and list it in sim/harness/check/black_box_checker.cc.
+// A check of the store goes into its list (sim/store/check/store_checks.h), and its clause into the
+// guarantees (sim/docs/store/guarantees.md) and sim/store/check/store_clauses.cc. A check for
+// programs alone is an `About` beside the code that judges it, as in
+// sim/program/cluster/own_checks.h, and is listed in sim/program/program_kind.cc. Make the check
+// fail in a test, for the store with a trial (sim/store/check/trial.h), and sweep the swarms for
+// false alarms.
 #pragma once
 
 #include <bit>

@@ -14,6 +14,9 @@
 //
 // With `waits_for_writes`, a missing write has `recover_within_ms` to appear. Replicas have as long
 // to agree. After that the reads go into overtime (overtime.h).
+//
+// For linked replicas, a missing write counts as lost after nine misses at each node. A client of a
+// cluster begins the final reads 6 x `failover_ms` after the last fault.
 #pragma once
 
 #include <map>

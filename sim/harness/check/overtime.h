@@ -1,5 +1,7 @@
 // The time for which a check keeps looking after its limit has passed. The run has failed by then,
 // but a result that is merely late needs a different fix from one that never comes.
+//
+// The final reads go on for up to max(120 s, 3 x `recover_within_ms`).
 #pragma once
 
 #include <algorithm>

@@ -17,6 +17,9 @@
 // Writes that wait for reads never meet a store that is still recovering, and such writes have bugs
 // of their own. So in most runs a key in doubt holds writes back only once a node has answered its
 // read with an error that is no refusal, and only until the key that nobody writes fails, too.
+//
+// With every eighth seed, or if the workload has no reads, the first write of each key after the
+// faults also waits for a read.
 #pragma once
 
 #include <map>

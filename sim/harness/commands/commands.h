@@ -2,6 +2,12 @@
 //
 // A command is a function of the nodes and a request. It prints its report and returns the exit
 // code; run_program() says what it may throw. declare() adds the options that fill in the request.
+//
+// To add a command, write sim/harness/commands/NAME_command.cc, and add it to users' test programs
+// in sim/harness/commands/commands.cc. In `quorate`, sim/cli/subject_commands.cc gives it its
+// subject (sim/cli/subject.h), and sim/cli/run.cc its heading, examples and everyday options in
+// `--help`. Add it to the table of subjects (sim/suite/tests/subjects_test.cc). A command that a
+// report prints is a ShellCommand (sim/support/text/shell_command.h), from command_for().
 #pragma once
 
 #include <cstdint>

@@ -51,7 +51,7 @@ EventRows Connections::closed(NodeSet among) const {
   for (const auto& [ends, end] : ends_) {
     if (!end.closed || !are_up(ends)) continue;
     if (!contains(among, NodeId(ends.first)) || !contains(among, NodeId(ends.second))) continue;
-    // If both have noticed, the first one to do so stands for the pair.
+    // If both have noticed, only the first one to do so is shown.
     const auto other = ends_.find({ends.second, ends.first});
     if (other == ends_.end() || !other->second.closed ||
         other->second.closed->number > end.closed->number)

@@ -62,7 +62,7 @@ void RequestTries::add_request(const RunEvent& event) {
   std::vector<Try>& tries = course.tries;
   const std::uint64_t nth = tries.empty() ? 1 : tries.back().last + 1;
   tries.push_back({event, nth, nth});
-  // The two tries before this one are over, and form a series if they have ended alike.
+  // The two tries before this one are over, and form a series if they had the same end.
   if (tries.size() < 3) return;
   const auto earlier = tries.end() - 3, later = tries.end() - 2;
   if (!earlier->logged && !later->logged &&

@@ -26,7 +26,7 @@ class RequestTries {
   // Returns the tries of writes that may have taken effect, with their records and replies. A write
   // that has taken effect twice comes first, and then one that has failed.
   EventRows with_effect() const;
-  // Returns the other tries, the latest first. One row stands for a series that has ended alike.
+  // Returns the other tries, the latest first. A series with the same end shares one row.
   EventRows without_effect() const;
 
  private:

@@ -738,7 +738,7 @@ void Faults::restart(World& world, NodeId node, Observer& observer) {
   if (world.is_up(node) || contains(down_for_good_, node)) return;
   stops_.erase(node);
   // A failed sync has left bytes in memory that no disk has: only a restart of the machine clears
-  // them (sim/docs/faults.md, fail_sync).
+  // them (sim/docs/reference/faults.md, fail_sync).
   if (world.disk(node).lost && !keeps_cache(node)) {
     world.servers().apply(effects::PowerOff{node});
     world.lose_power(node, ByteCount(), 0, 0, observer);

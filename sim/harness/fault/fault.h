@@ -1,7 +1,7 @@
 // The faults of a plan, and their injection during a run.
 //
-// sim/docs/faults.md specifies what each kind does; this is the machine that does it. Node names
-// and chance are resolved before (plan.h).
+// sim/docs/reference/faults.md specifies what each kind does; this is the machine that does it.
+// Node names and chance are resolved before (plan.h).
 #pragma once
 
 #include <cstdint>

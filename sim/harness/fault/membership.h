@@ -4,6 +4,9 @@
 // The operator never learns whether an action succeeded, so it assumes the worst: a live node that
 // it tried to remove is no longer a voter, and a dead node that it tried to add or remove is one. A
 // run is "within budget" if, even then, the live voters are a majority within each role.
+//
+// To stay within budget, the simulator may restart a crashed node after 1 s, or skip a random
+// fault.
 #pragma once
 
 #include <cstdint>

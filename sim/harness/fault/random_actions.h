@@ -1,4 +1,7 @@
 // Draws the name and the receiver of a single random action.
+//
+// A random `add` is soon followed by a `promote`, unless the fault's list `names` omits it. The
+// other random actions mostly go to the leader. In a quarter of the runs they go to any node.
 #pragma once
 
 #include <cstdint>

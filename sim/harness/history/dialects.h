@@ -1,7 +1,18 @@
 // Translates the events of Jepsen, Porcupine and Maelstrom into quorate's own format.
 //
-// It knows their names for operations on registers, transactions of one operation, and values that
-// are maps of key and value. sim/docs/histories.md has the table.
+// Operations on registers are read like this:
+// - `get`, `r`: `read`
+// - `put`, `set`, `w`: `write`
+// - `compare-and-set`, `compare-and-swap`: `cas`
+// - `delete`, `del`: a `write` of null
+// - the value `[key value]` or `[key [from to]]`: a key with its value, if the file's first
+//   operation has such a value and no field `key`
+// - the value `{:key 7, :value 1}`: the key 7 with the value 1
+// - `:from 1, :to 2`: the value `[1 2]` of a `cas`
+// - a transaction of one step: `[[:r 7 nil]]`, `[[:w 7 1]]`: that single operation
+// - no key at all: one register
+// - an `ok` read of `nil`: the register was empty
+// - a `get` returns `""`, and no read returns `nil`: keys begin as `""`, as in Porcupine's model
 #pragma once
 
 #include "sim/support/json/json_value.h"

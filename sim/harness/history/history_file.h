@@ -1,7 +1,7 @@
 // The reader of stored histories, in JSON, EDN or Jepsen's text, plain or compressed with gzip.
 //
-// sim/docs/histories.md describes the formats. A history is read whole or not at all: whatever is
-// misspelt, missing or without a meaning is an error that names file, line and cause.
+// sim/docs/reference/histories.md describes the formats. A history is read whole or not at all:
+// whatever is misspelt, missing or without a meaning is an error that names file, line and cause.
 #pragma once
 
 #include <algorithm>

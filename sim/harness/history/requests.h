@@ -1,6 +1,6 @@
 // Turns the events of a history of transactions, or of a log, into its workload's requests.
 //
-// history_file pairs the events. sim/docs/histories.md describes the formats.
+// history_file pairs the events. sim/docs/reference/histories.md describes the formats.
 #pragma once
 
 #include <map>

@@ -2,6 +2,8 @@
 //
 // A kind must provide at least a cluster (black_box_cluster.h) and a scenario. It then supports
 // every command, check and report. sim/harness/commands/toy_kind_test.cc is a complete example.
+//
+// To add one, derive from NodeKind and BlackBoxCluster.
 #pragma once
 
 #include <array>

@@ -2,6 +2,8 @@
 //
 // The choice depends on scenarios, seeds and their order, but not on the number of jobs.
 // Nondeterminism usually shows in most runs, so a small sample finds it.
+//
+// Of linked replicas, the first run of each scenario is repeated, and one seed in 251.
 #pragma once
 
 #include <cstdint>

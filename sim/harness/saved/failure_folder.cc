@@ -94,7 +94,7 @@ void FailureFolder::list_files(reports::SweepResult& result) const {
 }
 
 std::string FailureFolder::add(FailureFile file, const reports::SweepResult& result) {
-  // A `match` may cover only a part of a group, so an accepted run does not stand for the rest.
+  // A `match` may cover only a part of a group, so an accepted run does not cover the rest.
   const auto has_run_of_group = [&file](const reports::KeptFailure& kept) {
     return has_failing_run(kept) && !kept.is_known && !kept.is_accepted() &&
            are_one_group(kept, file);

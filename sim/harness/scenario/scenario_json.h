@@ -3,7 +3,7 @@
 // A scenario is read whole or not at all: whatever is unknown, misspelt, out of its limits or
 // without a meaning is an error and is named, so that no key is ever ignored in silence. What is
 // not given has the defaults of scenario.h. The keys and limits stand in scenario_keys.cc and
-// fault_keys.cc, and sim/docs/keys.md tells them to people.
+// fault_keys.cc, and sim/docs/reference/keys.md tells them to people.
 #pragma once
 
 #include <string>

@@ -1,8 +1,17 @@
 // The keys of a scenario: one row each, with its member, limits, sentence and scope. The default is
 // the member's initial value in sim/harness/spec/scenario.h.
 //
-// Reader and writer run on these tables. The JSON schema and sim/docs/keys.md are generated from
-// them (generated_fixture.h).
+// Reader and writer run on these tables. The JSON schema and sim/docs/reference/keys.md are
+// generated from them (generated_fixture.h).
+//
+// To add a key: add its field to sim/harness/spec/scenario.h, and its row to
+// sim/harness/scenario/scenario_keys.cc, or for the store alone to sim/store/store_format.cc. A key
+// that ends in `_ms` or `_us` is automatically accepted in the other unit. Names that users may try
+// by mistake belong in sim/harness/scenario/guesses.cc. Programs refuse the key until it is in
+// sim/program/system/program_format.cc. A key of the system file is a row in
+// sim/program/system/system_keys.cc. It must also have a column in the table of sabotage
+// (sim/program/tests/sabotage_test.cc), and be drawn by the generated systems
+// (sim/program/tests/generated_system_fixture.h), which try keys in combination.
 #pragma once
 
 #include "sim/harness/scenario/range_json.h"

@@ -2,6 +2,16 @@
 //
 // A command has one deadline. Each of its phases gets that one or an earlier one derived from it,
 // so the limits of the phases can never add up to more than the whole.
+//
+// The phases of a sweep, and their time:
+// - loading, warm-ups, and the runs that try out the system: what they need
+// - searches near saved failures: at most a sixth of the rest for those that have just begun to
+//   pass, and a twelfth for all that were fixed before
+// - seeds: until the limit, less the time that the failures so far will need, which is at most half
+//   of `--for`
+// - drills: what they need, in the middle of the seeds
+// - shrinking, `--real`, pages and the pack: the rest; a sweep that keeps going returns to its
+//   seeds if the shrinks end early
 #pragma once
 
 #include <cstdint>

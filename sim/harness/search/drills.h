@@ -1,5 +1,9 @@
 // Runs the drills of a sweep that has found no failure so far. A drill breaks the system on
-// purpose, to test whether a check notices (sim/docs/verdicts.md).
+// purpose, to test whether a check notices (sim/docs/reference/verdicts.md).
+//
+// A drill is tried with up to four seeds. If the system has a `client`, a drill that must be
+// noticed counts only if that is through its requests: if only `finally`, `agree` or
+// `eventually_up` notices it, the client cannot be talking to the nodes.
 #pragma once
 
 #include <vector>

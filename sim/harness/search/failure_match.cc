@@ -13,7 +13,7 @@ namespace quorate::sim {
 
 namespace {
 
-// Whether a value is hidden changes with the value, so its placeholder stands for any word.
+// Whether a value is hidden changes with the value, so its placeholder matches any word.
 std::string with_any_secret(std::string pattern) {
   for (std::size_t at = 0; (at = pattern.find("\\{secret:", at)) != pattern.npos;) {
     const std::size_t close = pattern.find('}', at);

@@ -1,4 +1,7 @@
 // The signature of a violation: what tells two failures apart, whatever their seeds.
+//
+// If one of quorate's checks of the cluster names no anomaly, all its violations are one group,
+// whatever their sentences.
 #pragma once
 
 #include <string>

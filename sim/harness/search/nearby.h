@@ -6,6 +6,14 @@
 // can name the run by the failure and --seed.
 // In another build, the shrunk scenario's holds may be in the wrong places, so some of its runs
 // move them within their functions, and some draw them again.
+//
+// In a sweep, the other seeds are new in each commit. The search ends after 1,500 runs, or after a
+// fixed amount of work and at least 32 runs. All files that were fixed before share half of that. A
+// sweep omits the search while another file of the group fails. For a shrunk name, any violation of
+// the same check counts.
+//
+// The commands for a similar run name it by a `--seed` from 7,100,000,000 to 7,599,989,999, so they
+// need no search while that run fails.
 #pragma once
 
 #include <cstdint>

@@ -17,6 +17,8 @@
 //
 // The one exception is a sweep of tests whose first round turns out not to fit into its time limit.
 // Then whole suites run first, and single tests follow in the order of Schedule::Urgency.
+//
+// Seeds run in order, since no strategy for choosing them has found bugs faster.
 #pragma once
 
 #include <cstdint>

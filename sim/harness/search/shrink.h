@@ -6,6 +6,19 @@
 // delta debugging, after Zeller and Hildebrandt's ddmin. What a person reads is the run's events,
 // so after that time is compressed and other seeds are tried (shorter.h), in rounds with ever more
 // seeds. The result is a scenario like any other: to be read, replayed, and kept as a test.
+//
+// The load is cut first, which makes each later try cheaper. A race rarely survives the removal of
+// a fault, so the last one or two faults are also tried alone, with other seeds. Faults of one kind
+// and node that overlap, or nearly do, are merged. If the run is still large, one of the longest
+// faults is tried alone, made wider (wider_faults.h), with five writes.
+//
+// While a stall is shrunk, a run waits only an eighth of `recover_within_ms`. The result is checked
+// with the full wait, at the latest after half of the time that is left. If that run passes, the
+// shrink goes back to the last checked run, and continues with the full wait.
+//
+// A smaller scenario could fail for a new reason, such as a timeout that no cluster can meet. To
+// rule that out, if the original scenario passes without its faults, or without the store's
+// --mistake, each copy must do so, too.
 #pragma once
 
 #include <atomic>

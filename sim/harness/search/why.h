@@ -5,6 +5,14 @@
 // requests and random numbers, and each fault that is still to come only in half of the runs. The
 // share of them that fail in the same way is the chance of the failure at that instant. It is
 // measured around each fault, and then by bisection wherever it rises.
+//
+// As half of the runs lack a later fault, the chance about doubles at a fault that is needed. A
+// message's delay is drawn when it is sent, so a race between messages is often decided at a send,
+// not at an arrival. Three things are not drawn again: the drift of clocks, the store's election
+// timeouts, and the seed that a running Server was given.
+//
+// The runs of a moment continue from just after its event. So a power loss can have 100 % there and
+// less in the table of faults, where it may destroy different data in each run.
 #pragma once
 
 #include <cstdint>

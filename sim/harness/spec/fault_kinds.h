@@ -1,9 +1,40 @@
 // The kinds of fault, one row each.
 //
-// The scenario reader, the schema, sim/docs/keys.md, the trace, `explore`, `shrink` and
+// The scenario reader, the schema, sim/docs/reference/keys.md, the trace, `explore`, `shrink` and
 // `replay --real` read the row. What a fault does is in sim/harness/fault/fault.cc, and what a
-// cluster must guarantee under it in sim/docs/faults.md. A trait that several kinds share is a
-// field of the row, so that no other file lists those kinds.
+// cluster must guarantee under it in sim/docs/reference/faults.md. A trait that several kinds share
+// is a field of the row, so that no other file lists those kinds.
+//
+// To add a fault: write its clause in the fault model (sim/docs/reference/faults.md), and a
+// scenario that uses it. Then:
+// 1. Name it in this file, and add its row to fault_kinds.cc beside it. The row has its keys, its
+//    family in reports, its line of the trace, the features (sim/harness/spec/features.h) that it
+//    needs, and how real runs treat it. It also has the fault's traits, such as its `target`, and
+//    `left_out_with`: listing any of those kinds in `without` disables this fault, too. If other
+//    code must treat several kinds in the same way, give the row a field for that.
+// 2. Add its case to sim/harness/fault/fault.cc, which injects it, and to
+//    sim/harness/fault/no_effect.cc, which says why it may have done nothing. If its effect is
+//    known only later, call World::note() where it takes effect. If a random fault of this kind
+//    must draw more than its time, nodes and durations, add a case to
+//    sim/harness/fault/random_faults.cc, too.
+// 3. Let it reach the nodes as described below. A fault that combines others, such as `late_news`,
+//    needs nothing new.
+// 4. If the store's real processes can suffer it, add a case to sim/store/real/fault_injector.cc.
+//
+// How a fault reaches the nodes:
+// - One that acts at one moment, as a kill does, is an Effect (sim/harness/world/effect.h). Write
+//   its struct. Then simulated_effects.cc and real_effects.cc in sim/program do not compile until
+//   each applies or refuses it. If it changes what is expected of a node, ProgramCluster::apply()
+//   passes it through NodeLives.
+// - A condition, such as a partition, is a field of the World. Write its readers: the world's own
+//   network or disk, RunLinks, RunDisks or RunProcessors, and sim/program/real. The compiler can't
+//   check these, so add it to fault_effects_test.cc and real_test.cc in sim/program/tests.
+// - One that depends on what the nodes store or send, as corruption does, is a case of
+//   FormatFaults::strike() in each kind of node that has the feature. Programs turn it into an
+//   Effect.
+//
+// If real programs can't suffer it, set `applies_to_real_programs = false` in its row. A real run
+// then skips it, and says so.
 #pragma once
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 // inclusive, and each seed draws a value from it; equal bounds fix the value. Member names match
 // the JSON keys, enumerators match the JSON strings, and initializers are the defaults. Each key's
 // meaning and limits are defined in scenario_keys.cc or fault_keys.cc (sim/harness/scenario), and
-// listed in sim/docs/keys.md.
+// listed in sim/docs/reference/keys.md.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // Turns some of the drawn requests into edge cases: writes that are not idempotent, repeated
-// values, unusual lengths, and values that look like a piece of the log. sim/docs/keys.md
+// values, unusual lengths, and values that look like a piece of the log. sim/docs/reference/keys.md
 // describes each setting.
 #pragma once
 

@@ -1,4 +1,8 @@
-// A workload whose requests and answers are lines of text. To add a workload, derive from this.
+// A workload whose requests and answers are lines of text.
+//
+// To add a workload: derive from this class, as sim/harness/workload/set_fixture.h does, and add a
+// row to sim/harness/workload/catalogue.cc. An operation on registers is a row of
+// core/base/operations.h.
 #pragma once
 
 #include <cstdint>

@@ -5,7 +5,12 @@
 //
 // A row converts the registers to the arguments that its function declares. A call counts as fully
 // supported unless its row is wrapped in partial() or with_gaps(), or only returns ENOSYS.
-// sim/docs/calls.md is generated from the rows.
+// sim/docs/reference/calls.md is generated from the rows.
+//
+// To add a system call: write its function and its row in its family's file in sim/linux/calls. If
+// it does less than Linux's, wrap the row in partial() or with_gaps(). Then use the call, and
+// provoke its errors, in a program of sim/linux/conformance. That program must print the same in
+// the simulator as on the real kernel.
 #pragma once
 
 #include <sys/syscall.h>

@@ -2,9 +2,16 @@
 //
 // A sync of a file makes its bytes and size durable. As on ext4, changes of names and sizes reach
 // the disk in the order of one journal, and a sync commits that journal. With `is_strict` there is
-// no journal: each file and each directory needs a sync of its own. sim/docs/machine.md says which
-// unsynced changes survive a power loss. Copies of a file system are cheap, and share only the
-// memory of mapped files (mirror.h) and the SharedFiles.
+// no journal: each file and each directory needs a sync of its own. sim/docs/reference/machine.md
+// says which unsynced changes survive a power loss. Copies of a file system are cheap, and share
+// only the memory of mapped files (mirror.h) and the SharedFiles.
+//
+// A truncation clears the rest of its last page in place. With `disk.page_sectors`, that page may
+// survive while the new size is lost, so that synced bytes return as zeros.
+//
+// With `disk.page_sectors`, ext4's protection of a replaced file (auto_da_alloc) has a gap: when
+// the sync of another file commits the journal within 1 ms of the rename or close, the file may
+// have zeros until the next commit.
 #pragma once
 
 #include <quorate/units.h>

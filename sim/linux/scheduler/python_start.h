@@ -7,6 +7,10 @@
 //
 // To find those values, the imports are run twice, with clocks that are kLater apart, and the
 // memory of both runs is compared.
+//
+// One time is stale: before the image, the script's folder has its original modification time, even
+// if the node keeps its data there. A node's first start draws its own seed of hash(), and its
+// restarts alternate between two fixed ones. No two nodes have the same.
 #pragma once
 
 #include <algorithm>

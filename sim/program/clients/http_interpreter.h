@@ -1,4 +1,4 @@
-// Decides what an HTTP response means, by the table in sim/docs/programs.md.
+// Decides what an HTTP response means, by the table in sim/docs/reference/programs.md.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,8 @@
 // Carries the clients' requests to programs. Each client has a machine of its own, and some stay on
 // the same side as a particular node in every partition.
+//
+// A user's client has one process for each node. One that keeps failing, or has long been idle, is
+// replaced.
 #pragma once
 
 #include <map>

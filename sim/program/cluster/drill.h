@@ -1,8 +1,11 @@
 // The drill of a run, if its scenario has one: it breaks the system on purpose
-// (sim/docs/verdicts.md).
+// (sim/docs/reference/verdicts.md).
 //
 // A drill is not a fault of the plan, so it is no reason to tolerate an exit, and extends no
 // time limit.
+//
+// No check has to notice `data_loss` in a role that has written nothing, or only scratch files such
+// as those in `/tmp`, unless a promise depends on them.
 #pragma once
 
 #include "sim/program/cluster/node_lives.h"

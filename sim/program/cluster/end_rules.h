@@ -1,5 +1,11 @@
-// Decides whether the end of a process is a violation (sim/docs/verdicts.md). An "excuse" is a
-// reason to tolerate the end, such as a SIGTERM that quorate has sent.
+// Decides whether the end of a process is a violation (sim/docs/reference/verdicts.md). An "excuse"
+// is a reason to tolerate the end, such as a SIGTERM that quorate has sent.
+//
+// To add an excuse, a reason why a process may end without a violation: add it to `Circumstances`,
+// with the event that ends it, and to judge_end(); no other code may excuse the end of a process.
+// NodeStatus::circumstances() says when a node has it. Give it a row in
+// sim/program/cluster/end_rules_test.cc, and a column in the table of sabotage
+// (sim/program/tests/sabotage_test.cc).
 #pragma once
 
 #include <cstdint>

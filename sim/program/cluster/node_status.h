@@ -3,6 +3,9 @@
 //
 // An excuse is a reason to tolerate the exit of a node's process (see end_rules.h). A life lasts
 // from one start of a node's programs to their end.
+//
+// A spare counts as joined once it is a voting member, and has either answered a client or stayed
+// up for 10 x `failover_ms`. In a role that gets no requests, 1 x `failover_ms` is enough.
 #pragma once
 
 #include "sim/harness/world/per_node.h"

@@ -1,5 +1,14 @@
 // What precedes a run's time 0: the nodes' set-up, their first start in the order of the key
 // `after`, and the warm-up.
+//
+// Without `init`, `ready`, `start_apart_ms`, `image`, roles and `warm_up_ms`, the faults and
+// clients of every run begin together with `run`. With only `warm_up_ms`, some runs of
+// `early_crashes` and `partitions` skip the warm-up. None does with "without": "first_start", with
+// `answers_within_ms`, with `finally` but no `client`, or if `warm_up_ms` is more than half of
+// `recover_within_ms`.
+//
+// In a run that skips the warm-up, a node of a cluster may give up as a spare may, until it has
+// answered a client, or half of `recover_within_ms` has passed after the faults.
 #pragma once
 
 #include <deque>

@@ -1,5 +1,8 @@
 // For `quorate init`: finds out how to test a server, by simulating it without faults and sending
 // it requests.
+//
+// A write counts only if it is read back. A status goes into `missing` only if it is a 4xx that no
+// node returns for an existing key.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,9 @@
 // Machines that are real processes, and follow the plan of a real run. Requires a sandbox.
+//
+// Kills and pauses are real signals, and quorate forwards, delays or drops each packet itself.
+// Errors of disks are injected into the system calls. For a power loss, quorate copies the loop
+// device of the node's ext4 file system, without the page cache, and restarts the node on the copy.
+// In the simulation some unsynced data may have survived, so some tries first write that data back.
 #pragma once
 
 #include "sim/program/real/call_pacer.h"

@@ -1,4 +1,4 @@
-// Repeats a simulated run of programs with real processes (sim/docs/real.md).
+// Repeats a simulated run of programs with real processes (sim/docs/reference/real.md).
 #pragma once
 
 #include "reports/model/confirmation.h"

@@ -3,6 +3,9 @@
 // The archive's first member is a failure file, as a sweep saves it. A container image of one layer
 // follows, in the format of `docker save`. The layer contains pack.json and, below host/, the files
 // that were read.
+//
+// The first member is named quorate-failure.json, and the layer layer.tar.zst. pack.json has the
+// system or the command, and the metadata of each file.
 #pragma once
 
 #include <string>

@@ -1,5 +1,9 @@
 // A recorded run of a failure, with the simplest faults that cause it. Real runs, scripts and
 // reports follow this run.
+//
+// Fewer and simpler faults are easier to repeat, and to believe. If the run comes from a swarm,
+// quorate first shrinks it for up to 20 seconds. Then it replaces each power loss by a kill, and
+// removes each fault that holds threads, if the simulated run still fails in the same way.
 #pragma once
 
 #include <atomic>

@@ -2,6 +2,9 @@
 // the value was, whether it was synced, and what removed it.
 //
 // It looks for the value's bytes, so it does not see one that is stored compressed or encoded.
+//
+// If several nodes have lost the value, the first loss determines the cause. A stale read gets a
+// cause only if its node once had the value, and no later read finds it. A lost deletion gets none.
 #pragma once
 
 #include <map>

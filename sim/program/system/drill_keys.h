@@ -1,4 +1,4 @@
-// The names of the drills, and which one a scenario asks for (sim/docs/verdicts.md).
+// The names of the drills, and which one a scenario asks for (sim/docs/reference/verdicts.md).
 #pragma once
 
 #include <array>

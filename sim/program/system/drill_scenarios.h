@@ -1,4 +1,4 @@
-// The drills of a system, and the scenario of each (sim/docs/verdicts.md).
+// The drills of a system, and the scenario of each (sim/docs/reference/verdicts.md).
 #pragma once
 
 #include <optional>

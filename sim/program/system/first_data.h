@@ -2,6 +2,11 @@
 //
 // The swarms write too little to fill a batch of a catch-up, or a chunk of a snapshot. Those are
 // often limited to 1 MiB, or to some hundred entries.
+//
+// The values have 16 bytes to 16 KiB, or the most that the system accepts. The swarms of crashes,
+// catch-ups and membership changes use this warm-up in some of their runs, and a shrink tries
+// without it. Each size of cluster would repeat this warm-up, so those runs have three nodes if
+// `nodes` allows that, or the size of all runs with spares. No check reads these keys.
 #pragma once
 
 #include <cstdint>

@@ -2,6 +2,10 @@
 //
 // system_keys.h defines the keys of a system file. In a System, placeholders are already filled in,
 // except where noted.
+//
+// If the machines share 127.0.0.1 (`shares_localhost`), a port there belongs to the machine that
+// bound it last. But if clients reach each node at a different port, no other node can bind such a
+// port while it is in use.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The examples show what sim/docs/recipes.md says of them.
+// The examples show what sim/docs/reference/recipes.md says of them.
 #include <array>
 #include <nlohmann/json.hpp>
 

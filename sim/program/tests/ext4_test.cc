@@ -92,7 +92,7 @@ class TwinDisks {
   }
 
   // Between the synced and the present end of a file, ext4 may lose even a write with O_DSYNC. The
-  // model keeps that promise (sim/docs/machine.md).
+  // model keeps that promise (sim/docs/reference/machine.md).
   void write_through(const std::string& name, int flag, std::uint64_t sector, std::uint64_t count) {
     const Inode& file = model.at(id_of(name));
     const std::uint64_t end = (sector + count) * kSector;

@@ -1,4 +1,4 @@
-// Ordinary set-ups get the verdicts that sim/docs/verdicts.md predicts.
+// Ordinary set-ups get the verdicts that sim/docs/reference/verdicts.md predicts.
 #include <nlohmann/json.hpp>
 
 #include "sim/program/tests/programs_fixture.h"

@@ -3,6 +3,11 @@
 // A mistake overrides a decision of Rules (core/protocol/rules.h), or plants a Bug (bug.h).
 // Mistakes test the harness: a check that no mistake trips proves nothing, and a mistake that no
 // check catches is a gap. A real node never has one.
+//
+// A scenario of the store is scenarios/NAME.json. If it shows a mistake, add it to the table in
+// sim/store/tests/scenarios_test.cc, or in classics_test.cc for elected leaders. A mistake is a row
+// in sim/store/mistakes, which overrides a decision of `Rules` or plants a Bug
+// (core/protocol/bug.h). `quorate mistakes --find --only NAME` must catch it.
 #pragma once
 
 #include <span>

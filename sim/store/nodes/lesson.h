@@ -9,7 +9,7 @@
 namespace quorate::sim {
 
 // Returns an empty string if the fact is not part of the lesson or of the book chapter (see
-// sim/docs/store/lesson.md).
+// sim/docs/lesson.md).
 std::string_view lesson_of(FactKind kind);
 
 }  // namespace quorate::sim

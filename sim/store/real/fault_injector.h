@@ -1,8 +1,8 @@
 // Injects a scenario's faults into a real cluster: with a relay on each link concerned, with
 // signals, and with a bit flipped in a file.
 //
-// Each fault must act as sim/docs/faults.md specifies. Callers must not pass faults that can't be
-// injected for real (sim/store/real/for_real.h). Not thread-safe.
+// Each fault must act as sim/docs/reference/faults.md specifies. Callers must not pass faults that
+// can't be injected for real (sim/store/real/for_real.h). Not thread-safe.
 #pragma once
 
 #include <map>

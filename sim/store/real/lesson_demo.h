@@ -1,4 +1,4 @@
-// `quorate demo`: the lesson on acks and quorums (sim/docs/store/lesson.md), run on a fixed leader
+// `quorate demo`: the lesson on acks and quorums (sim/docs/lesson.md), run on a fixed leader
 // and its followers.
 //
 // The outcome of each write follows from the quorum rule and from the followers that run. Any

@@ -1,8 +1,8 @@
 // What becomes of a frame on its way? The faults that a relay makes, without its sockets.
 //
-// The words are those of the scenarios (sim/docs/faults.md), and each does here what it does
-// there. The direction of a relay is seen from who dialed it: to_peer is from the dialer to the
-// target. Not thread-safe.
+// The words are those of the scenarios (sim/docs/reference/faults.md), and each does here what it
+// does there. The direction of a relay is seen from who dialed it: to_peer is from the dialer to
+// the target. Not thread-safe.
 #pragma once
 
 #include <quorate/units.h>

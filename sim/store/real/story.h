@@ -11,7 +11,7 @@
 //   follower-1: ack LSN=1 status=OK
 //   leader: quorum reached for LSN=1 (1/1 acks)
 //
-// With a fixed leader the output follows sim/docs/store/lesson.md: followers print only their acks,
+// With a fixed leader the output follows sim/docs/lesson.md: followers print only their acks,
 // and an ack that the quorum did not need comes after the quorum. The ack of a slow follower is
 // printed when it reaches the leader.
 #pragma once

@@ -2,6 +2,9 @@
 //
 // A Framework only rewrites commands and parses their output and report files. sim/support/endings
 // finds out why a test failed.
+//
+// To add a test framework: derive from this class, and add its recogniser to framework_of(). Its
+// failed checks need a format of output, too.
 #pragma once
 
 #include <cstdint>

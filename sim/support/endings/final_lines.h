@@ -4,6 +4,10 @@
 // - a line whose level is below that of an error, or that says "retrying" or "ignoring";
 // - a line that the program has printed before, with other lines in between;
 // - a line that only says that the program ends, such as "shutting down".
+//
+// The message is among the last five lines of output. A node's message must be logged at error
+// level, contain a word such as "cannot", "failed" or "invalid", or come from Perl's `die`. If a
+// test prints no such line, its last line is the message.
 #pragma once
 
 #include <cstdint>

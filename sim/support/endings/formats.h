@@ -2,6 +2,17 @@
 //
 // Whatever quorate knows about the output of one language or one system is in a row of it. The
 // samples of a row are samples/NAME.txt, and formats_test.cc runs each through the whole table.
+//
+// To add a format of output, such as the crashes of a language or the report of a test framework:
+// write its reader, and its row in the table (sim/support/endings/formats.cc). Put real output of
+// it into sim/support/endings/samples/NAME.txt, with the causes that all readers together must find
+// in it. A reader says how certain (sim/support/endings/cause.h) it is; if a log line could look
+// the same, that is `possible`. Which frames are the user's is decided only in
+// sim/support/endings/origins.cc. A cause's fields become a Signature
+// (sim/support/endings/signature.h), and only compare() decides whether two are one failure. A
+// change of those fields needs a new `grouping` number, unless a saved signature itself shows its
+// rules. The known failures of all releases must stay known. Files without a signature are matched
+// by frozen code (sim/harness/search/released_failure.h).
 #pragma once
 
 #include <span>

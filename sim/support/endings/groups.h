@@ -1,4 +1,18 @@
 // Builds a Finding and its Signature from a program's output and exit status.
+//
+// A sweep groups the ends of programs by their role, and:
+// - a signal, an exception, a panic of Go or a report of AddressSanitizer: by its kind, such as
+//   KeyError, the two innermost functions of the user's code, and the file of the innermost one;
+//   without such functions, by its message;
+// - an assertion, or a panic of Rust: by its message, and its line or innermost function;
+// - any other exit: by the exit code, its message, and an exception that comes right before that;
+//   if it has no message, by the two functions that called exit().
+//
+// If `run` or `test` is a list, each command after the first adds its number: "sh (test, command
+// 2)". A linked replica's crashes are grouped in the same way, and its exceptions also by their
+// message. A file is named from the root of its git repository, so another checkout has the same
+// groups. Of a message of more than 200 characters, a group uses only the first 120 and the last
+// 80.
 #pragma once
 
 #include <set>

@@ -2,6 +2,10 @@
 //
 // A signal outranks any text. Text identifies a failure only if it is consistent with how the
 // process ended; any other text is at most quoted. No text turns a failure into a success.
+//
+// A printed panic, exception or failed assertion is ignored if the program clearly kept running
+// afterwards. If a signal has ended the program, the headline is that signal, unless a message
+// explains it, as a failed assert() explains an abort.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,9 @@
 // Classifies stack frames by their Origin. All rules for that belong here.
+//
+// The user's own code is everything except standard libraries, test frameworks and installed
+// packages: the system's shared libraries, site-packages, node_modules, fetched modules and crates,
+// and a few widespread libraries of Java. If that leaves only `main`, the packages count as the
+// user's.
 #pragma once
 
 #include <string_view>

@@ -49,7 +49,7 @@ bool may_reveal(const std::string& pattern, const std::string& word) {
           word.size() > before.size() + after.size());
 }
 
-// A * stands for all words with digits in a row, and so for several placeholders.
+// A * replaces all words with digits in a row, and so matches several placeholders.
 bool may_be_equal(std::span<const std::string> one, std::span<const std::string> other) {
   if (one.empty() || other.empty()) return one.empty() && other.empty();
   if (one[0] != other[0] && !may_reveal(one[0], other[0]) && !may_reveal(other[0], one[0]))

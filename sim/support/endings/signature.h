@@ -1,5 +1,28 @@
 // The identity of a failure: the fields that all runs of one bug have in common, whatever their
 // seeds, and whichever checkout built the code. Failures with matching signatures form a *group*.
+//
+// After an edit, a saved failure counts as the same if its signature differs only in these ways:
+// - Its line has shifted, and its `wording` is the same.
+// - A caller has left the stack or come back, as happens with tail calls.
+// - Its functions have moved out of a file that no longer exists.
+// - The value of an environment variable or a secret was hidden in only one of the two messages.
+//
+// A known segfault stays known if a sanitizer catches it, unless the sanitizer reports an earlier
+// error, such as a use after free.
+//
+// A check that times out, and a test that hangs, are grouped by the user's functions in which
+// threads are stuck. Only the first of these rules that matches a thread of the run is used. Two
+// hangs are one group if their threads:
+// - are blocked in a send, because nobody reads, and one's functions are a subset of the other's;
+// - wait for a lock, and have a function in common;
+// - wait for anything else in a test's deadlock, and one's functions are a subset of the other's.
+//
+// These rules decide which hangs a known failure covers. New hangs are listed separately unless
+// they have the same `place`. A linked replica that blocks, as on a mutex, is grouped like a crash.
+//
+// If programs have lost a value, the signature ends with the cause, as in "a lost write (not
+// synced)", and `shrink` keeps that cause. So a known loss does not hide one with a different
+// cause. If a lost write and a stale read have the same cause, a known file of either covers both.
 #pragma once
 
 #include <cstdint>
