@@ -52,21 +52,6 @@ Command command_on(const System& system, Party machine, const SystemCommand& com
           is_server && system.project_on(machine) != nullptr};
 }
 
-// A disk keeps its deleted files, since a power loss may bring them back. A warm-up has no power
-// loss, and a store that replaces one file for each write would leave a thousand versions of it.
-void forget_deleted_files(Machine& machine, InodeId first, Time now) {
-  machine.disk.sync_all(now);
-  for (InodeId id = first; id < machine.disk.end(); ++id) {
-    const Inode& file = machine.disk.at(id);
-    const auto has_it_open = [id](auto& entry) { return entry.second.is_on(id); };
-    if (file.links > 0 || !file.is_stored() || file.data.size() == 0 || file.mirror ||
-        std::ranges::any_of(machine.files, has_it_open))
-      continue;
-    Inode& deleted = machine.disk.edit(id);
-    deleted.data = deleted.durable_data = {};
-  }
-}
-
 class SimulatedFirstStart final : public FirstStart, public GapCollector {
  public:
   SimulatedFirstStart(Testbed& bed, Kernel& kernel)
@@ -153,12 +138,13 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
     if (!must_stop()) kernel_.agenda.now = end;
     if (bytes_written_ >= next_cleanup_) clean_up_disks();
   }
-  // Files from before the first call stay: a deleted program or library may still be in use.
+  // A disk keeps its deleted files, since a power loss may bring them back. A warm-up has no power
+  // loss, and a store that replaces one file for each write would leave a thousand versions of it.
   void clean_up_disks() {
     next_cleanup_ = bytes_written_ + kBytesBetweenCleanups;
     for (auto& [party, machine] : kernel_.machines) {
-      const InodeId first = first_new_files_.try_emplace(party, machine.disk.end()).first->second;
-      if (!is_client(party)) forget_deleted_files(machine, first, now());
+      machine.disk.sync_all(now());
+      machine.disk.drop_released_contents();
     }
   }
   void settle() override {
@@ -183,7 +169,6 @@ class SimulatedFirstStart final : public FirstStart, public GapCollector {
   const KernelNow kernel_now_ = [this]() -> Kernel& { return kernel_; };
   std::vector<EarlyLine> lines_;
   std::uint64_t bytes_written_ = 0, next_cleanup_ = kBytesBetweenCleanups;
-  std::map<Party, InodeId> first_new_files_;
 };
 
 void empty_folder(Kernel& kernel, Machine& machine, InodeId folder) {
