@@ -7,4 +7,4 @@ simulated_sources = files(
   'testbed.cc', 'torn_write.cc', 'users_command.cc', 'value_trail.cc', 'wait_choice.cc', 'waits.cc',
   'warm_ups.cc')
 
-program_tests += {'sim/program/simulated': ['kept_snapshot', 'page_search']}
+program_tests += {'sim/program/simulated': ['page_search']}

@@ -2,14 +2,14 @@
 end_to_end_tests += {'sim/program/tests': [
   'aftermath', 'applications', 'assertions', 'bench', 'bug_reports', 'catch_ups', 'causes',
   'choices', 'clients', 'compose', 'containers', 'crashes', 'disks', 'drills', 'elsewhere',
-  'env_files',
-  'examples', 'fault_effects', 'first_runs', 'first_starts', 'generated_systems', 'hangs', 'holds',
-  'http', 'image_archives', 'init', 'inside', 'job_queues', 'known', 'limits', 'lives', 'log_lines',
-  'lost_processes', 'onboarding', 'own_checks', 'own_solution', 'own_store', 'packs',
-  'printed_commands', 'program_format', 'programs', 'projects', 'read_backs', 'real', 'recovery',
-  'replicas', 'request_kinds', 'results', 'roles', 'runtimes', 'sabotage', 'screens', 'searches',
-  'shrinks', 'sites', 'starts', 'streams', 'stuck_nodes', 'swarms', 'system_file', 'tours',
-  'varied_machines', 'verdicts', 'warm_up', 'working_nodes', 'workloads']}
+  'env_files', 'examples', 'fault_effects', 'first_runs', 'first_starts', 'generated_systems',
+  'hangs', 'holds', 'http', 'image_archives', 'init', 'inside', 'job_queues', 'kept_snapshot',
+  'known', 'limits', 'lives', 'log_lines', 'lost_processes', 'onboarding', 'own_checks',
+  'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs',
+  'projects', 'read_backs', 'real', 'recovery', 'replicas', 'request_kinds', 'results', 'roles',
+  'runtimes', 'sabotage', 'screens', 'searches', 'shrinks', 'sites', 'starts', 'streams',
+  'stuck_nodes', 'swarms', 'system_file', 'tours', 'varied_machines', 'verdicts', 'warm_up',
+  'working_nodes', 'workloads']}
 # These test sim/linux, and are its suite. Most need a program, and so the fixtures of this folder.
 linux_tests = {'sim/program/tests': [
   'calls', 'conformance', 'ext4', 'file_system', 'installed_files', 'instruction_length',
