@@ -77,11 +77,17 @@ void FinalReads::choose_nodes(const event::Settling& settling) {
   asked_ = nodes_;
   for (const NodeId node : EachOf{all & ~(members | settling.gone)})
     if (world().is_up(node)) asked_.push_back(node);
-  removed_ = settling.leaving & ~voters;
+  leaving_ = settling.leaving;
+}
+
+// The command that removes it may end only during the reads.
+bool FinalReads::is_removed(NodeId node) const {
+  return contains(leaving_, node) &&
+         !contains(Voters(world(), asked_nodes(world().roles())).current(), node);
 }
 
 bool FinalReads::is_outsider(NodeId node) const {
-  return node != last_writer_ && std::ranges::count(nodes_, node) == 0;
+  return is_removed(node) || (node != last_writer_ && std::ranges::count(nodes_, node) == 0);
 }
 
 bool FinalReads::disregards(const Request& request, const Answer& answer) const {
@@ -200,9 +206,10 @@ void FinalReads::hear_of_miss() {
 }
 
 void FinalReads::ask_next_node() {
+  const bool may_ask_removed = misses_ == 0 && now() + microseconds(within_.us() / 2) > overdue_at_;
   do {
     node_ = (node_ + 1) % asked_.size();
-  } while (misses_ > 0 && contains(removed_, asked_[node_]) && is_outsider(asked_[node_]));
+  } while (!may_ask_removed && is_removed(asked_[node_]));
 }
 
 bool FinalReads::is_worth_waiting() {

@@ -9,8 +9,9 @@
 // An `add` or `remove` that seems to have failed may have taken effect, so nothing tells for
 // certain which nodes are members. Where any node's answer will do, every node that is up is
 // therefore asked, the known members first. The others rightly lack writes, so their outdated
-// answers count as none, unless they have confirmed the latest write. And a write that a member
-// misses is not saved by a copy on a removed node.
+// answers count as none, unless they have confirmed the latest write. A copy on a node that is
+// known to be removed must not hide a loss. So that node is asked only if no other has answered in
+// half of `recover_within_ms`, and its outdated answers never count.
 //
 // With `waits_for_writes`, a missing write has `recover_within_ms` to appear. Replicas have as long
 // to agree. After that the reads go into overtime (overtime.h).
@@ -82,6 +83,7 @@ class FinalReads : public Check {
 
   void plan(const event::Settling& settling);
   void choose_nodes(const event::Settling& settling);
+  bool is_removed(NodeId node) const;
   bool is_outsider(NodeId node) const;
   void add_tasks(const std::vector<Request>& reads, bool must_all_serve);
   bool is_settled_by_samples(const Task& task) const;
@@ -122,7 +124,7 @@ class FinalReads : public Check {
   Time settled_at_;  // a read that fails or misses a write before this time is retried at this time
   std::vector<NodeId> nodes_;  // the voters that are neither gone nor leaving
   std::vector<NodeId> asked_;  // `nodes_`, and then the other nodes that are up
-  NodeSet removed_ = 0;        // the nodes whose removal is known to have happened
+  NodeSet leaving_ = 0;        // as in event::Settling
   NodeId last_writer_;         // the node that has confirmed the latest write
   // With `replicas_agree`: the number of each write or delete, by key and value.
   std::map<std::pair<std::string, std::string>, std::uint32_t> writes_;
