@@ -10,17 +10,24 @@
 namespace quorate::sim::program {
 namespace {
 
-// With these, a quick system gets all its data in three batches, the last of more than 1 MiB.
+// With these, a quick system gets its data in three batches, the last of more than 1 MiB.
 constexpr std::int64_t kFirstBatch = 32, kMostGrowth = 8;
 
-// Returns the size of the batch after one of `keys` that the replicas have got with that `lag`, or
-// 0 if there must be no more. A new member has to get all the data within `limit`, despite faults.
-// A lag that is a fixed delay allows ever larger batches. One that grows with the batch soon allows
-// no larger one, and the replicas then need about half of `limit` for all.
-std::int64_t next_batch(std::int64_t keys, Duration lag, Duration limit) {
+struct Batch {
+  std::int64_t keys = 0;
+  Duration lag;  // how long the replicas have taken to get its last key
+};
+
+// Returns the size of the next batch, or 0 if there must be no more. A new member has to get all
+// the data within `limit`, despite faults. Only the growth of the lag tells what a key costs, since
+// the rest is a fixed delay, such as the period of a sync. Slow replicas soon allow no larger
+// batch, and then need about half of `limit` for all.
+std::int64_t next_batch(Batch previous, Batch last, Duration limit) {
   constexpr std::int64_t kPartsOfLimit = 3;
-  const std::int64_t affordable = keys * limit.us() / kPartsOfLimit / (lag.us() + 1);
-  return affordable < keys + keys / 2 ? 0 : std::min(affordable, kMostGrowth * keys);
+  const std::int64_t growth_us = std::max<std::int64_t>(last.lag.us() - previous.lag.us(), 1);
+  const std::int64_t affordable =
+      (last.keys - previous.keys) * limit.us() / kPartsOfLimit / growth_us;
+  return affordable < last.keys * 3 / 2 ? 0 : std::min(affordable, kMostGrowth * last.keys);
 }
 
 class DataWriter {
@@ -76,13 +83,20 @@ FirstData write_first_data(FirstStart& machines, const std::function<bool()>& is
       writer.write(FirstData::key(data.keys), data.value(data.keys));
     return data.keys > begin;
   };
-  if (write_batch(1)) writer.lag().await_first_lines();
   const Duration limit = milliseconds(recovery_ms_of_swarms(machines.system()));
-  for (std::int64_t keys = kFirstBatch; write_batch(keys);) {
+  Batch previous;
+  // The first key comes at any time within the period of a sync, and the second at its beginning.
+  for (std::int64_t keys = 1; write_batch(keys);) {
+    if (data.keys == 1) writer.lag().await_first_lines();
     const std::optional<Duration> lag = writer.lag().await(FirstData::key(data.keys - 1), limit);
-    // A replica that never gets the data is stuck, or does not show it. That is for the run to say.
-    if (!lag) write_batch(wanted);
-    keys = lag ? next_batch(keys, *lag, limit) : 0;
+    if (!lag) {
+      // A replica that never gets the data is stuck, or does not show it. The run has to say that.
+      write_batch(wanted);
+      break;
+    }
+    const Batch last{keys, *lag};
+    keys = data.keys == 1 ? 1 : keys == 1 ? kFirstBatch : next_batch(previous, last, limit);
+    previous = last;
   }
   writer.finish();
   return data;

@@ -7,6 +7,7 @@
 //   skips          a batch omits a record that does not fit, and goes on with smaller ones
 //   gives_up       a follower pulls nothing any more after one failure
 //   witness        sound, but node 3 prints no entries
+//   periodic       sound, but a follower pulls only every three seconds
 //   slow           sound, but a batch has four records; /tmp/count says how many a node has
 //   slow_stops     the same, but a follower gets no more than 70
 //   trails         after the first 20 records, a follower never gets the newest 50
@@ -144,7 +145,7 @@ static int pull(FILE* in, int* pulled) {
 static void* follow(void* address) {
   const struct sockaddr_in peer = {AF_INET, htons(kPort), {inet_addr(address)}};
   for (int pulled = 0, is_whole = 1; is_whole || !is(variant, "gives_up");) {
-    usleep(200000);
+    usleep(is(variant, "periodic") ? 3000000 : 200000);
     FILE* const in = fdopen(socket(AF_INET, SOCK_STREAM, 0), "r");
     for (int option = SO_RCVTIMEO; option <= SO_SNDTIMEO; ++option)
       setsockopt(fileno(in), SOL_SOCKET, option, &(struct timeval){1}, sizeof(struct timeval));

@@ -83,6 +83,7 @@ TEST_CASE_FIXTURE(Pullers, "replicas: slow ones get less data, and quick ones ge
   CHECK(has_all_data("any_newest", kAgree));
   CHECK_FALSE(has_all_data("slow", kApplied));
   CHECK(has_all_data("witness", kApplied));
+  CHECK(has_all_data("periodic", kApplied));
   CHECK_FALSE(has_all_data("slow", R"("agree": "cat /tmp/count")"));
   CHECK(has_all_data("sound", R"("agree": "echo {address}")"));
   // The run has to report this one.
@@ -193,6 +194,23 @@ TEST_CASE_FIXTURE(SmallSystems, "replicas: a copy on a removed node does not hid
       {"fault": "action", "name": "remove", "node": "node-5", "subject": "node-1",
        "at_ms": 2500})") == 1);
   CHECK(says("is lost"));
+}
+
+TEST_CASE_FIXTURE(SmallSystems, "replicas: a removed leader's copy decides nothing") {
+  write("s.json", R"({"reads_at_end": true, "tests_recovery": true, "recover_within_ms": 30000,
+      "workload": {"writes": 6, "reads_percent": 0}, "faults": [
+      {"fault": "action", "name": "remove", "node": "node-2", "subject": "node-1", "at_ms": 500}]})");
+  const auto replay = [this](const std::string& successor, const std::string& seconds) {
+    write("remove", "sleep " + seconds + "; curl -s -X PUT -d x http://$1:8080/leave");
+    make("successor.py {address} {address:1} {address:2} " + successor,
+         R"("without": "crash", "promises": ["linearizable", "keeps_writes"],
+            "actions": {"remove": "sh ./remove {address:subject}"})");
+    return run("$Q replay s.json system.json");
+  };
+  for (const std::string seconds : {"0", "0.05"}) {
+    CHECK_MESSAGE(replay("inherits", seconds) == 0, seconds, out, err);
+    CHECK_MESSAGE((replay("forgets", seconds) == 1 && says("lost")), seconds, out, err);
+  }
 }
 
 TEST_CASE_FIXTURE(SmallSystems, "replicas: a stale read names the promise, and skew if needed") {
