@@ -34,7 +34,7 @@ constexpr std::uint64_t kTcgets2 = 0x802c'542a;  // for isatty(), since glibc 2.
 // clang-format off
 constexpr long kOwnAffairs[] = {
     SYS_munmap, SYS_mprotect, SYS_brk, SYS_madvise, SYS_mremap, SYS_arch_prctl, SYS_rseq,
-    SYS_prlimit64, SYS_set_tid_address, SYS_set_robust_list, SYS_getpid, SYS_gettid, SYS_getuid,
+    SYS_prlimit64, SYS_set_tid_address, SYS_set_robust_list, SYS_gettid, SYS_getuid,
     SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getcwd, SYS_rt_sigaction, SYS_rt_sigprocmask,
     SYS_sigaltstack, SYS_sched_getaffinity, SYS_uname, SYS_getppid, SYS_getpgrp, SYS_getresuid,
     SYS_getresgid, SYS_getgroups, SYS_getrlimit, SYS_getcpu, SYS_capget, SYS_umask,
@@ -112,7 +112,7 @@ bool is_constant_on_node(const Call& call, int directory, std::string name, Look
 // How far one execution of a start-up may go, and what observes it.
 struct Preparation {
   const Machine& original;  // the start-up runs on a copy
-  bool with_sockets = true;
+  bool with_sockets = true, with_getpid = true;
   PythonStart* python = nullptr;  // null: the first reading ends the image
   Lookups* lookups = nullptr;
   ImportView* imports = nullptr;
@@ -149,6 +149,7 @@ bool is_preparation(Call& call, const Preparation& how) {
       case SYS_mmap:
         return (argument(3) & MAP_SHARED) == 0 ||
                (argument(2) == PROT_READ && (argument(3) & MAP_ANONYMOUS) == 0);
+      case SYS_getpid: return how.with_getpid;
       case SYS_futex: return (argument(1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
       case SYS_open:  // by mimalloc, since Python 3.13
         return of_python && is_constant_open(call, AT_FDCWD, path(0), argument(1), how);
@@ -313,7 +314,7 @@ Started start_without_image(Kernel& kernel, Machine& machine, const Command& com
 
 Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, ImportView& imports,
                                      std::optional<ProcessContents>* contents) {
-  const auto& [kernel, machine, command, id, window, seed, pid, with_sockets] = recipe;
+  const auto& [kernel, machine, command, id, window, seed, pid, with_sockets, with_getpid] = recipe;
   Kernel scratch;
   scratch.attach({});
   scratch.mechanics = kernel.mechanics;
@@ -328,7 +329,7 @@ Launcher::Prepared Launcher::attempt(const Recipe& recipe, PythonStart& python, 
   Process& process = copy.processes.at(pid);
   Thread& thread = copy.threads.at(pid);
   Lookups lookups;
-  Preparation how{machine, with_sockets};
+  Preparation how{machine, with_sockets, with_getpid};
   if (is_python(process) && (is_client(machine.party) || command.is_restart)) how.python = &python;
   if (is_python(process) && command.is_restart) {
     imports.begin(process, machine.disk);
@@ -370,7 +371,12 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
         attempt(recipe, python, imports, recipe.is_for_any_pid() ? &contents : nullptr);
     const auto finish = [&, most_readings = readings] {
       if (contents) prepared.pid_places = find_pid(recipe, most_readings, imports, *contents);
-      return std::move(prepared);
+      if (!contents || prepared.pid_places || !recipe.with_getpid) return std::move(prepared);
+      // The program has computed with its pid, for example to print it.
+      recipe.with_getpid = false;
+      Prepared shorter = prepare(recipe);
+      shorter.knows_host_name = shorter.knows_host_name || knows_host_name;
+      return shorter;
     };
     prepared.imports = imports;
     knows_host_name = knows_host_name || prepared.knows_host_name;

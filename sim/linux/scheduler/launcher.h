@@ -72,7 +72,7 @@ class Launcher {
     Window window;
     std::uint64_t seed = 0;
     int pid = 0;
-    bool with_sockets = true;
+    bool with_sockets = true, with_getpid = true;  // false: such a call ends the image
 
     bool is_for_any_pid() const { return std::ranges::count(kTrialPids, pid) > 0; }
   };

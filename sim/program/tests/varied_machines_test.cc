@@ -80,10 +80,11 @@ TEST_CASE_FIXTURE(Printers, "varied machines: each start from a checkpoint knows
   CHECK(printed("1", four_crashes("true")).size() == 5);
   CHECK(count_calls_of("set_tid_address") == 0);
 
-  INFO("a checkpoint with the digits of its pid is of no use for a restart");
+  INFO("a checkpoint must not have the digits of its pid, so it ends before getpid()");
   make_system("char text[20];" + keeps + formats + checks, R"("nodes": 1)");
   CHECK(printed("1", four_crashes("true")).size() == 5);
-  CHECK(count_calls_of("set_tid_address") == 4);
+  CHECK(count_calls_of("set_tid_address") == 0);
+  CHECK(count_calls_of("getpid") == 1 + 4 * 2);
 }
 
 TEST_CASE_FIXTURE(Printers, "varied machines: Python keeps its imports for each new pid" *
