@@ -39,16 +39,18 @@ TEST_CASE("last words: a panic of Go is grouped by its first place, not by its h
            "panic: no term [recovered, repanicked]" + running,          // Go 1.26
            "panic: no term [recovered, repanicked]" + running + panic,  // with GOTRACEBACK=system
            "panic: no term [recovered]\n\tpanic: in loop: no term" + running + handler,
-           "panic: no term\n\tpanic: a deferred call fails, too" + running,
            "panic: no term" + running + call("runtime/debug.Stack"),
        })
     CHECK_MESSAGE(group(beginning + handler + first, {.exit_code = 2}) ==
                       "panic, in main.vote, called by main.loop",
                   beginning);
-  // This error is the handler's own.
-  CHECK(group("fatal error: sync: unlock of unlocked mutex" + running + handler + first,
-              {.exit_code = 2})
-            .ends_with("in main.rethrow, called by main.loop.func1"));
+  // These errors are the handler's own.
+  for (const std::string beginning :
+       {"fatal error: sync: unlock of unlocked mutex",
+        "panic: no term [recovered]\n\tpanic: assignment to entry in nil map"})
+    CHECK_MESSAGE(group(beginning + running + handler + first, {.exit_code = 2})
+                      .ends_with("in main.rethrow, called by main.loop.func1"),
+                  beginning);
 }
 
 TEST_CASE("last words: a signal outranks any text that does not explain it") {

@@ -45,6 +45,15 @@ std::size_t handler_frames(const Output& output, std::size_t at) {
   return handlers;
 }
 
+// Returns whether each later panic repeats the message of the first, which is in line `at`. Any
+// other panic is the handler's own bug.
+bool is_only_repeated(const Output& output, std::size_t at, std::size_t end) {
+  const std::string message = between(output[at], "panic: ", " [recovered");
+  while (++at < end)
+    if (output[at].starts_with("\tpanic: ") && !contains_any(output[at], {message})) return false;
+  return true;
+}
+
 std::size_t end_of_dump(const Output& output, std::size_t at) {
   while (at < output.size() && (output[at].empty() || is_goroutine(output[at]) ||
                                 output[at].starts_with('\t') || output[at + 1].starts_with('\t')))
@@ -184,7 +193,8 @@ void read_go_panics(const Output& output, Causes& found) {
       continue;
     if (is_goroutine(output[stack])) {
       panic.frames = go_frames(output, stack + 1);
-      if (line.starts_with("panic: ")) panic.handler_frames = handler_frames(output, stack + 1);
+      if (line.starts_with("panic: ") && is_only_repeated(output, at, stack))
+        panic.handler_frames = handler_frames(output, stack + 1);
       panic.end = end_of_dump(output, stack);
       panic.certainty = std::min(certainty_of_panic(output, panic),
                                  column > 0 ? Certainty::likely : Certainty::certain);
