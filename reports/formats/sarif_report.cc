@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/model/summary.h"
+#include "reports/text/differences_text.h"
 #include "reports/text/failure_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/endings/source_line.h"
@@ -128,6 +129,7 @@ class SarifRun {
       text += "\nCheck: " + printable(check_text(*violation));
     if (violation != nullptr && !violation->cycle.empty())
       text += "\nThe cycle:\n" + cycle_text(violation->cycle);
+    if (story != nullptr) text += differences_text(story->differences, may_need_faults(*story));
     if (story != nullptr && story->real) text += '\n' + headline_of(*story->real);
     if (story != nullptr && !story->repro.empty())
       text += "\nTo see it again: " + printable(story->repro);

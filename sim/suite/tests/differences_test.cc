@@ -44,6 +44,9 @@ TEST_CASE_FIXTURE(Differing, "differences: a test lists a refusal that it has ou
     compile_main(sends_to(address) + "return 1;");
     CHECK(of_test("./node") == listed);
   }
+  compile_main(sends_to("239.7.7.7") + "return 1;");
+  sweep("--seeds 2 --sarif found.sarif -- ./node");
+  CHECK(text_of("found.sarif").find("lacks multicast") != std::string::npos);
   compile_main(R"(struct sockaddr_in6 group = {AF_INET6, htons(7)};
       inet_pton(AF_INET6, "ff02::1", &group.sin6_addr);
       sendto(socket(AF_INET6, SOCK_DGRAM, 0), "", 1, 0, &group, sizeof group);
