@@ -102,6 +102,15 @@ void NodeLives::enter(NodeId node, NodeState state, Duration lasts) {
 // `why` is empty if the node has only obeyed a SIGTERM.
 void NodeLives::halt(NodeId node, const std::string& why) {
   run_.journal.note_result(node.value(), why.empty() ? "has ended" : why, why.empty());
+  halt(node);
+}
+
+void NodeLives::stop_by_operator(NodeId node, const std::string& why) {
+  run_.journal.note_stop(node, why);
+  halt(node);
+}
+
+void NodeLives::halt(NodeId node) {
   run_.status.enter(node, NodeState::halted);
   all_[node].due = Time::never();
   run_.world.wake(node, run_.checker);
@@ -145,11 +154,12 @@ void NodeLives::await_replacement(NodeId node) {
   if (!is(node, NodeState::up)) return;
   // Then it has had no set of processes to come back to.
   if (life.was_starting)
-    return halt(node, "is stopped by an operator: it has lost a process as it started");
+    return stop_by_operator(node, "is stopped by an operator: it has lost a process as it started");
   ProcessCounts now = run_.facts.processes_of(node);
   if (std::ranges::any_of(life.processes,
                           [&](const auto& one) { return now[one.first] < one.second; }))
-    halt(node, "is stopped by an operator: it lacks a process that it had before the kill");
+    stop_by_operator(node,
+                     "is stopped by an operator: it lacks a process that it had before the kill");
 }
 
 void NodeLives::wipe(NodeId node) {
@@ -175,9 +185,9 @@ void NodeLives::invite(NodeId node, Duration within) {
 
 void NodeLives::restart_if_harmed(NodeId node, Time before, const char* why) {
   if (is(node, NodeState::up) && run_.status.disk_error_at(node) <= before)
-    halt(node, std::string(why) + "its disk has had an error");
+    stop_by_operator(node, std::string(why) + "its disk has had an error");
   if (is(node, NodeState::up) && run_.status.lost_process_at(node) <= before)
-    halt(node, std::string(why) + "it has lost a process");
+    stop_by_operator(node, std::string(why) + "it has lost a process");
 }
 
 // ---- events

@@ -102,6 +102,8 @@ class NodeLives {
   Circumstances circumstances_of(Party machine, const Exit& exit) const;
   void end_life(NodeId node, Judgement judgement, const Exit& exit);
   void halt(NodeId node, const std::string& why);
+  void stop_by_operator(NodeId node, const std::string& why);
+  void halt(NodeId node);
 
   const ProgramRun run_;
   const Duration failover_;

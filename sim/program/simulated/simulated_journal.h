@@ -10,6 +10,7 @@ class SimulatedJournal final : public Journal {
   SimulatedJournal(KernelRun& run, RunTrace& trace) : run_(run), trace_(trace) {}
 
   void note(Party machine, const std::string& text) override { trace_.tell(machine, text); }
+  void note_stop(NodeId node, const std::string& text) override { trace_.tell_of_stop(node, text); }
   void note_outcome(Party machine, const std::string& text) override {
     trace_.tell_of_outcome(machine, text);
   }
