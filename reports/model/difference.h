@@ -21,10 +21,11 @@ struct Difference {
     limit,             // subject: the amount that a program was denied
     outside_address,   // subject: an address beyond the simulated network
     missing_file,      // subject: a path in /proc or /sys
+    missing_user,      // subject: "/etc/passwd"
   };
-  static constexpr std::array<std::string_view, 8> kKindWords{
-      "group_traffic", "unserved_port", "read_only_folder", "empty_folder",
-      "refused_call",  "limit",         "outside_address",  "missing_file"};
+  static constexpr std::array<std::string_view, 9> kKindWords{
+      "group_traffic", "unserved_port",   "read_only_folder", "empty_folder", "refused_call",
+      "limit",         "outside_address", "missing_file",     "missing_user"};
 
   Kind kind = Kind::refused_call;
   std::string subject;

@@ -31,13 +31,15 @@ constexpr DifferenceWords kDifferenceWords[] = {  // by Difference::Kind
      R"(Write to {data} instead. With "project": "." the programs can write anywhere.)"},
     {"", " is missing, since /var and /run start empty here.",
      "Use a path in the project, or name that folder in a variable.",
-     "Create it in `setup`, or use a path in {data}."},
+     "Create its folder in `setup`. A power loss empties /run, so create a folder there in `run`."},
     {"The simulator lacks ", ".", kDoWithout},
     {"The simulator has denied ", ".", "Configure the program to ask for less."},
     {"", " is out of reach, since there is no network beyond the simulated machines.",
      "Use a server that the tests start, at 127.0.0.1.",
      "Use {address}, or the address of another node."},
-    {"The simulator lacks ", ".", kDoWithout}};
+    {"The simulator lacks ", ".", kDoWithout},
+    {"", " lacks the users of your machine.", "Run the program without a change of its user.",
+     R"(Run the program without a change of its user, or give that name the id 1000 in "files".)"}};
 static_assert(std::size(kDifferenceWords) == Difference::kKindWords.size());
 
 // What ordinary programs try on their own, and do without. Each is a part of a subject.
@@ -52,6 +54,12 @@ constexpr std::string_view kRoutineProbes[] = {
     "/run/utmp",       // getlogin()
 };
 
+// No system call tells which name a program has looked up. These are the complaints of coreutils,
+// Apache, nginx, BIND, Tarantool, memcached and Python.
+constexpr std::string_view kMissingUser[] = {"nvalid user",  "bad user name", "getpwnam",
+                                             "' unknown",    "nknown user",   "o such user",
+                                             "find the user"};
+
 bool is_routine_probe(const std::string& subject) {
   return std::ranges::any_of(
       kRoutineProbes, [&](std::string_view part) { return subject.find(part) != subject.npos; });
@@ -63,6 +71,8 @@ class DifferenceList {
     add_calls();
     add_files();
     add_addresses();
+    if (std::ranges::any_of(kMissingUser, [this](std::string_view text) { return names(text); }))
+      add(DifferenceKind::missing_user, "/etc/passwd", /*is_named=*/true);
   }
 
   reports::Differences ordered() {
@@ -87,7 +97,9 @@ class DifferenceList {
 
   void add(DifferenceKind kind, const std::string& subject, bool is_named) {
     constexpr std::size_t kLongestSubject = 200;
-    const bool is_open = gaps_.is_open(subject);
+    // A folder that `setup` has made in /run is missed only after a power loss.
+    const bool is_open = gaps_.is_open(subject) || (kind == DifferenceKind::empty_folder &&
+                                                    is_named && subject.starts_with("/run/"));
     if (is_routine_probe(subject) && !is_open &&
         !(kind == DifferenceKind::refused_call && is_named))
       return;

@@ -103,6 +103,17 @@ TEST_CASE_FIXTURE(Differing, "differences: a system folder is read-only, or star
   CHECK(says("/usr/kv can't be written"));
 }
 
+TEST_CASE_FIXTURE(Differing, "differences: a daemon misses its user, or its folder in /run") {
+  CHECK(of_test("chown www-data .") == "missing_user /etc/passwd");
+  write("system.json", R"({"nodes": 1, "setup": "mkdir /run/kv", "agree": "true",
+      "run": "sh -c 'echo >/run/kv/pid && sleep 99'"})");
+  write("s.json", R"({"faults": [
+      {"fault": "crash", "node": "node-1", "at_ms": 9, "restart_after_ms": 1}]})");
+  CHECK(of_replay(0).empty());
+  CHECK(run("$Q replay s.json --system system.json") == 1);
+  CHECK((says("/run/kv/pid is missing") && says("A power loss empties /run")));
+}
+
 TEST_CASE_FIXTURE(Differing,
                   "differences: the likeliest come first, and the screen has only four") {
   compile_main(R"(syscall(101, 0), syscall(167, 0), syscall(168, 0), syscall(169, 0);
