@@ -1,4 +1,5 @@
 """quorate's plugin for pytest: it runs the chosen test, and tells how each test has ended."""
+import importlib
 import os
 import sys
 from typing import Any, Dict, Generator, Set, Tuple
@@ -82,11 +83,24 @@ class Plugin:
         exchange.tell(event, self.name_of(nodeid), reason)
 
 
+class CoverageOnRequest:
+    """Replaces the fixture of pytest-cov, which would be None while that plugin is off."""
+
+    @pytest.fixture  # type: ignore[misc]
+    def cov(self) -> Generator[Any, None, None]:
+        coverage = importlib.import_module("coverage").Coverage(data_file=None)
+        coverage.start()
+        yield coverage
+        coverage.stop()
+
+
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)  # type: ignore[misc]
 def pytest_load_initial_conftests(early_config: Any) -> Generator[None, None, None]:
     """One test can't reach the coverage of all, whose report may take longer than the test."""
-    if exchange.choice() != "all":
-        early_config.known_args_namespace.cov_source = []  # so pytest-cov does not start
+    options = early_config.known_args_namespace
+    if exchange.choice() != "all" and getattr(options, "cov_source", None):
+        options.cov_source = []  # so pytest-cov does not start
+        early_config.pluginmanager.register(CoverageOnRequest())
     yield
 
 

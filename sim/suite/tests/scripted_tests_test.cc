@@ -198,7 +198,9 @@ TEST_CASE_FIXTURE(Suites, "pytest: only the whole command measures coverage" * N
 def test_traced(): print("traced:", sys.gettrace() is not None)
 @pytest.mark.no_cover
 def test_other(): pass
+def test_fixture(cov): cov.switch_context("own")
 )");
+  CHECK(run("$Q run --test test_two.py::test_fixture -- pytest-3") == 0);
   CHECK(run("$Q run --test test_two.py::test_traced -- pytest-3 -s") == 0);
   CHECK(says("traced: False"));
   CHECK(run("$Q run --test test_two.py::test_other -- pytest-3 -s") == 0);
