@@ -160,11 +160,16 @@ void add_seed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
                       "flake may be missed",
                   "Raise --for, or select fewer tests."});
   if (const std::uint64_t seeds = fewest_seeds_of_passed_tests(sweep);
-      seeds > 0 && seeds < kFewestTellingSeeds)
+      seeds > 0 && seeds < kFewestTellingSeeds) {
+    const auto test = std::ranges::find_if(sweep.scenarios, [&](const SweptScenario& one) {
+      return one.together_of == 0 && one.runs - one.skipped == seeds &&
+             outcome_of(one, sweep) == TestOutcome::passed;
+    });
     to.push_back({WarningName::few_seeds,
-                  "a test has passed with only " + counted(seeds, "seed") +
-                      ", so even a frequent flake may be missed",
+                  "a test has passed with only " + counted(seeds, "seed") + " (" + test->file +
+                      "), so even a frequent flake may be missed",
                   "Raise --for or --seeds, or select fewer tests."});
+  }
   for (const SweptScenario& test : sweep.scenarios)
     if (test.together_of > 0 && test.runs == 0)
       to.push_back({WarningName::few_seeds, test.file + " has had no run, for lack of time",

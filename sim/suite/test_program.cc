@@ -118,7 +118,10 @@ std::vector<ListedTest> TestProgram::list(const Launch& launch) const {
     OutputTail tail;
     for (const std::string& line : outputs.lines) tail.hear("", invocation_.without_values(line));
     const std::string text =
-        "the command fails to list its tests (--whole runs it as one test)" + tail.text();
+        (prefix_.empty() ? "the command fails to list its tests (--whole runs it as one test)"
+                         : "the program of the tests " + reports::printable(prefix_) +
+                               "* fails to list them; omit it from the command") +
+        tail.text();
     if (outputs.status == kNoStatus) throw CannotRun(text);
     throw BadInput(text);
   });

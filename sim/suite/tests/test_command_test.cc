@@ -237,7 +237,7 @@ TEST_CASE_FIXTURE(Suite,
 
 TEST_CASE_FIXTURE(Suite, "test: a bound is claimed only after many seeds") {
   CHECK(sweep("--seeds 5 -- true") == 0);
-  CHECK(out.starts_with("warning[few_seeds]: a test has passed with only 5 seeds"));
+  CHECK(out.starts_with("warning[few_seeds]: a test has passed with only 5 seeds (true)"));
   CHECK(says("\n\nInjected: "));
   CHECK(out.ends_with("\npassed: 5 runs of 1 test: 1 passed, 1 warning\n"));
   CHECK(sweep("--seeds 60 --deny all -- true") == 0);
