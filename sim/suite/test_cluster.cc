@@ -16,6 +16,7 @@
 #include "sim/support/endings/groups.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
+#include "sim/support/workers/wall_clock.h"
 
 namespace quorate::sim::program {
 
@@ -73,6 +74,7 @@ class TestCluster final : public BlackBoxCluster {
     // gdb stops only at events, and only where code runs.
     if (run().recorder != nullptr && options_.is_debugged && machine_->kernel().slices != slices)
       run().recorder->note_routine(NodeId(1), "has a turn");
+    if (!machine_->status() && run().suite_ends_at_us != INT64_MAX) end_if_out_of_time();
     if (!machine_->status() && machine_->next_at() <= Time() + time_limit() && !is_too_busy())
       return world.set_alarm(std::max(world.now(), machine_->next_at()), World::kBackendAlarm);
     if (!options_.files_to.empty())
@@ -128,6 +130,15 @@ class TestCluster final : public BlackBoxCluster {
     CannotRun advised(limit.what() + std::string(kAdviceOnTogether));
     advised.waits = limit.waits;
     throw CannotRun(advised);
+  }
+
+  void end_if_out_of_time() {
+    if (wall_us() < run().suite_ends_at_us) return;
+    const Outputs outputs = machine_->outputs();
+    note_each_test(outputs, test_->program->framework()->results(outputs));
+    CannotRun late("it takes longer than the whole sweep may (--for)");
+    late.tests = together_;
+    throw CannotRun(late);
   }
 
   // The other half of the simulator's limit is left for Go to print its goroutines.

@@ -221,6 +221,12 @@ void check_has_needed_drills(const ReportArguments& request, const sim::Prepared
     throw BadInput("--need-drills: drills need a system file");
 }
 
+// The text shows only one run of each group.
+bool has_report_of_each_scenario(const SweepRequest& request) {
+  const ReportArguments& report = request.report;
+  return report.json || report.is_for_caller || !report.junit.empty() || !request.results.empty();
+}
+
 sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& request,
                              bool has_stated_end) {
   if (!request.strategy.empty() && request.strategy != "uniform")
@@ -230,6 +236,7 @@ sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& requ
                             .jobs = {jobs_for(kind, request.jobs), &interrupted()},
                             .keep_going = request.keep_going || is_unattended(request),
                             .history = !request.history.empty(),
+                            .tells_each_scenario = has_report_of_each_scenario(request),
                             .progress = {},
                             .commit = commit,
                             .build = request.results.empty() ? 0 : sim::current_build()};

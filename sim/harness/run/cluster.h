@@ -31,6 +31,7 @@ struct RunContext {
   bool lists_build_ids = false;
   std::span<const std::string> known_assertions = {};  // as in NodeKind
   bool lists_sites = false;                            // as in RunOptions
+  std::int64_t suite_ends_at_us = INT64_MAX;           // as in RunOptions
 };
 
 // The state after the last fault. It changes if a fault that waits for an event fires later.

@@ -137,7 +137,7 @@ void members(Packing& each, RunOptions& of) {
               of.records_history, of.lists_openings, of.records_bytes, of.checks_repeats, of.branch,
               of.most_happenings, of.is_abandoned, of.measures_cpu, of.avoids_worker,
               of.wants_failure_details, of.followed_value, of.lists_build_ids, of.lists_holds,
-              of.finds_cause_of_loss, of.lists_sites);
+              of.finds_cause_of_loss, of.lists_sites, of.suite_ends_at_us);
 }
 
 RunResult result_of(const JobResult& job) {

@@ -73,6 +73,9 @@ struct RunOptions {
   // Never with `goes_on` or `records_events`.
   bool finds_cause_of_loss = true;
   bool lists_sites = false;
+  // At this time of wall_us(), a run of a whole test suite ends without a verdict. Its coverage has
+  // the tests that have ended by then.
+  std::int64_t suite_ends_at_us = INT64_MAX;
 };
 
 struct RunResult {

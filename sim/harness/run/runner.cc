@@ -36,6 +36,7 @@ RunResult aborted_by(const CannotRun& why, const NodeKind& kind) {
   RunResult result =
       without_verdict(why.what(), is_faulty ? bad_input : limit_of_simulator, spoils_all_runs);
   result.failure_details.waits = why.waits;
+  result.coverage.tests = why.tests;
   return sanitized(std::move(result), kind.traits().secrets);
 }
 
@@ -110,7 +111,7 @@ bool Runner::set_up() {
   call_site->is_in_set_up = true;
   checker_ = &cluster_->begin({scenario_, &plan_, &world_, recorder_ ? &*recorder_ : nullptr,
                                attempt_, options_.followed_value, options_.lists_build_ids,
-                               known_assertions_, options_.lists_sites});
+                               known_assertions_, options_.lists_sites, options_.suite_ends_at_us});
   call_site->is_in_set_up = false;
   expectations_.reset();
   if (scenario_->expect != ExpectSpec())

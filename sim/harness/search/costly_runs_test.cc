@@ -81,21 +81,26 @@ TEST_CASE("costly runs: a sweep, its story, why and shrink share the set-ups") {
 }
 
 TEST_CASE("costly runs: only the first run of a group is repeated for its story") {
-  const auto runs_for = [](std::size_t scenarios) {
+  const auto runs_for = [](std::size_t scenarios, bool tells_each_scenario = false) {
     ScriptedKind kind;
     kind.on_start = [](const Start& start) { start.require(start.nth == 0, "it starts once"); };
-    const reports::SweepResult result =
-        sweep(kind, std::vector(scenarios, kind.two_crashes),
-              {.plan = {.last_seed = 0}, .jobs = {1}, .keep_going = true, .progress = {}});
+    const reports::SweepResult result = sweep(kind, std::vector(scenarios, kind.two_crashes),
+                                              {.plan = {.last_seed = 0},
+                                               .jobs = {1},
+                                               .keep_going = true,
+                                               .tells_each_scenario = tells_each_scenario,
+                                               .progress = {}});
     REQUIRE(result.failures.size() == 1);
     CHECK(result.failures[0].first.value().short_story);
     const reports::ReplayResult last = result.scenarios.back().first.value();
+    CHECK(last.short_story.has_value() == (tells_each_scenario || scenarios == 1));
     CHECK(last.violations.at(0).sentence == "it starts once");
     CHECK(last.repro == result.failures[0].first->repro);
     CHECK(last.digest == result.failures[0].first->digest);
     return kind.counts->runs.load();
   };
   CHECK(runs_for(4) == runs_for(1) + 3);
+  CHECK(runs_for(4, /*tells_each_scenario=*/true) > runs_for(4));
 }
 
 TEST_CASE("costly runs: a sweep ends at its first violation, with any number of jobs") {

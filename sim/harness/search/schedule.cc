@@ -4,7 +4,6 @@
 #include <bit>
 #include <cmath>
 #include <set>
-#include <tuple>
 
 #include "sim/harness/fault/variations.h"
 
@@ -109,7 +108,7 @@ void Schedule::add_runs(std::size_t scenario, std::uint64_t most,
 std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
   if (are_suites_first_ && !is_out_of_time(elapsed_us)) {
     if (std::vector<PlannedRun> suites = suites_to_run_first(); !suites.empty()) return suites;
-    if (std::vector<PlannedRun> tests = urgent_tests(); !tests.empty()) return tests;
+    if (std::vector<PlannedRun> tests = urgent_tests(elapsed_us); !tests.empty()) return tests;
   }
   if (lasts_us_) drop_suites_longer_than(*lasts_us_ - elapsed_us);
   if (has_costly_runs_)
@@ -141,17 +140,20 @@ std::vector<PlannedRun> Schedule::likely_after(std::vector<PlannedRun> round,
   return likely;
 }
 
-// A job's first run also starts its worker, and so says little about the others.
 bool Schedule::switches_to_suites(std::int64_t elapsed_us) {
+  if (!lasts_us_ || !has_suites_ || are_suites_first_) return false;
+  are_suites_first_ = !may_first_runs_fit(elapsed_us);
+  return are_suites_first_;
+}
+
+// A job's first run also starts its worker, and so says little about the others.
+bool Schedule::may_first_runs_fit(std::int64_t elapsed_us) const {
   constexpr std::uint64_t kFewestTimedRuns = 4;
-  if (!lasts_us_ || !has_suites_ || are_suites_first_ || made_first_runs_ >= first_runs_ ||
-      made_first_runs_ < jobs_ + kFewestTimedRuns)
-    return false;
+  if (made_first_runs_ >= first_runs_ || made_first_runs_ < jobs_ + kFewestTimedRuns) return true;
   const double run_us = warm_first_runs_us_ / static_cast<double>(made_first_runs_ - jobs_);
   const auto pending = static_cast<double>(first_runs_ - made_first_runs_);
-  are_suites_first_ =
-      run_us * pending / static_cast<double>(jobs_) > static_cast<double>(*lasts_us_ - elapsed_us);
-  return are_suites_first_;
+  return run_us * pending / static_cast<double>(jobs_) <=
+         static_cast<double>(*lasts_us_ - elapsed_us);
 }
 
 // At most one for each job, so that all begin at once and one limit holds for them.
@@ -178,34 +180,38 @@ std::optional<std::int64_t> Schedule::limit_of_suites(const std::vector<PlannedR
 }
 
 std::vector<PlannedRun> Schedule::first_runs() const {
-  std::vector<PlannedRun> runs = urgent_tests();
-  std::erase_if(runs, [this](const PlannedRun& run) {
-    const Lane& lane = lanes_[run.scenario];
-    return lane.runs > 0 || lane.has_run_together || run.seed != lane.seeds[0];
-  });
-  return runs;
+  return runs_up_to(1, std::not_fn(&Lane::has_run_together));
 }
 
-// A test that only computes gains little from a run of its own, and a concurrent one needs several
-// seeds to show a flake.
-std::vector<PlannedRun> Schedule::urgent_tests() const {
-  using enum Urgency;
-  std::set<std::tuple<Urgency, std::uint64_t, std::size_t>> queue;  // with the run and the lane
-  for (std::size_t i = 0; i < lanes_.size(); ++i) {
-    const Lane& lane = lanes_[i];
-    if (lane.together_of > 0) continue;
-    const std::uint64_t end = lane.is_favoured || lane.is_concurrent ? kFirstStage : 1;
-    const Urgency later = lane.is_favoured     ? has_failed
-                          : lane.is_concurrent ? is_concurrent
-                                               : other;
-    const Urgency first = lane.is_favoured        ? has_failed_together
-                          : lane.has_run_together ? later
-                                                  : has_not_run;
-    for (std::uint64_t nth = lane.runs; nth < end && nth - lane.runs < lane.left; ++nth)
-      queue.emplace(nth == 0 ? first : later, nth, i);
-  }
+// Returns runs of the single tests that `is_wanted` chooses, until each has had `runs`. The tests
+// take turns.
+std::vector<PlannedRun> Schedule::runs_up_to(
+    std::uint64_t runs, const std::function<bool(const Lane&)>& is_wanted) const {
   std::vector<PlannedRun> round;
-  for (const auto& [urgency, nth, i] : queue) round.push_back({i, lanes_[i].seeds[nth]});
+  for (std::uint64_t nth = 0; nth < runs; ++nth)
+    for (std::size_t i = 0; i < lanes_.size(); ++i)
+      if (const Lane& lane = lanes_[i]; lane.together_of == 0 && nth >= lane.runs &&
+                                        nth - lane.runs < lane.left && is_wanted(lane))
+        round.push_back({i, lane.seeds[nth]});
+  return round;
+}
+
+// A concurrent test needs several seeds to show a flake. But any other test may fail alone, or be
+// concurrent without a system call, as goroutines are. So those get their first runs at once if
+// there is time, and otherwise every second run.
+std::vector<PlannedRun> Schedule::urgent_tests(std::int64_t elapsed_us) const {
+  for (const std::vector<PlannedRun>& urgent :
+       {runs_up_to(1, &Lane::is_favoured), first_runs(),
+        runs_up_to(kFirstStage, &Lane::is_favoured), runs_up_to(1, &Lane::is_concurrent)})
+    if (!urgent.empty()) return urgent;
+  std::vector<PlannedRun> others = runs_up_to(1, std::not_fn(&Lane::is_concurrent));
+  if (!others.empty() && may_first_runs_fit(elapsed_us)) return others;
+  const std::vector<PlannedRun> further = runs_up_to(kFirstStage, &Lane::is_concurrent);
+  std::vector<PlannedRun> round;
+  for (std::size_t nth = 0; nth < std::max(further.size(), others.size()); ++nth) {
+    if (nth < further.size()) round.push_back(further[nth]);
+    if (nth < others.size()) round.push_back(others[nth]);
+  }
   return round;
 }
 

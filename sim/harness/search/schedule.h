@@ -16,12 +16,13 @@
 // number of jobs.
 //
 // The one exception is a sweep of tests whose first round turns out not to fit into its time limit.
-// Then whole suites run first, and single tests follow in the order of Schedule::Urgency.
+// Then whole suites run first, and single tests follow in the order of urgent_tests().
 //
 // Seeds run in order, since no strategy for choosing them has found bugs faster.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -92,7 +93,7 @@ class Schedule {
   // won't fit into the time. The rest of the round must then be planned again.
   bool switches_to_suites(std::int64_t elapsed_us);
   // Returns the real time that each run of `round` may take, if those are suites that run first. A
-  // suite that exceeds it is to be dropped, and its run not counted.
+  // suite that exceeds it is to be dropped. Its run does not count, but its finished tests do.
   std::optional<std::int64_t> limit_of_suites(const std::vector<PlannedRun>& round,
                                               std::int64_t elapsed_us) const;
   // Returns the first runs of the tests that have not run yet, neither alone nor together.
@@ -141,17 +142,11 @@ class Schedule {
     std::uint64_t lead = 1;          // multiplies the length of this lane's stages
   };
 
-  // The order of single runs after suites have run first.
-  enum class Urgency : std::uint8_t {
-    has_failed_together,  // its first run
-    has_not_run,          // its first run; it has no result from its suite
-    has_failed,           // up to 16 runs
-    is_concurrent,        // up to 16 runs
-    other,                // its first run
-  };
-
+  bool may_first_runs_fit(std::int64_t elapsed_us) const;
   std::vector<PlannedRun> suites_to_run_first() const;
-  std::vector<PlannedRun> urgent_tests() const;
+  std::vector<PlannedRun> runs_up_to(std::uint64_t runs,
+                                     const std::function<bool(const Lane&)>& is_wanted) const;
+  std::vector<PlannedRun> urgent_tests(std::int64_t elapsed_us) const;
   std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);
   std::vector<PlannedRun> next_costly_round() const;
   void drop_suites_longer_than(std::int64_t us);

@@ -182,6 +182,33 @@ TEST_CASE("single tests come first, and their suite runs only if it fits into th
   CHECK(within(50) == std::vector<Seeds>{{0}, {0}, {}, {}});
 }
 
+TEST_CASE("after an early suite, concurrent tests leave runs to the others") {
+  static constexpr std::size_t kTests = 20, kConcurrent = 10;
+  const auto later_runs = [](std::int64_t left_us) {
+    constexpr std::int64_t kLimitUs = 10'000;
+    Schedule schedule(std::vector(kTests + 1, swarm()),
+                      {.lasts_us = kLimitUs,
+                       .has_costly_runs = true,
+                       .together_of = {{kTests, kTests}},
+                       .runs_each_scenario = false},
+                      1);
+    for (std::size_t test = 0; test < 5; ++test) schedule.played({test, 0}, 100);
+    REQUIRE(schedule.switches_to_suites(kLimitUs - 1));
+    schedule.played(schedule.next_round(0).at(0), 100);
+    std::vector<reports::RunTogether> tests(kTests, {reports::RunTogether::State::passed});
+    for (std::size_t test = 0; test < kConcurrent; ++test) tests[test].is_concurrent = true;
+    schedule.learn(kTests, tests);
+    for (const PlannedRun& run : schedule.next_round(0)) schedule.played(run, 100);
+    std::vector<std::size_t> order;
+    for (const PlannedRun& run : schedule.next_round(kLimitUs - left_us))
+      order.push_back(run.scenario);
+    order.resize(4);
+    return order;
+  };
+  CHECK(later_runs(5000) == std::vector<std::size_t>{10, 11, 12, 13});
+  CHECK(later_runs(500) == std::vector<std::size_t>{0, 10, 1, 11});
+}
+
 TEST_CASE("a suite runs early only if single runs of all its tests won't fit into the time") {
   static constexpr std::size_t kTests = 20;
   const auto runs_before_suite = [](std::optional<std::int64_t> lasts_us, int jobs) {

@@ -11,6 +11,7 @@
 #include "sim/harness/search/pace.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/supervisor.h"
+#include "sim/support/workers/wall_clock.h"
 
 namespace quorate::sim {
 
@@ -41,7 +42,7 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
       options_(options),
       plan_(plan_for(kind, scenarios, options.plan)),
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
-      tally_(kind, scenarios, options.known, options.history) {
+      tally_(kind, scenarios, options.known, options.history, options.tells_each_scenario) {
   for (std::size_t i = 0; i < scenarios.size(); ++i)
     if (kind.has_failed_before(scenarios[i])) schedule_.favour(i);
 }
@@ -123,7 +124,9 @@ bool Sweeper::fails(const RunResult& run) {
 
 // A failure that ends the sweep gets a story, whose run finds the cause of a loss as well.
 RunOrder Sweeper::order_for(const PlannedRun& run) const {
-  return {scenarios_[run.scenario], run.seed, {.finds_cause_of_loss = options_.keep_going}};
+  RunOptions options{.finds_cause_of_loss = options_.keep_going};
+  if (plan_.together_of.contains(run.scenario)) options.suite_ends_at_us = suites_end_at_us_;
+  return {scenarios_[run.scenario], run.seed, options};
 }
 
 // Keeps warm workers busy during second runs and stories, and behind the round's slowest run. A
@@ -165,16 +168,21 @@ void Sweeper::run_suites_first(const std::vector<PlannedRun>& suites, std::int64
   for (const PlannedRun& test : tests) orders.push_back(order_for(test));
   workers.expect(orders, options_.jobs);
 
+  // A suite ends itself, and says which tests have passed. It is killed only if it is too late.
+  constexpr std::int64_t kTimeToEndUs = 1'000'000;
+  suites_end_at_us_ = wall_us() + limit_us;
   Jobs limited = options_.jobs;
-  limited.longest_run_us = limit_us;
+  limited.longest_run_us = limit_us + kTimeToEndUs;
   bool continues = true;
   make_runs(suites, limited, [&](const PlannedRun& suite, const RunResult& outcome) {
-    if (outcome.is_given_up() && outcome.took_us >= limit_us)
-      schedule_.drop(suite.scenario);
-    else
-      continues = take(suite, outcome);
-    return continues;
+    if (!outcome.is_given_up() || wall_us() < suites_end_at_us_)
+      return continues = take(suite, outcome);
+    schedule_.drop(suite.scenario);
+    schedule_.learn(suite.scenario, outcome.coverage.tests);
+    tally_.add_tests(suite.scenario, outcome.coverage.tests);
+    return true;
   });
+  suites_end_at_us_ = INT64_MAX;
   if (!continues || is_spoiled_) return;
   std::erase_if(tests, [&](const PlannedRun& test) { return !workers.has_begun(order_for(test)); });
   workers.expect({}, options_.jobs);

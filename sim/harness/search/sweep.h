@@ -26,6 +26,8 @@ struct SweepOptions {
   // first violation, and only there.
   bool keep_going = false;
   bool history = false;  // the stories of failures have their clients' history
+  // The first failure of each scenario gets a story, even if that costs a replay.
+  bool tells_each_scenario = false;
   Deadline deadline = {};  // of the whole command; it must have a limit if `plan` has
   // Called after each run. `total` is 0 where it is not known.
   std::function<void(std::uint64_t runs, std::uint64_t total, std::uint64_t violations)> progress;
@@ -87,6 +89,7 @@ class Sweeper {
   SweepPlan plan_;
   Schedule schedule_;
   Tally tally_;
+  std::int64_t suites_end_at_us_ = INT64_MAX;  // see RunOptions::suite_ends_at_us
   std::optional<reports::SweepResult> earlier_;
   bool has_begun_ = false;
   int jobs_ = 1;

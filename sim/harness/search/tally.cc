@@ -34,11 +34,12 @@ FaultKindSet possible_faults(const Scenario& scenario) {
 }  // namespace
 
 Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-             const KnownFailures& known, bool history)
+             const KnownFailures& known, bool history, bool tells_each_scenario)
     : kind_(kind),
       scenarios_(scenarios),
       known_(known),
       history_(history),
+      tells_each_scenario_(tells_each_scenario || history || kind.shares_process()),
       probe_counts_(kind.traits().counted_probes.size()),
       spent_us_(scenarios.size()),
       struck_(scenarios.size()),
@@ -64,6 +65,12 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
     swept.together_of = kind.together_of(scenario).value_or(0);
     runs_by_kinds_[possible_faults(scenario)] = 0;  // these could meet
   }
+}
+
+void Tally::add_tests(std::size_t suite, std::span<const reports::RunTogether> tests) {
+  if (tests.size() > suite) return;
+  for (std::size_t nth = 0; nth < tests.size(); ++nth)
+    add_together(result_.scenarios[suite - tests.size() + nth].together, tests[nth]);
 }
 
 bool Tally::add(const PlannedRun& run, const RunResult& result) {
@@ -100,9 +107,7 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   if (result.coverage.skip_reason && ++swept.skipped == 1)
     swept.skip_reason = *result.coverage.skip_reason;
   spent_us_[run.scenario] += result.took_us;
-  if (const auto& tests = result.coverage.tests; tests.size() <= run.scenario)
-    for (std::size_t nth = 0; nth < tests.size(); ++nth)
-      add_together(result_.scenarios[run.scenario - tests.size() + nth].together, tests[nth]);
+  add_tests(run.scenario, result.coverage.tests);
 
   add_faults(run, result);
   add_effects(run, result);
@@ -281,8 +286,8 @@ void Tally::tell_stories(reports::SweepResult& sum) {
     const Scenario& scenario = scenarios_[run.first];
     const Violated& violated = *first.result.violated();
     // A test's own output is the report of its failure, and only a replay gives that.
-    const bool is_worth_replay = kind_.shares_process() || history_ || told_runs.contains(run) ||
-                                 violated.check == reports::kTestCheck;
+    const bool is_worth_replay =
+        tells_each_scenario_ || told_runs.contains(run) || violated.check == reports::kTestCheck;
     told = is_worth_replay ? story(run, known_.place_of(violated, scenario))
                            : outline_about(kind_, scenario, run.second, first.result);
   }

@@ -20,12 +20,15 @@ namespace quorate::sim {
 class Tally {
  public:
   // The arguments must outlive this object. With `history`, stories include the clients' history.
+  // `tells_each_scenario` is as in SweepOptions.
   Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, const KnownFailures& known,
-        bool history);
+        bool history, bool tells_each_scenario = false);
 
   // Adds a run. Returns true if it has a failure that is not marked as known and needs a new story,
   // being the first in its scenario or the first of its group.
   bool add(const PlannedRun& run, const RunResult& result);
+  // Adds what a run of the whole `suite` has shown about its tests, which precede it.
+  void add_tests(std::size_t suite, std::span<const reports::RunTogether> tests);
 
   std::uint64_t runs() const { return result_.runs; }
   std::uint64_t violations() const { return result_.violations; }
@@ -39,8 +42,8 @@ class Tally {
   const std::vector<reports::Resume::Sample>& samples() const { return samples_; }
 
   // Returns the result of the runs so far. To get their stories, replays one run of each failure
-  // that gets_story() selects, and the first failing run of each scenario unless runs are costly.
-  // The stories are cached.
+  // that gets_story() selects, and the first failing run of each scenario, if that is cheap or
+  // wanted. The stories are cached.
   reports::SweepResult sum();
 
  private:
@@ -81,7 +84,7 @@ class Tally {
   const std::vector<Scenario>& scenarios_;
   const KnownFailures& known_;
   reports::SweepResult result_;
-  bool history_;
+  bool history_, tells_each_scenario_;
   bool has_coverage_ = false;
   std::vector<std::uint64_t> probe_counts_;              // as in Coverage
   std::vector<std::int64_t> spent_us_;                   // by scenario

@@ -9,6 +9,7 @@
 #include <stdexcept>
 #include <string>
 
+#include "reports/model/run_together.h"
 #include "sim/harness/world/seen_threads.h"
 
 namespace quorate::sim {
@@ -17,6 +18,7 @@ struct CannotRun : std::runtime_error {
   using runtime_error::runtime_error;
 
   std::vector<ThreadWait> waits;  // for a run that does not end: where its threads wait
+  std::vector<reports::RunTogether> tests;  // for a suite that is out of time; see Coverage::tests
 };
 
 // A problem that would spoil every further run. It ends the command, wherever it is thrown.

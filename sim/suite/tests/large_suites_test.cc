@@ -128,6 +128,19 @@ TEST_CASE_FIXTURE(LargeSuite, "large suites: tests after a crash have not passed
   CHECK(result.scenarios.at(8).together.is_concurrent);
 }
 
+TEST_CASE_FIXTURE(LargeSuite, "large suites: a common run that is cut short keeps its results" *
+                                  Needs{"python3"}) {
+  write("t.py", "import time, unittest\nclass T(unittest.TestCase):\n" +
+                    eight_of("    def test_a#(self): time.sleep(1)\n") + "unittest.main()\n");
+  load({"/usr/bin/python3", "t.py"});
+  const Scenario together = default_scenarios(kind).back();
+  const RunResult run =
+      run_one(kind, together, 0, {.checks_repeats = false, .suite_ends_at_us = 0});
+  CHECK(run.is_given_up());
+  REQUIRE(run.coverage.tests.size() == 8);
+  CHECK(run.coverage.tests.back().state == reports::RunTogether::State::unknown);
+}
+
 TEST_CASE_FIXTURE(LargeSuite, "large suites: Rust's own threads do not count" * Needs{"rustc"}) {
   write("t.rs", eight_of("@[test] fn a#() {}\n") +
                     "@[test] fn sleeps() { std::thread::sleep(std::time::Duration::new(1, 0)) }");
