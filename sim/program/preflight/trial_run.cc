@@ -69,8 +69,7 @@ class TrialRun {
     if (run.is_bad_input()) throw BadInput(explained(run.cannot_run(), run));
     if (Supervisor::calls_off()) return {};
     const reports::Differences& differences = run.failure_details.differences;
-    const bool lacks_group_traffic =
-        system_.nodes.size() > 1 && reports::lacks_group_traffic(differences);
+    const bool lacks_group_traffic = reports::lacks_group_traffic(differences);
     if (works(run)) {
       if (lacks_group_traffic && fails_in_isolation(run))
         throw CannotRun(
@@ -117,7 +116,7 @@ class TrialRun {
   // Nodes that talk to each other have evidently found their peers without multicast. And a crash
   // is a bug, whatever the network does.
   bool fails_in_isolation(const RunResult& run) const {
-    return run.violated() && !has_node_failed_ && !have_nodes_talked_;
+    return run.violated() && !has_node_failed_ && system_.nodes.size() > 1 && !have_nodes_talked_;
   }
 
   void see(const RunEvent& event) {
