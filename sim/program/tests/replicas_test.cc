@@ -198,8 +198,8 @@ TEST_CASE_FIXTURE(SmallSystems, "replicas: a copy on a removed node does not hid
 
 TEST_CASE_FIXTURE(SmallSystems, "replicas: a removed leader's copy decides nothing") {
   write("s.json", R"({"reads_at_end": true, "tests_recovery": true, "recover_within_ms": 30000,
-      "workload": {"writes": 6, "reads_percent": 0}, "faults": [
-      {"fault": "action", "name": "remove", "node": "node-2", "subject": "node-1", "at_ms": 500}]})");
+      "workload": {"writes": 6, "reads_percent": 0}, "faults": [{"at_ms": 500,
+      "fault": "action", "name": "remove", "node": "node-2", "subject": "node-1"}]})");
   const auto replay = [this](const std::string& successor, const std::string& seconds) {
     write("remove", "sleep " + seconds + "; curl -s -X PUT -d x http://$1:8080/leave");
     make("successor.py {address} {address:1} {address:2} " + successor,

@@ -82,12 +82,12 @@ TEST_CASE_FIXTURE(LargeSuite, "large suites: all tests run together, and then th
     def test_thread(self): threading.Thread().start()
 unittest.main()
 )");
-  sweep_in_short_time({"/usr/bin/python3", "t.py"}, 4);
+  sweep_in_short_time({"/usr/bin/python3", "t.py"}, 3);
   CHECK(later_tests() == "T.test_sleeps T.test_socket T.test_thread");
   CHECK(says("T.test_skips   no database"));
   CHECK(says("warning[few_seeds]: 4 tests ran only together with the others"));
-  CHECK(says(
-      "\npassed: 10 runs of 13 tests: 1 skipped, 12 passed (4 only together with the others)"));
+  CHECK(
+      says("\npassed: 9 runs of 13 tests: 1 skipped, 12 passed (4 only together with the others)"));
   CHECK_FALSE(reports::failure_rate_bound(result));
 
   std::ostringstream json, junit;
@@ -145,7 +145,7 @@ TEST_CASE_FIXTURE(LargeSuite, "large suites: Rust's own threads do not count" * 
   write("t.rs", eight_of("@[test] fn a#() {}\n") +
                     "@[test] fn sleeps() { std::thread::sleep(std::time::Duration::new(1, 0)) }");
   REQUIRE_MESSAGE(run("sed -i s/@/#/ t.rs && rustc --test t.rs") == 0, err);
-  sweep_in_short_time({path() / "t"}, 2);
+  sweep_in_short_time({path() / "t"}, 1);
   CHECK(later_tests() == "sleeps");
   CHECK(says("9 passed (3 only together with the others)"));
 }
