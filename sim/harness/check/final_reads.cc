@@ -82,12 +82,12 @@ void FinalReads::choose_nodes(const event::Settling& settling) {
 
 // The command that removes it may end only during the reads.
 bool FinalReads::is_removed(NodeId node) const {
-  return contains(leaving_, node) &&
+  return !node.is_none() && contains(leaving_, node) &&
          !contains(Voters(world(), asked_nodes(world().roles())).current(), node);
 }
 
 bool FinalReads::is_outsider(NodeId node) const {
-  return is_removed(node) || (node != last_writer_ && std::ranges::count(nodes_, node) == 0);
+  return node != last_writer_ && std::ranges::count(nodes_, node) == 0;
 }
 
 bool FinalReads::disregards(const Request& request, const Answer& answer) const {
@@ -191,7 +191,9 @@ void FinalReads::hear_of_failure() {
   if (must_be_answered_ && misses_ == 0 && now() > overdue_at_)
     report(EventuallyServes::kAbout, "no read succeeds for", EventuallyServes::kGroup,
            hint_on_silent_nodes());
-  else if (must_be_answered_ ? now() > overdue_at_ : failures_ >= kTriesPerNode * asked_.size())
+  else if (must_be_answered_ || is_removed(last_writer_)
+               ? now() > overdue_at_
+               : failures_ >= kTriesPerNode * asked_.size())
     give_up();
 }
 
@@ -206,7 +208,7 @@ void FinalReads::hear_of_miss() {
 }
 
 void FinalReads::ask_next_node() {
-  const bool may_ask_removed = misses_ == 0 && now() + microseconds(within_.us() / 2) > overdue_at_;
+  const bool may_ask_removed = misses_ == 0 && now() + microseconds(within_.us() / 4) > overdue_at_;
   do {
     node_ = (node_ + 1) % asked_.size();
   } while (!may_ask_removed && is_removed(asked_[node_]));

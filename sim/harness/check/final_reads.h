@@ -11,7 +11,7 @@
 // therefore asked, the known members first. The others rightly lack writes, so their outdated
 // answers count as none, unless they have confirmed the latest write. A copy on a node that is
 // known to be removed must not hide a loss. So that node is asked only if no other has answered in
-// half of `recover_within_ms`, and its outdated answers never count.
+// three quarters of `recover_within_ms`, as when it has refused its removal.
 //
 // With `waits_for_writes`, a missing write has `recover_within_ms` to appear. Replicas have as long
 // to agree. After that the reads go into overtime (overtime.h).

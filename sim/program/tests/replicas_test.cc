@@ -211,6 +211,7 @@ TEST_CASE_FIXTURE(SmallSystems, "replicas: a removed leader's copy decides nothi
     CHECK_MESSAGE(replay("inherits", seconds) == 0, seconds, out, err);
     CHECK_MESSAGE((replay("forgets", seconds) == 1 && says("lost")), seconds, out, err);
   }
+  CHECK_MESSAGE((replay("stays", "0") == 1 && says("lost")), out, err);
 }
 
 TEST_CASE_FIXTURE(SmallSystems, "replicas: a stale read names the promise, and skew if needed") {

@@ -4,6 +4,7 @@ usage: successor.py ADDRESS FIRST_LEADER SUCCESSOR WAY
 A write of the key `leave` removes the leader. WAY says what becomes of the data.
   inherits  sound: the successor gets it, and the removed node answers from an empty store
   forgets   the successor gets nothing, and the removed node answers from its copy
+  stays     the leader loses the data, and refuses to leave
 """
 import json
 import math
@@ -25,6 +26,8 @@ def put(key: str, value: str) -> Reply:
         leads_from = time.monotonic() + 3
     elif time.monotonic() < leads_from:
         return REFUSAL
+    elif key == "leave" and WAY == "stays":
+        values.clear()
     elif key == "leave":
         leads_from = math.inf
         ask(SUCCESSOR, "lead", json.dumps(values if WAY == "inherits" else {}))
