@@ -103,8 +103,8 @@ struct Thread {
   bool has_looped = false;  // it has been in a CountingLoop since its last call
   bool has_spun = false;    // its last slice has ended in a loop, at a PAUSE or at sched_yield()
   std::shared_ptr<const IdlePass> idle_pass;  // that slice, if it has changed nothing
-  std::optional<std::string> name;  // nullopt: the name of its process
-  int nice = 0;                     // this and `processors` are only kept for the program to read
+  std::optional<std::string> name;            // nullopt: the name of its process
+  int nice = 0;  // this and `processors` are only kept for the program to read
   std::uint8_t processors = 0b11;
   std::uint64_t waits_after = 0;  // the last trace event before it blocked; traced runs only
   Address cleared_at_exit = 0;

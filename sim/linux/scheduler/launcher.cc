@@ -375,6 +375,7 @@ Launcher::Prepared Launcher::prepare(Recipe recipe) {
       // The program has computed with its pid, for example to print it.
       recipe.with_getpid = false;
       Prepared shorter = prepare(recipe);
+      shorter.ends_at_getpid = true;
       shorter.knows_host_name = shorter.knows_host_name || knows_host_name;
       return shorter;
     };
@@ -453,8 +454,13 @@ const Launcher::Prepared* Launcher::choose_image(Kernel& kernel, Machine& machin
   if (command.is_restart)
     seed += std::uint64_t{Window::kCount} * (machine.last_pid - machine.skipped_pids);
   const int pid = machine.starts > 1 ? kTrialPids[0] : machine.last_pid + 1;
-  const Recipe recipe{kernel, machine, command, id, window, seed, pid};
+  Recipe recipe{kernel, machine, command, id, window, seed, pid};
   const Prepared& prepared = image_for(recipe, *origin);
+  // A first restart and a reboot have pids that recur, and so are worth a longer image.
+  if (prepared.ends_at_getpid && machine.skipped_pids == 0) {
+    recipe.pid = machine.last_pid + 1;
+    return &image_for(recipe, *origin);
+  }
   return recipe.is_for_any_pid() && !prepared.pid_places ? nullptr : &prepared;
 }
 

@@ -63,6 +63,7 @@ class Launcher {
     Lookups lookups = {};     // only for a node in a container or a project
     ImportView imports = {};  // takes the place of `lookups` for the restart of a Python node
     std::optional<PidPlaces> pid_places = {};  // set if the image can start with any pid
+    bool ends_at_getpid = false;               // with a known pid, it could end later
   };
   struct Recipe {
     const Kernel& kernel;

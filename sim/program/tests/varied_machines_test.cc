@@ -84,7 +84,7 @@ TEST_CASE_FIXTURE(Printers, "varied machines: each start from a checkpoint knows
   make_system("char text[20];" + keeps + formats + checks, R"("nodes": 1)");
   CHECK(printed("1", four_crashes("true")).size() == 5);
   CHECK(count_calls_of("set_tid_address") == 0);
-  CHECK(count_calls_of("getpid") == 1 + 4 * 2);
+  CHECK(count_calls_of("getpid") == 2 + 3 * 2);
 }
 
 TEST_CASE_FIXTURE(Printers, "varied machines: Python keeps its imports for each new pid" *
