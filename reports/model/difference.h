@@ -21,7 +21,7 @@ struct Difference {
     limit,             // subject: the amount that a program was denied
     outside_address,   // subject: an address beyond the simulated network
     missing_file,      // subject: a path in /proc or /sys
-    missing_user,      // subject: "/etc/passwd"
+    missing_user,      // subject: the name of a user of the host
   };
   static constexpr std::array<std::string_view, 9> kKindWords{
       "group_traffic", "unserved_port",   "read_only_folder", "empty_folder", "refused_call",

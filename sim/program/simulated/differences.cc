@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <tuple>
 
 #include "sim/support/text/strings.h"
@@ -38,7 +39,8 @@ constexpr DifferenceWords kDifferenceWords[] = {  // by Difference::Kind
      "Use a server that the tests start, at 127.0.0.1.",
      "Use {address}, or the address of another node."},
     {"The simulator lacks ", ".", kDoWithout},
-    {"", " lacks the users of your machine.", "Run the program without a change of its user.",
+    {"The user ", " of your machine does not exist here.",
+     "Run the program without a change of its user.",
      R"(Run the program without a change of its user, or give that name the id 1000 in "files".)"}};
 static_assert(std::size(kDifferenceWords) == Difference::kKindWords.size());
 
@@ -71,8 +73,7 @@ class DifferenceList {
     add_calls();
     add_files();
     add_addresses();
-    if (std::ranges::any_of(kMissingUser, [this](std::string_view text) { return names(text); }))
-      add(DifferenceKind::missing_user, "/etc/passwd", /*is_named=*/true);
+    add_user();
   }
 
   reports::Differences ordered() {
@@ -98,8 +99,8 @@ class DifferenceList {
   void add(DifferenceKind kind, const std::string& subject, bool is_named) {
     constexpr std::size_t kLongestSubject = 200;
     // A folder that `setup` has made in /run is missed only after a power loss.
-    const bool is_open = gaps_.is_open(subject) || (kind == DifferenceKind::empty_folder &&
-                                                    is_named && subject.starts_with("/run/"));
+    const bool is_open = gaps_.is_open(subject) || (is_named && subject.starts_with("/run/") &&
+                                                    gaps_.lost_paths.contains(subject));
     if (is_routine_probe(subject) && !is_open &&
         !(kind == DifferenceKind::refused_call && is_named))
       return;
@@ -143,6 +144,20 @@ class DifferenceList {
       add(DifferenceKind::unserved_port, std::to_string(port), names(':' + std::to_string(port)));
     for (const std::string& address : gaps_.outside_addresses)
       add(DifferenceKind::outside_address, address, names(address));
+  }
+
+  // A program may say the same of its own users, so the name must be that of one of the host's.
+  void add_user() {
+    if (std::ranges::none_of(kMissingUser, [this](std::string_view text) { return names(text); }))
+      return;
+    std::ifstream accounts("/etc/passwd");
+    for (std::string line; std::getline(accounts, line);) {
+      const std::string user = line.substr(0, line.find(':'));
+      if (user != "root" &&
+          (names('\'' + user + '\'') || names('"' + user + '"') || names("user " + user) ||
+           names("user: " + user) || names("name " + user)))
+        return add(DifferenceKind::missing_user, user, /*is_named=*/true);
+    }
   }
 
   const Gaps& gaps_;

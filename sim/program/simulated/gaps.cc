@@ -125,8 +125,9 @@ void GapCollector::meets_read_only(const std::string& path) {
 void GapCollector::misses_entry(const std::string& entry, std::string_view rest) {
   if (gaps_.paths_in_empty_folders.size() >= kMostSubjects) return;
   const auto [known, is_new] = gaps_.paths_in_empty_folders.try_emplace(entry);
-  // An entry that was created, and is missed again on the way to a file, has been lost.
-  if (is_new || (known->second.empty() && !rest.empty())) known->second = entry + std::string(rest);
+  const bool is_lost = !is_new && known->second.empty() && !rest.empty();
+  if (is_new || is_lost) known->second = entry + std::string(rest);
+  if (is_lost && gaps_.lost_paths.size() < kMostSubjects) gaps_.lost_paths.insert(known->second);
 }
 
 void GapCollector::changes_entry(const std::string& entry) {

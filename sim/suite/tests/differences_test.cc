@@ -104,7 +104,8 @@ TEST_CASE_FIXTURE(Differing, "differences: a system folder is read-only, or star
 }
 
 TEST_CASE_FIXTURE(Differing, "differences: a daemon misses its user, or its folder in /run") {
-  CHECK(of_test("chown www-data .") == "missing_user /etc/passwd");
+  CHECK(of_test("chown daemon .") == "missing_user daemon");
+  CHECK(of_test("sh -c 'echo unknown user no_such_customer; false'").empty());
   write("system.json", R"({"nodes": 1, "setup": "mkdir /run/kv", "agree": "true",
       "run": "sh -c 'echo >/run/kv/pid && sleep 99'"})");
   write("s.json", R"({"faults": [
@@ -112,6 +113,10 @@ TEST_CASE_FIXTURE(Differing, "differences: a daemon misses its user, or its fold
   CHECK(of_replay(0).empty());
   CHECK(run("$Q replay s.json --system system.json") == 1);
   CHECK((says("/run/kv/pid is missing") && says("A power loss empties /run")));
+  write("system.json", R"({"nodes": 1, "agree": "true",
+      "run": "sh -c 'cat /run/optional/token; mkdir once && sync && sleep 99'"})");
+  CHECK(run("$Q replay s.json --system system.json") == 1);
+  CHECK_FALSE(mentions(kHeading));
 }
 
 TEST_CASE_FIXTURE(Differing,
@@ -135,8 +140,8 @@ TEST_CASE_FIXTURE(Differing, "differences: what runtimes probe for does not bury
 
 TEST_CASE_FIXTURE(Differing,
                   "differences: a cluster that needs multicast or broadcast is undecided") {
-  for (const auto& [address, name] : {std::pair<std::string, std::string>{"239.7.7.7", "multicast"},
-                                      {"255.255.255.255", "broadcast"}}) {
+  for (const std::string name : {"multicast", "broadcast"}) {
+    const std::string address = name == "multicast" ? "239.7.7.7" : "255.255.255.255";
     CAPTURE(name);
     make_server(sends_to(address), R"(answer = "-NO peer\r\n")");
     CHECK(sweep_system() == 4);
