@@ -86,10 +86,16 @@ class Plugin:
 class CoverageOnRequest:
     """Replaces the fixture of pytest-cov, which would be None while that plugin is off."""
 
-    @pytest.fixture  # type: ignore[misc]
-    def cov(self) -> Generator[Any, None, None]:
-        coverage = importlib.import_module("coverage").Coverage(data_file=None)
-        coverage.start()
+    def __init__(self, options: Any) -> None:
+        sources = [source for source in options.cov_source if source is not True]
+        self.settings = {"source": sources or None, "branch": options.cov_branch,
+                         "config_file": options.cov_config, "data_file": None}
+
+    @pytest.fixture
+    def cov(self, request: Any) -> Generator[Any, None, None]:
+        coverage = importlib.import_module("coverage").Coverage(**self.settings)
+        if "no_cover" not in [*request.fixturenames, *request.keywords]:
+            coverage.start()
         yield coverage
         coverage.stop()
 
@@ -99,8 +105,8 @@ def pytest_load_initial_conftests(early_config: Any) -> Generator[None, None, No
     """One test can't reach the coverage of all, whose report may take longer than the test."""
     options = early_config.known_args_namespace
     if exchange.choice() != "all" and getattr(options, "cov_source", None):
+        early_config.pluginmanager.register(CoverageOnRequest(options))
         options.cov_source = []  # so pytest-cov does not start
-        early_config.pluginmanager.register(CoverageOnRequest())
     yield
 
 
