@@ -135,8 +135,15 @@ class TestCluster final : public BlackBoxCluster {
   void end_if_out_of_time() {
     if (wall_us() < run().suite_ends_at_us) return;
     const Outputs outputs = machine_->outputs();
-    note_each_test(outputs, test_->program->framework()->results(outputs));
-    CannotRun late("it takes longer than the whole sweep may (--for)");
+    const TestResults results = test_->program->framework()->results(outputs);
+    note_each_test(outputs, results);
+    std::string why = "it has not ended in its share of the time (--for)";
+    for (const auto& [state, words] : {std::pair{TestResult::State::failed, " has failed"},
+                                       {TestResult::State::running, " still runs"}})
+      if (const auto one = std::ranges::find(results.tests, state, &TestResult::state);
+          one != results.tests.end() && !one->name.empty())
+        why += "; " + reading::shown(one->name, kLongestSkipReason) + words;
+    CannotRun late(why);
     late.tests = together_;
     throw CannotRun(late);
   }

@@ -160,9 +160,8 @@ TEST_CASE("costly runs: a suite that runs first and does not end leaves the time
                .jobs = {jobs},
                .deadline = Deadline([] { return 0; }).lasting(2),
                .progress = {}});
-    CHECK(result.runs == 20);
-    CHECK(result.scenarios.back().runs == 0);
-    CHECK(reports::given_up_text(result).empty());
+    CHECK(result.runs == 21);
+    CHECK(result.scenarios.back().given_up.runs == 1);
   }
 }
 

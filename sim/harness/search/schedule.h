@@ -93,7 +93,7 @@ class Schedule {
   // won't fit into the time. The rest of the round must then be planned again.
   bool switches_to_suites(std::int64_t elapsed_us);
   // Returns the real time that each run of `round` may take, if those are suites that run first. A
-  // suite that exceeds it is to be dropped. Its run does not count, but its finished tests do.
+  // suite that exceeds it has no verdict, since it may hang, and is to be dropped.
   std::optional<std::int64_t> limit_of_suites(const std::vector<PlannedRun>& round,
                                               std::int64_t elapsed_us) const;
   // Returns the first runs of the tests that have not run yet, neither alone nor together.
@@ -132,7 +132,7 @@ class Schedule {
     bool is_favoured = false;
     bool has_run_together = false;  // it has passed, or was skipped, in a run of its suite
     bool is_concurrent = false;     // as in RunTogether
-    double shares = 1;  // its weight among the swarms, or among the tests
+    double shares = 1;              // its weight among the swarms, or among the tests
     std::uint64_t left = 0;
     std::uint64_t runs = 0;
     double spent_us = 0;

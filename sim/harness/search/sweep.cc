@@ -175,12 +175,9 @@ void Sweeper::run_suites_first(const std::vector<PlannedRun>& suites, std::int64
   limited.longest_run_us = limit_us + kTimeToEndUs;
   bool continues = true;
   make_runs(suites, limited, [&](const PlannedRun& suite, const RunResult& outcome) {
-    if (!outcome.is_given_up() || wall_us() < suites_end_at_us_)
-      return continues = take(suite, outcome);
-    schedule_.drop(suite.scenario);
-    schedule_.learn(suite.scenario, outcome.coverage.tests);
-    tally_.add_tests(suite.scenario, outcome.coverage.tests);
-    return true;
+    continues = take(suite, outcome);
+    if (outcome.is_given_up()) schedule_.drop(suite.scenario);
+    return continues;
   });
   suites_end_at_us_ = INT64_MAX;
   if (!continues || is_spoiled_) return;

@@ -67,12 +67,6 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
   }
 }
 
-void Tally::add_tests(std::size_t suite, std::span<const reports::RunTogether> tests) {
-  if (tests.size() > suite) return;
-  for (std::size_t nth = 0; nth < tests.size(); ++nth)
-    add_together(result_.scenarios[suite - tests.size() + nth].together, tests[nth]);
-}
-
 bool Tally::add(const PlannedRun& run, const RunResult& result) {
   reports::SweptScenario& swept = result_.scenarios[run.scenario];
   if (result.is_bad_input())
@@ -107,7 +101,9 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   if (result.coverage.skip_reason && ++swept.skipped == 1)
     swept.skip_reason = *result.coverage.skip_reason;
   spent_us_[run.scenario] += result.took_us;
-  add_tests(run.scenario, result.coverage.tests);
+  if (const auto& tests = result.coverage.tests; tests.size() <= run.scenario)
+    for (std::size_t nth = 0; nth < tests.size(); ++nth)
+      add_together(result_.scenarios[run.scenario - tests.size() + nth].together, tests[nth]);
 
   add_faults(run, result);
   add_effects(run, result);

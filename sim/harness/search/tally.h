@@ -27,8 +27,6 @@ class Tally {
   // Adds a run. Returns true if it has a failure that is not marked as known and needs a new story,
   // being the first in its scenario or the first of its group.
   bool add(const PlannedRun& run, const RunResult& result);
-  // Adds what a run of the whole `suite` has shown about its tests, which precede it.
-  void add_tests(std::size_t suite, std::span<const reports::RunTogether> tests);
 
   std::uint64_t runs() const { return result_.runs; }
   std::uint64_t violations() const { return result_.violations; }
