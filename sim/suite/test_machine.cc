@@ -174,8 +174,8 @@ void add_python_stacks(const RuntimeDump& dump, std::vector<SeenWait>& seen, Fai
       one.kind = endings::WaitKind::remark;
     }
   // The main thread runs the test, and a short report begins with the last.
-  std::ranges::stable_partition(seen,
-                                [&dump](const SeenWait& one) { return one.thread != dump.pid; });
+  std::stable_partition(seen.begin(), seen.end(),
+                        [&dump](const SeenWait& one) { return one.thread != dump.pid; });
 }
 
 void put_files(FileSystem& disk, const Launch& launch) {

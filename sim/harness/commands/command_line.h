@@ -93,8 +93,8 @@ struct ShortHelp {
 struct Command {
   std::string name;
   std::string help;
-  std::string group_name = {};  // its heading in the program's help
-  std::string footer = {};      // printed after the options, with its own line breaks
+  std::string group_name = {};         // its heading in the program's help
+  std::string footer = {};             // printed after the options, with its own line breaks
   std::string on_extra_argument = {};  // a sentence that follows the refusal of one
   std::deque<Option> options = {};
   // If set, this receives the words after --, and a required positional argument may be missing

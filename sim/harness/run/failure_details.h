@@ -27,7 +27,7 @@ struct FailureDetails {
   bool is_deadlock = false;          // none of `waits` can end
   bool has_lossy_datagrams = false;  // nodes have sent datagrams that the network may lose
   std::vector<reports::ShortStory::Node> nodes = {};  // only if the run has no verdict
-  std::string first_data = {};  // describes the data with which the run began, if any
+  std::string first_data = {};            // describes the data with which the run began, if any
   reports::Differences differences = {};  // see Cluster::differences()
 };
 

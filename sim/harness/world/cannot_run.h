@@ -17,7 +17,7 @@ namespace quorate::sim {
 struct CannotRun : std::runtime_error {
   using runtime_error::runtime_error;
 
-  std::vector<ThreadWait> waits;  // for a run that does not end: where its threads wait
+  std::vector<ThreadWait> waits;            // for a run that does not end: where its threads wait
   std::vector<reports::RunTogether> tests;  // for a suite that is out of time; see Coverage::tests
 };
 

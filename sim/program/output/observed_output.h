@@ -21,7 +21,7 @@ class ObservedOutput {
     std::string sentence;  // begins with the cause, if the program has printed one
     endings::Finding finding = {};
     std::vector<FurtherFailure> also = {};
-    NodeSet nodes = 0;  // the nodes that have failed
+    NodeSet nodes = 0;        // the nodes that have failed
     std::string detail = {};  // see Violated::detail
 
     // Returns a copy in which each sentence begins with `words`.
