@@ -11,11 +11,24 @@ namespace quorate::sim {
 
 namespace {
 
-// `seen` is the failure's signature. If the record names the handlers of a panic, so does the
-// result.
+// Up to release 0.9.0, the exit of a Go program that is built as PIE had no stack, or only the
+// runtime's last frame.
+bool lacks_go_stack(const Signature& recorded, const Signature& seen) {
+  return seen.file.ends_with(".go") && seen.line == 0 &&
+         (recorded.functions.empty() ? recorded.file.empty() : recorded.file.ends_with(".s"));
+}
+
+// `seen` is the failure's signature. If the record names the handlers of a panic, or lacks Go's
+// stack, so does the result.
 Signature at_recorded_frames(const RecordedFailure& record, const Violated& failure, Signature seen,
                              const Scenario& scenario) {
-  if (!record.signature || failure.finding.frames_with_handlers.empty()) return seen;
+  if (!record.signature) return seen;
+  if (lacks_go_stack(*record.signature, seen)) {
+    seen.file = record.signature->file;
+    seen.functions = record.signature->functions;
+    return seen;
+  }
+  if (failure.finding.frames_with_handlers.empty()) return seen;
   Signature whole = signature_of(with_handlers(failure), scenario);
   const auto likeness = [&record](const Signature& one) {
     return endings::compare({.functions = record.signature->functions},
