@@ -15,7 +15,7 @@ namespace {
 // runtime's last frame.
 bool lacks_go_stack(const Signature& recorded, const Signature& seen) {
   return seen.file.ends_with(".go") && seen.line == 0 &&
-         (recorded.functions.empty() ? recorded.file.empty() : recorded.file.ends_with(".s"));
+         (recorded.functions.empty() || recorded.functions == std::vector<std::string>{"runtime"});
 }
 
 // `seen` is the failure's signature. If the record names the handlers of a panic, or lacks Go's

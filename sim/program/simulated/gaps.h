@@ -39,8 +39,8 @@ struct Gaps {
   // For each missing entry of a folder that starts empty, the first path that led through it. That
   // path is empty if a program has tried to create the entry, and so does not rely on the host's.
   std::map<std::string, std::string> paths_in_empty_folders;
-  std::set<std::string> lost_paths;  // those of them whose entry a program had created before
-  std::set<std::uint16_t> bound_ports;                      // of TCP, on any machine
+  std::set<std::string> lost_paths;     // those of them whose entry a program had created before
+  std::set<std::uint16_t> bound_ports;  // of TCP, on any machine
   std::set<std::pair<std::uint16_t, Party>> refused_ports;  // each with the machine that has asked
   std::set<std::string> outside_addresses;
 
