@@ -180,18 +180,18 @@ std::optional<std::int64_t> Schedule::limit_of_suites(const std::vector<PlannedR
 }
 
 std::vector<PlannedRun> Schedule::first_runs() const {
-  return runs_up_to(1, std::not_fn(&Lane::has_run_together));
+  return runs_up_to(1, &Lane::has_run_together, false);
 }
 
-// Returns runs of the single tests that `is_wanted` chooses, until each has had `runs`. The tests
-// take turns.
-std::vector<PlannedRun> Schedule::runs_up_to(
-    std::uint64_t runs, const std::function<bool(const Lane&)>& is_wanted) const {
+// Returns runs of the single tests whose `flag` has that value, until each has had `runs`. The
+// tests take turns.
+std::vector<PlannedRun> Schedule::runs_up_to(std::uint64_t runs, bool Lane::*flag,
+                                             bool value) const {
   std::vector<PlannedRun> round;
   for (std::uint64_t nth = 0; nth < runs; ++nth)
     for (std::size_t i = 0; i < lanes_.size(); ++i)
       if (const Lane& lane = lanes_[i]; lane.together_of == 0 && nth >= lane.runs &&
-                                        nth - lane.runs < lane.left && is_wanted(lane))
+                                        nth - lane.runs < lane.left && lane.*flag == value)
         round.push_back({i, lane.seeds[nth]});
   return round;
 }
@@ -204,7 +204,7 @@ std::vector<PlannedRun> Schedule::urgent_tests(std::int64_t elapsed_us) const {
        {runs_up_to(1, &Lane::is_favoured), first_runs(),
         runs_up_to(kFirstStage, &Lane::is_favoured), runs_up_to(1, &Lane::is_concurrent)})
     if (!urgent.empty()) return urgent;
-  std::vector<PlannedRun> others = runs_up_to(1, std::not_fn(&Lane::is_concurrent));
+  std::vector<PlannedRun> others = runs_up_to(1, &Lane::is_concurrent, false);
   if (!others.empty() && may_first_runs_fit(elapsed_us)) return others;
   const std::vector<PlannedRun> further = runs_up_to(kFirstStage, &Lane::is_concurrent);
   std::vector<PlannedRun> round;

@@ -22,7 +22,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -144,8 +143,7 @@ class Schedule {
 
   bool may_first_runs_fit(std::int64_t elapsed_us) const;
   std::vector<PlannedRun> suites_to_run_first() const;
-  std::vector<PlannedRun> runs_up_to(std::uint64_t runs,
-                                     const std::function<bool(const Lane&)>& is_wanted) const;
+  std::vector<PlannedRun> runs_up_to(std::uint64_t runs, bool Lane::*flag, bool value = true) const;
   std::vector<PlannedRun> urgent_tests(std::int64_t elapsed_us) const;
   std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);
   std::vector<PlannedRun> next_costly_round() const;
