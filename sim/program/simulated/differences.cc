@@ -62,6 +62,9 @@ constexpr std::string_view kMissingUser[] = {"nvalid user",  "bad user name", "g
                                              "' unknown",    "nknown user",   "o such user",
                                              "find the user"};
 
+// What stands before the name in those. In a locale with UTF-8, coreutils uses curved quotes.
+constexpr const char* kBeforeUser[] = {"'", "\"", "\xe2\x80\x98", "user ", "user: ", "name "};
+
 bool is_routine_probe(const std::string& subject) {
   return std::ranges::any_of(
       kRoutineProbes, [&](std::string_view part) { return subject.find(part) != subject.npos; });
@@ -153,9 +156,8 @@ class DifferenceList {
     std::ifstream accounts("/etc/passwd");
     for (std::string line; std::getline(accounts, line);) {
       const std::string user = line.substr(0, line.find(':'));
-      if (user != "root" &&
-          (names('\'' + user + '\'') || names('"' + user + '"') || names("user " + user) ||
-           names("user: " + user) || names("name " + user)))
+      const auto precedes_it = [&](const char* words) { return names(words + user); };
+      if (user != "root" && std::ranges::any_of(kBeforeUser, precedes_it))
         return add(DifferenceKind::missing_user, user, /*is_named=*/true);
     }
   }
