@@ -126,7 +126,7 @@ std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
   std::string text =
       is_of_tests(sweep) ? count_of_tests(sweep) : count_of_runs(sweep, summary.verdict);
   const auto warnings = std::ranges::count_if(summary.warnings, std::not_fn(is_told_with_test));
-  if (warnings > 0) text += ", " + counted(warnings, "warning");
+  if (warnings > 0) text += ", " + counted(static_cast<std::uint64_t>(warnings), "warning");
   if (summary.verdict != SweepVerdict::violated)
     return summary.has_passed_so_far() ? text : text + "; " + summary.objections.front().text;
   const auto failures = std::ranges::count_if(summary.failures, &FailureSummary::is_told);

@@ -55,9 +55,10 @@ const SweptScenario* together_with(const SweptScenario& test, const SweepResult&
 }
 
 std::uint64_t count_only_together(const SweepResult& sweep) {
-  return std::ranges::count_if(sweep.scenarios, [&sweep](const SweptScenario& test) {
+  const auto ran_only_together = [&sweep](const SweptScenario& test) {
     return test.runs == 0 && outcome_of(test, sweep) == TestOutcome::passed;
-  });
+  };
+  return static_cast<std::uint64_t>(std::ranges::count_if(sweep.scenarios, ran_only_together));
 }
 
 std::uint64_t fewest_seeds_of_passed_tests(const SweepResult& sweep) {
