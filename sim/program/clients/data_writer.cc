@@ -118,7 +118,6 @@ void check_room_for_run(FirstStart& machines, const FirstData& stored) {
     writer.write(key, "v");
   }
   writer.finish();
-  if (machines.has_failed()) throw CannotRun(machines.reported().failure);
 }
 
 }  // namespace quorate::sim::program

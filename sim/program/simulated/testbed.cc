@@ -237,14 +237,15 @@ Kernel Testbed::begin_run() {
   return kernel;
 }
 
-void Testbed::check_room_for_run() {
+std::string Testbed::check_room_for_run() {
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
       Kernel kernel = begin_run();
       kernel.counting_loops.insert(loops.begin(), loops.end());
       SimulatedFirstStart machines(*this, kernel);
       machines.watches_calls = true;  // to count the bytes that are written
-      return program::check_room_for_run(machines, warm_up_.data);
+      program::check_room_for_run(machines, warm_up_.data);
+      return machines.reported().failure;
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;
     }

@@ -36,8 +36,9 @@ class Testbed {
   // Runs the set-up and the warm-up on the first call, and returns their cost, as work_in() counts
   // it. Requires that no kernel of a run exists.
   std::uint64_t prepare();
-  // Throws unless the data of the warm-up leaves room for the requests of a run. Requires the same.
-  void check_room_for_run();
+  // Throws if the data of the warm-up leaves no room for the requests of a run. Returns how a node
+  // has failed amid such requests, or an empty string. Requires the same.
+  std::string check_room_for_run();
 
   // Returns the kernel at time 0, which still needs Kernel::attach(). Its nodes run if the system
   // starts early. Repeats the warm-up if its snapshot was dropped, which gives the same kernel.

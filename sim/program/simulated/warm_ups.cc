@@ -35,8 +35,8 @@ WarmUps::Chosen WarmUps::choose(std::uint64_t number) {
   return {testbed(0), failures_.at(number)};
 }
 
-// A node that ends amid the data may just have run out of slots. But if it takes as many short
-// values, its end is a bug, which the run reports.
+// A node that ends amid the data, or amid the requests after it, may just have run out of slots.
+// But if it takes as many short values, its end is a bug, which the runs with the long ones report.
 WarmUps::Chosen WarmUps::choose_with_data(std::int64_t longest_value) {
   if (system_.skips_warm_up || !system_.why_no_data().empty()) return choose(0);
   if (system_.max_value_bytes > 0) longest_value = system_.max_value_bytes;
@@ -46,6 +46,8 @@ WarmUps::Chosen WarmUps::choose_with_data(std::int64_t longest_value) {
   if (!small.problem.empty())
     return {choose(0).testbed, "the run could not begin with data: " + small.problem};
   if (!large.testbed->warm_up().failure.empty()) return {*large.testbed, {}};
+  if (large.is_end_of_node)
+    return {*large.testbed, "a node has ended in a trial with the same data: " + large.problem};
   return {*small.testbed, "the run could begin only with short values: " + large.problem};
 }
 
@@ -57,7 +59,8 @@ WarmUps::WithData& WarmUps::with_data(std::int64_t longest_value) {
   try {
     bed.prepare();
     made.problem = bed.warm_up().failure;
-    if (made.problem.empty()) bed.check_room_for_run();
+    if (made.problem.empty()) made.problem = bed.check_room_for_run();
+    made.is_end_of_node = !made.problem.empty();
   } catch (const CannotRunAny&) {
     with_data_.erase(longest_value);
     throw;

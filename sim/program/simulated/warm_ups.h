@@ -41,6 +41,7 @@ class WarmUps {
     System system;
     std::optional<Testbed> testbed = {};
     std::string problem = {};  // empty if the system has taken the data
+    bool is_end_of_node = false;  // otherwise the problem is a refusal, or a limit of the simulator
   };
 
   WithData& with_data(std::int64_t longest_value);

@@ -12,6 +12,7 @@
 //   slow_stops     the same, but a follower gets no more than 70
 //   trails         after the first 20 records, a follower never gets the newest 50
 //   few_slots      sound, but it refuses writes after 300
+//   overflows      it aborts when it overwrites a value while it has more than a batch of data
 //   freezes        after the request FREEZE, reads wait for ever
 // In these, each node takes writes:
 //   any_newest     sound: the write with the latest time wins
@@ -84,6 +85,13 @@ static void write_batch(FILE* out, int first) {
   fputs("end\n", out);
 }
 
+static size_t stored_bytes(void) {
+  size_t bytes = 0;
+  for (const struct Record* one = records; one < records + count; ++one)
+    bytes += strlen(one->value);
+  return bytes;
+}
+
 static void answer(FILE* out, char words[][kWord]) {
   const struct Record* const old = winner_of(words[1]);
   if (!takes_writes(id)) {
@@ -104,6 +112,7 @@ static void answer(FILE* out, char words[][kWord]) {
              (count == kFewSlots && is(variant, "few_slots"))) {
     fputs("-ERR refused\r\n", out);
   } else {
+    if (old && is(variant, "overflows")) assert(stored_bytes() <= kBatchBytes);
     apply(time(NULL) * 100 + id, words[1], words[2], 1);
     fputs("+OK\r\n", out);
   }

@@ -65,6 +65,9 @@ TEST_CASE_FIXTURE(Pullers, "replicas: some runs begin with enough data to fill a
   make("sound", kSpares);
   CHECK(sweep("changing_members --seeds 8 --json") == 0);
   CHECK(says("MB of data in 1,000 keys"));
+  make("overflows", kSpares);  // It takes the data, and ends only at a later write.
+  CHECK(sweep("changing_members --seeds 8") == 1);
+  CHECK((says("stored_bytes()") && says("MB of data")));
   make("few_slots", kSpares);
   CHECK(sweep("changing_members --seeds 8") == 0);
   CHECK(says("could not begin with data"));
