@@ -47,6 +47,7 @@ enum class Bug : std::uint8_t {
   keeps_generation,                     // A lost record must not pass for the next at its LSN.
   speaks_before_generation_is_durable,  // A crash would let the leader use the generation again.
   serves_at_once,                       // The log must first be on a quorum again.
+  writes_while_overtaking,              // A quorum must know of each generation that has records.
   takes_damage_for_the_end,             // The node waits until it has the lost records back.
   finds_records_in_values,              // The value of a damaged record may contain whole records.
   takes_lost_page_for_damage,           // Unsynced pages reach the disk in any order, on all nodes.

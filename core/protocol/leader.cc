@@ -33,14 +33,17 @@ void Leader::continue_restore(NodeState& node, Time now, Effects& out) {
 
 // A follower is in a later generation, of which it has no records: this leader took it, and lost it
 // with its tail before a quorum knew. That follower obeys only a still later one, which all learn
-// as they reconnect.
+// as they reconnect. Like a generation that begins with a start, it gets no write before a quorum
+// has accepted it.
 void Leader::overtake(NodeState& node, Generation generation, Effects& out) {
   announced_ = false;
+  needs_acceptance_ = !node.planted(Bug::writes_while_overtaking);
   generation_start_ = node.log.last();
   node.log.enter(generation.next());
   out.note(FactKind::generation_entered, NodeId(), node.log.last(), node.log.generation().value());
   for (Progress& follower : writes_.followers()) {
     follower.match = Lsn();
+    follower.has_acked = false;
     if (follower.state != Progress::State::absent) out.hang_up(follower.node);
   }
 }
@@ -177,6 +180,7 @@ void Leader::serve_if_ready(const NodeState& node, Effects& out) {
   if (!has_quorum && !node.planted(Bug::serves_at_once)) return;
   QUORATE_INVARIANT(node, node.log.applied() >= generation_start_,
                     "a leader serves only when it has applied the log that it began with");
+  needs_acceptance_ = false;
   writes_.open();
   out.note(FactKind::serving, NodeId(), generation_start_);
 }
@@ -219,8 +223,10 @@ void Leader::append_refused(NodeState& node, Time now, ByteCount writes, Effects
 // ---- client requests
 
 void Leader::request(NodeState& node, Time now, const ClientRequest& event, Effects& out) {
-  if (!is_serving()) return out.refuse(event.client, event.sequence, {ReplyKind::loading, 0});
   const bool is_read = event.kind == OperationKind::get;
+  // A leader that overtakes has applied all that it has confirmed, so its reads need not wait.
+  if (!(is_read ? writes_.is_open() : is_serving()))
+    return out.refuse(event.client, event.sequence, {ReplyKind::loading, 0});
   if (is_read && (!node.config.elects() || leadership_.has_led_since(node, now, event.waited)))
     return node.read(event.client, event.sequence, event.key, out);
   if (!event.once.is_none() && answer_repeat(node, event, out)) return;

@@ -49,7 +49,7 @@ class Leader {
   // Before it serves: applies one step of what is committed.
   void apply_backlog(NodeState& node, Effects& out);
 
-  bool is_serving() const { return writes_.is_open(); }
+  bool is_serving() const { return writes_.is_open() && !needs_acceptance_; }
   // See Node::is_crowded.
   bool is_crowded(const NodeState& node) const {
     return writes_.waiting() + leadership_.waiting() >= node.config.max_waits / 2;
@@ -89,7 +89,8 @@ class Leader {
   Lsn generation_start_;    // the log's last when this generation began
   bool announced_ = false;  // the generation is durable: we may speak
   // Even with an empty log it waits for the acks of a quorum, so that a generation with records is
-  // known to a quorum. Only a first generation that has begun without any doubt need not.
+  // known to a quorum. Otherwise it could take that generation again after the loss of its tail.
+  // Only a first generation that has begun without any doubt need not wait.
   bool needs_acceptance_ = false;
 };
 

@@ -88,6 +88,32 @@ TEST_CASE(
   CHECK(again.sent() == "2<hello 3@2, 2<ship 3 after 2@1");
 }
 
+TEST_CASE("leader: after it overtakes a follower, only reads are served until a quorum accepts") {
+  Stage leader = serving(3);
+  CHECK(leader.request("set x 1").sync().ack(2, 1).ack(3, 1).answers() == "1:ok");
+  leader.gone(4).hello(4, "0", 5);
+  CHECK(leader.node().log().generation() == Generation(6));
+  CHECK(leader.request("set x 2").request("get x").answers() == "2:loading 3:value=1");
+  leader.gone(2).gone(3).gone(4).sync().hello(2, "1@1", 1).hello(3, "1@1", 1).ack(2, 1);
+  CHECK(leader.request("set x 3").answers() == "4:loading");
+  CHECK(leader.ack(3, 1).request("set x 4").log() == "1 4@6");
+}
+
+TEST_CASE("leader: a write that waits while it overtakes is confirmed in the new generation") {
+  Stage leader = serving(1);
+  leader.request("set x 1").sync().gone(2).hello(2, "0", 5).gone(2).sync().hello(2, "0", 5);
+  CHECK(leader.ack(2, 1).answers() == "1:ok");
+  CHECK(leader.node().is_serving());
+}
+
+TEST_CASE("leader: an ack from before it overtakes does not accept the new generation") {
+  Stage leader(config_of(1, 2));
+  leader.start(file_with("")).sync().hello(2, "0").ack(2, 0).hello(3, "0", 5);
+  leader.gone(2).gone(3).sync().hello(3, "0", 5).ack(3, 0);
+  CHECK_FALSE(leader.node().is_serving());
+  CHECK(leader.hello(2, "0", 2).ack(2, 0).node().is_serving());
+}
+
 // ---- shipping
 
 TEST_CASE("leader: a write, is shipped at once and before its own sync") {

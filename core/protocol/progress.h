@@ -32,7 +32,7 @@ struct Progress {
   Lsn shipped_before;           // the same, before the ships of this turn
   Lsn asked_at;                 // the last ship asked whether our logs agree there; none: they do
   bool has_said_hello = false;  // to this leader
-  bool has_acked = false;       // to this leader, if only for LSN 0
+  bool has_acked = false;       // in the present generation, if only for LSN 0
   Lsn hello_last;               // what it said it held when it connected
   Generation hello_generation;  // of that record
   Generation generation;        // in which it lived then

@@ -5,10 +5,12 @@
 //
 // S32: A node never backs a leader whose successor it has backed, and gives at most one full vote
 // in a generation, even after it has lost its disk. A fixed leader never writes in a generation in
-// which an earlier process has written, or in an older one.
+// which an earlier process has written, or in an older one. So that it can't, it writes in no
+// generation but the first before Q followers have acknowledged that generation.
 #pragma once
 
 #include <algorithm>
+#include <bit>
 
 #include "core/protocol/cluster_number.h"
 #include "sim/store/check/mock_election.h"
@@ -47,6 +49,19 @@ class AlwaysKeepsPromises : public Diagnostic {
     const DiskRecord& record = *appended.added.record;
     if (appended.node == kLeader && (has_restarted_ || record.generation != wrote_in_))
       begins_writing(record);
+  }
+
+  // always_counts_what_was_sent checks that each counted ack is of the leader's generation.
+  void on(const event::Decided<FactKind::ack_counted>& fact) { accepted_by_ |= bit(fact.peer); }
+  void on(const event::Decided<FactKind::generation_entered>& fact) {
+    if (fact.node == kLeader) accepted_by_ = 0;
+  }
+  void on(const event::Decided<FactKind::appended>& fact) const {
+    if (fact.node != kLeader || !evidence().is(kFixedLeader) || fact.a == 1) return;
+    const int followers = std::popcount(accepted_by_);
+    if (1 + followers < evidence().quorum)
+      near_miss("the leader writes in {}, which only {} of the {} needed followers have accepted",
+                Generation(fact.a), followers, evidence().quorum - 1);
   }
 
  private:
@@ -108,6 +123,7 @@ class AlwaysKeepsPromises : public Diagnostic {
   Generation wrote_in_;
   std::uint64_t origin_ = 0;
   bool has_restarted_ = false;
+  NodeSet accepted_by_ = 0;  // the followers with an ack in the fixed leader's present generation
 };
 
 }  // namespace quorate::sim

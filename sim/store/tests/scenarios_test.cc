@@ -141,6 +141,7 @@ const Catches kCatches[] = {
     {"answer_and_full_disk_in_one_turn", {"ok_before_quorum"}},
     {"full_disk_beside_a_full_window", {"quorum_is_one"}},
     {"new_disk_meets_a_refused_write", {"announces_refused_record"}},
+    {"write_while_the_leader_overtakes", {"writes_while_overtaking"}},
 };
 
 constexpr std::uint64_t kSeedsForAMistake = 200;
