@@ -14,7 +14,7 @@ stopped=75  # the exit code if the time is up
 # Resets what the next parts depend on. A job may then narrow or widen these:
 depend_on_everything() {
   files=(.)                    # pathspecs of git; .ci and .github never match
-  scripts=(.ci/common.sh)      # of CI; those that a part names are added
+  scripts=(.ci/common.sh)      # these count in any case, like those of CI that a part names
   programs=("${packages[@]}")  # Debian's packages, whose versions count
   needs=()                     # functions that must have run, such as a build
   passes_since=                # a date: earlier passes do not count
