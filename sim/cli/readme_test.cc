@@ -318,7 +318,8 @@ Lines earlier_releases_in(std::string text, const std::string& current) {
   for (std::string word : words_of(text)) {
     if (word.ends_with('.')) word.pop_back();
     const std::vector<int> version = numbers_of(word);
-    if (version.size() == 3 && version < numbers_of(current)) found.push_back(word);
+    if (version.size() != 3 || (version[0] == 0 && version[1] > 9)) continue;  // 1.0 followed 0.9
+    if (version < numbers_of(current)) found.push_back(word);
   }
   return found;
 }
@@ -448,6 +449,7 @@ TEST_CASE("an earlier release is told from this one, from addresses and from oth
   CHECK(earlier_releases_in("Release 0.4.0. In quorate_0.2.1_amd64.deb (0.1.0)", "0.5.0") ==
         Lines{"0.4.0", "0.2.1", "0.1.0"});
   CHECK(earlier_releases_in("0.5.0, C-Raft 0.15.0, 127.0.1.1, 0.0.0.0, 0.4 s", "0.5.0").empty());
+  CHECK(earlier_releases_in("0.9.0, C-Raft 0.15.0, 1.0.0", "1.0.0") == Lines{"0.9.0"});
 }
 
 TEST_CASE("no page names an earlier release, except for upgrading or as a figure's source") {
