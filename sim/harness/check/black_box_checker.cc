@@ -164,7 +164,7 @@ void BlackBoxChecker::sent(const Request& request) {
   if (read_backs_) read_backs_->on(event::RequestSent{request});
 }
 
-void BlackBoxChecker::reached(const Request& request, NodeId node) {
+void BlackBoxChecker::try_reached(const Request& request, NodeId node) {
   if (read_backs_) read_backs_->reached(request, node);
 }
 

@@ -56,7 +56,7 @@ class BlackBoxChecker final : public Checker {
   void compare(const event::CarriedOut& applied);
   void wrote(NodeId from, NodeId to, std::size_t bytes);
   // These two report on an open try, where the checker can't see its bytes.
-  void reached(const Request& request, NodeId node);
+  void try_reached(const Request& request, NodeId node);
   void read_failed(const Request& read, std::string error, bool is_refusal);
   // Called at the end of a run.
   void add_coverage(Coverage& to) const;

@@ -147,7 +147,7 @@ void ClientMachines::sent_to(Party machine, NodeId node) {
   clients_[number].is_answered = false;
   reached_nodes_ |= bit(node);
   if (clients_[number].first_asked.is_none()) clients_[number].first_asked = node;
-  run_.checker.reached(*clients_[number].request, node);
+  run_.checker.try_reached(*clients_[number].request, node);
   asked_.add(node, clients_[number].request->is_write(), run_.world.now());
 }
 
