@@ -106,11 +106,14 @@ void Schedule::add_runs(std::size_t scenario, std::uint64_t most,
 
 // Without a time limit a round has all the stages that can be foreseen.
 std::vector<PlannedRun> Schedule::next_round(std::int64_t elapsed_us) {
+  if (std::vector<PlannedRun> tests = rest_of_sample();
+      !tests.empty() && !is_out_of_time(elapsed_us))
+    return tests;
+  if (lasts_us_) drop_suites_longer_than(*lasts_us_ - elapsed_us);
   if (are_suites_first_ && !is_out_of_time(elapsed_us)) {
     if (std::vector<PlannedRun> suites = suites_to_run_first(); !suites.empty()) return suites;
     if (std::vector<PlannedRun> tests = urgent_tests(elapsed_us); !tests.empty()) return tests;
   }
-  if (lasts_us_) drop_suites_longer_than(*lasts_us_ - elapsed_us);
   if (has_costly_runs_)
     return is_out_of_time(elapsed_us) ? std::vector<PlannedRun>() : next_costly_round();
   std::vector<PlannedRun> round = next_stage(elapsed_us);
@@ -140,20 +143,50 @@ std::vector<PlannedRun> Schedule::likely_after(std::vector<PlannedRun> round,
   return likely;
 }
 
-bool Schedule::switches_to_suites(std::int64_t elapsed_us) {
-  if (!lasts_us_ || !has_suites_ || are_suites_first_) return false;
-  are_suites_first_ = !may_first_runs_fit(elapsed_us);
-  return are_suites_first_;
+bool Schedule::changes_order(std::int64_t elapsed_us) {
+  if (!lasts_us_ || !has_suites_ || are_suites_first_ || may_first_runs_fit(elapsed_us) ||
+      !rest_of_sample().empty())
+    return false;
+  if (sample_.empty() && expected_first_run_us() < static_cast<double>(*lasts_us_ - elapsed_us))
+    choose_sample();
+  are_suites_first_ = rest_of_sample().empty();
+  return true;
 }
 
-// A job's first run also starts its worker, and so says little about the others.
 bool Schedule::may_first_runs_fit(std::int64_t elapsed_us) const {
   constexpr std::uint64_t kFewestTimedRuns = 4;
   if (made_first_runs_ >= first_runs_ || made_first_runs_ < jobs_ + kFewestTimedRuns) return true;
-  const double run_us = warm_first_runs_us_ / static_cast<double>(made_first_runs_ - jobs_);
   const auto pending = static_cast<double>(first_runs_ - made_first_runs_);
-  return run_us * pending / static_cast<double>(jobs_) <=
+  return expected_first_run_us() * pending / static_cast<double>(jobs_) <=
          static_cast<double>(*lasts_us_ - elapsed_us);
+}
+
+// A job's first run also starts its worker, and so says little about the others. A test of the
+// sample may have been the first of its program, so the sample can only lower the estimate.
+double Schedule::expected_first_run_us() const {
+  const double mean_us = warm_first_runs_us_ / static_cast<double>(made_first_runs_ - jobs_);
+  std::vector<double> sampled_us;
+  for (const std::size_t test : sample_)
+    if (lanes_[test].runs > 0) sampled_us.push_back(lanes_[test].mean_us());
+  if (sampled_us.empty()) return mean_us;
+  std::ranges::sort(sampled_us);
+  return std::min(mean_us, sampled_us[sampled_us.size() / 2]);
+}
+
+// Takes the middle of each third of the tests that have not run yet.
+void Schedule::choose_sample() {
+  constexpr std::size_t kSampledTests = 3;  // the fewest whose median ignores an outlier
+  const std::vector<PlannedRun> pending = first_runs();
+  const std::size_t size = std::min(kSampledTests, pending.size());
+  for (std::size_t nth = 0; nth < size; ++nth)
+    sample_.push_back(pending[(2 * nth + 1) * pending.size() / (2 * size)].scenario);
+}
+
+std::vector<PlannedRun> Schedule::rest_of_sample() const {
+  std::vector<PlannedRun> round;
+  for (const std::size_t test : sample_)
+    if (lanes_[test].runs == 0) add_runs(test, 1, round);
+  return round;
 }
 
 // At most one for each job, so that all begin at once and one limit holds for them.
@@ -224,20 +257,21 @@ void Schedule::learn(std::size_t suite, std::span<const reports::RunTogether> te
   }
 }
 
-// Before its first run, a suite is expected to take as long as its single tests. But it starts
-// only once, and the quickest test stands for the time of a start.
+// Before its first run, a suite is expected to take as long as those of its single tests that have
+// run. But it starts only once, and the quickest of them gives the time of a start. A suite that
+// runs first has a limit of its own, so in doubt it is kept: the starts of workers are left out.
 void Schedule::drop_suites_longer_than(std::int64_t us) {
-  const auto mean_us = [](const Lane& lane) {
-    return lane.runs == 0 ? 0 : lane.spent_us / static_cast<double>(lane.runs);
-  };
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
     const Lane& suite = lanes_[i];
     if (suite.together_of == 0 || suite.together_of > i) continue;
-    const auto tests = std::span(lanes_).subspan(i - suite.together_of, suite.together_of);
-    const double start_us = mean_us(*std::ranges::min_element(tests, {}, mean_us));
+    std::vector<double> tests_us;
+    for (const Lane& test : std::span(lanes_).subspan(i - suite.together_of, suite.together_of))
+      if (test.runs > 0 && !(are_suites_first_ && test.has_started_job))
+        tests_us.push_back(test.mean_us());
+    const double start_us = tests_us.empty() ? 0 : std::ranges::min(tests_us);
     double expected_us = start_us;
-    for (const Lane& test : tests) expected_us += mean_us(test) - start_us;
-    if ((suite.runs > 0 ? mean_us(suite) : expected_us) > static_cast<double>(us)) drop(i);
+    for (const double test_us : tests_us) expected_us += test_us - start_us;
+    if ((suite.runs > 0 ? suite.mean_us() : expected_us) > static_cast<double>(us)) drop(i);
   }
 }
 
@@ -323,8 +357,7 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
     const Lane& lane = lanes_[i];
     if (lane.left == 0) continue;
     const double share_us = lane.is_test ? tests_us / tests : (total_us - tests_us) / swarms;
-    const double run_us = lane.spent_us / static_cast<double>(lane.runs);
-    owed[i] = std::clamp((lane.shares * share_us - lane.spent_us) / run_us, 0.0, most);
+    owed[i] = std::clamp((lane.shares * share_us - lane.spent_us) / lane.mean_us(), 0.0, most);
   }
   return owed;
 }
@@ -335,8 +368,10 @@ void Schedule::played(const PlannedRun& run, std::int64_t took_us, std::uint64_t
   // A run that has died has counted nothing.
   lane.work += work > 0 ? work : most_work_;
   most_work_ = std::max(most_work_, work);
-  if (lane.runs == 0 && lane.together_of == 0 && ++made_first_runs_ > jobs_)
-    warm_first_runs_us_ += static_cast<double>(took_us);
+  if (lane.runs == 0 && lane.together_of == 0) {
+    lane.has_started_job = ++made_first_runs_ <= jobs_;
+    if (!lane.has_started_job) warm_first_runs_us_ += static_cast<double>(took_us);
+  }
   ++lane.counted_runs;
   ++lane.runs;
   --lane.left;

@@ -16,7 +16,8 @@
 // number of jobs.
 //
 // The one exception is a sweep of tests whose first round turns out not to fit into its time limit.
-// Then whole suites run first, and single tests follow in the order of urgent_tests().
+// Then whole suites run first, and single tests follow in the order of urgent_tests(). Slow tests
+// often stand together, so a sample from the rest of the list has to confirm the estimate.
 //
 // Seeds run in order, since no strategy for choosing them has found bugs faster.
 #pragma once
@@ -88,9 +89,9 @@ class Schedule {
   // costly runs ends at once.
   void wind_down(std::size_t scenario);
 
-  // Call it after played(). Returns true once, when it becomes clear that single runs of all tests
-  // won't fit into the time. The rest of the round must then be planned again.
-  bool switches_to_suites(std::int64_t elapsed_us);
+  // Call it after played(). Returns true when it first seems that single runs of all tests won't
+  // fit into the time, and when that is confirmed. The rest of the round must be planned again.
+  bool changes_order(std::int64_t elapsed_us);
   // Returns the real time that each run of `round` may take, if those are suites that run first. A
   // suite that exceeds it has no verdict, since it may hang, and is to be dropped.
   std::optional<std::int64_t> limit_of_suites(const std::vector<PlannedRun>& round,
@@ -129,6 +130,7 @@ class Schedule {
     bool is_test = false;           // a regression test, which has to leave time to swarms
     std::uint64_t together_of = 0;  // for a whole suite: how many preceding lanes are its tests
     bool is_favoured = false;
+    bool has_started_job = false;   // its first run has also started a worker
     bool has_run_together = false;  // it has passed, or was skipped, in a run of its suite
     bool is_concurrent = false;     // as in RunTogether
     double shares = 1;              // its weight among the swarms, or among the tests
@@ -139,9 +141,15 @@ class Schedule {
     std::uint64_t work = 0;          // the total work of `counted_runs`
     std::uint64_t first_events = 0;  // the events of the lane's first stage
     std::uint64_t lead = 1;          // multiplies the length of this lane's stages
+
+    // Requires that the lane has had a run.
+    double mean_us() const { return spent_us / static_cast<double>(runs); }
   };
 
   bool may_first_runs_fit(std::int64_t elapsed_us) const;
+  double expected_first_run_us() const;
+  void choose_sample();
+  std::vector<PlannedRun> rest_of_sample() const;
   std::vector<PlannedRun> suites_to_run_first() const;
   std::vector<PlannedRun> runs_up_to(std::uint64_t runs, bool Lane::*flag, bool value = true) const;
   std::vector<PlannedRun> urgent_tests(std::int64_t elapsed_us) const;
@@ -167,6 +175,7 @@ class Schedule {
   // that came after each job's first.
   std::uint64_t first_runs_ = 0, made_first_runs_ = 0;
   double warm_first_runs_us_ = 0;
+  std::vector<std::size_t> sample_;  // tests from all over the list; empty until it is needed
   bool has_suites_ = false;
   std::vector<Lane> lanes_;  // by scenario
 };

@@ -33,7 +33,7 @@ std::vector<Seeds> played(const std::vector<Scenario>& scenarios, const SweepPla
       seeds[run.scenario].push_back(run.seed);
       schedule.played(run, run_us[run.scenario]);
       now_us += run_us[run.scenario];
-      if (schedule.switches_to_suites(now_us) || schedule.is_out_of_time(now_us)) break;
+      if (schedule.changes_order(now_us) || schedule.is_out_of_time(now_us)) break;
     }
   }
   return seeds;
@@ -193,7 +193,7 @@ TEST_CASE("after an early suite, concurrent tests leave runs to the others") {
                        .runs_each_scenario = false},
                       1);
     for (std::size_t test = 0; test < 5; ++test) schedule.played({test, 0}, 100);
-    REQUIRE(schedule.switches_to_suites(kLimitUs - 1));
+    REQUIRE(schedule.changes_order(kLimitUs - 1));
     schedule.played(schedule.next_round(0).at(0), 100);
     std::vector<reports::RunTogether> tests(kTests, {reports::RunTogether::State::passed});
     for (std::size_t test = 0; test < kConcurrent; ++test) tests[test].is_concurrent = true;
@@ -227,15 +227,34 @@ TEST_CASE("a suite runs early only if single runs of all its tests won't fit int
         const std::int64_t took_us = std::cmp_less(runs++, jobs) ? 1000 : 100;
         schedule.played(run, took_us);
         now_us += took_us / jobs;
-        if (schedule.switches_to_suites(now_us)) break;
+        if (schedule.changes_order(now_us)) break;
       }
     return runs;
   };
   CHECK(runs_before_suite({}, 1) == kTests);
   CHECK(runs_before_suite(5000, 1) == kTests);
-  CHECK(runs_before_suite(2500, 1) == 5);
+  CHECK(runs_before_suite(2500, 1) == 8);
   CHECK(runs_before_suite(4000, 2) == kTests);
-  CHECK(runs_before_suite(1500, 2) == 6);
+  CHECK(runs_before_suite(1500, 2) == 9);
+}
+
+TEST_CASE("slow tests at the head of the list do not make the others run only together") {
+  constexpr std::size_t kTests = 60, kSlowTests = 15;
+  std::vector<std::int64_t> run_us(kTests + 1, 10);
+  std::fill_n(run_us.begin(), kSlowTests, 1000);
+  run_us.back() = 15'000;  // the common run
+  for (const std::int64_t limit_us : {16'000, 20'000, 40'000}) {
+    CAPTURE(limit_us);
+    const std::vector<Seeds> seeds = played(std::vector(kTests + 1, swarm()),
+                                            {.last_seed = 0,
+                                             .lasts_us = limit_us,
+                                             .has_costly_runs = true,
+                                             .together_of = {{kTests, kTests}},
+                                             .runs_each_scenario = false},
+                                            run_us);
+    CHECK(std::count(seeds.begin(), seeds.end() - 1, Seeds{0}) == kTests);
+    CHECK(seeds.back().empty() == (limit_us < 40'000));
+  }
 }
 
 TEST_CASE("a test that has failed gets 16 runs, however long they are") {

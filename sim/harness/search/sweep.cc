@@ -227,7 +227,7 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
   const auto take_in_time = [&](const PlannedRun& planned, const RunResult& outcome) {
     const bool continues = take(planned, outcome);
     const std::int64_t now_us = elapsed_us();
-    return !schedule_.switches_to_suites(now_us) && continues && !schedule_.is_out_of_time(now_us);
+    return !schedule_.changes_order(now_us) && continues && !schedule_.is_out_of_time(now_us);
   };
   while (!options_.jobs.is_interrupted() && !is_spoiled_) {
     const std::vector<PlannedRun> round = schedule_.next_round(elapsed_us());
