@@ -38,25 +38,27 @@ std::vector<std::string> words_of_name(std::string_view name) {
 }
 
 bool is_word_for_secret(std::string_view word) {
-  constexpr std::string_view kWords[] = {"auth", "creds", "pass", "pin", "pw", "salt"};
-  constexpr std::string_view kEndings[] = {"credential", "credentials", "key",
-                                           "passphrase", "passwd",      "password",
+  constexpr std::string_view kWords[] = {"auth", "cookie", "creds", "pin", "salt"};
+  constexpr std::string_view kEndings[] = {"credential", "credentials", "key",      "pass",
+                                           "passphrase", "passwd",      "password", "pw",
                                            "pwd",        "secret",      "token"};
+  if (word.ends_with("bypass")) return false;
   return std::ranges::count(kWords, word) > 0 ||
          std::ranges::any_of(kEndings, [word](auto ending) { return word.ends_with(ending); });
 }
 
-// The last word before any stage says what a value is: API_KEY and API_KEY_PROD are keys, but
-// KEY_PREFIX is a prefix.
+// The last word before any variant says what a value is: API_KEY, API_KEY_PROD and API_KEY_V2 are
+// keys, but KEY_PREFIX is a prefix.
 bool names_secret(std::string_view name) {
-  constexpr std::string_view kStages[] = {"dev",  "development", "local",   "new", "old",
-                                          "prod", "production",  "staging", "test"};
+  constexpr std::string_view kVariants[] = {
+      "dev",        "development", "local", "new", "old",     "primary", "prod",
+      "production", "replica",     "ro",    "rw",  "staging", "test",    "v"};
   std::vector<std::string> words = words_of_name(name);
-  while (!words.empty() && std::ranges::count(kStages, words.back()) > 0) words.pop_back();
+  while (!words.empty() && std::ranges::count(kVariants, words.back()) > 0) words.pop_back();
   return !words.empty() && is_word_for_secret(words.back());
 }
 
-// As in DB_PASSWORD_REPLICA=hunter and API_KEYS=alpha1, but not in SECRET_FILE=secret.txt,
+// As in DB_PASSWORD_BILLING=hunter and API_KEYS=alpha1, but not in SECRET_FILE=secret.txt,
 // PASSWORD_MAX_AGE=86400 or AUTH_DB=users.
 bool suggests_secret(std::string_view name, std::string_view value) {
   const auto is_mention = [](std::string_view word) {

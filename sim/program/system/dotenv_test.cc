@@ -78,6 +78,8 @@ TEST_CASE("dotenv: a setting is not a secret") {
                                  "AUTH_COOKIE_DOMAIN=localhost",
                                  "TOKEN_STORE=database",
                                  "BASIC_AUTH=false",
+                                 "CACHE_BYPASS=enabled",
+                                 "COOKIE_NAME=session",
                                  "POSTGRES_PASSWORD=postgres",
                                  "API_KEY="})
     CHECK_MESSAGE(!has_secret(line), line);
@@ -89,6 +91,12 @@ TEST_CASE("dotenv: the name or the form of a value makes it a secret") {
                                  "API_KEY_2=madeup",
                                  "jwt.secret=madeup",
                                  "PIN=4711",
+                                 "RELEASE_COOKIE=madeup",
+                                 "SMTPPASS=madeup123",
+                                 "ROOTPW=madeup123",
+                                 "DB_PASSWORD_PRIMARY=482913",
+                                 "DB_PASSWORD_RO=made.up",
+                                 "ENCRYPTION_KEY_V2=madeup",
                                  "DB_PASSWORD_TEST=madeup1",
                                  "DB_PASS_PROD=482913",
                                  "SMTP_PASSWORD_OLD=2024abc",
