@@ -132,7 +132,7 @@ struct Failure {
   std::optional<ReplayResult> first = {};
   QuickestRun quickest = {};
   std::string shrunk = {};    // the run of `first` as the text of a small scenario; may be empty
-  std::string unshrunk = {};  // the same run with all its faults written out; set with `shrunk`
+  std::string unshrunk = {};  // the same run with all its faults written out; may be empty
   // The number of runs with a machine speed or a thread hold that tests need not tolerate.
   std::uint64_t extreme_runs = 0;
   std::string message = {};  // the violation's sentence in the shrunk run, or else in `first`

@@ -102,7 +102,10 @@ class KeptRuns {
           known.file_at(kept_.check, known.place_of(own_->failure, own_->run.scenario));
     const std::optional<Shown> other =
         own_ && !kept_.is_accepted() ? std::nullopt : new_failure(known);
-    if (!own_ && !other) return;
+    if (!own_ && !other) {
+      if (sought_.lacks_fault) kept_.outcome = KeptOutcome::not_run;
+      return;
+    }
     if (kept_.outcome != KeptOutcome::fails_nearby) kept_.outcome = KeptOutcome::fails;
     kept_.reason.clear();
     kept_.shows_another = other.has_value();
@@ -191,9 +194,12 @@ class KeptRuns {
 
   std::optional<Shown> new_failure(KnownFailures known) const {
     known.add(kept_.check, kept_.place);  // which the search may just have moved
-    for (const FailingRun& run : others_)
+    for (const FailingRun& run : others_) {
+      // Only the sweep's own seeds are diagnosed, and so tell a bug from a delay that is too long.
+      if (run.result.violated()->is_at_extreme_speed) continue;
       if (std::optional<Violated> one = known.first_new(*run.result.violated(), run.scenario))
         return Shown{run, std::move(*one)};
+    }
     return {};
   }
 
@@ -289,9 +295,15 @@ SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const Fai
   released.message = file.message;
   released.naming = naming_of(kind, file);
   if (!kind.covers(file.scenario)) return sought;
+  // The smallest of the file's runs shows what the failure needs.
+  const auto read = [&](const std::string& text, std::optional<Scenario>& run) {
+    const bool is_smallest = !sought.shrunk;
+    run = read_scenario(kind.format(), text, path);
+    if (is_smallest) sought.lacks_fault = kind.format().ignores_fault_of(*run);
+    kind.fit(*run);
+  };
   try {
-    if (!file.shrunk.empty())
-      kind.fit(sought.shrunk.emplace(read_scenario(kind.format(), file.shrunk, path)));
+    if (!file.shrunk.empty()) read(file.shrunk, sought.shrunk);
   } catch (const ScenarioError&) {
     if (has_left_out_fault(kind.format(), reading::parse_json(file.shrunk, path))) return sought;
     throw;
@@ -303,10 +315,12 @@ SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const Fai
     sought.original.reset();  // renamed or removed since then
   }
   try {
-    if (!file.unshrunk.empty())
-      kind.fit(sought.unshrunk.emplace(read_scenario(kind.format(), file.unshrunk, path)));
+    if (!file.unshrunk.empty()) read(file.unshrunk, sought.unshrunk);
   } catch (const ScenarioError&) {
     sought.unshrunk.reset();  // the nodes no longer have one of its many faults
+    if (!sought.shrunk)
+      sought.lacks_fault =
+          has_left_out_fault(kind.format(), reading::parse_json(file.unshrunk, path));
   }
   for (std::optional<Scenario>* const run : {&sought.shrunk, &sought.original})
     if (*run) *run = with_hardware_of(file, **run);

@@ -44,4 +44,32 @@ TEST_CASE("known failures: files that shift together stay known, and cover nothi
   }
 }
 
+TEST_CASE("saved failures: a delay that a test need not tolerate shows no other failure") {
+  FailureFile file;
+  file.check = kCheck;
+  file.place = "log.c:7";
+  file.scenario = "gone.json";
+  file.signature = signature_of(failing_at({file.place}), Scenario());
+  file.grouping = FailureFile::kPresentGrouping;
+  // Its own run passes. The similar ones have those failures.
+  const auto fails_sweep = [&](const Places& places, bool is_extreme) {
+    ScriptedKind kind;
+    file.shrunk = write_scenario(kind.format(), kind.two_crashes);
+    Violated violated = failing_at(places);
+    violated.is_at_extreme_speed = is_extreme;
+    kind.on_start = [&violated](const Start& start) {
+      if (is_nearby_seed(start.seed)) start.verdict.violate(violated);
+    };
+    const auto kept = run_kept(
+        kind, {{"f", file}}, {}, [](const std::string&) {}, [](const auto&) {});
+    return kept.at(0).fails_sweep();
+  };
+  for (const bool is_known : {false, true}) {
+    file.is_known = is_known;
+    CHECK(fails_sweep({"a timeout", "log.c:7"}, false));
+    CHECK_FALSE(fails_sweep({"a timeout", "log.c:7"}, true));
+    CHECK(fails_sweep({"log.c:7", "a timeout"}, true) == !is_known);
+  }
+}
+
 }  // namespace quorate::sim::saved_runs_test

@@ -42,6 +42,8 @@ class ScenarioFormat {
   virtual std::int64_t fixed_nodes() const { return 0; }
   virtual Offers offers() const { return {}; }
   virtual std::vector<Role> roles() const { return {}; }
+  // Returns whether the scenario has a key that exposes the nodes to faults, but is now ignored.
+  virtual bool ignores_fault_of(const Scenario& /*scenario*/) const { return false; }
   // Returns the error message for a key that needs the unsupported features `missing`.
   virtual std::string refusal(Features missing) const;
   // Reports the errors that the common checks (scenario_sense.h) can't detect.

@@ -84,6 +84,12 @@ bool is_hit(const NodeKind& kind, const SoughtFailure& failure, const Sort& sort
     return !violated.is_passed_over &&
            (!failure.check_mark || failure.check_mark == mark_of_check(violated.check));
   if (violated.check != failure.record.check) return false;
+  // After a delay that a test need not tolerate, its timeouts may fail, even at the recorded line.
+  if (const RecordedFailure& record = failure.record;
+      violated.is_at_extreme_speed && record.signature && !record.match) {
+    const Likeness likeness = compare(*record.signature, record.name_for(violated, sort.scenario));
+    return likeness <= Likeness::moved && likeness != Likeness::reworded;
+  }
   // A shrunk scenario is so specific that another violation of its check is likely the same bug.
   return failure.record.find_in(violated, sort.scenario) ||
          (sort.is_shrunk && !violated.is_passed_over &&

@@ -44,6 +44,8 @@ struct SoughtFailure {
   KnownFailures known = {};               // the failures that a search ignores
   // Without a `record`, any violation counts whose check has this mark_of_check(), if that is set.
   std::optional<std::uint8_t> check_mark = {};
+  // The nodes are now tested without a part of the failing run, so a pass does not show a fix.
+  bool lacks_fault = false;
 
   // Returns whether `violated` is the violation that the shrunk run had when its file was written.
   // In a file without a signature, that violation may be in a different group than `record`.

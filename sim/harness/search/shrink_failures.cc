@@ -161,6 +161,7 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
     reports::Failure& failure = result.failures[i];
     const PlannedRun run{failure.broken.front().scenario, failure.first->seed};
     const Scenario whole = pinned(kind, scenarios[run.scenario], run.seed);
+    failure.unshrunk = write_scenario(kind.format(), whole);
     const RunResult* const told = sweeper.told_run(run);
     const Deadline its_deadline = deadline.share(left--);
     const auto [entry, is_new] = by_run.try_emplace({run.scenario, run.seed});
@@ -181,7 +182,6 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
       continue;
     }
     failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
-    failure.unshrunk = write_scenario(kind.format(), whole);
     failure.shrunk_digest = shrunk->run.digest;
     failure.message = own.sentence;
     if (failure.signature) failure.signature->wording = signature_of(own, shrunk->scenario).wording;

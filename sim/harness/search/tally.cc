@@ -138,11 +138,13 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
                           .test = one.test,
                           .signature = signature};
     if (!places.insert(part.place).second) continue;
-    if (!one.finding.message.empty())
+    // After a delay that a test need not tolerate, a timeout may fail at the line of a known flake.
+    const bool may_be_timeout = one.is_at_extreme_speed && known_.has(one.check, part.place);
+    if (!one.finding.message.empty() && !may_be_timeout)
       part.messages.push_back({run.scenario, run.seed, one.finding.message});
     // Without a message of its own, or for a hang, only the group shows what a known file covers.
     if (const std::string place = place_text(signature);
-        place != part.place &&
+        place != part.place && !may_be_timeout &&
         (!signature.waiting.empty() ||
          (part.messages.empty() && !known_.has_group_of(one, scenarios_[run.scenario]))))
       part.messages.push_back({run.scenario, run.seed, place});

@@ -178,6 +178,10 @@ std::vector<Role> ProgramFormat::roles() const {
   return all;
 }
 
+bool ProgramFormat::ignores_fault_of(const Scenario& scenario) const {
+  return extras_of(scenario).first_start && system_.starts_early && !system_.may_skip_warm_up();
+}
+
 std::string ProgramFormat::refusal(Features missing) const {
   return missing == kLooseMessages ? "this is not simulated for programs"
                                    : ScenarioFormat::refusal(missing);

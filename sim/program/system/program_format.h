@@ -27,6 +27,7 @@ class ProgramFormat final : public ScenarioFormat {
   std::int64_t fixed_nodes() const override { return std::ssize(system_.nodes); }
   Offers offers() const override;
   std::vector<Role> roles() const override;
+  bool ignores_fault_of(const Scenario& scenario) const override;
   std::string refusal(Features missing) const override;
   void check(const Scenario& scenario, const reading::Place& whole) const override;
 

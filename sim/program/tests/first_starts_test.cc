@@ -61,6 +61,23 @@ TEST_CASE_FIXTURE(Founders, "first starts: two leaders in the warm-up are a viol
   CHECK(says("always_one_leader"));
 }
 
+TEST_CASE_FIXTURE(Founders, "first starts: `without` does not fix a saved failure") {
+  start_with(R"(if (access("id", F_OK)) write(creat("id", 0600), "7", 1);
+                if (read(open("id", O_RDONLY), &argc, 1) != 1) exit(1))");
+  REQUIRE(sweep("calm --seeds 1") == 0);
+  REQUIRE(run("$Q sweep system.json early_crashes --seeds 20 --jobs 1 --failures kept") == 1);
+  REQUIRE(run("cat kept/*.json") == 0);
+  Json unshrunk = Json::parse(out);
+  unshrunk.erase("shrunk");
+  REQUIRE(run("mkdir whole") == 0);
+  write("whole/file.json", unshrunk.dump());
+  for (const std::string folder : {"kept", "whole"})
+    for (const char* const fault : {"first_start", "crash"}) {
+      CHECK(sweep("calm --seeds 1 --failures " + folder + " --without " + fault) == 0);
+      CHECK_MESSAGE(says("not run"), folder, fault, out);
+    }
+}
+
 TEST_CASE_FIXTURE(Founders,
                   "first starts: some runs skip the warm-up, or the sweep says that none has") {
   start_with(R"(if (access("id", F_OK)) write(creat("id", 0600), "7", 1);
