@@ -60,7 +60,8 @@ void add_test(Program& program) {
       "test`. Those of `ctest` and `meson test` run one by one. Any other command is\n"
       "one test. Each gets your environment and a copy of the project. By default each\n"
       "test gets 1000 seeds, within two minutes in all.\n"
-      "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided.";
+      "Exit codes: 0 passed; 1 a test has failed; 2 bad input; 4 undecided;\n"
+      "5 a denied warning.";
 }
 
 }  // namespace quorate::cli

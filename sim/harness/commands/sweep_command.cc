@@ -557,7 +557,8 @@ void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind)
       "Without --seeds or --for, programs are swept for two minutes, and other nodes\nwith " +
       std::to_string(kind.traits().default_seeds) +
       " seeds. reference/sweeps.md in the manual says how they are shared.\n"
-      "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided.";
+      "Exit codes: 0 passed; 1 a check was violated; 2 bad input; 4 undecided;\n"
+      "5 a denied warning, or a missed probe or drill that you have asked for.";
 }
 
 void declare(Command& command, MergeRequest& request, const sim::NodeKind& /*kind*/) {
