@@ -8,6 +8,7 @@
 
 #include "sim/support/endings/groups.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/text/secrets.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 
@@ -27,22 +28,6 @@ const Violation* own_violation(const KeptFailure& kept, const SweepResult& sweep
 // Messages of one shape count as the same.
 std::string shape_of(const std::string& message) {
   return sim::without_digits(sim::endings::wording_of(printable(message)));
-}
-
-// Returns whether `text` is `hidden` with any text in place of each {secret:NAME}, if it has some.
-bool reveals(std::string_view text, std::string_view hidden) {
-  constexpr std::string_view kPlaceholder = "{secret:";
-  std::size_t open = hidden.find(kPlaceholder);
-  if (open == hidden.npos || !text.starts_with(hidden.substr(0, open))) return false;
-  for (std::size_t end = open;;) {
-    text.remove_prefix(end);
-    hidden.remove_prefix(std::min(hidden.find('}', open), hidden.size() - 1) + 1);
-    open = hidden.find(kPlaceholder);
-    if (open == hidden.npos) return text.ends_with(hidden);
-    end = text.find(hidden.substr(0, open));
-    if (end == text.npos) return false;
-    end += open;
-  }
 }
 
 std::string literal_pattern(const std::string& text) {
@@ -134,7 +119,7 @@ std::vector<std::string> other_messages(const KeptFailure& kept, const SweepResu
     const std::string shape = shape_of(one.text);
     const auto is_expected = [&](const std::string& text) {
       // A secret may be hidden in only one of them.
-      return reveals(text, shape) || reveals(shape, text) ||
+      return sim::reveals(text, shape) || sim::reveals(shape, text) ||
              sim::endings::compare({.message = text}, {.message = shape}) <=
                  sim::endings::Likeness::moved;
     };

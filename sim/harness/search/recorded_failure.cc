@@ -6,6 +6,7 @@
 
 #include "sim/harness/search/released_signature.h"
 #include "sim/harness/search/repository_path.h"
+#include "sim/support/text/secrets.h"
 
 namespace quorate::sim {
 
@@ -57,6 +58,18 @@ bool has_same_secrets(const Signature& recorded, const Violated& failure, const 
   return compare(recorded, revealed) <= Likeness::moved;
 }
 
+// Where .env is absent, a message may show the default of a hidden value, even one of a few words.
+// A longer value would pass for almost any message.
+bool shows_secrets(const Signature& recorded, Signature seen) {
+  constexpr std::ptrdiff_t kMostFurtherWords = 3;
+  for (const auto field : {&Signature::message, &Signature::ending})
+    if (reveals(seen.*field, recorded.*field) &&
+        std::ranges::count(seen.*field, ' ') <=
+            std::ranges::count(recorded.*field, ' ') + kMostFurtherWords)
+      seen.*field = recorded.*field;
+  return compare(recorded, seen) <= Likeness::moved;
+}
+
 Likeness likeness_of(const RecordedFailure& record, const Violated& failure, const Signature& seen,
                      const Scenario& scenario) {
   if (record.match)
@@ -67,7 +80,8 @@ Likeness likeness_of(const RecordedFailure& record, const Violated& failure, con
       *record.signature, record.is_released ? released_signature_of(failure, scenario) : seen);
   if (is_same_group(likeness)) return likeness;
   if (std::ranges::count(record.places_of_twins, place_text(seen)) > 0) return Likeness::related;
-  if (likeness == Likeness::related && has_same_secrets(*record.signature, failure, seen))
+  if (likeness == Likeness::related && (has_same_secrets(*record.signature, failure, seen) ||
+                                        shows_secrets(*record.signature, seen)))
     return Likeness::moved;
   return likeness != Likeness::moved && is_in_old_group(record, failure, seen, scenario)
              ? Likeness::reworded

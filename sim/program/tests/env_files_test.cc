@@ -141,6 +141,17 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: a failure that was saved with a secret s
   CHECK_FALSE(is_known());
 }
 
+TEST_CASE_FIXTURE(EnvFiles, "env files: a failure stays known without .env, as in CI") {
+  REQUIRE(run("rm .env") == 0);
+  const std::string hidden = "cannot lock {secret:PHRASE}";
+  make_node("", "cannot lock Acme Orders");
+  save_as_known(hidden, hidden);
+  CHECK(is_known());
+  make_node("", "cannot lock a log whose sum is wrong");
+  save_as_known(hidden, hidden);
+  CHECK_FALSE(is_known());
+}
+
 TEST_CASE_FIXTURE(EnvFiles, "env files: a failure that was saved without a setting stays known") {
   make_node("", "in $MODE no $DATA/log at $DB_PORT $DB_PORT for $HOST/$PHRASE",
             R"(, "env_file": ".env")");

@@ -49,28 +49,9 @@ bool may_reveal(const std::string& pattern, const std::string& word) {
           word.size() > before.size() + after.size());
 }
 
-using WordSpan = std::span<const std::string>;
-
-bool may_be_equal(WordSpan one, WordSpan other);
-
-// Returns whether the first word of `hidden` has a secret of several words, which `shown` has in
-// its place, and the rest may be equal. A longer value would pass for almost any message.
-bool may_begin_with_phrase(WordSpan hidden, WordSpan shown) {
-  constexpr std::size_t kMostWords = 4;
-  if (!contains_any(hidden[0], {"{secret:"})) return false;
-  std::string phrase = shown[0];
-  for (std::size_t size = 2; size <= std::min(kMostWords, shown.size()); ++size) {
-    phrase += ' ' + shown[size - 1];
-    if (may_reveal(hidden[0], phrase) && may_be_equal(hidden.subspan(1), shown.subspan(size)))
-      return true;
-  }
-  return false;
-}
-
 // A * replaces all words with digits in a row, and so matches several placeholders.
-bool may_be_equal(WordSpan one, WordSpan other) {
+bool may_be_equal(std::span<const std::string> one, std::span<const std::string> other) {
   if (one.empty() || other.empty()) return one.empty() && other.empty();
-  if (may_begin_with_phrase(one, other) || may_begin_with_phrase(other, one)) return true;
   if (one[0] != other[0] && !may_reveal(one[0], other[0]) && !may_reveal(other[0], one[0]))
     return false;
   return may_be_equal(one.subspan(1), other.subspan(1)) ||

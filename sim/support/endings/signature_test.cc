@@ -79,9 +79,6 @@ TEST_CASE("signature: a hidden value may be a number, a folder, or a part of a w
   CHECK(both_ways(exit("bind {secret:IP} twice fails"), exit("bind * fails")) == related);
   CHECK(both_ways(exit("no '{secret:DATA}/wal/log'"), exit("no 'log'")) == moved);
   CHECK(both_ways(exit("no '{secret:DATA}/wal/log'"), exit("no 'catalog'")) == related);
-  CHECK(both_ways(exit("'{secret:APP}' can't start"), exit("'Acme Orders' can't start")) == moved);
-  CHECK(both_ways(exit("{secret:APP} can't start"), exit("Acme Orders can't sync")) == related);
-  CHECK(both_ways(exit("error: {secret:APP}"), exit("error: the log has a bad sum")) == related);
   CHECK(both_ways(exit("{secret:USER}:{secret:PW}"), exit("ann:{secret:PW}")) == moved);
 }
 

@@ -13,6 +13,9 @@ namespace quorate::sim {
 // as "true" or "postgres". Hiding it protects nothing, and makes messages unreadable.
 bool is_well_known(std::string_view value);
 
+// Returns whether `text` is `hidden` with any text in place of each {secret:NAME}, if it has some.
+bool reveals(std::string_view text, std::string_view hidden);
+
 class Secrets {
  public:
   // A name may have several values.
