@@ -4,6 +4,7 @@
 
 #include <csignal>
 #include <sstream>
+#include <utility>
 
 #include "reports/formats/json_report.h"
 #include "reports/formats/junit_report.h"
@@ -153,13 +154,19 @@ TEST_CASE("costly runs: a suite that runs first and does not end leaves the time
   std::vector<Scenario> scenarios(21, kind.two_crashes);
   scenarios.back().file = "all";
   for (const int jobs : {1, 2}) {
-    // The clock stands still just before the limit.
+    // The clock stands still. It shows once that the time is nearly over, after the timed runs.
+    constexpr std::int64_t kLimitUs = 1'000'000;
+    std::uint64_t runs = 0;
+    bool has_warned = false;
+    const Deadline start([&]() -> std::int64_t {
+      return std::cmp_equal(runs, jobs + 4) && !std::exchange(has_warned, true) ? kLimitUs - 1 : 0;
+    });
     const reports::SweepResult result =
         sweep(kind, scenarios,
-              {.plan = {.first_seed = 1, .last_seed = 1, .lasts_us = 2},
+              {.plan = {.first_seed = 1, .last_seed = 1, .lasts_us = kLimitUs},
                .jobs = {jobs},
-               .deadline = Deadline([] { return 0; }).lasting(2),
-               .progress = {}});
+               .deadline = start.lasting(kLimitUs),
+               .progress = [&runs](std::uint64_t made, auto, auto) { runs = made; }});
     CHECK(result.runs == 21);
     CHECK(result.scenarios.back().given_up.runs == 1);
   }
