@@ -7,7 +7,7 @@ plugins: list[str] = []
 
 def encode(_: unittest.TestCase) -> None:
     plugins.append("codec")
-    hashlib.pbkdf2_hmac("sha256", b"text", b"salt", 300_000)
+    hashlib.pbkdf2_hmac("sha256", b"text", b"salt", 1_000_000)
 
 
 class Codecs(unittest.TestCase):
