@@ -72,4 +72,33 @@ TEST_CASE("saved failures: a delay that a test need not tolerate shows no other 
   }
 }
 
+TEST_CASE("saved failures: a twin's failure after such a delay does not keep a fixed one failing") {
+  ScriptedKind kind;
+  const auto failing_check = [](const std::string& place) {
+    Violated violated = failing_at({place});
+    violated.finding.message = "count == 2";
+    violated.is_at_extreme_speed = true;
+    return violated;
+  };
+  FailureFiles folder;
+  for (const std::string place : {"log.c:7", "log.c:8"}) {
+    FailureFile& file = folder[place];
+    file.check = kCheck;
+    file.place = place;
+    file.scenario = "gone.json";
+    file.shrunk = write_scenario(kind.format(), kind.two_crashes);
+    file.signature = signature_of(failing_check(place), Scenario());
+    file.grouping = FailureFile::kPresentGrouping;
+  }
+  REQUIRE(compare(*folder["log.c:7"].signature, *folder["log.c:8"].signature) ==
+          endings::Likeness::moved);
+  kind.on_start = [&](const Start& start) {
+    if (is_nearby_seed(start.seed)) start.verdict.violate(failing_check("log.c:8"));
+  };
+  const auto kept = run_kept(
+      kind, folder, {}, [](const std::string&) {}, [](const auto&) {});
+  CHECK(kept.at(0).outcome == reports::KeptOutcome::passes);
+  CHECK(kept.at(1).outcome == reports::KeptOutcome::fails_nearby);
+}
+
 }  // namespace quorate::sim::saved_runs_test

@@ -78,18 +78,24 @@ std::vector<Sort> unshrunk_runs(const NodeKind& kind, const SoughtFailure& failu
   return runs;
 }
 
+// After a delay that a test need not tolerate, its timeouts may fail, even at the recorded line.
+// So such a run counts only if its first failure has the recorded message.
+bool has_recorded_words(const RecordedFailure& record, const Violated& violated,
+                        const Scenario& scenario) {
+  if (!record.signature || record.match) return true;
+  const Likeness likeness = compare(*record.signature, record.name_for(violated, scenario));
+  return likeness <= Likeness::moved && likeness != Likeness::reworded;
+}
+
 bool is_hit(const NodeKind& kind, const SoughtFailure& failure, const Sort& sort,
             const Violated& violated) {
   if (failure.record.check.empty())
     return !violated.is_passed_over &&
            (!failure.check_mark || failure.check_mark == mark_of_check(violated.check));
   if (violated.check != failure.record.check) return false;
-  // After a delay that a test need not tolerate, its timeouts may fail, even at the recorded line.
-  if (const RecordedFailure& record = failure.record;
-      violated.is_at_extreme_speed && record.signature && !record.match) {
-    const Likeness likeness = compare(*record.signature, record.name_for(violated, sort.scenario));
-    return likeness <= Likeness::moved && likeness != Likeness::reworded;
-  }
+  if (violated.is_at_extreme_speed)
+    return has_recorded_words(failure.record, violated, sort.scenario) &&
+           failure.record.find_in(violated, sort.scenario);
   // A shrunk scenario is so specific that another violation of its check is likely the same bug.
   return failure.record.find_in(violated, sort.scenario) ||
          (sort.is_shrunk && !violated.is_passed_over &&
