@@ -60,6 +60,13 @@ WayToError way_to_error(const JsonValue& value) {
   return {};
 }
 
+// The success of a batch says only that it was accepted. Its list has the outcome of each request,
+// under the key that rqlite, Elasticsearch or Microsoft Graph gives it.
+bool is_in_batch(const WayToError& way) {
+  return starts_with_any(ascii_lower(way.text),
+                         {R"({"results": [)", R"({"items": [)", R"({"responses": [)"});
+}
+
 }  // namespace
 
 BodySigns signs_in(const std::string& body) {
@@ -73,10 +80,9 @@ BodySigns signs_in(const std::string& body) {
     const std::string outermost = outermost_members(whole);
     signs.denies = failure.is_in(outermost);
     const bool claims_success = !signs.denies && success.is_in(outermost);
-    signs.confirms = claims_success && !matches_error(outermost);
-    if (const WayToError way = way_to_error(whole);
-        claims_success || (way.has_siblings && !signs.denies))
-      signs.partial_error = way.text;
+    const WayToError way = way_to_error(whole);
+    signs.confirms = claims_success && !matches_error(outermost) && !is_in_batch(way);
+    if (claims_success || (way.has_siblings && !signs.denies)) signs.partial_error = way.text;
   } catch (const ScenarioError&) {
     return signs;  // plain text has no members
   }

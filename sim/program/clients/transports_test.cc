@@ -131,6 +131,7 @@ TEST_CASE("http: only the outermost object says whether a request has succeeded"
            {R"({"ok": true, "data": {"error": "not the leader"}})", "ok", "unknown"},
            {R"({"replicas": [{"ok": true}, {"error": "down"}]})", "unknown", "unknown"},
            {R"({"results": [{"error": "not the leader"}]})", "unknown", "unknown"},
+           {R"({"status": "ok", "results": [{"error": "busy"}]})", "unknown", "unknown"},
            {R"({"success": false, "message": "no such key"})", "unknown", "ok"},
            {R"({"status": "failed"})", "unknown", "ok"}}) {
     CAPTURE(row.body);
