@@ -54,7 +54,7 @@ void members(Packing& each, Signature& of) {
 void members(Packing& each, Finding& of) {
   each.all_of(of, of.signature, of.message, of.source, of.frames, of.waiting_lines, of.termination,
               of.is_native_crash, of.secret_message, of.former_signature, of.former_sentence,
-              of.frames_with_handlers);
+              of.frames_with_handlers, of.placeholders);
 }
 
 }  // namespace quorate::sim::endings

@@ -58,6 +58,15 @@ bool has_same_secrets(const Signature& recorded, const Violated& failure, const 
   return compare(recorded, revealed) <= Likeness::moved;
 }
 
+// A secret that has a value in this run shows as its placeholder. So other words in its place make
+// another message.
+bool lacks_secret(const Signature& recorded, const Violated& failure, const Signature& seen) {
+  return std::ranges::any_of(failure.finding.placeholders, [&](const std::string& placeholder) {
+    return recorded.message.find(placeholder) != std::string::npos &&
+           seen.message.find(placeholder) == std::string::npos;
+  });
+}
+
 // Where .env is absent, a message may show the default of a hidden value, even one of a few words.
 // A longer value would pass for almost any message.
 bool shows_secrets(const Signature& recorded, Signature seen) {
@@ -80,6 +89,7 @@ Likeness likeness_of(const RecordedFailure& record, const Violated& failure, con
       *record.signature, record.is_released ? released_signature_of(failure, scenario) : seen);
   if (is_same_group(likeness)) return likeness;
   if (std::ranges::count(record.places_of_twins, place_text(seen)) > 0) return Likeness::related;
+  if (lacks_secret(*record.signature, failure, seen)) return std::max(likeness, Likeness::related);
   if (likeness == Likeness::related && (has_same_secrets(*record.signature, failure, seen) ||
                                         shows_secrets(*record.signature, seen)))
     return Likeness::moved;

@@ -152,6 +152,15 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: a failure stays known without .env, as i
   CHECK_FALSE(is_known());
 }
 
+TEST_CASE_FIXTURE(EnvFiles, "env files: a secret that has a value matches no other words") {
+  const std::string hidden = "cannot open {secret:DATABASE_URL}";
+  for (const std::string words : {"log", "the log"}) {
+    make_node("", "cannot open " + words);
+    save_as_known(hidden, hidden);
+    CHECK_MESSAGE(!is_known(), words);
+  }
+}
+
 TEST_CASE_FIXTURE(EnvFiles, "env files: a failure that was saved without a setting stays known") {
   make_node("", "in $MODE no $DATA/log at $DB_PORT $DB_PORT for $HOST/$PHRASE",
             R"(, "env_file": ".env")");

@@ -53,6 +53,8 @@ struct Finding {
   // For a panic of Go whose `frames` omit its handlers: the whole stack, by which saved files of
   // release 0.9.0 and earlier name it.
   Frames frames_with_handlers = {};
+  // The placeholders that this run prints in place of their values, such as "{secret:TOKEN}".
+  std::set<std::string> placeholders = {};
 };
 
 }  // namespace quorate::sim::endings

@@ -132,6 +132,13 @@ std::set<std::string> Secrets::names() const {
   return all;
 }
 
+std::set<std::string> Secrets::placeholders() const {
+  std::set<std::string> all;
+  for (const auto& [name, value] : values_)
+    if (std::string one = placeholder_of(name); hidden_in(value) == one) all.insert(std::move(one));
+  return all;
+}
+
 std::string Secrets::hide(std::string_view text, Source source) const {
   if (placeholders_.empty()) return std::string(text);
   const bool with_fragments = source == Source::message;

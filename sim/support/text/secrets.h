@@ -31,6 +31,7 @@ class Secrets {
 
   bool empty() const { return values_.empty(); }
   std::set<std::string> names() const;
+  std::set<std::string> placeholders() const;  // those that hidden_in() can write
   const std::set<std::string>& declared_names() const { return declared_; }  // those of add()
 
   // Returns `text` with a placeholder for each line of a secret value, even one that was quoted,
