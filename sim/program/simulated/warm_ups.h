@@ -40,7 +40,7 @@ class WarmUps {
   struct WithData {
     System system;
     std::optional<Testbed> testbed = {};
-    std::string problem = {};  // empty if the system has taken the data
+    std::string problem = {};     // empty if the system has taken the data
     bool is_end_of_node = false;  // otherwise the problem is a refusal, or a limit of the simulator
   };
 
