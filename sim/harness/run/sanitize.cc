@@ -104,7 +104,7 @@ class Sanitizer {
       if (has_cleaned(*text) && !finding.former_signature) finding.former_signature = raw;
     if (is_address(signature.file) && has_cleaned(signature.file) && !finding.former_signature)
       finding.former_signature = raw;
-    finding.placeholders = secrets_.placeholders();
+    finding.placeholders = secrets_.placeholders_of_phrases();
     make_utf8(signature.file);
     clean_with_copy(sentence, finding.former_sentence);
     clean_with_copy(finding.message, finding.secret_message);

@@ -58,8 +58,8 @@ bool has_same_secrets(const Signature& recorded, const Violated& failure, const 
   return compare(recorded, revealed) <= Likeness::moved;
 }
 
-// A secret that has a value in this run shows as its placeholder. So other words in its place make
-// another message.
+// A URL or phrase that is a secret in this run shows as its placeholder, so other words in its
+// place make another message. But a former password may have been one of its words by chance.
 bool lacks_secret(const Signature& recorded, const Violated& failure, const Signature& seen) {
   return std::ranges::any_of(failure.finding.placeholders, [&](const std::string& placeholder) {
     return recorded.message.find(placeholder) != std::string::npos &&
@@ -69,14 +69,15 @@ bool lacks_secret(const Signature& recorded, const Violated& failure, const Sign
 
 // Where .env is absent, a message may show the default of a hidden value, even one of a few words.
 // A longer value would pass for almost any message.
-bool shows_secrets(const Signature& recorded, Signature seen) {
+bool shows_secrets(const Signature& recorded, const Signature& seen) {
   constexpr std::ptrdiff_t kMostFurtherWords = 3;
-  for (const auto field : {&Signature::message, &Signature::ending})
-    if (reveals(seen.*field, recorded.*field) &&
-        std::ranges::count(seen.*field, ' ') <=
-            std::ranges::count(recorded.*field, ' ') + kMostFurtherWords)
-      seen.*field = recorded.*field;
-  return compare(recorded, seen) <= Likeness::moved;
+  if (!reveals(seen.message, recorded.message) ||
+      std::ranges::count(seen.message, ' ') >
+          std::ranges::count(recorded.message, ' ') + kMostFurtherWords)
+    return false;
+  Signature hidden = seen;
+  hidden.message = recorded.message;
+  return compare(recorded, hidden) <= Likeness::moved;
 }
 
 Likeness likeness_of(const RecordedFailure& record, const Violated& failure, const Signature& seen,

@@ -53,7 +53,7 @@ struct Finding {
   // For a panic of Go whose `frames` omit its handlers: the whole stack, by which saved files of
   // release 0.9.0 and earlier name it.
   Frames frames_with_handlers = {};
-  // The placeholders that this run prints in place of their values, such as "{secret:TOKEN}".
+  // Those of Secrets::placeholders_of_phrases() in this run, such as "{secret:DATABASE_URL}".
   std::set<std::string> placeholders = {};
 };
 

@@ -132,10 +132,10 @@ std::set<std::string> Secrets::names() const {
   return all;
 }
 
-std::set<std::string> Secrets::placeholders() const {
+std::set<std::string> Secrets::placeholders_of_phrases() const {
   std::set<std::string> all;
   for (const auto& [name, value] : values_)
-    if (std::string one = placeholder_of(name); hidden_in(value) == one) all.insert(std::move(one));
+    if (contains_any(value, {"://", " "})) all.insert(placeholder_of(name));
   return all;
 }
 

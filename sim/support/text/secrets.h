@@ -31,7 +31,9 @@ class Secrets {
 
   bool empty() const { return values_.empty(); }
   std::set<std::string> names() const;
-  std::set<std::string> placeholders() const;  // those that hidden_in() can write
+  // Returns the placeholders of the URLs and phrases. Unlike a password, such a value is in no
+  // message by chance.
+  std::set<std::string> placeholders_of_phrases() const;
   const std::set<std::string>& declared_names() const { return declared_; }  // those of add()
 
   // Returns `text` with a placeholder for each line of a secret value, even one that was quoted,
