@@ -139,7 +139,8 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
                           .signature = signature};
     if (!places.insert(part.place).second) continue;
     // After a delay that a test need not tolerate, a timeout may fail at the line of a known flake.
-    const bool may_be_timeout = one.is_at_extreme_speed && known_.has(one.check, part.place);
+    const bool may_be_timeout =
+        one.is_at_extreme_speed && signature.line != 0 && known_.has(one.check, part.place);
     if (!one.finding.message.empty() && !may_be_timeout)
       part.messages.push_back({run.scenario, run.seed, one.finding.message});
     // Without a message of its own, or for a hang, only the group shows what a known file covers.
