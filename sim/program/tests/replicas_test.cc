@@ -125,7 +125,9 @@ TEST_CASE_FIXTURE(Programs, "replicas: a warm-up keeps no old versions of a repl
   write("peak.py", R"(import resource, subprocess, sys
 subprocess.run(sys.argv[1:])
 print("MiB:", resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024))");
-  run("python3 peak.py $Q sweep s.json --system system.json --seeds 1 --jobs 1 --json");
+  // AddressSanitizer would keep the freed versions for a while.
+  run("ASAN_OPTIONS=$ASAN_OPTIONS:quarantine_size_mb=1 "
+      "python3 peak.py $Q sweep s.json --system system.json --seeds 1 --jobs 1 --json");
   REQUIRE(says("of data in "));
   CHECK(std::stoi(out.substr(out.rfind(' '))) < 150);  // all versions together have 250 MiB
 }
