@@ -24,7 +24,8 @@ class AlwaysDoubtsLostTail : public Diagnostic {
 
   void on(const event::Said& said) {
     if (said.is(TappedKind::vote)) count(said.node, said.peer, said.frame);
-    if (said.is(TappedKind::hello)) greeted_at_[said.node] = now();
+    if (said.is(TappedKind::hello) && lacks_write_ && !lacks_write(said.node))
+      greeted_intact_ |= bit(said.node);
   }
 
   // ---- with elections
@@ -53,7 +54,9 @@ class AlwaysDoubtsLostTail : public Diagnostic {
   // ---- with a fixed leader
 
   void on(const event::Started& started) {
-    if (evidence().is(kFixedLeader) && started.node == kLeader) lacks_write_ = lacks_write(kLeader);
+    if (!evidence().is(kFixedLeader) || started.node != kLeader) return;
+    lacks_write_ = lacks_write(kLeader);
+    greeted_intact_ = 0;
   }
   void on(const event::Damaged& damage) { on(event::Started{damage.node}); }
   void on(const event::Decided<FactKind::generation_entered>& fact) {
@@ -61,10 +64,10 @@ class AlwaysDoubtsLostTail : public Diagnostic {
         evidence().may_trust_hidden_loss(kLeader))
       return;
     const auto witnesses = std::ranges::count_if(evidence().nodes, [this](NodeId peer) {
-      // A follower may be damaged while its hello or its records are on their way.
-      const bool had_lost_it = lacks_write(peer) &&
-                               log(peer).holds(evidence().ok_lsn, evidence().ok_chain) &&
-                               evidence().promises.damaged_at(peer) <= greeted_at_[peer];
+      // A follower may be damaged, and even start again, while its hello or its records are on
+      // their way.
+      const bool had_lost_it = !contains(greeted_intact_, peer) && lacks_write(peer) &&
+                               log(peer).holds(evidence().ok_lsn, evidence().ok_chain);
       return health().knows_since(kLeader, peer) <= now() && !had_lost_it;
     });
     if (std::ssize(evidence().nodes) - witnesses >= evidence().quorum)
@@ -114,7 +117,7 @@ class AlwaysDoubtsLostTail : public Diagnostic {
   }
 
   PerPeer<Election> elections_{};
-  PerPeer<Time> greeted_at_{};  // When each node has last sent a hello.
+  NodeSet greeted_intact_ = 0;  // Those that had the write when they said hello to this leader.
   NodeSet is_due_ = 0;
   bool lacks_write_ = false;  // The fixed leader did at its start, and has begun no generation yet.
 };

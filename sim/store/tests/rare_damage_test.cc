@@ -30,6 +30,18 @@ TEST_CASE("rare damage: a fetch that waits for room in a socket is under way") {
     "node": "leader", "restart_after_ms": 20, "kills": true}]})");
 }
 
+TEST_CASE("rare damage: a follower starts again, corrupted, while its records are on their way") {
+  passes(R"(
+    {"about": "x", "seed": 133, "cluster": {"followers": 1, "quorum": "majority_of_all"},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
+    "workload": {"writes": 1}, "faults": [{"fault": "damage_disk", "after": {"did": "ack"},
+    "node": "actor"}, {"fault": "crash", "after": {"did": "ack", "wait_us": 16233},
+    "node": "actor", "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk",
+    "after": {"did": "reply"}, "node": "actor"}, {"fault": "crash", "after": {"did": "reply"},
+    "node": "actor", "restart_after_ms": 0, "kills": true}]})");
+}
+
 TEST_CASE("rare damage: a snapshot is read from the chunks of an earlier attempt") {
   passes(R"(
     {"about": "x", "profile": "replicated_log", "seed": 12,
