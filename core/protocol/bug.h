@@ -49,6 +49,7 @@ enum class Bug : std::uint8_t {
   serves_at_once,                       // The log must first be on a quorum again.
   writes_while_overtaking,              // A quorum must know of each generation that has records.
   takes_damage_for_the_end,             // The node waits until it has the lost records back.
+  keeps_repair_to_itself,               // A restoring leader waits until it hears of the end.
   finds_records_in_values,              // The value of a damaged record may contain whole records.
   takes_lost_page_for_damage,           // Unsynced pages reach the disk in any order, on all nodes.
   backs_leader_with_lost_tail,          // The node may have forgotten its vote for a successor.

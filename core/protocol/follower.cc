@@ -27,6 +27,7 @@ void Follower::start(NodeState& node, Effects& out) {
   } else if (wal.is_damaged()) {  // nothing but notes: nothing is to be given back
     node.log.cut(wal.last_lsn(), Lsn(), true);
   }
+  started_restoring_ = node.is_restoring();
   apply(node, out);
 }
 
@@ -42,12 +43,22 @@ void Follower::connected(NodeState& node, Time now, const PeerConnected& event, 
   awaits_reship_ = false;
   if (!event.hello.restoring && !in_generation(node, event.peer, event.generation, out))
     out.hang_up(event.peer);
+  owes_hello_ =
+      event.hello.restoring && started_restoring_ && !node.planted(Bug::keeps_repair_to_itself);
+  if (owes_hello_) renew_hello(node, now, out);
+}
+
+void Follower::renew_hello(NodeState& node, Time now, Effects& out) {
+  if (node.is_restoring()) return;
+  owes_hello_ = false;
+  node.send(leader_, hello(node), now, out);
 }
 
 void Follower::gone(NodeId peer) {
   if (peer != leader_) return;
   leader_ = NodeId();
   ack_owed_ = false;
+  owes_hello_ = false;
 }
 
 bool Follower::in_generation(NodeState& node, NodeId peer, Generation generation, Effects& out) {
@@ -103,6 +114,7 @@ void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const S
     return;
   }
   ship_came_ = now;
+  owes_hello_ = false;  // a leader that ships has its log
   if (node.doubt.lasts() && !leader_last_) leader_last_ = ship.last_lsn;
   if (!prev_matches(node, now, event.peer, ship, out)) return;
   awaits_reship_ = false;
@@ -301,6 +313,7 @@ void Follower::send_ack(NodeState& node, Time now, NodeId leader, Lsn lsn, AckSt
 void Follower::synced(NodeState& node, Time now, Effects& out) {
   apply(node, out);
   acknowledge(node, now, out);
+  if (owes_hello_) renew_hello(node, now, out);
 }
 
 void Follower::apply_backlog(NodeState& node, Effects& out) {

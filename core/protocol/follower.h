@@ -92,6 +92,9 @@ class Follower {
   // Ends the repair if all that damage has taken is back and durable, and so is the cut that says
   // so. Returns whether the log is whole, with or without a repair.
   bool finish_repair(NodeState& node, Effects& out) const;
+  // A fixed leader that restores its own log counts a follower only by its hello (restore.h). A
+  // repair that lacked nothing but its sync ends without that leader, which must then be told.
+  [[gnu::cold, gnu::noinline]] void renew_hello(NodeState& node, Time now, Effects& out);
   void acknowledge(NodeState& node, Time now, Effects& out);
   void send_ack(NodeState& node, Time now, NodeId leader, Lsn lsn, AckStatus status, Effects& out);
   static Lsn may_apply(const NodeState& node) {
@@ -129,6 +132,9 @@ class Follower {
   StallWatch stall_;
   ByteCount mended_at_;   // nothing is acknowledged before the cut that ends there is durable
   bool damaged_ = false;  // the log lost records: it is cut when the leader's ships give them back
+  // A hello leaves before connected() is called, so any hello of such a process may be out of date.
+  bool started_restoring_ = false;
+  bool owes_hello_ = false;  // to the leader of this connection, see renew_hello()
 };
 
 }  // namespace quorate

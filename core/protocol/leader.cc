@@ -128,11 +128,7 @@ void Leader::connected(NodeState& node, Time now, const PeerConnected& event, Ef
   follower.state = Progress::State::probing;
   follower.asked = false;
   follower.shipped = Lsn();
-  follower.has_said_hello = true;
-  follower.hello_last = event.hello.last_lsn;
-  follower.hello_generation = event.hello.last_generation;
-  follower.generation = event.generation;
-  follower.restoring = event.hello.restoring;
+  follower.take_hello(event.hello, event.generation);
   if (adoption_ && adoption_->source() == event.peer) adoption_->ask(node, now, out);
   if (restore_) {
     greet(node, now, follower, out);
@@ -320,6 +316,11 @@ void Leader::other_message(NodeState& node, Time now, const PeerSaid& event, Eff
     leadership_.heard(event.peer, now);
     if (restore_ && restore_->given(node, now, event, *give, out)) begin_generation(node, now, out);
     if (adoption_ && adoption_->given(node, now, event, *give, out)) take_office(node, now, out);
+  } else if (const auto* hello = std::get_if<Hello>(&event.message.body)) {
+    Progress& follower = writes_.follower(event.peer);
+    if (!restore_ || !follower.restoring) return;
+    follower.take_hello(*hello, event.message.generation);  // its repair has ended
+    continue_restore(node, now, out);
   } else if (const auto* chunk = std::get_if<Chunk>(&event.message.body)) {
     leadership_.heard(event.peer, now);
     if (adoption_ && adoption_->offered(node, now, event, *chunk, out)) take_office(node, now, out);

@@ -11,6 +11,7 @@
 #include <cstdint>
 
 #include "core/base/ids.h"
+#include "core/wire/message.h"
 
 namespace quorate {
 
@@ -39,6 +40,14 @@ struct Progress {
   bool restoring = false;       // it said that it lost records to damage
   Time retry_at = Time::never();
   std::uint32_t repeats = 0;  // acks of exactly `match` beyond the first
+
+  void take_hello(const Hello& hello, Generation its_generation) {
+    has_said_hello = true;
+    hello_last = hello.last_lsn;
+    hello_generation = hello.last_generation;
+    generation = its_generation;
+    restoring = hello.restoring;
+  }
 
   // Takes effect at the end of the turn.
   void ship_again_from(Lsn lsn) {

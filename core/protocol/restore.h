@@ -6,7 +6,8 @@
 // followers have said hello, and takes over the log of that one from the last LSN on which they
 // agree. If no one holds more than its own sound part, that part is all that can have been OK'd.
 // Source: Protocol-Aware Recovery (FAST '18); the bound is the intersection of quorums.
-// A follower that is restoring its own log vouches for nothing and is not counted.
+// A follower that is restoring its own log vouches for nothing and is not counted. If its repair
+// ends meanwhile, it says hello again.
 //
 // A leader that only doubts its tail (doubt.h) takes the same steps. Its followers may have lost
 // tails without knowing it, so it waits for more of them, up to the doubt's timeout.

@@ -249,6 +249,37 @@ TEST_CASE("restore: a follower that is restoring itself, is no witness for the l
   CHECK(c.leader().node().is_serving());
 }
 
+TEST_CASE("restore: a follower whose repair ends after its hello, becomes a witness") {
+  Cluster c(1);
+  write_five(c).kill(2).damage(2, 2).hold_sync(2).start(2);
+  c.kill(1).damage(1, 3).start(1);
+  CHECK_FALSE(c.leader().node().is_serving());
+  c.hold_sync(2, false);
+  CHECK(c.logs() == "1 2 3 4 5 | 1 2 3 4 5");
+  CHECK(c.leader().node().is_serving());
+}
+
+TEST_CASE("restore: so does one whose repair ends while its hello is on the way") {
+  Cluster c(1);
+  write_five(c).kill(2).damage(2, 2).hold_sync(2).start(2);
+  c.kill(1).damage(1, 3).hold_wire(2).start(1);
+  c.hold_sync(2, false).hold_wire(2, false);
+  CHECK(c.logs() == "1 2 3 4 5 | 1 2 3 4 5");
+  CHECK(c.leader().node().is_serving());
+}
+
+TEST_CASE("restore: a follower says hello only once if the leader has done without it") {
+  Cluster c(2);
+  write_five(c).kill(1).damage(1, 3).kill(2).damage(2, 2).keep_away(3).start(2).start(1);
+  int hellos = 0;
+  c.on_the_way(1, [&hellos](Letter& letter) {
+    hellos += std::holds_alternative<Hello>(letter.message.body) ? 1 : 0;
+  });
+  c.let_back(3);
+  CHECK(c.logs() == "1 2 3 4 5 | 1 2 3 4 5 | 1 2 3 4 5");
+  CHECK(hellos == 1);  // that of node 3
+}
+
 TEST_CASE("restore: a leader that is restarted in the middle, begins again and ends with all") {
   Cluster c(2, one_by_one);
   write_five(c).kill(1).damage(1, 2);
