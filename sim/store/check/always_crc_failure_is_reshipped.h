@@ -19,6 +19,10 @@ class AlwaysCrcFailureIsReshipped : public Diagnostic {
                                 "a record that arrived damaged is shipped again at once"};
 
   void on(const event::Decided<FactKind::crc_failure_heard>& fact) {
+    // The leader goes back to the earliest record, and may need its ack before it ships more.
+    std::erase_if(owed_, [&](const Records& owed) {
+      return owed.to == fact.peer && owed.at == now() && owed.first > fact.lsn;
+    });
     const Records damaged{fact.peer, fact.lsn, fact.lsn, now()};
     const auto has_it = [&](const Records& ship) { return ship.has(damaged); };
     if (!contains(full_, fact.peer) && now() >= half_open_until_[fact.peer] &&

@@ -31,6 +31,20 @@ TEST_CASE("rare runs: a node whose pause ends with the run has not heard of its 
     "for_ms": 20}]})");
 }
 
+TEST_CASE("rare runs: of two CRC failures at once, that of the earlier record comes first") {
+  passes(R"(
+    {"about": "x", "seed": 13, "cluster": {"followers": 1, "ship_bytes": 85},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 3000}},
+    "workload": {"writes": 3, "think_us": 3930, "reads_percent": 20}, "faults": [
+    {"fault": "corrupt", "after": {"did": "ship", "from_ms": 20}, "node": "leader",
+    "peer": "follower-1"}, {"fault": "corrupt", "after": {"did": "ack", "from_ms": 50},
+    "node": "leader", "peer": "follower-1"}, {"fault": "disk_full", "at_ms": 28,
+    "node": "follower-1", "for_ms": 1}, {"fault": "black_hole", "after": {"did": "ship",
+    "from_ms": 36, "wait_us": 200}, "node": "actor", "for_ms": 50}]})");
+}
+
 TEST_CASE("rare runs: a mismatch right after a CRC failure comes first") {
   passes(R"(
     {"about": "x", "seed": 19, "network": {"delay": {"min": 200, "max": 6000},
