@@ -37,7 +37,8 @@ class BugReports : public Programs {
     if (text.find(part) == text.npos) MESSAGE(text);
     return text.find(part) != text.npos;
   }
-  // quorate has tried the control, which takes seconds to see that nothing happens.
+  // Requires a fault, since only then the script has a control. quorate has tried that control,
+  // which takes seconds to see that nothing happens.
   bool script_shows_it() {
     return (!is_thorough() || run("bash bug.repro.sh control") == 0) &&
            run("bash bug.repro.sh") == 1;
@@ -125,7 +126,7 @@ TEST_CASE_FIXTURE(BugReports,
   report();
   run(R"(grep -E '^    [0-9]+\. client' bug.md | grep -oE 'write|404' | xargs)");
   CHECK(says("404 write 404"));
-  CHECK(script_shows_it());
+  CHECK(run("bash bug.repro.sh") == 1);
   CHECK(run("sed -i '/missed.clear/d' server.py; bash bug.repro.sh") == 0);
 }
 
@@ -177,7 +178,7 @@ while True:
           1);
   run("cp $(ls kept/always_isolated* | head -n 1) s.json");
   report();
-  CHECK((reports("rw: ") && script_shows_it()));
+  CHECK((reports("rw: ") && run("bash bug.repro.sh") == 1));
   CHECK(run("sed -i 's/before = sizes/pass/' server.py; bash bug.repro.sh") == 0);
 }
 
