@@ -1,6 +1,7 @@
 #include "sim/store/check/disk_log.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/base/crc32.h"
@@ -213,7 +214,10 @@ ByteCount DiskLog::intact_end() const {
 
 bool DiskLog::is_damaged_at(ByteCount offset) const {
   const auto entry = std::ranges::lower_bound(entries_, offset, {}, &Entry::begin);
-  return entry != entries_.end() && entry->begin == offset && entry->is_damaged;
+  if (entry == entries_.end()) return false;
+  if (entry->begin == offset) return entry->is_damaged;
+  // Damage at the log's end has no entry, but stays in the file if the node finds records after it.
+  return entry == entries_.begin() || std::prev(entry)->end() <= offset;
 }
 
 bool DiskLog::hides_late_vote() const {

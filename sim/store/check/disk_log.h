@@ -94,7 +94,7 @@ class DiskLog {
   bool ends_with_damage() const { return !entries_.empty() && entries_.back().is_damaged; }
   // Whether a damaged vote is more than one generation ahead of all intact records.
   bool hides_late_vote() const;
-  // Whether a damaged record begins there.
+  // Whether a damaged record begins there, or bytes that belong to no record and precede one.
   bool is_damaged_at(ByteCount offset) const;
 
   // A snapshot stands for the records up to there.

@@ -437,6 +437,17 @@ TEST_CASE(
   CHECK_FALSE(on_disk.holds(Lsn(3), chain));
 }
 
+TEST_CASE("disk_log: a damaged last record that stays in the file, is still damage") {
+  Told on_disk("a b c");
+  const ByteCount begin = on_disk.record(Lsn(2)).end;
+  on_disk.damage(begin.value() + 20);
+  CHECK_FALSE(on_disk.is_damaged_at(begin));
+  on_disk.add(cut_record(2, 3)).add(record(3, 1, "c"));
+  CHECK(on_disk.is_damaged_at(begin));
+  CHECK_FALSE(on_disk.is_damaged_at(begin - ByteCount(1)));
+  CHECK_FALSE(on_disk.is_damaged_at(on_disk.record(Lsn(1)).end));
+}
+
 TEST_CASE("disk_log: bytes that are no record or don't follow, are seen") {
   const auto malformed = [](const Bytes& bytes) {
     Told on_disk("a b");

@@ -42,6 +42,28 @@ TEST_CASE("rare damage: a follower starts again, corrupted, while its records ar
     "node": "actor", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare damage: zeros make a repaired record before a power loss's remains look torn") {
+  passes(R"(
+    {"about": "x", "seed": 2701041914006409, "cluster": {"followers": 4,
+    "doubt_timeout_ms": 3600000, "hides_damage": true, "gathers_percent": 100},
+    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
+    "split_percent": 40, "join_percent": 30, "short_write_percent": 25,
+    "early_error_percent": 25}, "disk": {"sync": {"min": 100, "max": 3000}, "page_sectors": 1},
+    "clock": {"drift_ppm": {"min": -300, "max": 300}}, "workload": {"clients": 4, "writes": 32,
+    "value_bytes": 976, "think_us": 1477, "reads_percent": 20, "deletes_percent": 10,
+    "pipeline": 6}, "faults": [{"fault": "delay", "at_us": 6593, "node": "leader", "for_ms": 44,
+    "by_us": 11671, "peer": "follower-4"}, {"fault": "slow_disk", "at_us": 5076,
+    "node": "follower-4", "for_ms": 63, "by_us": 136990}, {"fault": "slow_disk", "at_us": 106871,
+    "node": "follower-4", "for_ms": 76, "by_us": 138763}, {"fault": "damage_disk",
+    "after": {"did": "truncation", "from_ms": 5}, "node": "follower-3", "among_last": 1,
+    "how": "zeros"}, {"fault": "crash", "after": {"did": "truncation", "from_ms": 5},
+    "node": "follower-3", "restart_after_ms": 32, "kills": true}, {"fault": "damage_disk",
+    "after": {"did": "start", "from_ms": 6}, "node": "follower-3", "how": "last_record"},
+    {"fault": "crash", "after": {"did": "start", "from_ms": 6}, "node": "follower-3",
+    "restart_after_ms": 42, "kills": true}, {"fault": "power_cut", "after": {"did": "append",
+    "from_ms": 18, "wait_us": 6022}, "node": "follower-2", "for_ms": 110}]})");
+}
+
 TEST_CASE("rare damage: a snapshot is read from the chunks of an earlier attempt") {
   passes(R"(
     {"about": "x", "profile": "replicated_log", "seed": 12,
