@@ -296,8 +296,10 @@ void DiskLog::damaged(ByteSpan file) {
   dropped_ = std::min(dropped_, size_);
   for (Entry& entry : entries_) {
     entry.is_damaged = entry.end() > size_ || !sound(file, entry);
-    has_lost_framing_ |= entry.is_damaged && entry.begin < size_ &&
-                         !size_of_damaged(file.subspan(entry.begin.value()));
+    // Zeros can leave lengths that fit each other, but not the record that was written.
+    has_lost_framing_ |=
+        entry.is_damaged && entry.begin < size_ &&
+        size_of_damaged(file.subspan(entry.begin.value())) != (entry.end() - entry.begin).value();
   }
   // The search may also lead into the remains of a power loss.
   has_lost_framing_ |= ends_with_damage() && whole_end() < size_;

@@ -85,8 +85,8 @@ class DiskLog {
     lost_up_to_.reset();
     hidden_up_to_ = Lsn();
   }
-  // Whether damage has ever hidden the length of a record. The node then has to search for the
-  // next one, and may find one in a client's value.
+  // Whether damage has ever hidden or falsified the length of a record. The node then has to search
+  // for the next one, and may find one in a client's value.
   bool has_lost_framing() const { return has_lost_framing_; }
   // Where the last record ends that is neither damaged nor dropped, nor lies behind the hole of a
   // power loss.

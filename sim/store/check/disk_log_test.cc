@@ -473,6 +473,21 @@ TEST_CASE("disk_log: a record written although it is damaged, is told as such") 
   CHECK_FALSE(on_disk.append_next(rest)->sound);
 }
 
+TEST_CASE("disk_log: damage that leaves a wrong size hides the size, too") {
+  using record_format::kFixed;
+  // The length field keeps its low byte, and then fits a record with neither key nor value.
+  const Bytes second = record(2, 1, std::string(255, 'b'));
+  REQUIRE(second.size() == kFixed + 256);
+  Told on_disk("a");
+  const std::size_t begin = on_disk.file.size();
+  on_disk.add(second).add(record(3, 1, "c")).sync();
+  CHECK_FALSE(on_disk.damage(begin + kFixed + 1).has_lost_framing());
+  std::ranges::fill(std::span(on_disk.file).subspan(begin + 5, second.size() - 5), Byte{0});
+  REQUIRE(size_of_damaged(ByteSpan(on_disk.file).subspan(begin)) == kFixed);
+  on_disk.damaged(on_disk.file);
+  CHECK(on_disk.has_lost_framing());
+}
+
 TEST_CASE("disk_log: a file that is cut, has what is left") {
   Told on_disk("a b c");
   const std::size_t size = on_disk.file.size() / 3;

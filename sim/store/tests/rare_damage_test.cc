@@ -733,4 +733,18 @@ TEST_CASE("rare damage: a vote counts after its voter has cut the dropped head t
     "node": "node-3", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare damage: zeros leave a size that fits, and values contain records") {
+  passes(R"(
+    {"seed": 1799098080408051, "cluster": {"followers": 3, "max_waits": 7,
+    "doubt_timeout_ms": 1, "gathers_percent": 100}, "network": {"early_error_percent": 25},
+    "disk": {"sync": {"min": 100, "max": 12000}}, "clock": {"drift_ppm": {"min": -300,
+    "max": 300}}, "workload": {"clients": 4, "keys": 4, "value_bytes": 458,
+    "key_bytes": {"min": 100, "max": 300}, "records_percent": 100, "think_us": 6926,
+    "reads_percent": 20, "deletes_percent": 10, "pipelined_percent": 30},
+    "faults": [{"fault": "crash", "at_us": 16723, "node": "follower-3", "restart_after_ms": 11},
+    {"fault": "damage_disk", "at_us": 22041, "node": "follower-2", "how": "zeros"},
+    {"fault": "crash", "at_us": 22041, "node": "follower-2", "restart_after_ms": 3,
+    "kills": true}]})");
+}
+
 }  // namespace rare_damage_test
