@@ -1,7 +1,6 @@
 #include "sim/store/check/disk_log.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "core/base/crc32.h"
@@ -213,11 +212,11 @@ ByteCount DiskLog::intact_end() const {
 }
 
 bool DiskLog::is_damaged_at(ByteCount offset) const {
-  const auto entry = std::ranges::lower_bound(entries_, offset, {}, &Entry::begin);
+  const auto entry = std::ranges::upper_bound(entries_, offset, {}, &Entry::end);
   if (entry == entries_.end()) return false;
-  if (entry->begin == offset) return entry->is_damaged;
   // Damage at the log's end has no entry, but stays in the file if the node finds records after it.
-  return entry == entries_.begin() || std::prev(entry)->end() <= offset;
+  if (offset < entry->begin) return true;
+  return entry->is_damaged && (offset == entry->begin || has_lost_framing_);
 }
 
 bool DiskLog::hides_late_vote() const {

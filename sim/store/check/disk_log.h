@@ -94,7 +94,8 @@ class DiskLog {
   bool ends_with_damage() const { return !entries_.empty() && entries_.back().is_damaged; }
   // Whether a damaged vote is more than one generation ahead of all intact records.
   bool hides_late_vote() const;
-  // Whether a damaged record begins there, or bytes that belong to no record and precede one.
+  // Whether a damaged record begins there, or bytes that belong to no record and precede one. With
+  // has_lost_framing(), any byte of a damaged record counts.
   bool is_damaged_at(ByteCount offset) const;
 
   // A snapshot stands for the records up to there.

@@ -747,4 +747,21 @@ TEST_CASE("rare damage: zeros leave a size that fits, and values contain records
     "kills": true}]})");
 }
 
+TEST_CASE("rare damage: zeros look like a torn tail that begins inside a value") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 9, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 306, "write_timeout_ms": 200, "doubt_timeout_ms": 3600000,
+    "hides_damage": true, "ship_bytes": 109, "gathers_percent": 100}, "network": {"delay": 200},
+    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
+    "workload": {"value_bytes": 469, "key_bytes": {"min": 1, "max": 700},
+    "records_percent": 100, "think_us": 6901, "reads_percent": 20, "pipelined_percent": 25},
+    "faults": [{"fault": "disk_full", "at_us": 196261, "node": "leader", "for_ms": 89,
+    "room_bytes": 19}, {"fault": "damage_disk", "after": {"did": "ship", "from_ms": 312},
+    "node": "node-3", "among_last": 5, "how": "zeros"}, {"fault": "crash",
+    "after": {"did": "ship", "from_ms": 312}, "node": "node-3", "restart_after_ms": 8,
+    "kills": true}, {"fault": "damage_disk", "after": {"did": "ship", "from_ms": 269},
+    "node": "node-3", "among_last": 3, "how": "zeros"}]})");
+}
+
 }  // namespace rare_damage_test
