@@ -101,6 +101,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
   std::size_t at = 0;
   bool is_begin = begin.is_none();  // what was dropped ends anywhere
   ByteCount unproven_from = kAll;
+  std::size_t hiding = 0;  // the bytes since the last note that may hide data records
   while (at < bytes.size()) {
     const ByteCount offset = begin + ByteCount(at);
     const RecordScan scan = scan_record(wal.mirror_.from(offset));
@@ -113,6 +114,8 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     }
     if (is_whole) {
       if (!is_data(scan.record.op) && scan.record.client.value() == offset.value()) {
+        if (scan.record.op == Op::chunk) wal.assume_records_in(hiding, scan.record);
+        hiding = 0;
         unproven_from = kAll;
         found.doubtful_notes = 0;
         is_begin = true;
@@ -157,7 +160,8 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durabl
     // A dropped head that is shorter than a block leaves no hole, but zeros.
     if (!is_begin && offset.is_none() && wal.snapshot().is_none()) wal.awaits_note_ = true;
     if (!is_begin) unproven_from = std::min(unproven_from, offset);
-    wal.pass_damage(offset, bytes.subspan(at, next - at), scan_record(bytes.subspan(next)).record);
+    hiding += wal.pass_damage(offset, bytes.subspan(at, next - at),
+                              scan_record(bytes.subspan(next)).record, is_begin);
     at = next;
   }
   found.intact_end = std::min(begin + ByteCount(at), unproven_from);
@@ -220,30 +224,36 @@ bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
   return true;
 }
 
-// Every other record tells where the log ended when it was written, but a chunk does not. So before
-// a chunk the damage counts as all the records that would fit there, unless it is a chunk itself.
-void Wal::pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next) {
+std::size_t Wal::pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next,
+                             bool is_next_proven) {
   using namespace record_format;
   damaged_ = true;
-  if (offset < snapshot_.note_end) return;
+  if (offset < snapshot_.note_end) return 0;
   if (next.op != Op::chunk) {
     // The last damaged record may be the cut of a repair, and the others what it was to bring back.
     if (const std::uint64_t count = count_damaged(bytes).all; count > 1)
       restore_until_ =
           Lsn(std::max({restore_until_, last_lsn(), partial_.id.lsn}).value() + count - 1);
-    return;
+    return is_next_proven ? 0 : bytes.size();
   }
   const std::uint64_t held = read_id(next.lsn, next.key) == partial_.id ? partial_.held : 0;
   std::size_t size = bytes.size();
   if (next.sequence > held && size > kFixed + kId && next.sequence - held <= size - kFixed - kId) {
-    // The missing chunk would begin here, and name its own offset.
+    // The missing chunk hides no record. It would begin here, and name its own offset.
     const std::size_t at = size - kFixed - kId - (next.sequence - held);
     if (load_le<std::uint64_t>(bytes.data() + at + kClient) == offset.value() + at) size = at;
   }
-  if (size < kFixed) return;
+  return size;
+}
+
+// Every other record tells where the log ended when it was written, but a chunk does not. So before
+// a chunk the damage counts as all the records that would fit there.
+void Wal::assume_records_in(std::size_t bytes, const RecordView& chunk) {
+  using record_format::kFixed;
+  if (bytes < kFixed) return;
   // The damage may also hide the note of an installed snapshot.
-  const Lsn known = std::max({restore_until_, last_lsn(), partial_.id.lsn, next.lsn});
-  restore_until_ = Lsn(known.value() + size / kFixed);
+  const Lsn known = std::max({restore_until_, last_lsn(), partial_.id.lsn, chunk.lsn});
+  restore_until_ = Lsn(known.value() + bytes / kFixed);
 }
 
 void Wal::replay_behind_damage(const RecordView& record) {

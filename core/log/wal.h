@@ -201,8 +201,12 @@ class Wal {
                    std::string_view key = {});
   // Takes the next sound record of a file into the index. False: it doesn't follow the one before.
   bool replay(const RecordView& record, ByteCount offset, std::size_t size);
-  // The `bytes` at `offset` are damaged, and `next` follows them.
-  void pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next);
+  // The `bytes` at `offset` are damaged, and `next` follows them. Unless `is_next_proven`, that may
+  // be part of a client's value. Returns how many of the bytes may hide records of which `next`
+  // tells nothing.
+  std::size_t pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next,
+                          bool is_next_proven);
+  void assume_records_in(std::size_t bytes, const RecordView& chunk);
   void replay_behind_damage(const RecordView& record);
   void live_in(Generation generation, NodeId vote);
   void got_back(Lsn lsn);

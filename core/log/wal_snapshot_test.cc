@@ -210,6 +210,23 @@ TEST_CASE("wal snapshot: damage that only chunks follow is a loss, unless it hit
   CHECK(tell(Wal::recover(file, found)) == "0 | a b c");
 }
 
+TEST_CASE("wal snapshot: a record in a value does not tell how far the log reached") {
+  const std::string record(as_text(bytes_of(log_of("x"))));
+  for (const std::string& value : {record, record + "tail", record + "and" + record}) {
+    Wal wal = log_of("a b c");
+    const std::size_t last = wal.end().value();
+    wal.append(Generation(1), ClientId(1), 1, Op::set, "k", value);
+    write_word(wal, "p2");
+    // The zeros begin anywhere, and end with the lengths of the last record.
+    for (std::size_t first = 0; first <= last; ++first) {
+      Bytes file = bytes_of(wal);
+      for (std::size_t at = first; at <= last + record_format::kFixed; ++at) file[at] = 0;
+      WalRecovery found;
+      REQUIRE_MESSAGE(Wal::recover(file, found).restore_until() >= Lsn(4), first);
+    }
+  }
+}
+
 TEST_CASE("wal snapshot: a damaged cut that the snapshot covers brings no records back") {
   Bytes file = bytes_of(log_of("a b x y z g2 <2 c d s3/1 e"));
   file[log_of("a b x y z g2").end().value()] ^= 1;

@@ -764,4 +764,30 @@ TEST_CASE("rare damage: zeros look like a torn tail that begins inside a value")
     "node": "node-3", "among_last": 3, "how": "zeros"}]})");
 }
 
+TEST_CASE("rare damage: zeros hide the last records, and a value with a record precedes chunks") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 13, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "snapshot_bytes": 1775, "log_kept_bytes": 1987, "max_sessions": 4, "write_timeout_ms": 200,
+    "peer_silence_ms": 342, "doubt_timeout_ms": 109, "ship_bytes": 173, "step_bytes": 796},
+    "network": {"delay": 200, "early_error_percent": 25}, "disk": {"sync": {"min": 100,
+    "max": 12000}}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
+    "workload": {"clients": 4, "keys": 30, "writes": 27, "value_bytes": 326,
+    "key_bytes": {"min": 0, "max": 150}, "records_percent": 80, "think_us": 51069,
+    "reads_percent": 35, "deletes_percent": 10, "cas_percent": 30, "incr_percent": 60,
+    "pipelined_percent": 25, "asks_leader_percent": 25}, "faults": [{"fault": "corrupt",
+    "at_us": 95601, "node": "leader", "peer": "node-3", "part": "head"}, {"fault": "corrupt",
+    "at_us": 330604, "node": "leader", "peer": "node-2", "part": "head"}, {"fault": "corrupt",
+    "at_us": 219589, "node": "node-2", "peer": "leader", "part": "ack"}, {"fault": "crash",
+    "after": {"did": "truncation", "from_ms": 585}, "node": "node-3", "restart_after_ms": 119,
+    "kills": true}, {"fault": "crash", "after": {"did": "snapshot", "from_ms": 87},
+    "node": "node-3", "restart_after_ms": 126, "survives_percent": 52}, {"fault": "crash",
+    "after": {"did": "repair", "from_ms": 17}, "node": "actor", "restart_after_ms": 197},
+    {"fault": "slow_disk", "at_us": 240836, "node": "leader", "for_ms": 39, "by_us": 493621},
+    {"fault": "damage_disk", "at_us": 750182, "node": "node-3", "how": "zeros"},
+    {"fault": "crash", "at_us": 750182, "node": "node-3", "restart_after_ms": 55,
+    "kills": true}, {"fault": "churn", "at_us": 554708, "node": "node-3", "for_ms": 235,
+    "by_us": 187212}]})");
+}
+
 }  // namespace rare_damage_test
