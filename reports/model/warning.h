@@ -20,13 +20,11 @@ namespace quorate::reports {
 enum class WarningName : std::uint8_t {
   other,  // from the stored result of another release
   no_effect,
-  counts_added_requests,
   missed_drill,
   known_drill,
   known_covers_more,
   known_gone,
   known_again,
-  vanished_failure,  // never raised, but users may name it
   unobserved_role,
   tolerated_abort,
   printed_failure,
@@ -52,37 +50,17 @@ enum class WarningName : std::uint8_t {
 };
 
 // In the order of WarningName.
-inline constexpr std::string_view kWarningNames[] = {"other",
-                                                     "no_effect",
-                                                     "counts_added_requests",
-                                                     "missed_drill",
-                                                     "known_drill",
-                                                     "known_covers_more",
-                                                     "known_gone",
-                                                     "known_again",
-                                                     "vanished_failure",
-                                                     "unobserved_role",
-                                                     "tolerated_abort",
-                                                     "printed_failure",
-                                                     "unfinished_agree",
-                                                     "stuck_node",
-                                                     "idle_node",
-                                                     "leftover_data",
-                                                     "missing_env_file",
-                                                     "failing_action",
-                                                     "endless_elections",
-                                                     "long_values",
-                                                     "refused_bind",
-                                                     "wrong_address",
-                                                     "unreadable_answer",
-                                                     "wrong_failover",
-                                                     "unmet_assertion",
-                                                     "unmatched_pattern",
-                                                     "unchecked_run",
-                                                     "depends_on_speed",
-                                                     "few_seeds",
-                                                     "unchecked_leaks",
-                                                     "unmerged_shard"};
+inline constexpr std::string_view kWarningNames[] = {
+    "other",           "no_effect",         "missed_drill",
+    "known_drill",     "known_covers_more", "known_gone",
+    "known_again",     "unobserved_role",   "tolerated_abort",
+    "printed_failure", "unfinished_agree",  "stuck_node",
+    "idle_node",       "leftover_data",     "missing_env_file",
+    "failing_action",  "endless_elections", "long_values",
+    "refused_bind",    "wrong_address",     "unreadable_answer",
+    "wrong_failover",  "unmet_assertion",   "unmatched_pattern",
+    "unchecked_run",   "depends_on_speed",  "few_seeds",
+    "unchecked_leaks", "unmerged_shard"};
 
 constexpr std::string_view to_text(WarningName name) {
   return kWarningNames[static_cast<std::size_t>(name)];
@@ -116,7 +94,7 @@ inline std::string warned_key(const Observation& one) {
 inline std::vector<std::string> warning_lines(const Observations& all) {
   std::vector<std::string> lines;
   for (const auto& [one, count] : all)
-    if (is_about_one_run(one.warning) || one.warning == WarningName::counts_added_requests)
+    if (is_about_one_run(one.warning))
       lines.push_back("warning[" + std::string(to_text(one.warning)) + "]: " + one.text);
   return lines;
 }

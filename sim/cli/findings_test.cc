@@ -228,7 +228,7 @@ TEST_CASE("a failure that passes is fixed, with a count and without a warning") 
   json file = night.parsed(night.kept());
   file["rare"] = true;
   night.write(night.kept(), file.dump());
-  CHECK(night.run("$Q sweep five.json --seeds 1 --failures kept --deny vanished_failure") == 0);
+  CHECK(night.run("$Q sweep five.json --seeds 1 --failures kept") == 0);
   CHECK(has(night.out, "passes, and so do 1,500"));
   CHECK(night.parsed(night.kept())["mended"] == true);
 }

@@ -46,12 +46,6 @@ Field<ClusterSpec> hides_damage_key() {
               kAnyLeader});
 }
 
-Field<ClusterSpec> has_identity_key() {
-  return unused_field<ClusterSpec, bool>(
-      "has_identity", of_kind(ShapeKind::flag),
-      {"has no effect: every cluster has an identity", kElectedLeader | kOwnKeys});
-}
-
 Fields<ClusterSpec> cluster_keys() {
   const Fields<ClusterSpec> common = common_cluster_keys();
   return {{
@@ -100,7 +94,6 @@ Fields<ClusterSpec> cluster_keys() {
            kAnyLeader}),
       doubt_timeout_key(),
       hides_damage_key(),
-      has_identity_key(),
       own("ship_bytes", &StoreKeys::ship_bytes, range(1, kMostShipBytes),
           {"the most bytes of records in a frame, unless one record is larger; eight times as "
            "much may be in flight to a node",

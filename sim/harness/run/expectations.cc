@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "reports/model/warning.h"
-#include "sim/harness/run/retired_digests.h"
-#include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim {
@@ -22,10 +19,6 @@ bool is_in_range(const Range& range, std::int64_t value) {
 std::string expects_but(const char* what, const Range& range) {
   return std::string(what) + ": the scenario expects " + std::to_string(range.min) +
          (range.min == range.max ? "" : " to " + std::to_string(range.max)) + ", but ";
-}
-
-bool is_retired(const std::optional<std::string>& digest) {
-  return digest && kRetiredDigests.find(*digest) != std::string_view::npos;
 }
 
 }  // namespace
@@ -50,34 +43,22 @@ void Expectations::check(std::uint64_t seed) {
   check_write_times();
   check_leader();
   const std::optional<std::string>& digest = scenario_.expect.digest;
-  if (!digest || is_retired(digest)) return;
+  if (!digest) return;
   // A mistake changes what happens: that alone is not what should give it away.
   has_skipped_digest_ = seed != scenario_.seed || kind_.without_mistake() != nullptr;
   if (!has_skipped_digest_) check_digest(*digest);
 }
 
 void Expectations::add_coverage(Coverage& to) const {
-  if (!corrections_.empty())
-    warn(to.observations, reports::WarningName::counts_added_requests,
-         scenario_.file + ": `expect` fits only if the requests that checks have added count; " +
-             corrections_);
-  if (is_retired(scenario_.expect.digest))
-    to.observations[{Observation::Kind::remark,
-                     "`expect.digest` is of release 0.1.0, whose runs differ, and was not "
-                     "compared: remove it"}] = 1;
   if (has_skipped_digest_)
     to.not_looked_at.push_back("`expect.digest`: it applies only to seed " +
                                std::to_string(scenario_.seed) + ", without a mistake");
 }
 
 Expectations::Totals Expectations::totals_so_far() const {
-  const AnswerCounts &own = checker_.evidence().answers, &added = checker_.evidence().added_answers;
   Coverage coverage;
   if (!scenario_.expect.reached.empty()) cluster_.add_coverage(coverage);
-  return {{own.ok + added.ok, own.timeout + added.timeout, own.error + added.error,
-           own.lost + added.lost},
-          checker_.last_record(),
-          std::move(coverage.probe_counts)};
+  return {checker_.last_record(), std::move(coverage.probe_counts)};
 }
 
 // Returns the request after which the number of those that count could no longer be as wanted.
@@ -90,70 +71,47 @@ const Expectations::Ended* Expectations::culprit_of(const Range& wanted, Predica
   return nullptr;
 }
 
-std::vector<Expectations::Miss> Expectations::misses_of(const Totals& totals) const {
-  std::vector<Miss> misses;
-  const auto is_missed = [&misses](const char* key, const char* what,
-                                   const std::optional<Range>& range, std::uint64_t value,
-                                   std::int64_t most) {
-    if (!range || is_in_range(*range, static_cast<std::int64_t>(value))) return false;
-    misses.push_back(
-        {kExpectAnswers, expects_but(what, *range) + "it was " + std::to_string(value)});
-    if (range->min > most)
-      misses.back().correction = "write " + reading::in_quotes(key) + ": " + std::to_string(value);
-    return true;
+// The verdict keeps the first violation.
+void Expectations::check_totals() {
+  const ExpectSpec& wanted = scenario_.expect;
+  const AnswerCounts got = checker_.evidence().answers;
+  if (got.total() == 0 && !wanted.ok && (wanted.timeout || wanted.error || wanted.lost))
+    return violate(kExpectAnswers,
+                   "the scenario expects how requests end, but the workload has made none");
+  const auto is_missed = [](const std::optional<Range>& range, std::uint64_t value) {
+    return range && !is_in_range(*range, static_cast<std::int64_t>(value));
   };
-  const auto compare = [&](const char* key, const char* what, const std::optional<Range>& range,
-                           std::uint64_t value, auto counts) {
-    if (is_missed(key, what, range, value, std::ssize(ended_)))
-      misses.back().culprit = culprit_of(*range, counts);
+  const auto compare = [&](const char* what, const std::optional<Range>& range, std::uint64_t value,
+                           auto counts) {
+    if (is_missed(range, value))
+      violate(kExpectAnswers, expects_but(what, *range) + "it was " + std::to_string(value),
+              culprit_of(*range, counts));
   };
   const auto ends_as = [](Outcome outcome) {
     return [outcome](const Ended& one) { return one.outcome == outcome; };
   };
-  const ExpectSpec& wanted = scenario_.expect;
-  const AnswerCounts& got = totals.answers;
-  compare("ok", "requests answered OK", wanted.ok, got.ok, ends_as(Outcome::ok));
+  compare("requests answered OK", wanted.ok, got.ok, ends_as(Outcome::ok));
   // Without a fixed leader, a request that runs out of time mostly ends as lost, since its client
   // is the one that gives up. "timeout": 0 by itself must not pass a run that has only those.
   if (scenario_.elects && !wanted.lost && got.ok == 0)
-    compare("timeout", "requests timed out or given up", wanted.timeout,
+    compare("requests timed out or given up", wanted.timeout,
             got.timeout +
                 static_cast<std::uint64_t>(std::ranges::count_if(ended_, &Ended::is_given_up)),
             [](const Ended& one) { return one.outcome == Outcome::timeout || one.is_given_up; });
   else
-    compare("timeout", "requests timed out", wanted.timeout, got.timeout,
-            ends_as(Outcome::timeout));
-  compare("error", "requests refused", wanted.error, got.error, ends_as(Outcome::error));
-  compare("lost", "requests lost", wanted.lost, got.lost, ends_as(Outcome::lost));
-  is_missed("last_lsn", "the leader's last LSN", wanted.last_lsn, totals.last_lsn,
-            std::ranges::count_if(ended_, &Ended::is_write));
+    compare("requests timed out", wanted.timeout, got.timeout, ends_as(Outcome::timeout));
+  compare("requests refused", wanted.error, got.error, ends_as(Outcome::error));
+  compare("requests lost", wanted.lost, got.lost, ends_as(Outcome::lost));
+  const Totals totals = before_added_requests_ ? *before_added_requests_ : totals_so_far();
+  if (is_missed(wanted.last_lsn, totals.last_lsn))
+    violate(kExpectAnswers, expects_but("the leader's last LSN", *wanted.last_lsn) + "it was " +
+                                std::to_string(totals.last_lsn));
   const std::span<const std::string_view> probes = kind_.traits().counted_probes;
   for (const std::string& probe : wanted.reached) {
     const auto nth = static_cast<std::size_t>(std::ranges::find(probes, probe) - probes.begin());
     if (totals.probe_counts.at(nth) == 0)
-      misses.push_back(
-          {"expect_reached", "the scenario expects " + probe + ", which never happened"});
+      violate("expect_reached", "the scenario expects " + probe + ", which never happened");
   }
-  return misses;
-}
-
-void Expectations::check_totals() {
-  const ExpectSpec& wanted = scenario_.expect;
-  const Totals with_added = totals_so_far();
-  Totals own = before_added_requests_.value_or(with_added);
-  own.answers = checker_.evidence().answers;
-  if (own.answers.total() == 0 && !wanted.ok && (wanted.timeout || wanted.error || wanted.lost))
-    return violate(kExpectAnswers,
-                   "the scenario expects how requests end, but the workload has made none");
-  const std::vector<Miss> misses = misses_of(own);
-  if (misses.empty()) return;
-  // Files for releases up to 0.6.0 count the added requests. Such a file keeps passing if it can
-  // mean nothing else, as with 41 of 40 writes.
-  const auto is_reachable = [](const Miss& miss) { return miss.correction.empty(); };
-  if (std::ranges::any_of(misses, is_reachable) || !misses_of(with_added).empty())
-    return violate(misses[0].check, misses[0].sentence, misses[0].culprit);
-  for (const Miss& miss : misses)
-    corrections_ += (corrections_.empty() ? "" : ", and ") + miss.correction;
 }
 
 void Expectations::check_write_times() {
@@ -202,7 +160,7 @@ void Expectations::check_leader() {
 void Expectations::check_digest(const std::string& wanted) {
   const World& world = *checker_.evidence().world;
   const std::string digest = reports::hex16(world.digest());
-  if (digest != wanted && reports::hex16(world.schedule_digest()) != wanted)
+  if (digest != wanted)
     violate("expect_digest", "the digest is " + digest + ", the scenario expects " + wanted +
                                  "; another release of quorate may give a seed another run");
 }

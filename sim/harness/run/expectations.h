@@ -26,13 +26,12 @@ class Expectations final : public ClientListener {
   // Reports the first unmet expectation to the checker's verdict. Requires that the run is over.
   // `seed` is the run's seed.
   void check(std::uint64_t seed);
-  // Adds any warning from check(), and the expectations that it had to skip.
+  // Adds the expectations that check() had to skip.
   void add_coverage(Coverage& to) const;
 
  private:
   // The totals that are affected when a check adds a request.
   struct Totals {
-    AnswerCounts answers;
     std::uint64_t last_lsn = 0;
     std::vector<std::uint64_t> probe_counts;
   };
@@ -46,15 +45,8 @@ class Expectations final : public ClientListener {
     Duration took;
     Duration handshake;  // a part of `took`
   };
-  struct Miss {
-    const char* check;
-    std::string sentence;
-    const Ended* culprit = nullptr;
-    std::string correction = {};  // only for a count that the workload could never reach
-  };
 
   Totals totals_so_far() const;
-  std::vector<Miss> misses_of(const Totals& totals) const;
   template <class Predicate>
   const Ended* culprit_of(const Range& wanted, Predicate counts) const;
   void check_totals();
@@ -69,7 +61,6 @@ class Expectations final : public ClientListener {
   Checker& checker_;
   std::optional<Totals> before_added_requests_;
   std::vector<Ended> ended_;
-  std::string corrections_;  // advice for an `expect` that holds only with the added requests
   bool has_skipped_digest_ = false;
 };
 

@@ -7,6 +7,7 @@
 #include "sim/harness/scenario/spelling.h"
 #include "sim/support/json/error_list.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/retired.h"
 #include "sim/support/json/value_lines.h"
 
 namespace quorate::sim {
@@ -38,6 +39,7 @@ void number_nodes(Scenario& scenario) {
 
 Scenario scenario_from(const ScenarioFormat& format, JsonValue json, const std::string& name,
                        ErrorList* errors) {
+  json = without_retired(StoredFile::scenario, std::move(json));
   Scenario scenario;
   scenario.file = name;
   scenario.elects = format.elects();

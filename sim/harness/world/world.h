@@ -31,7 +31,7 @@ namespace quorate::sim {
 struct WorldSettings {
   std::uint32_t nodes = 3;
   std::uint32_t spares = 0;  // the last nodes, which are not in the first configuration
-  bool gathers = false;  // all that reaches a node at one instant is one turn
+  bool gathers = false;      // all that reaches a node at one instant is one turn
   // What a partition holds up on one stream is one event, not one for each write. This saves
   // a fifth of the events of replicas, but the store's scenarios have digests that count them.
   bool merges_held_arrivals = false;
@@ -87,8 +87,6 @@ class World {
   }
   // Covers every event, every decision, and every byte that was sent or stored.
   std::uint64_t digest() const { return schedule_digest_.value() ^ bytes_digest_.value(); }
-  // The same without the bytes: what scenario files of release 9fb4745 pin.
-  std::uint64_t schedule_digest() const { return schedule_digest_.value(); }
   std::uint64_t happenings() const { return happenings_; }
   const Choice& choice() const { return choice_; }
   void change_dice(const Choice& choice) {

@@ -24,6 +24,7 @@
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/json/place.h"
 #include "sim/support/json/read_value.h"
+#include "sim/support/json/retired.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
@@ -756,7 +757,8 @@ class SystemReader {
 }  // namespace
 
 System read_system(const JsonValue& file, const std::string& name, const std::string& folder) {
-  const JsonValue whole = with_role_files(file, Place(name), folder);
+  const JsonValue whole =
+      with_role_files(without_retired(StoredFile::system, file), Place(name), folder);
   System system = SystemReader(whole, name, folder, 0, 0, {}).read();
   system.read_again = [=](std::int64_t founders, std::int64_t spares, const TextsByName& chosen) {
     return SystemReader(whole, name, folder, founders, spares, chosen).read();

@@ -61,11 +61,11 @@ TEST_CASE_FIXTURE(Student, "own solution: expectations count the workload, and n
   const auto sweep_expecting = [this](const std::string& expect, const std::string& fault = "") {
     write("s.json", R"({"workload": {"writes": 5, "think_ms": 20}, "faults": [)" + fault +
                         R"(], "expect": {)" + expect + "}}");
-    return sweep("s.json --deny counts_added_requests");
+    return sweep("s.json");
   };
   CHECK(sweep_expecting(R"("ok": 5, "timeout": 0)") == 0);
   CHECK(sweep_expecting(R"("ok": 4)") == 1);
-  CHECK(sweep_expecting(R"("ok": {"min": 6, "max": 99})") == 5);
+  CHECK(sweep_expecting(R"("ok": {"min": 6, "max": 99})") == 1);
   CHECK(sweep_expecting(R"("lost": 0)", R"({"fault": "partition", "at_ms": 30, "for_ms": 2000,
                                                "sides": [["node-1"], ["node-2", "node-3"]]})") ==
         1);

@@ -16,6 +16,7 @@
 #include "sim/harness/scenario/scenario_names.h"
 #include "sim/support/json/fields.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/retired.h"
 
 namespace quorate::cli {
 
@@ -158,7 +159,7 @@ void make_folder(const std::filesystem::path& folder) {
 }  // namespace
 
 ClusterFile read_cluster_text(std::string_view text, const std::string& name) {
-  const JsonValue json = parse_json(text, name);
+  const JsonValue json = without_retired(StoredFile::cluster, parse_json(text, name));
   const Place whole(name);
   ClusterFile cluster;
   cluster.file = name;

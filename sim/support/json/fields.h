@@ -185,11 +185,11 @@ Field<Owner> field(std::string_view key, Member Owner::*member, const Shape& sha
 }
 
 // Returns a field whose value is validated and then ignored.
-template <class Owner, class Value = std::string>
+template <class Owner>
 Field<Owner> unused_field(std::string_view key, const Shape& shape, const KeyUse& use) {
   return {{key, shape, use},
           [shape](const JsonValue& value, const Place& at, Owner&) {
-            Value ignored{};
+            std::string ignored;
             read_value(value, at, shape, ignored);
           },
           [](const Owner&, bool) { return std::optional<JsonValue>(); }};

@@ -1,7 +1,7 @@
 # sim/support/json: JSON, read strictly and written; the only folder that compiles nlohmann/json.
 json_sources = files(
   'error_list.cc', 'fields.cc', 'input_file.cc', 'json_mapping.cc', 'json_syntax.cc',
-  'json_text.cc', 'json_value.cc', 'line_pattern.cc', 'place.cc', 'read_value.cc', 'shape.cc',
-  'value_lines.cc')
+  'json_text.cc', 'json_value.cc', 'line_pattern.cc', 'place.cc', 'read_value.cc', 'retired.cc',
+  'shape.cc', 'value_lines.cc')
 
-support_tests += {'sim/support/json': ['json_text', 'line_pattern']}
+support_tests += {'sim/support/json': ['json_text', 'line_pattern', 'retired']}
