@@ -22,7 +22,7 @@ slots=$(($(nproc) + 1))
 # What both need: for the build, the sanitizers (llvm has their symbolizer), the linters, and
 # the tests, each of which is skipped without its program.
 packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-dev libdeflate-dev
-  clang llvm libclang-rt-14-dev
+  libpcre2-dev clang llvm libclang-rt-14-dev
   git clang-format clang-tidy flake8 mypy eslint node-typescript shellcheck golang-go
   default-jdk-headless python3 nodejs etcd-server redis-server redis-tools libraft-dev libuv1-dev gdb
   libpq-dev libmariadb-dev golang-etcd-server-dev dpkg-dev postgresql-15 e2fsprogs

@@ -71,7 +71,7 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates git dpkg-dev g++ meson \
             ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-dev libdeflate-dev \
-            libarchive-dev nettle-dev libdw-dev
+            libpcre2-dev libarchive-dev nettle-dev libdw-dev
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
       - name: Build the Debian package

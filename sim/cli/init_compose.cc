@@ -52,7 +52,7 @@ std::string override_for(const fs::path& file) {
 
 // Returns whether `docker compose up` would read the files of the variable COMPOSE_FILE.
 bool has_list_of_files(const fs::path& dotenv) {
-  static const sim::LinePattern setting(R"(^[^#]*\bCOMPOSE_FILE\s*=)", REG_EXTENDED | REG_NEWLINE);
+  static const sim::LinePattern setting(R"((?m)^[^#\n]*\bCOMPOSE_FILE\h*=)");
   return std::getenv("COMPOSE_FILE") != nullptr ||
          setting.is_in(sim::program::host::contents_of(dotenv));
 }

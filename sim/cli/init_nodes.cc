@@ -20,10 +20,9 @@ namespace {
 // Drops what only serves a terminal: the prompt, and the means to run in the background. Output is
 // not redirected, since reports quote it. And a stop would end `tee` first, and so break its pipe.
 std::string in_foreground(std::string line) {
-  static const sim::LinePattern start(R"(^\s*(\$ +)?(nohup +)?)", sim::LinePattern::kWithMatch);
+  static const sim::LinePattern start(R"(^\s*(\$ +)?(nohup +)?)");
   static const sim::LinePattern end(
-      R"((\s+[12&]?>>?(&[12]| *[^ '"&|;()`]+)|\s*\|&? *tee( +[^ '"&|;()`]+)*)*(\s+&)?\s*$)",
-      sim::LinePattern::kWithMatch);
+      R"((\s+[12&]?>>?(&[12]| *[^ '"&|;()`]+)|\s*\|&? *tee( +[^ '"&|;()`]+)*)*(\s+&)?\s*$)");
   for (std::size_t at = 0; (at = line.find(" \\\n", at)) != line.npos;)
     line.replace(at, line.find_first_not_of(" \t", at + 3) - at, " ");
   line.erase(0, start.match_in(line).size());

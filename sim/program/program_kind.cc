@@ -357,7 +357,7 @@ std::string ProgramKind::remark_on_disk(const Scenario& scenario, std::uint64_t 
 }
 
 std::string ProgramKind::followed_in(const std::string& sentence) const {
-  return LinePattern(system_.follow, LinePattern::kWithMatch).match_in(sentence);
+  return LinePattern(system_.follow).match_in(sentence);
 }
 
 std::vector<NamedScenario> ProgramKind::scenarios() const { return named_scenarios(scenarios_); }

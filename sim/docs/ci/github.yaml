@@ -26,7 +26,8 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends g++ meson ninja-build pkgconf doctest-dev \
-            nlohmann-json3-dev libcli11-dev libdeflate-dev libarchive-dev nettle-dev libdw-dev
+            nlohmann-json3-dev libcli11-dev libdeflate-dev libpcre2-dev libarchive-dev nettle-dev \
+            libdw-dev
           meson setup build
           meson compile -C build quorate
           install -D build/sim/cli/quorate .quorate/quorate
@@ -44,7 +45,7 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates git binutils libarchive13 \
-            libdeflate0 libnettle8 libdw1
+            libdeflate0 libpcre2-8-0 libnettle8 libdw1
           git config --system --add safe.directory "$PWD"
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
@@ -74,7 +75,7 @@ jobs:
         run: |
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates git binutils libarchive13 \
-            libdeflate0 libnettle8 libdw1
+            libdeflate0 libpcre2-8-0 libnettle8 libdw1
           git config --system --add safe.directory "$PWD"
       - uses: actions/checkout@v6
         with: {persist-credentials: false}

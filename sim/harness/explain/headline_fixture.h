@@ -27,7 +27,7 @@ inline int check_rows_of_headline(const std::string& screen) {
       quorate::sim::split_lines(screen.substr(gap, screen.find("\n\n", gap + 2) - gap));
   int count = 0;
   for (const auto& [words, form] : kEvents) {
-    const LinePattern event(words, LinePattern::kWithMatch);
+    const LinePattern event(words);
     std::string rest = headline;  // `found` points into it
     for (auto found = event.groups_in(rest); !found.empty(); ++count) {
       std::string wanted = form;

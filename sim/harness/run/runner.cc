@@ -9,6 +9,7 @@
 #include "sim/harness/run/users_frames.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/node_names.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/words.h"
 #include "sim/support/workers/call_site.h"
 
@@ -42,7 +43,11 @@ RunResult aborted_by(const CannotRun& why, const NodeKind& kind) {
 
 template <class Act>
 void Runner::guarded(Act act) {
-  if (!kind_.shares_process()) return act();
+  try {
+    if (!kind_.shares_process()) return act();
+  } catch (const CostlyPattern& costly) {
+    throw FaultySystem(costly.what());
+  }
   const auto report = [this](const std::exception& broken, bool is_assertion) {
     Violated violated{kInvariant, "", broken.what(), world_.now()};
     cluster_->explain_exception(violated, is_assertion);

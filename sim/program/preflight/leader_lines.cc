@@ -12,19 +12,16 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr int kAnyCase = LinePattern::kWithMatch | REG_ICASE;
-
 const LinePattern& claim_of_lead() {
   static const LinePattern pattern(
-      R"(\b(bec[ao]m(e|es|ing)|elected|now|am|entering)\b[a-z ]* (leader|primary|master))"
-      R"(|\bwon\b|\bleads\b)",
-      kAnyCase);
+      R"((?i)\b(bec[ao]m(e|es|ing)|elected|now|am|entering)\b[a-z ]* (leader|primary|master))"
+      R"(|\bwon\b|\bleads\b)");
   return pattern;
 }
 
 // Returns an expression for `text`, in which each word with a digit may vary.
 std::string with_varying_words(std::string_view text) {
-  static const LinePattern varying(R"(\w*\d\w*)", LinePattern::kWithMatch);
+  static const LinePattern varying(R"(\w*\d\w*)");
   std::string expression;
   while (true) {
     const std::string word = varying.match_in(std::string(text));
@@ -38,8 +35,7 @@ std::string with_varying_words(std::string_view text) {
 
 // Returns the part of the line from its claim to its term, or the reverse, as a pattern.
 std::string leads_pattern_of(const std::string& line) {
-  static const LinePattern numbered(R"((term|epoch|view|ballot|generation)[ =:"#(]*(\d+))",
-                                    kAnyCase);
+  static const LinePattern numbered(R"((?i)(term|epoch|view|ballot|generation)[ =:"#(]*(\d+))");
   const auto claim = claim_of_lead().groups_in(line), term = numbered.groups_in(line);
   if (claim.empty() || term.empty()) return {};
   return with_varying_words({std::min(claim[0]->begin(), term[0]->begin()), term[2]->begin()}) +
@@ -58,9 +54,8 @@ bool has_one_node_per_term(const std::string& pattern, std::span<const NodeLine>
 
 // Returns the part of the line from its verb to its index, as a pattern.
 std::string applied_pattern_of(const std::string& line) {
-  static const LinePattern applies(R"((appl(y|ied|ying|ies)|committ(ed|ing)|execut(e|ed|ing)))"
-                                   R"((.*(index|idx|slot|seq|lsn)| entry| log)?[] =:"#([]+(\d+))",
-                                   kAnyCase);
+  static const LinePattern applies(R"((?i)(appl(y|ied|ying|ies)|committ(ed|ing)|execut(e|ed|ing)))"
+                                   R"((.*(index|idx|slot|seq|lsn)| entry| log)?[] =:"#([]+(\d+))");
   const auto found = applies.groups_in(line);
   if (found.empty()) return {};
   return with_varying_words({found.front()->begin(), found.back()->begin()}) + "{index}";
@@ -86,7 +81,7 @@ std::size_t shared_indexes(const std::string& pattern, std::span<const NodeLine>
 
 std::vector<NodeLine> telling_lines(std::span<const NodeLine> lines) {
   constexpr std::size_t kMostLines = 6;
-  static const LinePattern election("lead|primary|master|elect|vote|term", kAnyCase), any(".");
+  static const LinePattern election("(?i)lead|primary|master|elect|vote|term"), any(".");
   std::set<std::string> forms;
   std::vector<const NodeLine*> chosen;
   for (const LinePattern* const wanted : {&claim_of_lead(), &election, &any})

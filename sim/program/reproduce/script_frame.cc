@@ -126,7 +126,8 @@ constexpr const char* kAskByHttp = R"sh(  : >body
 // An answer that begins with "error" no longer matches the pattern of a success.
 constexpr const char* kCheckOfBody = R"sh(
   local wanted=@PATTERN@ text=${answer#* }
-  [[ @APPLIES@ && ! ${text%$'\r'} =~ $wanted ]] && answer="error $answer")sh";
+  [[ @APPLIES@ ]] && ! printf '%s\0' "${text%$'\r'}" | LC_ALL=C grep -Pzq -- "$wanted" &&
+    answer="error $answer")sh";
 
 constexpr const char* kCheckForError = R"sh(
   local error=@PATTERN@
@@ -192,7 +193,7 @@ bool states_success(const RecordedRun& recorded) {
 std::string body_checks(const PlainRun& run) {
   const HttpMeanings& meanings = run.system.http_client().statuses;
   const auto check = [](const std::string& condition, const std::string& pattern) {
-    const std::string quoted = ShellText::literal(LinePattern::to_posix(pattern));
+    const std::string quoted = ShellText::literal(LinePattern::for_grep(pattern));
     return pattern.empty() ? ""
                            : filled_in(kCheckOfBody, {{"APPLIES", condition}, {"PATTERN", quoted}});
   };

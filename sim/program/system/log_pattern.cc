@@ -65,9 +65,8 @@ LogPattern::LogPattern(LogKind kind, std::string_view pattern)
     }
     if (!problem_.empty()) return;
   }
-  if (const std::string why = compiled_.emplace(expression, LinePattern::kWithMatch).problem();
-      !why.empty())
-    problem_ = "this is not a POSIX extended regular expression: " + why;
+  if (const std::string why = compiled_.emplace(expression).problem(); !why.empty())
+    problem_ = "this is not a valid regular expression: " + why;
   else if (number_.empty())
     problem_ = std::string("this needs the placeholder {") + name_of_number() + '}';
 }
@@ -91,9 +90,9 @@ void LogPattern::add_placeholder(std::string_view placeholder, std::string& expr
   const bool follows_lazy =
       (follows("*?") || follows("+?")) && !follows("\\*?") && !follows("\\+?");
   if (!is_entry && (follows("*") || follows("+") || follows_lazy)) expression += "\\b";
-  expression += '(';
   Groups& groups = is_number ? number_ : is_entry ? entry_ : group_;
-  groups.push_back(LinePattern::count_groups(expression));
+  groups.push_back("quorate_" + std::to_string(expression.size()));
+  expression += "(?<" + groups.back() + '>';
   if (has_own_expression)
     expression += placeholder.substr(name.size() + 1);
   else
@@ -112,9 +111,9 @@ std::optional<LogPattern::Match> LogPattern::match(const std::string& line) cons
   if (!problem_.empty()) return {};
   const std::vector<std::optional<std::string_view>> found = compiled_->groups_in(line);
   if (found.empty()) return {};
-  const auto text_of = [&found](const Groups& groups) -> std::optional<std::string_view> {
-    for (const std::size_t nth : groups)
-      if (found[nth]) return found[nth];
+  const auto text_of = [&](const Groups& groups) -> std::optional<std::string_view> {
+    for (const std::string& name : groups)
+      if (const auto& text = found[compiled_->group_named(name)]) return text;
     return {};
   };
   const std::string_view digits = text_of(number_).value_or("");

@@ -38,7 +38,7 @@ class LogPattern {
 
  private:
   // The numbers of the groups that stand for one placeholder: one in each alternative that has it.
-  using Groups = std::vector<std::size_t>;
+  using Groups = std::vector<std::string>;  // the names of a placeholder's groups in `compiled_`
 
   const char* name_of_number() const { return kind_ == LogKind::leads ? "term" : "index"; }
   // Appends the group for "NAME" or "NAME:EXPRESSION" to `expression`, or sets the problem.

@@ -76,7 +76,7 @@ class RoleReader {
     read(role, key, to);
     if (const std::string problem = LinePattern(to).problem(); !problem.empty())
       key_of_role(file_, role, key)
-          .at.complain("this is no POSIX extended regular expression: " + problem);
+          .at.complain("this is not a valid regular expression: " + problem);
   }
 
   static void check_name(const std::string& name, const Place& at) {

@@ -54,8 +54,8 @@ struct DeclaredLines {
 
 // The settings of a role that exist only for programs.
 struct RoleSettings {
-  std::string leader;    // a POSIX extended regular expression
-  std::string refusals;  // a POSIX extended regular expression
+  std::string leader;    // a regular expression
+  std::string refusals;  // a regular expression
   DeclaredLines log_lines;
   bool restarts = false;
   std::optional<std::vector<std::int64_t>> ok_exits;
@@ -137,7 +137,7 @@ struct System {
   std::vector<SystemCommand> last_init;
   std::string hosts, client_hosts;  // the text of /etc/hosts, unless a node's `files` replace it
 
-  std::string follow;  // a POSIX extended regular expression
+  std::string follow;  // a regular expression
   std::variant<NoClient, RespClient, HttpClient, ClientProgram> client = RespClient();
   std::vector<SystemCommand> tests;  // these two need filled_late() for {id} and {node}
   std::optional<SystemCommand> finally;

@@ -96,7 +96,7 @@ Fields<System> keys_of_nodes() {
                  "`[0, 124]`. All other ends must stop after the faults.",
                  kOfRole}),
       of_role("leader", &RoleSettings::leader, a_text(),
-              {"A POSIX extended regular expression for the line that a node prints when it "
+              {"A regular expression for the line that a node prints when it "
                "becomes leader. Without it or `log_lines.leads`, the node that last confirmed a "
                "write counts as the leader. It tells faults and clients where to aim; no violation "
                "depends on it.",
@@ -213,7 +213,7 @@ Fields<System> keys_of_clients() {
                  "check depends on the role.",
                  kOfRole}),
       field("follow", &System::follow, a_text(),
-            "A POSIX extended regular expression for your ids, such as `order-[0-9]+`. If a "
+            "A regular expression for your ids, such as `order-[0-9]+`. If a "
             "failure's message has such an id, the report [follows "
             "it](failures.md#following-an-id) through messages, logs and disks."),
       field("workload", &System::workload, a_text(workloads),

@@ -166,9 +166,8 @@ class SystemReader {
   }
 
   void check_settings() const {
-    if (const std::string problem = LinePattern(system_.follow, LinePattern::kWithMatch).problem();
-        !problem.empty())
-      at_.key("follow").complain("this is no POSIX extended regular expression: " + problem);
+    if (const std::string problem = LinePattern(system_.follow).problem(); !problem.empty())
+      at_.key("follow").complain("this is not a valid regular expression: " + problem);
     if (system_.has_cas) check_operation("cas");
     if (system_.has_deletes) check_operation("deletes");
     if (system_.speaks_http() && !system_.has_registers() && !system_.has_jobs())
@@ -556,7 +555,7 @@ class SystemReader {
     for (const auto& [key, pattern] : {std::pair{"confirmed_body", statuses.confirmed_body},
                                        {"missing_body", statuses.missing_body}})
       if (const std::string problem = LinePattern(pattern).problem(); !problem.empty())
-        at.key(key).complain("this is not a POSIX extended regular expression: " + problem);
+        at.key(key).complain("this is not a valid regular expression: " + problem);
     if (system_.has_jobs()) statuses.confirmed.push_back(202);
     if (system_.has_jobs() && find(*client.object(), "missing") == nullptr)
       statuses.missing.clear();

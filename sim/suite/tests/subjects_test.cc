@@ -81,7 +81,7 @@ class Subjects : public Programs {
         int main(int argc, char** argv) { return quorate::test_main<Shop>(argc, argv); })");
     expect(0, "c++ -std=c++20 -g -o replica src/replica.cc -I'" QUORATE_SOURCE_ROOT
               "/core/include' '" QUORATE_BUILD_ROOT
-              "/sim/guest/libquorate.a' $(pkg-config --libs libdeflate) -pthread -ldl");
+              "/sim/guest/libquorate.a' $(pkg-config --libs libdeflate libpcre2-8) -pthread -ldl");
     return true;
   }
 

@@ -1,4 +1,4 @@
-// Expressions mean what they mean in Perl, Python and Go, or are refused by name.
+// Expressions mean what the manual says, or are refused.
 #include "sim/support/json/line_pattern.h"
 
 #include <doctest/doctest.h>
@@ -29,47 +29,48 @@ TEST_CASE("line pattern: shorthands work outside and inside brackets") {
                                          {"a.+?b", "-abb-b", "abb"},
                                          {R"(\d{2,}?)", "a1234", "12"},
                                          {R"(a.*?\bb\d+)", "ab1 b23 b4", "ab1 b23"},
-                                         // These are POSIX's own.
-                                         {"a|ab", "ab", "ab"},
-                                         {"a)|b", "xb", "b"},
+                                         {"a|ab", "ab", "a"},
+                                         {"(?i)leader", "a LEADER", "LEADER"},
+                                         {R"(\d(?= won))", "1 lost, 2 won", "2"},
+                                         {R"((?<node>n\d) \k<node>)", "n1 n2 n2", "n2 n2"},
+                                         {R"(\<.ed\>)", "failed ledger red", "red"},
+                                         {R"([\<\>]+)", "b<>w", "<>"},
+                                         {R"(\\<\Q\<\E)", R"(\<\<)", R"(\<\<)"},
+                                         {"ba{,2}", "baaa", "baa"},
+                                         {"a.b", "a\nb", "a\nb"},
+                                         {"[ab]$", "a\n", ""},
+                                         {"^b", "a\nb", ""},
+                                         {"^.{2}$", "\xc3\xa4", "\xc3\xa4"},
+                                         {"b", std::string("a\0b", 3), "b"},
                                          {R"([[:digit:]]{2})", "a123", "12"},
-                                         {R"([\]x[a-z])", "\\xy", "\\xy"},
                                          {R"([]d]+)", "a]d", "]d"},
                                          {R"((a|b)\1)", "abb", "bb"}}) {
     CAPTURE(row.pattern);
-    const LinePattern pattern(row.pattern, LinePattern::kWithMatch);
+    const LinePattern pattern(row.pattern);
     CHECK(pattern.problem() == "");
     CHECK(pattern.match_in(row.line) == row.match);
   }
 }
 
-TEST_CASE("line pattern: what would be read in another sense is refused by name") {
-  for (const auto& [pattern, name] : {std::pair{R"(\Aleader)", R"(\A is not)"},
-                                      {R"(\p{L})", R"(\p is not)"},
-                                      {R"(\xZZ)", R"(\x is not)"},
-                                      {R"([\D])", R"(\D in brackets)"},
-                                      {"(?i)leader", "(?i is not"},
-                                      {"a.*?b|c", "a lazy repetition within"},
-                                      {"a.*?(b.*?c)+", "a lazy repetition within"},
-                                      {"(ab)*?c", "a lazy repetition of a group"},
-                                      {R"((?:a)(b)\1)", "a backreference"},
-                                      {"\bleader", "it has a backspace"}})
-    CHECK(LinePattern(pattern, LinePattern::kWithMatch).problem().starts_with(name));
-  CHECK(LinePattern("[a").problem() != "");
+TEST_CASE("line pattern: a wrong pattern has a problem, and matches nothing") {
+  for (const char* const text : {"[a", "a)|b", "(*UTF)a", "\ba"}) {
+    const LinePattern pattern(text);
+    CHECK_MESSAGE((!pattern.problem().empty() && !pattern.is_in("a b")), text);
+  }
 }
 
 TEST_CASE("line pattern: groups keep their numbers around lazy repetitions") {
   const std::string line = "n1: <a> <b> t=12 t=3";
   std::string found;
-  for (const auto& group :
-       LinePattern(R"((n\d): (<(.*?)>).*?t=(\d+|none))", LinePattern::kWithMatch).groups_in(line))
+  for (const auto& group : LinePattern(R"((n\d): (<(.*?)>).*?t=(\d+|none))").groups_in(line))
     found.append(*group).append("|");
   CHECK(found == "n1: <a> <b> t=12|n1|<a>|a|12|");
 }
 
-TEST_CASE("line pattern: a long word is scanned once, or this would take hours") {
-  const LinePattern pattern(R"(\S+ won)", LinePattern::kWithMatch);
-  CHECK(pattern.match_in(std::string(2'000'000, 'x')).empty());
+TEST_CASE("line pattern: endless backtracking is an error that names the pattern") {
+  CHECK_THROWS_WITH_AS(LinePattern("(a+)+$").is_in(std::string(60, 'a') + 'b'),
+                       doctest::Contains(R"("(a+)+$" backtracks too much)"), CostlyPattern);
+  CHECK(LinePattern("^(a|b)+c").is_in(std::string(64 << 10, 'a') + 'c'));
 }
 
 TEST_CASE("line pattern: a lazy repetition finds the same lines as a greedy one") {
