@@ -9,7 +9,6 @@
 #include "reports/formats/differences_json.h"
 #include "reports/formats/json_parts.h"
 #include "reports/formats/json_words.h"
-#include "reports/model/match.h"
 #include "reports/model/summary.h"
 #include "reports/model/test_outcome.h"
 #include "reports/model/warning.h"
@@ -406,7 +405,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   json.derived("runs", runs_of(failure));
   if (json.has("extreme_runs", failure.extreme_runs > 0))
     json["extreme_runs"].count(failure.extreme_runs);
-  if (is_known(failure, sweep)) json.derived("known", true);
+  if (is_accepted(failure)) json.derived("known", true);
   const JsonMapping broken = json["broken"];
   broken.list(failure.broken, map_broken, failure, sweep);
   broken.require(!failure.broken.empty(), "the list is empty");
@@ -426,7 +425,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
   if (json.has("shrunk_digest", !failure.shrunk.empty()))
     json["shrunk_digest"].digest(failure.shrunk_digest);
   if (json.has("unshrunk", !failure.unshrunk.empty())) json["unshrunk"].text(failure.unshrunk);
-  json.derived("rare", false);  // up to 0.7.0, sweeps measured that
+  json.derived("rare", false);
   if (json.has("symptoms", !failure.messages.empty()))
     json["symptoms"].list(failure.messages, map_message, sweep);
   if (json.has("sources", !failure.sources.empty())) {
@@ -434,7 +433,7 @@ void map_failure(const JsonMapping& json, Failure& failure, const SweepResult& s
     json["sources"].list(sources, map_line_set);
     if (json.reads()) failure.sources = {sources.begin(), sources.end()};
   }
-  if (!json.reads()) add_proposal(json, proposed_match(failure, sweep));
+  add_proposal(json, failure.proposed_match);
 }
 
 // The JSON has two flags and a count instead of the outcome.
@@ -445,7 +444,7 @@ KeptOutcome outcome_read(const KeptFailure& kept, bool has_run, bool is_given_up
   return is_given_up ? KeptOutcome::no_verdict : KeptOutcome::not_run;
 }
 
-void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& sweep) {
+void map_kept(const JsonMapping& json, KeptFailure& kept) {
   json["file"].text(kept.file);
   std::string state(name_of(kept.state).json);
   json["state"].text(state);
@@ -454,8 +453,8 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   json["check"].text(kept.check);
   json["place"].text(kept.place);
   map_signature(json, kept.check, kept.signature);
-  if (json.has("released_place", !kept.released_place.empty()))
-    json["released_place"].text(kept.released_place);
+  if (json.has("migrated_from", !kept.migrated_from.empty()))
+    json["migrated_from"].text(kept.migrated_from);
   if (json.has("other_place", !kept.other_place.empty()))
     json["other_place"].text(kept.other_place);
   if (json.has("message", !kept.message.empty())) json["message"].text(kept.message);
@@ -469,7 +468,12 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   if (json.has("saved_as", !kept.saved_as.empty())) json["saved_as"].text(kept.saved_as);
   if (json.has("version")) json["version"].text_or_null(kept.version);
   if (json.has("nearby_runs")) json["nearby_runs"].count(kept.nearby_runs);
-  if (json.has("rare")) json["rare"].flag(kept.is_rare);
+  if (json.has("fresh_runs", kept.fresh_runs > 0)) json["fresh_runs"].count(kept.fresh_runs);
+  if (json.has("earlier_runs", kept.earlier_runs > 0))
+    json["earlier_runs"].count(kept.earlier_runs);
+  if (json.has("search_command", !kept.search_command.empty()))
+    json["search_command"].text(kept.search_command);
+  json.derived("rare", false);
   if (json.has("shrunk")) json["shrunk"].text_or_null(kept.shrunk);
   if (json.has("unshrunk", !kept.unshrunk.empty())) json["unshrunk"].text(kept.unshrunk);
   if (json.has("missing_parts", kept.missing_parts > 0))
@@ -483,13 +487,11 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
     json["known_reason"].text(kept.known_reason);
   if (json.has("cut_short", kept.is_cut_short)) json["cut_short"].flag(kept.is_cut_short);
   map_rates(json, kept.rates);
-  if (kept.is_known && jump_of(kept, sweep)) json.derived("jumped", true);
+  if (kept.is_known && kept.jump) json.derived("jumped", true);
   if (json.has("match", !kept.match.empty())) json["match"].text(kept.match);
   if (json.has("role", !kept.role.empty())) json["role"].text(kept.role);
-  if (json.has("functions", !kept.functions.empty())) json["functions"].texts(kept.functions);
-  if (json.has("former_place", !kept.former_place.empty()))
-    json["former_place"].text(kept.former_place);
-  if (json.has("released", kept.is_released)) json["released"].flag(kept.is_released);
+  if (kept.signature && !kept.signature->functions.empty())
+    json.derived("functions", kept.signature->functions);
   if (json.has("covered_by", !kept.covered_by.empty())) json["covered_by"].text(kept.covered_by);
   if (json.has("known_symptoms", !kept.listed_messages.empty()))
     json["known_symptoms"].texts(kept.listed_messages);
@@ -497,9 +499,8 @@ void map_kept(const JsonMapping& json, KeptFailure& kept, const SweepResult& swe
   const Violation* const own = first_violation(kept.story);
   if (own != nullptr && !own->finding.message.empty())
     json.derived("symptoms", sim::reading::JsonList{own->finding.message});
-  if (std::vector<std::string> others = other_messages(kept, sweep); !others.empty())
-    json["new_symptoms"].texts(others);
-  add_proposal(json, proposed_match(kept, sweep));
+  if (!kept.new_messages.empty()) json["new_symptoms"].texts(kept.new_messages);
+  add_proposal(json, kept.proposed_match);
 }
 
 void map_joint(const JsonMapping& json, JointFailures& joint, const SweepResult& sweep) {
@@ -514,7 +515,7 @@ void map_failures(const JsonMapping& json, SweepResult& sweep) {
   json["failures"].list(sweep.failures, map_failure, sweep);
   if (json.has("joint_failures", !sweep.joint_failures.empty()))
     json["joint_failures"].list(sweep.joint_failures, map_joint, sweep);
-  json["kept"].list(sweep.kept, map_kept, sweep);
+  json["kept"].list(sweep.kept, map_kept);
   if (json.has("known_files", sweep.known_files.has_value()))
     json["known_files"].texts(sweep.known_files ? *sweep.known_files : sweep.known_files.emplace());
   RunsWithFaults& runs = sweep.runs_with_faults;
@@ -623,7 +624,7 @@ void map_sweep(const JsonMapping& json, SweepResult& sweep) {
   if (json.has("scenario_noun", sweep.scenario_noun != SweepResult().scenario_noun))
     json["scenario_noun"].text(sweep.scenario_noun);
   json["plan"].text(sweep.plan);
-  if (json.has("strategy")) json["strategy"].text(sweep.strategy);
+  json.derived("strategy", "uniform");
   map_shards(json["shards"], sweep.shards);
   if (json.has("resume", sweep.resume.has_value()))
     map_resume(json["resume"], sweep.resume ? *sweep.resume : sweep.resume.emplace(), sweep);
@@ -770,6 +771,8 @@ void write_json(std::ostream& out, const SweepResult& sweep) {
 SweepResult read_sweep(const JsonMapping& json) {
   SweepResult sweep;
   map_sweep(json, sweep);
+  // Up to 0.4.0 results did not state their grouping, and up to 0.3.0 they named no system.
+  if (sweep.grouping == 0) sweep.grouping = sweep.system.fingerprint.empty() ? 1 : 2;
   return sweep;
 }
 

@@ -41,9 +41,6 @@ void write_json(std::ostream& out, const ScenariosResult& listed);
 // processor time that was spent, in vain or not.
 void write_json(std::ostream& out, const MistakesResult& mistakes);
 
-// What `mistakes --strategies` prints: an array of one object, with `strategy` and `mistakes`.
-void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistakes);
-
 // An object.
 void write_json(std::ostream& out, const BenchResult& bench);
 void write_json(std::ostream& out, const SystemBenchResult& bench);

@@ -198,7 +198,7 @@ TestCase kept_case(const SweepResult& sweep, const KeptFailure& kept) {
     test.fail_with(failure->first.value_or(ReplayResult()));
   } else if (kept.state == KeptState::not_run) {
     test.outcome = "skipped";
-    test.message = "not run";
+    test.message = nearby.empty() ? "not run" : "not run: " + nearby;
   } else if (kept.state == KeptState::changed) {
     test.outcome = "skipped";
     test.message = nearby;

@@ -48,9 +48,5 @@ JsonList json_of_mistakes(const MistakesResult& mistakes) {
 void write_json(std::ostream& out, const MistakesResult& mistakes) {
   put_json(out, json_of_mistakes(mistakes));
 }
-void write_json_of_one_strategy(std::ostream& out, const MistakesResult& mistakes) {
-  put_json(out,
-           JsonList{JsonObject{{"strategy", "uniform"}, {"mistakes", json_of_mistakes(mistakes)}}});
-}
 
 }  // namespace quorate::reports

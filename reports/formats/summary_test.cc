@@ -215,6 +215,7 @@ TEST_CASE("summary: a known failure that was reworded counts once, and a match i
   kept.is_known = kept.shows_another = true;
   kept.story = run;
   kept.other_place = "failed to lock";
+  kept.proposed_match = {"a.json", "kv\\.pid: File exists"};
   sweep.kept = {kept};
   SUBCASE("in its own run") {}
   SUBCASE("in the runs of two files") { sweep.kept.push_back(kept); }
@@ -222,6 +223,7 @@ TEST_CASE("summary: a known failure that was reworded counts once, and a match i
     sweep.violations = sweep.scenarios[0].violations = 1;
     sweep.failures = {{"always_alive", "failed to lock", {{0, 1, {3}}}}};
     sweep.failures[0].first = run;
+    sweep.failures[0].proposed_match = kept.proposed_match;
   }
   CHECK(summarize(sweep).failures.size() == 1);
   Rendered all(sweep);

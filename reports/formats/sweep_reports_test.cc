@@ -207,18 +207,22 @@ TEST_CASE("reports: a known failure passes, unless its rate jumps or it ends all
                  .commit = "",
                  .is_known = true,
                  .known_reason = "bug 17",
-                 .rates = {{"a", {5, 1000}}}}};
+                 .rates = {{"a", {5, 1000}}},
+                 .met_as = "here"}};
   const auto with = [&sweep](std::uint64_t failed) {
     sweep.violations = sweep.scenarios[0].violations = failed;
     sweep.failures = {{"always_a", "here", {{0, failed, {3}}}}};
+    sweep.failures[0].file = "f";
+    sweep.failures[0].is_known = !sweep.kept[0].jump;
     return verdict_of(sweep);
   };
   CHECK(with(12) == SweepVerdict::passed);
   CHECK(text_has(sweep, "here: known (bug 17); 12 runs failed this way\n"));
+  sweep.kept[0].jump = {"a", {5, 1000}, {400, 1000}};
   CHECK(with(400) == SweepVerdict::violated);
   CHECK(junit_has(sweep, "its rate has jumped from 5 of 1,000 runs to 400 of 1,000"));
   CHECK(sarif_run(sweep)["results"][0]["level"] == "error");
-  sweep.kept[0].rates.clear();
+  sweep.kept[0].jump.reset();
   CHECK(with(999) == SweepVerdict::passed);
   CHECK(with(1000) == SweepVerdict::undecided);
 }

@@ -20,7 +20,7 @@ std::vector<std::string> remarks_on(const Confirmation& real) {
     remarks.push_back("Without the faults it failed in " +
                       std::to_string(real.confirmed_without_faults) + " of " +
                       tries_text(real.tries_without_faults) + '.');
-  else if (real.fails_without_faults)  // it has none, or an earlier release has made the tries
+  else if (real.fails_without_faults)  // it has none, or their tries were not counted
     remarks.emplace_back(*real.fails_without_faults
                              ? "It also fails without any fault."
                              : "It did not fail in a run without the faults.");

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,6 +56,12 @@ inline const KeptStateName& name_of(KeptState state) {
   return kKeptStateNames[static_cast<std::size_t>(state)];
 }
 
+// A pattern for the key `match`, with which that known file would also cover a new failure.
+struct ProposedMatch {
+  std::string file;
+  std::string match;
+};
+
 struct KeptFailure {
   // ---- From the file; see FailureFile. If the failure has moved, these say where it is now.
   std::string file;
@@ -63,35 +70,45 @@ struct KeptFailure {
   std::string commit;
   std::string version = {};
   bool was_mended = false;  // it was marked as fixed before this sweep
-  bool is_rare = false;
   bool is_known = false;
   std::string known_reason = {};
   Rates rates = {};
   std::string match = {};  // empty unless the failure is known
-  std::string role = {}, former_place = {}, released_place = {};
-  std::vector<std::string> functions = {}, listed_messages = {};
+  std::string role = {};
+  std::vector<std::string> listed_messages = {};
   std::optional<sim::endings::Signature> signature = {};
-  bool is_released = false;  // its group follows the rules of release 0.7.0 or earlier
+  std::uint64_t earlier_runs = 0;  // the `fresh_runs` of earlier sweeps, since it has last failed
 
   // ---- From its runs.
   KeptOutcome outcome = KeptOutcome::not_run;
-  std::string reason = {};          // for no_verdict; may be empty if the run has reached a limit
+  std::string reason = {};          // why its run was skipped or has no verdict; may be empty
   std::uint64_t nearby_runs = 0;    // the similar runs that were tried, up to the first failing one
-  bool is_cut_short = false;        // a deadline has ended the search of similar runs
+  std::uint64_t fresh_runs = 0;     // those of them that no earlier sweep has made
+  bool is_cut_short = false;        // a deadline or skipped runs have shortened that search
   std::uint64_t missing_parts = 0;  // the parts of that search that other shards have
   std::optional<ReplayResult> story = {};  // the run that has failed
   std::string shrunk = {};                 // the scenario of `story`, unless the file has it
   std::string unshrunk = {};               // as in Failure, if `shrunk` comes from such a run
-  std::string message = {};      // the violation's sentence, if a run has shown the saved failure
-  std::string covered_by = {};   // a known file that covers the saved failure
-  bool shows_another = false;    // `story` shows a different failure, which is not a known one
-  std::string other_place = {};  // of that different failure
+  std::string message = {};        // the violation's sentence, if a run has shown the saved failure
+  std::string migrated_from = {};  // its former `place`, if this sweep has migrated the file
+  std::string covered_by = {};     // a known file that covers the saved failure
+  bool shows_another = false;      // `story` shows a different failure, which is not a known one
+  std::string other_place = {};    // of that different failure
   std::optional<sim::endings::Signature> other_signature = {};  // of that different failure
+
+  // ---- Its links to the rest of the sweep; see sim/harness/saved/links.h.
+  std::optional<std::string> met_as = {};  // the place of the seeds' failure that it covers
+  std::optional<Jump> jump = {};           // in that failure's rate; only in a whole sweep
+  std::set<std::string> relatives = {};    // if it has a story: the other files of its group
 
   // ---- From the whole sweep. These are set before any report is written.
   KeptState state = KeptState::not_run;
-  std::string failing_file = {};  // if this file passes, another one of its group that fails
-  std::string saved_as = {};      // the file that this sweep has given the similar run of `story`
+  std::string failing_file = {};    // if this file passes, another one of its group that fails
+  std::string search_command = {};  // a sweep that would finish the search of similar runs
+  // If it is known: the messages and source lines of covered runs that the file does not have.
+  std::vector<std::string> new_messages = {}, new_sources = {};
+  std::optional<ProposedMatch> proposed_match = {};  // for the failure of `story`
+  std::string saved_as = {};  // the file that this sweep has given the similar run of `story`
 
   bool has_run() const { return story || outcome == KeptOutcome::passes; }
   bool shows_own_failure() const {

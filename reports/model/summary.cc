@@ -6,6 +6,7 @@
 
 #include "reports/model/liveness.h"
 #include "reports/model/test_outcome.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::reports {
@@ -15,7 +16,7 @@ namespace {
 // A group such as "a stale read" says best what has failed. A pattern or a line of code does not.
 template <class Named>
 bool has_telling_name(const Named& failure, const Violation& first) {
-  if (!failure.signature)  // it is from a released result
+  if (!failure.signature)
     return failure.place.find('*') == failure.place.npos && !first.finding.source;
   return failure.signature->is_named() && failure.signature->message.empty() &&
          failure.signature->line == 0;
@@ -52,7 +53,7 @@ std::string cause_of_failure(const Named& failure, const std::string& group,
          (failure.signature && group == failure.place ? waits_of(*failure.signature) : "");
 }
 
-// Returns the place of the failure that the file's run shows. A released result may lack it.
+// Returns the place of the failure that the file's run shows. A stored result may lack it.
 const std::string& shown_place_of(const KeptFailure& kept) {
   return kept.shows_another ? kept.other_place : kept.place;
 }
@@ -101,6 +102,23 @@ std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
   return items;
 }
 
+// These checks compare the clients' answers. Chance decides which answer is the first to show a
+// bug.
+bool checks_answers(const std::string& check) {
+  return check == "always_linearizable" || check == "always_keeps_writes" ||
+         check == "always_isolated" || check == "always_one_log";
+}
+
+// Nothing in a wrong answer identifies a bug, so a known one accepts all others of its kind.
+std::string accepted_answers(const SweepResult& sweep) {
+  std::vector<std::string> kinds;
+  for (const Failure& failure : sweep.failures)
+    if (checks_answers(failure.check) && is_accepted(failure))
+      kinds.push_back('"' + failure.place + '"');
+  return kinds.empty() ? ""
+                       : " (accepting every wrong answer like " + sim::join(kinds, " or ") + ')';
+}
+
 // Returns "1,000 runs of 2 scenarios, no violation in cluster.json". Scripts read its beginning.
 std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
   if (sweep.runs == 0) return counted(sweep.scenarios.size(), sweep.scenario_noun);
@@ -119,7 +137,7 @@ std::string count_of_runs(const SweepResult& sweep, SweepVerdict verdict) {
   const std::string runs = counted(sweep.runs, "run") + " of " + scenarios;
   if (verdict == SweepVerdict::violated) return "by a saved failure, and by none of " + runs;
   return runs + ", no violation" + (sweep.subject.empty() ? "" : " in " + sweep.subject) +
-         (known == 0 ? "" : " but known failures in " + grouped(known));
+         (known == 0 ? "" : " but known failures in " + grouped(known) + accepted_answers(sweep));
 }
 
 std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
@@ -136,13 +154,6 @@ std::string conclusion_of(const SweepResult& sweep, const Summary& summary) {
                         : std::to_string(failures) + " different failures");
 }
 
-// These checks compare the clients' answers. Chance decides which answer is the first to show a
-// bug.
-bool checks_answers(const std::string& check) {
-  return check == "always_linearizable" || check == "always_keeps_writes" ||
-         check == "always_isolated" || check == "always_one_log";
-}
-
 // A form that was shrunk stays the one that is told, even if another has become more frequent.
 void mark_other_forms(std::vector<FailureSummary>& all) {
   std::vector<const FailureSummary*> earlier;
@@ -152,8 +163,10 @@ void mark_other_forms(std::vector<FailureSummary>& all) {
                              (one.kept != nullptr && one.kept->story);
       if (one.is_known || one.run == nullptr || is_shrunk != are_shrunk) continue;
       for (const FailureSummary* const other : earlier) {
-        one.shares_file = one.shares_file || (one.failure != nullptr && other->failure != nullptr &&
-                                              are_one_group(*one.failure, *other->failure));
+        one.shares_file =
+            one.shares_file ||
+            (one.failure != nullptr && other->failure != nullptr && one.check == other->check &&
+             one.failure->relatives.contains(other->failure->place));
         one.is_other_form = one.is_other_form || one.shares_file ||
                             (one.check == other->check && checks_answers(one.check));
       }
@@ -174,7 +187,7 @@ std::vector<FailureSummary> summarize_failures(const SweepResult& sweep) {
     all.push_back({.check = failure.check,
                    .cause = cause_of_failure(failure, failure.place, story),
                    .rate = grouped(runs_of(failure)) + " of " + counted(runs, "run"),
-                   .is_known = is_known(failure, sweep),
+                   .is_known = is_accepted(failure),
                    .run = story ? &*story : nullptr,
                    .failure = &failure,
                    .kept = kept,
@@ -206,7 +219,7 @@ bool adds_failure(const KeptFailure& kept, const SweepResult& sweep) {
   if (!kept.story) return false;
   const auto precedes = [&kept](const KeptFailure& other) {
     return &other < &kept && other.fails_sweep() && !other.shows_another &&
-           are_one_group(other, kept);
+           kept.relatives.contains(other.file);
   };
   if (!kept.shows_another)
     return failure_of(kept, sweep) == nullptr && std::ranges::none_of(sweep.kept, precedes);

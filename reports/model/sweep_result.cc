@@ -14,17 +14,6 @@ namespace quorate::reports {
 
 namespace {
 
-// In results of release 0.6.0, a place may end with these words and the digits of its id.
-constexpr std::string_view kBeforeId = "; id ";
-constexpr std::size_t kDigitsOfId = 8;
-
-std::string id_of_place(const std::string& place) {
-  const std::size_t at = place.find_last_not_of("0123456789abcdef") + 1;
-  if (place.size() - at == kDigitsOfId && place.substr(0, at).ends_with(kBeforeId))
-    return place.substr(at);
-  return hex16(fingerprint_of(place)).substr(kDigitsOfId);
-}
-
 std::uint64_t runs_in(const Failure& failure, std::optional<std::size_t> scenario) {
   std::uint64_t runs = 0;
   for (const BrokenSeeds& broken : failure.broken)
@@ -62,12 +51,6 @@ double rate_bound_after(std::uint64_t clean_runs) {
 std::optional<double> bound_for_each_test(const SweepResult& sweep) {
   const std::uint64_t seeds = fewest_seeds_of_passed_tests(sweep);
   return seeds < kFewestTellingSeeds ? std::nullopt : std::optional(rate_bound_after(seeds));
-}
-
-// A sweep has already given the failures that a known file covers its place.
-bool file_covers(const KeptFailure& kept, const Failure& failure) {
-  return kept.is_known ? kept.check == failure.check && kept.place == failure.place
-                       : are_one_group(kept, failure);
 }
 
 }  // namespace
@@ -135,22 +118,14 @@ std::string_view to_text(SweepVerdict verdict) {
 }
 
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep) {
-  const Failure* found = nullptr;
   for (const Failure& failure : sweep.failures)
-    if (file_covers(kept, failure) && (found == nullptr || failure.place == kept.place))
-      found = &failure;
-  return found;
+    if (failure.check == kept.check && failure.place == kept.met_as) return &failure;
+  return nullptr;
 }
 
 const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep) {
-  const auto rank = [&failure](const KeptFailure& one) {
-    return std::tuple(one.is_known, one.shows_own_failure(), one.story.has_value(),
-                      one.outcome != KeptOutcome::fails_nearby, one.place == failure.place);
-  };
-  const KeptFailure* best = nullptr;
-  for (const KeptFailure& kept : sweep.kept)
-    if (file_covers(kept, failure) && (best == nullptr || rank(kept) > rank(*best))) best = &kept;
-  return best;
+  const auto kept = std::ranges::find(sweep.kept, failure.file, &KeptFailure::file);
+  return kept == sweep.kept.end() || failure.file.empty() ? nullptr : &*kept;
 }
 
 bool is_told_by_file(const Failure& failure, const SweepResult& sweep) {
@@ -200,31 +175,16 @@ Rates rates_of(const Failure* failure, const SweepResult& sweep) {
   return rates;
 }
 
-std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep) {
-  const Failure* const failure = failure_of(kept, sweep);
-  if (failure == nullptr || !is_whole(sweep)) return {};
-  const Rates now = rates_of(failure, sweep);
-  return jump_between(named_as_in(now, kept.rates), now);
-}
-
 bool is_tolerated(const Failure& failure) {
   return failure.first &&
          std::ranges::any_of(failure.first->violations, &Violation::is_tolerated) &&
          failure.extreme_runs == runs_of(failure);
 }
 
-bool is_known(const Failure& failure, const SweepResult& sweep) {
-  if (is_tolerated(failure)) return true;
-  return std::ranges::any_of(sweep.kept, [&](const KeptFailure& kept) {
-    return kept.is_known && failure.check == kept.check && failure.place == kept.place &&
-           !jump_of(kept, sweep);
-  });
-}
-
 bool is_passed_over(const Failure& failure, const SweepResult& sweep) {
   const KeptFailure* const kept =
       failure.check == kAssertionCheck ? kept_of(failure, sweep) : nullptr;
-  return kept != nullptr && kept->match.empty() && is_known(failure, sweep);
+  return kept != nullptr && kept->match.empty() && is_accepted(failure);
 }
 
 std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> scenario) {
@@ -232,7 +192,7 @@ std::uint64_t known_runs(const SweepResult& sweep, std::optional<std::size_t> sc
   std::set<std::pair<std::string_view, std::string_view>> known;
   for (const Failure& failure : sweep.failures) {
     const std::uint64_t its_runs = runs_in(failure, scenario);
-    if (its_runs == 0 || !is_known(failure, sweep)) continue;
+    if (its_runs == 0 || !is_accepted(failure)) continue;
     runs += its_runs;
     known.emplace(failure.check, failure.place);
   }
@@ -262,10 +222,11 @@ std::uint64_t fingerprint_of(std::string_view text) {
 }
 
 std::string failure_id(const std::string& check, const std::string& place) {
+  constexpr std::size_t kDigitsOfId = 8;
   std::string name = check.substr(0, 100);
   std::replace_if(
       name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
-  return name + '-' + id_of_place(place);
+  return name + '-' + hex16(fingerprint_of(place)).substr(kDigitsOfId);
 }
 
 std::vector<std::string> missed_probes(const SweepResult& sweep) {

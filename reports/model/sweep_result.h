@@ -1,6 +1,6 @@
 // The result of a sweep, or of several shards merged: plain data, and what follows from it.
 //
-// Apart from the states of saved failures, nothing that can be derived is stored. So a merged
+// Apart from what sim/harness/saved decides, nothing that can be derived is stored. So a merged
 // result needs no more than sums and unions to equal the result of a single sweep.
 //
 // Failures are grouped by their check and their "place", which is the name of the group. A "story"
@@ -48,7 +48,7 @@ struct GivenUp {
 
   std::uint64_t runs = 0;
   std::uint64_t seed = 0;  // the lowest seed of these runs
-  // The kMostNamed runs with the lowest seeds, ascending. Empty in results of 0.2.0.
+  // The kMostNamed runs with the lowest seeds, ascending.
   std::vector<Run> named = {};
 };
 
@@ -137,14 +137,19 @@ struct Failure {
   std::uint64_t extreme_runs = 0;
   std::string message = {};  // the violation's sentence in the shrunk run, or else in `first`
   std::uint64_t shrunk_digest = 0;
-  // For `quorate test`: the failed test, which may have run together with others. Empty in results
-  // up to 0.4.0.
+  // For `quorate test`: the failed test, which may have run together with others.
   std::string test = {};
   std::vector<SeenMessage> messages = {};  // sorted; they differ in more than digits
-  // The signature of the run of `first`. Missing in results up to 0.6.0.
+  // The signature of the run of `first`. A stored result may lack it.
   std::optional<sim::endings::Signature> signature = {};
   // The distinct values of endings::lines_of() in its runs; only the first 50 in sorted order.
   std::set<std::set<std::string>> sources = {};
+
+  // Its links to the rest of the sweep; see sim/harness/saved/links.h.
+  std::string file = {};                 // the saved failure under which reports list it, if any
+  bool is_known = false;                 // a known file covers it, and its rate has not jumped
+  std::set<std::string> relatives = {};  // the places of the other failures in its group
+  std::optional<ProposedMatch> proposed_match = {};
 };
 
 // The runs of one scenario that had exactly this set of two or more failures.
@@ -217,10 +222,9 @@ struct SweepResult {
   std::string program;                     // the name of the program whose nodes were swept
   SystemId system;                         // identifies the programs under test, if any
   std::optional<SourceLine> source;        // where `program` hands its nodes to quorate
-  std::string version;                     // quorate's version; empty before 0.2.0
+  std::string version;                     // quorate's version; empty: unknown
   std::string commit;                      // empty: unknown
   std::string plan;                        // the seeds that were asked for, in words
-  std::string strategy = "uniform";        // differs only in results of release 0.1
   std::string scenario_noun = "scenario";
   Shards shards;
   std::optional<Resume> resume;
@@ -229,8 +233,7 @@ struct SweepResult {
   std::vector<std::string> not_looked_at;  // what no run has checked, one sentence each
   std::vector<RequestCount> requests;      // sorted
   Observations observations;
-  EvidenceByPromise evidence;  // none in results of 0.3.0
-  // Results of earlier releases have none of these.
+  EvidenceByPromise evidence;
   std::vector<JointFailures> joint_failures;  // sorted
   RunsWithFaults runs_with_faults;
   std::optional<FaultCounts> injected;  // nothing if any part of the result has not counted them
@@ -242,7 +245,7 @@ struct SweepResult {
   double limit_seconds = 0;  // --for, summed over the shards; 0: none
   // For programs: the sweep's command, without the options that choose its seeds.
   std::string command;
-  // What was tested, such as "cluster.json". Empty in results up to 0.8.0.
+  // What was tested, such as "cluster.json". Empty: unknown.
   std::string subject;
 };
 
@@ -261,16 +264,7 @@ enum class SweepVerdict {
 SweepVerdict verdict_of(const SweepResult& sweep);
 std::string_view to_text(SweepVerdict verdict);
 
-// Returns whether a known file of either would cover both. Each is a failure, or a saved one.
-template <class One, class Other>
-bool are_one_group(const One& one, const Other& other) {
-  return one.check == other.check &&
-         (one.place == other.place || (one.signature && other.signature &&
-                                       is_same_group(compare(*one.signature, *other.signature))));
-}
-
-// These two return the counterpart of the same group, or null. Of several files, kept_of() returns
-// the one under which reports list the failure.
+// These two follow a link. They return null if there is none.
 const Failure* failure_of(const KeptFailure& kept, const SweepResult& sweep);
 const KeptFailure* kept_of(const Failure& failure, const SweepResult& sweep);
 
@@ -290,16 +284,14 @@ const std::string& rate_name(const SweptScenario& scenario);
 // Returns the failure's rate in each scenario that has runs; for a failed test, only in the
 // scenarios in which it failed. If `failure` is null, all rates are zero.
 Rates rates_of(const Failure* failure, const SweepResult& sweep);
-// Returns the jump in the failure's rate since earlier sweeps, if any. Returns nullopt unless
-// is_whole(sweep).
-std::optional<Jump> jump_of(const KeptFailure& kept, const SweepResult& sweep);
 
 // Returns whether the failure needs an extreme speed, occurred at no other speed, and the sweep
 // allows such failures.
 bool is_tolerated(const Failure& failure);
-// Returns whether the failure is tolerated, or else is marked as known in its file and has had no
-// jump in its rate.
-bool is_known(const Failure& failure, const SweepResult& sweep);
+// Returns whether the failure does not fail the sweep.
+inline bool is_accepted(const Failure& failure) {
+  return failure.is_known || is_tolerated(failure);
+}
 // Returns whether the failure is a known assertion failure after which runs continue.
 bool is_passed_over(const Failure& failure, const SweepResult& sweep);
 // Returns the number of failed runs whose failures are all known, in one scenario or in all.

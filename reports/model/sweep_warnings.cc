@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "reports/model/match.h"
 #include "reports/model/test_outcome.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
@@ -90,8 +89,7 @@ void add_drill_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
 }
 
 // Any signature is the same for some pair of bugs, so this says where a known file may hide one.
-void add_coverage_warning(const KeptFailure& kept, const SweepResult& sweep,
-                          std::vector<Warning>& to) {
+void add_coverage_warning(const KeptFailure& kept, std::vector<Warning>& to) {
   const auto add = [&](const char* what, const std::vector<std::string>& others,
                        const char* further_advice) {
     if (others.empty()) return;
@@ -102,14 +100,14 @@ void add_coverage_warning(const KeptFailure& kept, const SweepResult& sweep,
          std::string("That may be a second bug. Give the file a `match` that says what it covers") +
              further_advice});
   };
-  add("a failure at ", other_sources(kept, sweep), ".");
-  add("another message: ", other_messages(kept, sweep), ", or list the message in its `symptoms`.");
+  add("a failure at ", kept.new_sources, ".");
+  add("another message: ", kept.new_messages, ", or list the message in its `symptoms`.");
 }
 
 void add_known_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   for (const KeptFailure& kept : sweep.kept) {
     if (!kept.is_known || kept.shows_another) continue;
-    if (kept.match.empty()) add_coverage_warning(kept, sweep, to);
+    if (kept.match.empty()) add_coverage_warning(kept, to);
     const std::string failure = "the known failure of " + sim::without_folder(kept.file);
     if (kept.state == KeptState::failing_again)
       to.push_back({WarningName::known_again, failure + " had been fixed, and is back",

@@ -28,9 +28,9 @@ TestOutcome outcome_of(const SweptScenario& test, const SweepResult& sweep) {
       return &sweep.scenarios[in.scenario] == &test;
     };
     if (failure.test != test.file && std::ranges::none_of(failure.broken, is_here)) continue;
-    outcome = std::min(outcome, is_tolerated(failure)      ? TestOutcome::depends_on_speed
-                                : is_known(failure, sweep) ? TestOutcome::known
-                                                           : TestOutcome::failed);
+    outcome = std::min(outcome, is_tolerated(failure)  ? TestOutcome::depends_on_speed
+                                : is_accepted(failure) ? TestOutcome::known
+                                                       : TestOutcome::failed);
   }
   return outcome;
 }

@@ -46,7 +46,7 @@ std::string command(const std::string& line) {
   return line.empty() ? "" : text("code", shown_command(line));
 }
 
-// Results up to 0.8.0 have only the fingerprint of a system file, so `merge` may not know its name.
+// A result may have only the fingerprint of a system file, so `merge` may not know its name.
 std::string system_name(const SweepResult& sweep, ShellCommand system) {
   if (!sweep.system.arguments.empty()) return sweep.program + ' ' + sweep.system.arguments;
   if (sweep.system.fingerprint.empty())

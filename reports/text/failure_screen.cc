@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::size_t kLeastStoryLines = 10, kFewestRows = 4, kLongestName = 20;
 
-// A result of an earlier release, or of an interrupted sweep, has no short story.
+// A stored result, or that of an interrupted sweep, may have no short story.
 ShortStory story_to_show(const ReplayResult& run) {
   if (run.short_story) return *run.short_story;
   const Violation& first = run.violations.front();

@@ -2,6 +2,7 @@
 
 #include "reports/text/failure_screen.h"
 #include "reports/text/violation_text.h"
+#include "sim/support/json/json_text.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
@@ -46,6 +47,7 @@ std::string nearby_text(const KeptFailure& kept) {
   if (kept.shows_another) return kept.is_known ? "" : "its run now fails in another way";
   if (kept.outcome == KeptOutcome::fails_nearby)
     return "no longer the same run; the failure was found again near it";
+  if (kept.outcome == KeptOutcome::not_run) return printable(kept.reason);
   if (kept.outcome != KeptOutcome::passes) return {};
   if (kept.is_failing())
     return kept.nearby_runs == 0 ? "" : "no longer the same run; the sweep found the failure again";
@@ -53,11 +55,35 @@ std::string nearby_text(const KeptFailure& kept) {
   if (kept.nearby_runs > 0)
     text = ", and so " + std::string(kept.nearby_runs == 1 ? "does " : "do ") +
            counted(kept.nearby_runs, "similar run");
+  if (kept.earlier_runs > 0) text += " (" + grouped(kept.earlier_runs) + " in earlier sweeps)";
   if (!kept.failing_file.empty())
     text += ", but " + printable(sim::without_folder(kept.failing_file)) + " fails in the same way";
   else if (kept.missing_parts > 0)
     text += "; other shards have the rest";
+  else if (kept.state == KeptState::changed)
+    text += (kept.nearby_runs > 0 ? ", but that is too few to show a fix"
+                                  : ", but no similar run was made");
   return text.empty() ? text : "passes" + text;
+}
+
+std::string migration_text(const KeptFailure& kept) {
+  if (kept.migrated_from.empty() || !kept.signature) return {};
+  const std::string now = place_text(*kept.signature);
+  if (now == kept.migrated_from) return {};
+  return printable("renamed from \"" + kept.migrated_from + "\" to \"" + now + '"');
+}
+
+std::string search_advice(const KeptFailure& kept) {
+  if (kept.state != KeptState::changed || !kept.failing_file.empty() || kept.missing_parts > 0 ||
+      kept.search_command.empty())
+    return {};
+  return "to finish the search: " + shown_command(kept.search_command);
+}
+
+std::string match_advice(const std::optional<ProposedMatch>& proposal) {
+  if (!proposal) return {};
+  return "If this is the known bug of " + printable(proposal->file) + ", add to that file:\n" +
+         "  \"match\": " + sim::reading::json_line(printable(proposal->match)) + ",\n";
 }
 
 std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
@@ -66,7 +92,7 @@ std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
   if (!kept.is_known) return {};
   const std::string known =
       kept.known_reason.empty() ? "known" : "known (" + printable(kept.known_reason) + ')';
-  if (const std::optional<Jump> jump = jump_of(kept, sweep))
+  if (const std::optional<Jump>& jump = kept.jump)
     return known + ", but its rate has jumped from " + grouped(jump->before.failed) + " of " +
            counted(jump->before.runs, "run") + " to " + grouped(jump->now.failed) + " of " +
            grouped(jump->now.runs) +
@@ -85,7 +111,8 @@ std::string known_text(const KeptFailure& kept, const SweepResult& sweep) {
            (uncompared == 0 ? ""
                             : ", " + grouped(uncompared) + " in scenarios without an earlier rate");
   }
-  if (kept.state == KeptState::changed)
+  if (kept.state == KeptState::changed ||
+      (kept.state == KeptState::not_run && !nearby_text(kept).empty()))
     return known + "; no seed of this sweep showed it; " + nearby_text(kept);
   if (!kept.is_fixed()) return known + "; no seed of this sweep showed it";
   return known + ", but it no longer occurs";

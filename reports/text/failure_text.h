@@ -17,6 +17,15 @@ std::string seeds_text(const BrokenSeeds& broken, std::size_t most = BrokenSeeds
 // to add to the file's state.
 std::string nearby_text(const KeptFailure& kept);
 
+// Returns both names of a failure that this sweep has migrated, or "" if its name is unchanged.
+std::string migration_text(const KeptFailure& kept);
+
+// Returns the command that finishes the search near a failure that passes, or "" if none is needed.
+std::string search_advice(const KeptFailure& kept);
+
+// Returns the proposal as two lines, which must not be wrapped. Empty if there is none.
+std::string match_advice(const std::optional<ProposedMatch>& proposal);
+
 // Returns the state of a known failure, such as "known; 12 runs failed this way", or which other
 // file covers it. Returns an empty string if it is neither known nor covered.
 std::string known_text(const KeptFailure& kept, const SweepResult& sweep);

@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "reports/model/match.h"
 #include "reports/text/failure_screen.h"
 #include "reports/text/failure_text.h"
 #include "reports/text/summary_text.h"
@@ -88,9 +87,9 @@ class SweepScreen {
     }
     std::string advice;
     if (failure.failure != nullptr)
-      advice = match_advice(*failure.failure, sweep_);
+      advice = match_advice(failure.failure->proposed_match);
     else if (failure.kept != nullptr)
-      advice = match_advice(*failure.kept, sweep_);
+      advice = match_advice(failure.kept->proposed_match);
     for (const std::string& line : sim::split_lines(advice)) rows.verbatim("", line);
     const std::size_t used = std::min(kScreenLines, rows.size() + lines_below);
     return failure_screen(*failure.run, kScreenLines - used, options_) + rows.text();
@@ -137,9 +136,14 @@ class SweepScreen {
   std::string ending_of_failures() const {
     Screen rows(options_.screen_columns, kLabelColumns);
     std::vector<std::string> warnings;
-    for (const KeptFailure& kept : sweep_.kept)
+    for (const KeptFailure& kept : sweep_.kept) {
       if (kept.state == KeptState::fixed || kept.state == KeptState::changed)
         rows.wrap("saved", kept.file + " (" + state_text(kept) + ')');
+      if (const std::string names = migration_text(kept); !names.empty())
+        rows.wrap("saved", kept.file + " (" + names + ')');
+      if (const std::string advice = search_advice(kept); !advice.empty())
+        rows.verbatim("", advice);
+    }
     for (const KeptFailure& kept : sweep_.kept)
       if (kept.shows_another && !adds_failure(kept, sweep_))
         rows.verbatim("saved", kept.file + " (its run now fails in another way, as above)");
@@ -170,6 +174,9 @@ class SweepScreen {
                        (known.empty() ? state_text(kept) : std::string(name_of(kept.state).words)) +
                        ')');
       if (!known.empty()) rows.row("", kept.place + ": " + known, 3);
+      rows.wrap("", migration_text(kept));
+      if (const std::string advice = search_advice(kept); !advice.empty())
+        rows.verbatim("", advice);
     }
     if (still_fixed > 0)
       rows.row("saved", counted(still_fixed, "failure") + " (still fixed, also in " +

@@ -6,7 +6,6 @@
 #include <string>
 #include <utility>
 
-#include "reports/model/match.h"
 #include "reports/model/test_outcome.h"
 #include "reports/text/cost_text.h"
 #include "reports/text/failure_text.h"
@@ -166,8 +165,6 @@ class SweepText {
                                (sweep_.violations > 0 ? "violation" : "run without a verdict") +
                                "; --keep-going runs the rest");
     table.row("seeds", std::to_string(sweep_.first_seed) + ".." + std::to_string(sweep_.last_seed));
-    if (sweep_.strategy != "uniform")
-      table.row("strategy", sweep_.strategy + ", which derives the seeds of swarms from these");
     const Shards& shards = sweep_.shards;
     const bool is_merged = shards.included.size() != 1 || !shards.missing.empty();
     if (is_merged)
@@ -325,9 +322,12 @@ class SweepText {
       const std::string known = known_text(one, sweep_);
       table.note(
           wrapped(known.empty() ? "" : printable(one.place) + ": " + known, 4, options_.columns) +
-          wrapped(nearby_text(one), 4, options_.columns));
+          wrapped(nearby_text(one), 4, options_.columns) +
+          wrapped(migration_text(one), 4, options_.columns));
+      if (const std::string advice = search_advice(one); !advice.empty())
+        table.note("    " + advice + '\n');
       if (const Failure* const failure = failure_of(one, sweep_); failure && one.is_failing())
-        table.note(match_advice(*failure, sweep_));
+        table.note(match_advice(failure->proposed_match));
     }
     if (still_mended > 0)
       table.row({{"still fixed", Paint::good}, {counted(still_mended, "file")}});

@@ -39,7 +39,7 @@ std::vector<std::string> hold_lines(const Violation& violation, std::size_t most
   std::vector<std::string> lines;
   for (const NeededHold& hold : violation.needed_holds)
     lines.push_back((lines.empty() ? "fails if " : "and if ") + hold_text(hold));
-  if (lines.empty())  // the results of older releases have only these
+  if (lines.empty())  // a stored result may have only these
     for (const Clue& hold : violation.holds) lines.push_back(hold.words);
   else
     for (const std::string& deeds : violation.needed_holds.back().meanwhile)

@@ -388,15 +388,6 @@ TEST_CASE("commands: mistakes from several starts, a median that is too far ends
   CHECK(shell.out.find("| `restarts_timeout` | " + median + " | `") != std::string::npos);
 }
 
-TEST_CASE("commands: mistakes still takes --strategies, and has one of them") {
-  Scenarios shell;
-  const nlohmann::json table =
-      shell.json("$Q mistakes --find --only ok_before_quorum --strategies --json 2>said");
-  REQUIRE(table.size() == 1);
-  CHECK((table[0]["strategy"] == "uniform" && table[0]["mistakes"][0]["median_seconds"] > 0));
-  CHECK(shell.run("grep -c 'has no effect any more' said") == 0);
-}
-
 TEST_CASE("commands: the command that a violation names, shows it again") {
   Scenarios shell;
   const nlohmann::json broken = shell.json("$Q sweep six.json --seeds 5..9 --json", 1);

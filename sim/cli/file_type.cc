@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "reports/model/result.h"
-#include "sim/harness/search/failure_file.h"
+#include "sim/harness/saved/failure_file.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/scenario_error.h"
 #include "sim/support/text/strings.h"

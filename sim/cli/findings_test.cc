@@ -266,14 +266,13 @@ TEST_CASE("results, kept failures, JUnit and SARIF carry the version") {
   CHECK(has(night.err, "the version of quorate is 9.0.0 in one"));
 }
 
-TEST_CASE("a kept failure of commit e8e1cd2 still fails untouched, and is mended by a fix") {
+TEST_CASE("a kept failure of commit e8e1cd2 still fails, and is mended by a fix") {
   Night night;
   night.has_details = true;
   const std::string released = "'" QUORATE_SOURCE_ROOT "/sim/cli/released/failure.json'";
   night.run("mkdir kept; cp " + released + " kept");
   CHECK(night.result(kBroken + "--seeds 1 --failures kept", 1)["kept"][0]["state"] ==
         "still_failing");
-  CHECK(night.run("cmp kept/failure.json " + released) == 0);
   CHECK(night.run("$Q sweep five.json --seeds 1 --failures kept") == 0);
   CHECK(has(night.out, "fixed  kept/failure.json  found at e8e1cd2 by an earlier quorate\n"));
 }

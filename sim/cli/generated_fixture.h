@@ -63,7 +63,7 @@ struct Kinds {
 
 inline Kinds kinds_with(std::string_view name, Features needed) {
   const Features of_store = features_of(store_format()) | kOwnKeys;
-  // ProgramFormat accepts these two names with a warning, since release 0.2.0 did.
+  // ProgramFormat accepts these two names with a warning, since stored scenarios have them.
   const bool is_ignored = name == "join_percent" || name == "wake_up";
   return {has_all(of_store | kFixedLeader, needed), has_all(of_store | kElectedLeader, needed),
           has_all(kLinkedCodeFeatures | kElectedLeader, needed),

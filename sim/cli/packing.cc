@@ -7,10 +7,10 @@
 #include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/saved/failure_signature.h"
 #include "sim/harness/saved/saved_contents.h"
-#include "sim/harness/saved/saved_runs.h"
 #include "sim/harness/scenario/scenario_json.h"
-#include "sim/harness/search/failure_signature.h"
+#include "sim/harness/search/saved_runs.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/image/archive_writer.h"
@@ -148,8 +148,7 @@ PinnedRun run_to_pack(const PackSubject& subject, const RunArguments& arguments,
     throw BadInput("--pack: the run does not fail, so there is nothing to pack. " + hint);
   if (!original || original->digest == run.result.digest) return run;
   sim::SoughtFailure sought = sought_by(kind, arguments.file, *original);
-  if (sought.record.find_in(*failure, run.scenario) || sought.is_as_shrunk(kind, *failure))
-    return run;
+  if (sought.record.find_in(*failure, run.scenario)) return run;
   sought.known.add(failure->check, place_text(signature_of(*failure, run.scenario)));
   const auto found = search_nearby(kind, sought, {}, [](const std::string&) {}).found;
   if (found && sought.record.find_in(*found->result.violated(), found->scenario))

@@ -188,30 +188,6 @@ TEST_CASE("a sweep for a time begins where it is told, or at a seed of its commi
 const std::string kSmallSwarm = R"({"about": "Some records are corrupted.",
   "random_faults": {"window_ms": 3, "corrupt": {"chance_percent": 50}}})";
 
-TEST_CASE("--strategy is still accepted, with one line of notice, and changes nothing") {
-  Job job;
-  job.write("swarm.json", kSmallSwarm);
-  const std::string sweep = "$Q sweep swarm.json --seeds 200 ";
-  const json plain = job.result(sweep + "--strategy uniform");
-  CHECK(job.err.empty());
-  CHECK(job.result(sweep + "--strategy portfolio")["digest"] == plain["digest"]);
-  CHECK(job.err == "quorate: --strategy has no effect any more: seeds are always run in order\n");
-  CHECK(job.result("$Q sweep swarm.json --for 1ms")["strategy"] == "uniform");
-  job.refuses(sweep + "--strategy best", "--strategy");
-}
-
-TEST_CASE("a seed that a strategy has produced is another run now, with a notice") {
-  Job job;
-  CHECK(job.run("$Q replay elected_swarm --seed 4503621102206983") == 0);
-  CHECK(job.err.starts_with("quorate: seed 4503621102206983 meant another run before 0.3.0"));
-  for (const std::string unchanged :
-       {"five_records --seed 4503621102206983", "elected_swarm --seed 4503599627370495",
-        "elected_swarm --seed 9007199254740992"}) {
-    CHECK(job.run("$Q replay " + unchanged) == 0);
-    CHECK(job.err.empty());
-  }
-}
-
 TEST_CASE("shard results and a kept failure of commit e8e1cd2 are read as they are") {
   Job job;
   job.has_details = true;

@@ -177,7 +177,7 @@ TEST_CASE("guests: hints that go round in a circle end, even if messages take no
 TEST_CASE("guests: a sweep knows the probes that were listed, and the faults that met") {
   Testing subject = testing<Mistake::none>();
   subject.probes = {"a snapshot"};
-  const reports::SweepResult result = swept(subject, "long_partitions");
+  const reports::SweepResult result = swept(subject, "union_swarm");
   REQUIRE(result.probes.size() == 1);
   CHECK((result.probes[0].name == "a snapshot" && result.probes[0].count == 0));
   std::uint64_t met = 0;
@@ -253,7 +253,7 @@ TEST_CASE("guests: a replica that waits for all nodes learns how many were up") 
 }
 
 TEST_CASE("guests: requests that are never answered make a sweep worthless, and it says so") {
-  const reports::SweepResult result = swept(testing<Mistake::never_deletes>(), "long_partitions");
+  const reports::SweepResult result = swept(testing<Mistake::never_deletes>(), "union_swarm");
   CHECK(result.violations == 0);
   CHECK(has(never_answered(result), "DEL was asked "));
 }

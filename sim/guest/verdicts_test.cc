@@ -37,7 +37,7 @@ struct Programs : Shell {
 
 TEST_CASE("verdicts: sound logs pass, whatever their design, heartbeat and election timeout") {
   Programs programs;
-  const std::string runs = quorate::kInstrumented ? "mixed --seeds 2" : "--seeds 4";
+  const std::string runs = quorate::kInstrumented ? "union_swarm --seeds 2" : "--seeds 4";
   for (const std::string design :
        {"HEARTBEAT=2", "HEARTBEAT=60", "HEARTBEAT=700", "HEARTBEAT=3000", "BATCHES=1 HEARTBEAT=20",
         "BATCHES=1 HEARTBEAT=1000", "ELECTION=80 HEARTBEAT=10", "ELECTION=150 HEARTBEAT=50",

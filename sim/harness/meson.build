@@ -11,8 +11,8 @@ subdir('client')
 subdir('check')
 subdir('run')
 subdir('explain')
-subdir('search')
 subdir('saved')
+subdir('search')
 subdir('commands')
 
 harness_hot = static_library('harness_hot', linear_hot_sources, workload_hot_sources,
@@ -23,8 +23,9 @@ harness_warm = static_library('harness_warm', linear_sources, check_sources, wor
 harness_libs = [
   static_library('spec', spec_sources, kwargs: cold, dependencies: common_dep),
   static_library('harness', scenario_sources, world_sources, fault_sources, run_sources,
-    explain_sources, kwargs: cold, dependencies: common_dep),
-  static_library('commands', search_sources, saved_sources, commands_sources,
+    kwargs: cold, dependencies: common_dep),
+  static_library('explain', explain_sources, saved_sources, kwargs: cold, dependencies: common_dep),
+  static_library('commands', search_sources, commands_sources,
     kwargs: cold, dependencies: common_dep),
   static_library('parser', parser_sources, kwargs: cold, dependencies: [common_dep, cli11_dep])]
 harness_dep = declare_dependency(link_with: [harness_hot, harness_warm, harness_libs],

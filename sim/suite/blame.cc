@@ -102,10 +102,6 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
     const std::string part = program.invocation().without_values(one.test);
     endings::Finding finding = one.finding;
     if (names_part) finding.signature.subtest = part;
-    if (!finding.former_signature) {
-      finding.former_signature = one.secret_signature;
-      if (names_part) finding.former_signature->subtest = one.test;
-    }
     add({(is_beside_test ? "the test passes, but its program fails: " : "") + one.sentence +
              (names_part ? " (in " + reading::shown(part, kLongestPartName) + ')' : ""),
          name, std::move(finding)});

@@ -2,7 +2,7 @@
 
 #include "sim/harness/explain/needed_holds.h"
 #include "sim/harness/run/runs.h"
-#include "sim/harness/search/failure_signature.h"
+#include "sim/harness/saved/failure_signature.h"
 #include "sim/harness/search/shrink.h"
 
 namespace quorate::sim::program {

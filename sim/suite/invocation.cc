@@ -110,11 +110,15 @@ void Invocation::add_secrets_of_project(Secrets& to) const {
   if (declared && !declared->project.empty()) add_dotenv_secrets(declared->project, to);
 }
 
+void Invocation::add_hidden_values(Secrets& to) const {
+  for (const auto& [name, value] : variables)
+    if (!starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"})) to.add_variable(name, value);
+  add_secrets_of_project(to);
+}
+
 std::string Invocation::without_values(std::string_view text) const {
   Secrets secrets;
-  for (const auto& [name, value] : variables)
-    if (!starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"})) secrets.add_variable(name, value);
-  add_secrets_of_project(secrets);
+  add_hidden_values(secrets);
   return secrets.hidden_in(text);
 }
 

@@ -35,6 +35,8 @@ struct Invocation {
   std::string fingerprint() const;
   // Adds the secrets of the project's .env, which the command may read by itself.
   void add_secrets_of_project(Secrets& to) const;
+  // Adds all that without_values() hides.
+  void add_hidden_values(Secrets& to) const;
   // Returns `text` with $NAME for each variable's value that is long enough to be recognised,
   // except for Cargo's variables about the package. Also hides the secrets of the project's .env.
   std::string without_values(std::string_view text) const;

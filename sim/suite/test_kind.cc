@@ -1,9 +1,9 @@
 #include "sim/suite/test_kind.h"
 
 #include "reports/model/test_outcome.h"
+#include "sim/harness/explain/repository_path.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_format.h"
-#include "sim/harness/search/repository_path.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/program/system/date.h"
@@ -176,6 +176,12 @@ std::string TestKind::subject(std::span<const Scenario> /*scenarios*/) const {
 }
 
 // Shards may have the project in different folders, and from different days.
+Secrets TestKind::hidden_values() const {
+  Secrets all;
+  for (const TestProgram& program : programs_) program.invocation().add_hidden_values(all);
+  return all;
+}
+
 reports::SystemId TestKind::system_id() const {
   reports::ShellCommand command{{"test"}, typed_words()};
   for (std::string& word : command.after_dashes)

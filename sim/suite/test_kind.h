@@ -20,7 +20,7 @@ class TestKind final : public NodeKind {
   const std::deque<TestProgram>& programs() const { return programs_; }
   // Throws FaultySystem if the command has no such test.
   const Test& test_of(const Scenario& scenario) const;
-  // Returns the run's simulated date. Empty for a failure saved by a release that had a fixed date.
+  // Returns the run's simulated date. Empty for a saved failure that has none.
   std::string date_of(const Scenario& scenario) const;
   // Returns the seed of the first failure that diagnose() has seen in `test`, or 0.
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
@@ -29,6 +29,7 @@ class TestKind final : public NodeKind {
   std::string repro(const std::string& file, std::uint64_t seed) const override;
   std::string subject(std::span<const Scenario> scenarios) const override;
   reports::SystemId system_id() const override;
+  Secrets hidden_values() const override;
   std::unique_ptr<Cluster> make_cluster() const override;
   void diagnose(const Scenario& scenario, const Violated& seen,
                 reports::ReplayResult& story) const override;

@@ -85,7 +85,6 @@ SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
     if (said.cause->quotes_code) line.message = said.cause->message;
     return line;
   };
-  failure.secret_signature = signature();
   said.message = invocation.without_values(said.message);
   if (said.cause)
     for (std::string* const text : {&said.cause->headline, &said.cause->message})
@@ -132,9 +131,8 @@ std::vector<SeenFailure> seen_in(const endings::Causes& checks, const Invocation
     one.is_check = true;
     set_finding(one, finding_of(check), invocation);
     one.sentence = reading::shown(one.finding.message, kLongestOutputLine);
-    one.finding.signature = one.secret_signature = endings::signature_of_line(check.source);
+    one.finding.signature = endings::signature_of_line(check.source);
     if (!check.source.empty()) continue;
-    one.secret_signature.message = endings::without_numbers(check.message);
     one.finding.signature.message =
         endings::without_numbers(invocation.without_values(check.message));
   }
@@ -341,11 +339,7 @@ std::vector<SeenFailure> TestMachine::failures(int usual_exit_code,
                                                FailureDetails& failure_details) const {
   const auto test = invocation_.declared ? failure_in_tool_report(outputs()) : std::nullopt;
   if (!test) return failures_of(lines(), exit_, usual_exit_code, failure_details);
-  std::vector<SeenFailure> own = failures_under_tool(*test, failure_details);
-  FailureDetails unused;
-  const SeenFailure of_tool = failures_of(lines(), exit_, 0, unused).front();
-  if (!of_tool.is_check) own.front().finding.former_signature = of_tool.secret_signature;
-  return own;
+  return failures_under_tool(*test, failure_details);
 }
 
 // The tool starts one process for each test, and any helpers of its own before those.

@@ -23,14 +23,12 @@ struct TestImage {
 struct SeenFailure {
   std::string sentence;
   endings::Finding finding = {};
-  // The signature of `finding` before the values of environment variables were hidden in it.
-  endings::Signature secret_signature = {};
   std::string test = {};  // the test's name in the output
   bool is_check = false;  // a check has failed; false: the failure is the end of the process
 
   // Returns a failure that has only this signature.
   static SeenFailure named(const endings::Signature& signature, std::string sentence) {
-    return {std::move(sentence), {.signature = signature}, signature};
+    return {std::move(sentence), {.signature = signature}};
   }
 };
 

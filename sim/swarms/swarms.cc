@@ -105,14 +105,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"long_runs", 3, 3},
     {"union_swarm", 2, 3, true},
     {"composed", 0, 48},  // about a third of the sweep
-    {"slow_disks"},
     {"short_reigns"},
-    {"long_partitions"},
-    {"stale_reads"},
-    {"stale_tails"},
-    {"loose_messages"},
-    {"quick_restarts"},
-    {"mixed"},
     {"each_restart", 1, 1, false, true, "tour"},
 };
 

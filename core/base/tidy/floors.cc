@@ -32,8 +32,8 @@ const std::vector<Subsystem> kSubsystems{
      {{"model/"}, {"text/"}, {"formats/"}, {"page/"}}},
     {"sim/harness/", {"sim/support/", "reports/"},
      {{"spec/"}, {"scenario/", "linear/", "world/"}, {"workload/"},
-      {"history/", "fault/", "client/"}, {"check/"}, {"run/"}, {"explain/"}, {"search/"},
-      {"saved/"}, {"commands/"}}},
+      {"history/", "fault/", "client/"}, {"check/"}, {"run/"}, {"explain/"}, {"saved/"},
+      {"search/"}, {"commands/"}}},
     {"sim/swarms/", {"sim/support/", "sim/harness/"},
      {{kLoose}}},
     // It knows the world and its faults, but no workload, check or writer of reports.

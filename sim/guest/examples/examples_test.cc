@@ -51,7 +51,7 @@ TEST_CASE("examples: a picture shows the messages, the crash and the violation")
 
 TEST_CASE("examples: a trace survives a node that starts, dials and crashes in one step") {
   Example log("log");
-  CHECK(log.run("./log replay mixed --seed 5 --trace") == 0);
+  CHECK(log.run("./log replay union_swarm --seed 5 --trace") == 0);
   CHECK(log.says("FAULT: node-1 loses power"));
 }
 
@@ -103,7 +103,6 @@ TEST_CASE("examples: the replicated log is sound") {
 TEST_CASE("examples: the register is sound, and without its write back it is not") {
   Example one("register");
   CHECK(one.run("./register sweep" + some_seeds(50)) == 0);
-  CHECK(one.run("./register replay mixed --seed 704") == 0);  // an answer outlives a restart
   if (!is_thorough()) return;
   CHECK(one.run("NO_WRITE_BACK=1 ./register sweep --seeds 5000") == 1);
   CHECK(one.says("always_linearizable"));

@@ -252,6 +252,10 @@ class Team(Outside):
             self.shell(f"cp -r {released}/{release}/known_replica {release}")
             sweep = f"./replica sweep small --seeds 100 --failures {release}"
             self.assertRegex(self.shell(sweep), "(?m)^not tested")
+            migrated = self.shell(f"cat {release}/*")
+            self.assertIn('"grouping": 7', migrated)
+            self.shell(sweep)
+            self.assertEqual(self.shell(f"cat {release}/*"), migrated)
             self.assertIn("Single::report", self.shell("SECOND_BUG=1 " + sweep, 1))
 
 

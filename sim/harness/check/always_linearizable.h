@@ -24,8 +24,6 @@ struct AlwaysLinearizable : Check {
   static void report(workload::Finding finding, Verdict& verdict) {
     if (!finding.is_violation()) return;
     const char* const clause = finding.check == kAbout.name ? kAbout.clause : "";
-    endings::Finding fields;
-    if (!finding.former_name.empty()) fields.former_signature = {.kind = finding.former_name};
     verdict.violate({.check = std::move(finding.check),
                      .clause = clause,
                      .sentence = std::move(finding.sentence),
@@ -35,8 +33,7 @@ struct AlwaysLinearizable : Check {
                      .anomaly = std::move(finding.name),
                      .missed_value = std::move(finding.missed_value),
                      .is_loss = finding.is_loss,
-                     .waited = finding.is_loss ? verdict.waited_for_writes : Duration(),
-                     .finding = std::move(fields)});
+                     .waited = finding.is_loss ? verdict.waited_for_writes : Duration()});
   }
 };
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "sim/harness/search/failure_file.h"
+#include "sim/harness/saved/failure_file.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/shrink_steps.h"
 #include "sim/support/json/scenario_error.h"
@@ -112,13 +112,7 @@ UnderTest::UnderTest(const sim::NodeKind& sound, const RunArguments& run)
 std::uint64_t RunArguments::seed_of(const sim::Scenario& scenario) const {
   // After a fallback, --seed belongs to the shrunk scenario that is gone.
   if (scenario.file != file && sim::ShrunkName::parse(file)) return scenario.seed;
-  const std::uint64_t number = seed.empty() ? scenario.seed : parse_seed("--seed", seed);
-  const bool is_swarm = !scenario.random_faults.faults.empty() || !scenario.variations.empty();
-  if (is_swarm && number >> 52 == 1)
-    complain("seed " + std::to_string(number) +
-             " meant another run before 0.3.0, which has dropped the seeds of --strategy (2^52 to "
-             "2^53 - 1); to keep that run, shrink it with the older release");
-  return number;
+  return seed.empty() ? scenario.seed : parse_seed("--seed", seed);
 }
 
 void add_run_arguments(Command& command, const sim::NodeKind& kind, RunArguments& to) {
@@ -166,16 +160,6 @@ void warn_of_secrets(const sim::NodeKind& kind, const std::string& option) {
   if (const std::set<std::string> names = kind.traits().secrets.names(); !names.empty())
     complain("warning: the output of " + option + " may have the values of these secrets: " +
              reports::printable(sim::join({names.begin(), names.end()}, ", ")));
-}
-
-void add_strategy_option(Command& command, std::string& to) {
-  command.add("--strategy", &to, "has no effect")
-      .one_of({"uniform", "weighted", "varied", "priorities", "branching", "portfolio"})
-      .hidden();
-}
-
-void tell_strategies_are_gone(const std::string& option) {
-  complain(option + " has no effect any more: seeds are always run in order");
 }
 
 }  // namespace quorate::cli

@@ -20,7 +20,7 @@
 #include "sim/harness/commands/command_line.h"
 #include "sim/harness/commands/sweep_outputs.h"
 #include "sim/harness/run/node_kind.h"
-#include "sim/harness/search/failure_file.h"
+#include "sim/harness/saved/failure_file.h"
 #include "sim/harness/search/why.h"
 
 namespace quorate::cli {
@@ -36,7 +36,7 @@ struct RunArguments {
   std::string seed;
   std::string mistake;
 
-  // Returns --seed, or else the scenario's seed. Warns if it gave a different run before 0.3.0.
+  // Returns --seed, or else the scenario's seed.
   std::uint64_t seed_of(const sim::Scenario& scenario) const;
 };
 
@@ -104,7 +104,6 @@ struct SweepRequest {
   std::string seeds;
   std::string lasts;
   std::string first_seed;
-  std::string strategy;
   std::string commit;
   int jobs = 0;
   bool keep_going = false;
@@ -190,9 +189,5 @@ int jobs_for(const sim::NodeKind& kind, int given = 0);
 void check_has_history(const sim::NodeKind& kind);
 // If the nodes have secrets, warns that the output of `option` may contain them.
 void warn_of_secrets(const sim::NodeKind& kind, const std::string& option);
-
-// --strategy is still accepted, for old scripts. The second function prints that it has no effect.
-void add_strategy_option(Command& command, std::string& to);
-void tell_strategies_are_gone(const std::string& option);
 
 }  // namespace quorate::cli

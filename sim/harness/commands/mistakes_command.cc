@@ -19,8 +19,6 @@ namespace {
 struct MistakesArguments {
   std::vector<std::string> words;
   bool find = false;
-  bool compares = false;
-  std::string strategy;
   std::string only;
   std::string scenario;
   std::string first_seed = "0";
@@ -103,19 +101,14 @@ bool is_missed(const reports::MistakeResult& mistake) {
 
 int run_mistakes(const sim::NodeKind& kind, const MistakesArguments& options) {
   catch_interrupts();
-  if (options.compares || (!options.strategy.empty() && options.strategy != "uniform"))
-    tell_strategies_are_gone(options.compares ? "--strategies" : "--strategy");
   const reports::MistakesResult result = result_of(kind, options);
   // Neither the array nor the table has a place for it.
   if ((options.json || options.markdown) && result.interrupted)
     std::cerr << "quorate: interrupted: "
               << std::ranges::count(result.mistakes, true, &reports::MistakeResult::is_searched)
               << " of " << reports::counted(result.mistakes.size(), "mistake") << " searched for\n";
-  std::ostringstream compared;
-  if (options.compares && options.json) reports::write_json_of_one_strategy(compared, result);
-  const bool is_written = options.markdown          ? print(reports::mistakes_markdown(result))
-                          : compared.view().empty() ? print_result(result, options.json)
-                                                    : print(compared.str());
+  const bool is_written = options.markdown ? print(reports::mistakes_markdown(result))
+                                           : print_result(result, options.json);
   return exit_code(verdict_of(std::ranges::any_of(result.mistakes, is_missed), result.interrupted),
                    is_written);
 }
@@ -136,8 +129,6 @@ void add_mistakes(Program& program, const sim::NodeKind& kind) {
       .add("--scenario FILE", &options.scenario,
            "the scenario to search in (default: the built-in swarms)")
       .needs("--find");
-  add_strategy_option(command, options.strategy);
-  command.add("--strategies", &options.compares, "has no effect").hidden();
   command.add("--first-seed N", &options.first_seed, "the first seed (default: 0)").needs("--find");
   command
       .add("--max-seeds", &options.max_seeds,

@@ -7,7 +7,7 @@
 #include "core/base/thorough_fixture.h"
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/run/scripted_fixture.h"
-#include "sim/harness/search/failing_run_fixture.h"
+#include "sim/harness/saved/failing_run_fixture.h"
 #include "sim/harness/world/choice.h"
 #include "sim/support/system/temp_folder.h"
 
@@ -127,8 +127,27 @@ TEST_CASE_FIXTURE(Project, "a bug that eludes its files in every build has at mo
     CHECK(files().size() == std::min<std::size_t>(edits + 1, 4));
   }
   program.has_bug = false;
-  CHECK_FALSE(fails_job(kLittleTime));
+  CHECK_FALSE(fails_job(kMuchTime * 4));
   for (const auto& [path, file] : files()) CHECK(file.is_mended);
+}
+
+TEST_CASE_FIXTURE(Project, "short jobs add up their similar runs, until a file is fixed") {
+  REQUIRE(fails_job(kMuchTime));
+  program.has_bug = false;
+  const auto file = [this] { return files().begin()->second; };
+  const FailureFile before = file();
+  CHECK_FALSE(fails_job(kNoTime));
+  CHECK((file() == before));
+  int shards = 1;
+  SUBCASE("in sweeps") {}
+  SUBCASE("in merges") { shards = 2; }
+  int jobs = 0;
+  for (; !file().is_mended; ++jobs) {
+    const std::uint64_t runs = file().similar_runs;
+    REQUIRE_FALSE(fails_job(kLittleTime * 3, shards));
+    REQUIRE((file().is_mended || file().similar_runs > runs));
+  }
+  CHECK((jobs > 1 && file().similar_runs == 0));
 }
 
 // The model knows which seeds fail, and nothing of searches, states or groups.
@@ -148,7 +167,9 @@ void check_job(Project& project, int limit_s, int shards) {
     REQUIRE(after.contains(path));
     const FailureFile& now = after.at(path);
     if (has_failed && !file.is_mended) REQUIRE_FALSE(now.is_mended);
-    if (!project.program.has_bug) REQUIRE(now.is_mended);
+    if (limit_s == kNoTime && !file.is_mended) REQUIRE_FALSE(now.is_mended);
+    if (!project.program.has_bug && limit_s == kMuchTime)
+      REQUIRE((now.is_mended || now.similar_runs > file.similar_runs));
     if (!is_latest(path))
       REQUIRE((now.seed == file.seed && (file.shrunk.empty() || now.shrunk == file.shrunk)));
     permanent_unfixed += file.is_mended || is_latest(path) ? 0 : 1;

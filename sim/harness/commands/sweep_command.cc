@@ -14,11 +14,12 @@
 #include "sim/harness/commands/page_file.h"
 #include "sim/harness/commands/sweep_outputs.h"
 #include "sim/harness/commands/sweep_progress.h"
-#include "sim/harness/saved/saved_runs.h"
+#include "sim/harness/saved/links.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/commit.h"
 #include "sim/harness/search/drills.h"
 #include "sim/harness/search/result_file.h"
+#include "sim/harness/search/saved_runs.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/shrink_failures.h"
 #include "sim/harness/search/sweep.h"
@@ -157,12 +158,10 @@ bool calls_off_runs(std::optional<std::int64_t>& seen_us) {
   return sim::wall_us() - *seen_us >= kGraceUs;
 }
 
-// Before any run, so that no worker has to warm up twice. Older files name an assertion by its
-// line.
+// Before any run, so that no worker has to warm up twice.
 void add_known_assertions(const sim::NodeKind& kind, const std::string& path) {
   if (path.empty()) return;
-  sim::FailureFiles files = sim::FailureFolder(path).files();
-  std::erase_if(files, [](const auto& one) { return one.second.is_grouped_by_sentence(); });
+  const sim::FailureFiles files = sim::FailureFolder(path).files();
   kind.add_known_assertions(sim::KnownFailures(kept_entries(files)).assertions());
 }
 
@@ -191,7 +190,7 @@ void confirm_failures(const sim::NodeKind& kind, const Confirmer& confirmer,
   for (reports::KeptFailure& kept : result.kept)
     if (kept.fails_sweep()) confirm(*kept.story, kept.shrunk);
   for (reports::Failure& failure : result.failures) {
-    if (!failure.first || is_known(failure, result)) continue;
+    if (!failure.first || is_accepted(failure)) continue;
     if (const reports::KeptFailure* const kept = kept_of(failure, result);
         kept && kept->fails_sweep())
       failure.first->real = kept->story->real;
@@ -229,8 +228,6 @@ bool has_report_of_each_scenario(const SweepRequest& request) {
 
 sim::SweepOptions options_of(const sim::NodeKind& kind, const SweepRequest& request,
                              bool has_stated_end) {
-  if (!request.strategy.empty() && request.strategy != "uniform")
-    tell_strategies_are_gone("--strategy");
   const std::string commit = commit_of(request);
   sim::SweepOptions options{.plan = plan_of(kind, request, commit),
                             .jobs = {jobs_for(kind, request.jobs), &interrupted()},
@@ -266,6 +263,7 @@ reports::SweepResult sweep_and_drill(sim::Sweeper& sweeper, const sim::FailureSh
     reports::SweepResult result =
         sweeper.run([&] { return std::max(reserve_us, least_reserve_us); });
     result.kept = kept;
+    sim::link_failures(result);
     return result;
   };
   if (planned.empty() || options.plan.shard.number != 1) return run_seeds(0);
@@ -299,6 +297,7 @@ void sweep_spare_time(sim::Sweeper& sweeper, const sim::FailureShrinker& shrinke
   reports::SweepResult later = sweeper.run([&] { return std::min(reserve_us, most_reserve_us); });
   later.kept = std::move(result.kept);
   sim::keep_shrunk_runs(result.failures, later);
+  sim::link_failures(later);
   result = std::move(later);
   if (!sweeper.is_spoiled()) shrinker.shrink_all(scenarios, sweeper, end, result);
 }
@@ -333,17 +332,22 @@ void check_history_option(const sim::NodeKind& kind) {
   warn_of_secrets(kind, "--history");
 }
 
-// Adds the commands that the verdict suggests: a longer sweep, and one that shows a missed mistake.
+// Adds the commands that the verdict suggests: a longer sweep, one that finishes the search near a
+// saved failure, and one that shows a missed mistake.
 void add_next_commands(const UnderTest& tested, const SweepRequest& request,
                        reports::SweepResult& result) {
-  // Only the runs of programs are so costly that a default sweep has few.
-  if (!tested.kind.shares_process() && !is_of_tests(result)) {
-    std::vector<std::string> words{"sweep"};
+  std::vector<std::string> words{is_of_tests(result) ? "test" : "sweep"};
+  if (!is_of_tests(result))
     words.insert(words.end(), request.scenarios.begin(), request.scenarios.end());
-    const reports::ShellCommand command = sim::command_of(tested.kind, words);
-    const std::string& folder = request.report.failures;
-    result.command = (folder.empty() ? command : command.with({"--failures", folder})).line();
-  }
+  reports::ShellCommand command = sim::command_of(tested.kind, words);
+  if (!request.report.failures.empty())
+    command = command.with({"--failures", request.report.failures});
+  // Only the runs of programs are so costly that a default sweep has few.
+  if (!tested.kind.shares_process() && !is_of_tests(result)) result.command = command.line();
+  if (!request.mistake.empty()) command = command.with({"--mistake", request.mistake});
+  for (reports::KeptFailure& kept : result.kept)  // without --for, no search is cut short
+    if (kept.is_cut_short || kept.missing_parts > 0)
+      kept.search_command = command.with({"--seeds", "1"}).line();
   if (tested.mistaken && result.violations == 0 && !result.interrupted)
     result.unshown.shown_by = sim::command_that_shows_mistake(tested.kind);
 }
@@ -416,7 +420,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
     announce_idle_nodes(request.report, prepared);
   };
   std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
-  options.known = sim::KnownFailures(kept);
+  options.known = sim::KnownFailures(kept, tested.kind.hidden_values());
   const sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
   check_has_needed_drills(request.report, start.prepared);
@@ -429,6 +433,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   options.checkpoint = [&](reports::SweepResult so_far) {
     so_far.kept = kept;
     sim::keep_shrunk_runs(shrunk, so_far);
+    sim::link_failures(so_far);
     reserve_us = time_for_failures_us(request, shrinker, so_far, start_us);
     progress.found(outputs.save(std::move(so_far), result_file));
   };
@@ -441,7 +446,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
     kept = so_far;
     options.checkpoint(sweeper.so_far());
   });
-  options.known = sim::KnownFailures(kept);
+  options.known = sim::KnownFailures(kept, tested.kind.hidden_values());
   tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result =
       sweep_and_drill(sweeper, shrinker, start.prepared.drills, kept, reserve_us);
@@ -546,7 +551,6 @@ void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind)
               "tell the story of a failing run without shrinking it first (implied by --details); "
               "--failures still shrinks what it saves");
   add_mistake_option(command, kind, request.mistake);
-  add_strategy_option(command, request.strategy);
   add_result_options(command, request);
   command.group("Output");
   command.add("--history FOLDER", &request.history,

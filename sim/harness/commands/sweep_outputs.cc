@@ -1,5 +1,7 @@
 #include "sim/harness/commands/sweep_outputs.h"
 
+#include <unistd.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <functional>
@@ -10,9 +12,9 @@
 #include "reports/formats/junit_report.h"
 #include "reports/formats/sarif_report.h"
 #include "reports/page/index_page.h"
-#include "sim/harness/saved/saved_runs.h"
+#include "sim/harness/explain/repository_path.h"
+#include "sim/harness/saved/kept_entries.h"
 #include "sim/harness/saved/saved_states.h"
-#include "sim/harness/search/repository_path.h"
 
 namespace quorate::cli {
 
@@ -91,7 +93,6 @@ SweepOutputs::SweepOutputs(ReportArguments arguments, const sim::NodeKind& kind,
                            std::vector<std::string> inputs, bool is_shard)
     : arguments_(std::move(arguments)),
       kind_(kind),
-      is_shard_(is_shard),
       report_(report_as(arguments_.json, arguments_.junit == "-" || arguments_.sarif == "-")) {
   if (!arguments_.junit.empty()) junit_.emplace("--junit", arguments_.junit, inputs);
   inputs.push_back(arguments_.junit);
@@ -108,7 +109,12 @@ SweepOutputs::SweepOutputs(ReportArguments arguments, const sim::NodeKind& kind,
   }
   if (arguments_.failures.empty()) return;
   failures_.emplace(arguments_.failures);
-  if (!is_shard) make_folder("--failures", arguments_.failures);
+  if (is_shard) return;
+  saves_failures_ = failures_->files().empty() || ::access(arguments_.failures.c_str(), W_OK) == 0;
+  if (saves_failures_)
+    make_folder("--failures", arguments_.failures);
+  else
+    complain("--failures: " + arguments_.failures + " is read-only, so nothing is saved there");
 }
 
 const sim::FailureFiles& SweepOutputs::failure_files() const {
@@ -134,7 +140,7 @@ int SweepOutputs::write(reports::SweepResult& result, const std::string& result_
 }
 
 bool SweepOutputs::save_failures(reports::SweepResult& result) {
-  if (!failures_ || is_shard_) {
+  if (!failures_ || !saves_failures_) {
     sim::follow_moved_failures(failure_files(), result);
     sim::decide_states(result);
     return true;

@@ -62,7 +62,7 @@ class SweepOutputs {
 
   ReportArguments arguments_;
   const sim::NodeKind& kind_;
-  bool is_shard_;
+  bool saves_failures_ = false;  // a shard does not, and nobody does in a read-only folder
   Report report_;
   std::optional<OutFile> junit_;
   std::optional<OutFile> sarif_;

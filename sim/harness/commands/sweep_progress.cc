@@ -50,7 +50,7 @@ void SweepProgress::found(const reports::SweepResult& result) {
   for (const reports::KeptFailure& kept : result.kept)
     if (kept.fails_sweep()) name(kept, kept.story);
   for (const reports::Failure& failure : result.failures)
-    if (!is_known(failure, result)) name(failure, failure.first);
+    if (!is_accepted(failure)) name(failure, failure.first);
 }
 
 std::string SweepProgress::time_left() const {

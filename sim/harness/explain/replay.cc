@@ -44,9 +44,7 @@ void name_loss(const Violated& violated, const FailureDetails& disks, reports::S
 endings::Finding reported(endings::Finding finding) {
   finding.frames = users_frames(finding.frames);
   finding.frames.resize(std::min(finding.frames.size(), kCrashFrames));
-  finding.secret_message = finding.former_sentence = "";
-  finding.former_signature.reset();
-  finding.frames_with_handlers.clear();
+  finding.secret_message.clear();
   return finding;
 }
 
@@ -159,7 +157,6 @@ reports::ReplayResult summary_of(const NodeKind& kind, const Scenario& scenario,
                                  const RunResult& run, Plan& plan) {
   reports::ReplayResult result;
   result.scenario = scenario.file;
-  // Up to 0.6.0 a shrunk scenario quoted its failure with any secrets.
   result.about = kind.traits().secrets.hidden_in(scenario.about);
   result.seed = seed;
   result.subject = kind.subject({&scenario, 1});

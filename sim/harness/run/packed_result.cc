@@ -44,7 +44,7 @@ void members(sim::Packing& each, SourceLine& of) { each.all_of(of, of.file, of.l
 namespace quorate::sim::endings {
 
 void members(Packing& each, Frame& of) {
-  each.all_of(of, of.function, of.source, of.origin, of.is_inlined, of.label, of.unscoped);
+  each.all_of(of, of.function, of.source, of.origin, of.is_inlined, of.label);
 }
 void members(Packing& each, Signature& of) {
   each.all_of(of, of.check, of.program, of.role, of.subtest, of.kind, of.message, of.origin,
@@ -53,8 +53,7 @@ void members(Packing& each, Signature& of) {
 }
 void members(Packing& each, Finding& of) {
   each.all_of(of, of.signature, of.message, of.source, of.frames, of.waiting_lines, of.termination,
-              of.is_native_crash, of.secret_message, of.former_signature, of.former_sentence,
-              of.frames_with_handlers, of.placeholders);
+              of.is_native_crash, of.secret_message);
 }
 
 }  // namespace quorate::sim::endings

@@ -34,8 +34,7 @@ class Sanitizer {
     // These checks quote what a program has answered, and name their anomalies themselves.
     const bool is_own = (!violated.clause.empty() || !violated.requests.empty()) &&
                         !violated.finding.signature.is_named() && violated.events.empty();
-    if (const std::string raw = violated.anomaly; !is_own && has_cleaned(violated.anomaly))
-      violated.finding.former_signature = {.kind = raw};
+    if (!is_own) clean(violated.anomaly);
     const std::string sentence = violated.sentence;
     clean_failure(violated.sentence, violated.finding);
     if (is_own) make_utf8(violated.sentence = secrets_.hidden_in_own_words(sentence));
@@ -82,32 +81,18 @@ class Sanitizer {
   }
 
  private:
-  // Leaves the text with its secrets in `former`. A text that has such a copy is hidden already.
-  void clean_with_copy(std::string& text, std::string& former) const {
-    if (std::string hidden = secrets_.hidden_in(text); former.empty() && hidden != text)
-      former = std::exchange(text, std::move(hidden));
-    make_utf8(text);
-  }
-
-  // Returns whether the text had a secret.
-  bool has_cleaned(std::string& text) const {
-    std::string raw;
-    clean_with_copy(text, raw);
-    return !raw.empty();
-  }
-
   void clean_failure(std::string& sentence, endings::Finding& finding) const {
     endings::Signature& signature = finding.signature;
-    const endings::Signature raw = signature;
-    for (std::string* const text : {&signature.subtest, &signature.kind, &signature.message,
-                                    &signature.origin, &signature.ending})
-      if (has_cleaned(*text) && !finding.former_signature) finding.former_signature = raw;
-    if (is_address(signature.file) && has_cleaned(signature.file) && !finding.former_signature)
-      finding.former_signature = raw;
-    finding.placeholders = secrets_.placeholders_of_phrases();
+    for (std::string* const text : {&sentence, &signature.subtest, &signature.kind,
+                                    &signature.message, &signature.origin, &signature.ending})
+      clean(*text);
+    if (is_address(signature.file)) clean(signature.file);
     make_utf8(signature.file);
-    clean_with_copy(sentence, finding.former_sentence);
-    clean_with_copy(finding.message, finding.secret_message);
+    // A message that has a copy with its secrets is hidden already.
+    if (std::string hidden = secrets_.hidden_in(finding.message);
+        finding.secret_message.empty() && hidden != finding.message)
+      finding.secret_message = std::exchange(finding.message, std::move(hidden));
+    make_utf8(finding.message);
     if (const auto& source = finding.source;
         source && is_address(source->file) && secrets_.hidden_in(source->file) != source->file)
       finding.source.reset();

@@ -8,10 +8,11 @@
 
 #include "core/base/bad_input.h"
 #include "reports/model/summary.h"
+#include "sim/harness/saved/kept_entries.h"
+#include "sim/harness/saved/links.h"
 #include "sim/harness/saved/saved_contents.h"
-#include "sim/harness/saved/saved_runs.h"
 #include "sim/harness/saved/saved_states.h"
-#include "sim/harness/search/sums.h"
+#include "sim/support/json/scenario_error.h"
 
 namespace quorate::sim {
 
@@ -34,6 +35,18 @@ void list_as_new(const std::string& path, const FailureFile& file, reports::Swee
   reports::KeptFailure kept = kept_entry(path, file);
   kept.outcome = reports::KeptOutcome::just_saved;
   add_kept(result, kept);
+}
+
+// Returns nothing if the file is gone, or if somebody is in the middle of an edit.
+std::optional<FailureFile> read_again(const std::string& path) try {
+  return read_failure_file(path);
+} catch (const ScenarioError&) {
+  return {};
+}
+
+// Reading and writing may change a file's form, so only its text tells an edit.
+bool is_unedited(const std::optional<FailureFile>& now, const FailureFile& before) {
+  return now && failure_file_text(*now) == failure_file_text(before);
 }
 
 }  // namespace
@@ -68,8 +81,12 @@ std::string FailureFolder::path_for(const FailureFile& file,
   const std::string id = reports::failure_id(file.check, file.place);
   const char* const ending = is_full ? kLatestEnding : ".json";
   std::string path = path_of(id + ending);
-  for (int nth = 2; files_.contains(path) || added_.contains(path); ++nth)
-    path = path_of(id + '_' + std::to_string(nth) + ending);
+  const auto is_taken = [&] {
+    std::error_code none;
+    return files_.contains(path) || added_.contains(path) ||
+           (!on_disk_.contains(path) && std::filesystem::exists(path, none));
+  };
+  for (int nth = 2; is_taken(); ++nth) path = path_of(id + '_' + std::to_string(nth) + ending);
   return path;
 }
 
@@ -100,7 +117,7 @@ std::string FailureFolder::add(FailureFile file, const reports::SweepResult& res
            are_one_group(kept, file);
   };
   const auto is_added_to_group = [&file](const auto& one) {
-    return reports::are_one_group(one.second, file);
+    return are_one_group(one.second, file);
   };
   if (std::ranges::any_of(result.kept, has_run_of_group) ||
       std::ranges::any_of(added_, is_added_to_group))
@@ -160,15 +177,21 @@ bool FailureFolder::record(reports::SweepResult& result, const Writer& writer) {
   std::erase_if(on_disk_, [&](const auto& one) {
     std::error_code none;
     return is_written && !files_.contains(one.first) && !added_.contains(one.first) &&
+           is_unedited(read_again(one.first), one.second) &&
            std::filesystem::remove(one.first, none);
   });
   return is_written;
 }
 
 bool FailureFolder::write(const std::string& path, const FailureFile& file, const Writer& writer) {
-  if (const auto there = on_disk_.find(path); there != on_disk_.end() && there->second == file)
-    return true;
-  if (!writer(path, failure_file_text(file))) return false;
+  FailureFile merged = file;
+  if (const auto before = on_disk_.find(path); before != on_disk_.end()) {
+    if (before->second == file) return true;
+    const std::optional<FailureFile> now = read_again(path);
+    if (!now) return true;
+    if (!is_unedited(now, before->second)) merged = with_changes(before->second, file, *now);
+  }
+  if (!writer(path, failure_file_text(merged))) return false;
   on_disk_[path] = file;
   return true;
 }

@@ -1,23 +1,26 @@
 // The folder of --failures, in which each failure that a sweep has found is a file.
 //
-// A sweep makes the files' runs before anything else (saved_runs.h), and records each failure when
-// it is found. Shards only make the runs: what they find travels in their results, and the merge
-// records it. So there is one writer, whether the shards share the folder or each has a copy.
+// A sweep makes the files' runs before anything else (sim/harness/search/saved_runs.h), and records
+// each failure when it is found. Shards only make the runs: what they find travels in their
+// results, and the merge records it. So there is one writer, whether the shards share the folder or
+// each has a copy.
 //
-// The folder keeps two promises:
+// The folder keeps three promises:
 // - If a group of failures fails a sweep, some file has a run that fails. So the same program fails
 //   every later sweep, whatever its commit, seeds and time limit. A group gets a new file only if
 //   none of its files has such a run.
 // - No sweep deletes the file of an earlier one, or replaces its run. The one exception bounds the
 //   folder: once a group has three files that are not fixed, further runs replace each other in
 //   NAME_latest.json.
+// - A running sweep undoes no edit. It changes only the keys that nobody else has changed since it
+//   read or wrote the file, and leaves a file alone that is gone or no longer readable.
 #pragma once
 
 #include <functional>
 #include <string>
 
 #include "reports/model/sweep_result.h"
-#include "sim/harness/search/failure_file.h"
+#include "sim/harness/saved/failure_file.h"
 
 namespace quorate::sim {
 
@@ -52,8 +55,8 @@ class FailureFolder {
 
   std::string path_;
   FailureFiles files_;
-  FailureFiles added_;  // those with a run of this sweep, as of the last record()
-  FailureFiles on_disk_;
+  FailureFiles added_;    // those with a run of this sweep, as of the last record()
+  FailureFiles on_disk_;  // as this sweep has read or written them, without later edits
 };
 
 }  // namespace quorate::sim

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <map>
-#include <tuple>
 
 #include "reports/model/summary.h"
-#include "sim/harness/search/known_failures.h"
+#include "sim/harness/saved/known_failures.h"
+#include "sim/harness/saved/links.h"
 
 namespace quorate::sim {
 
@@ -39,8 +39,7 @@ reports::Rates rates_to_keep(const FailureFile& file, const reports::Failure* fa
 reports::Rates updated_rates(const FailureFile& file, const reports::KeptFailure& kept,
                              const reports::SweepResult& result) {
   constexpr std::uint64_t kMuchMore = 4;
-  if (kept.rates.empty() && !kept.is_known) return {};  // an older file stays as it is
-  const bool has_jumped = jump_of(kept, result).has_value();
+  const bool has_jumped = kept.jump.has_value();
   if (!is_whole(result) || (has_jumped && kept.is_known)) return kept.rates;
   const reports::Rates now = rates_to_keep(file, failure_of(kept, result), result);
   reports::Rates rates = named_as_in(now, kept.rates);
@@ -49,34 +48,15 @@ reports::Rates updated_rates(const FailureFile& file, const reports::KeptFailure
   return rates;
 }
 
-// Earlier results do not state theirs. The programs' results of 0.3.0 name no system.
-int grouping_of(const reports::SweepResult& result) {
-  if (result.grouping > 0) return result.grouping;
-  return result.system.fingerprint.empty() ? 1 : FailureFile::kNamedGrouping;
-}
-
-// `of` is a Failure or a KeptFailure. It has no signature if it is from a released result.
+// `of` is a Failure or a KeptFailure. A stored result may give it no signature.
 template <class Named>
 void set_identity(FailureFile& file, const Named& of, const reports::SweepResult& result) {
+  if (result.grouping < file.grouping) return;  // a file is never migrated backward
+  file.grouping = result.grouping;
   file.signature = of.signature;
   file.place = of.signature ? place_text(*of.signature) : of.place;
-  if (of.signature)  // the whole message may have a path of this checkout
-    file.message = of.signature->line != 0 ? of.signature->wording : "";
-  else
-    file.message = names_line(of.place) ? of.message : "";
-  file.grouping = of.signature ? std::max(grouping_of(result), FailureFile::kGroupingBySignature)
-                               : std::min(grouping_of(result), FailureFile::kGroupingByFunctions);
-}
-
-// Gives the file the group in which this sweep has seen its failure.
-void set_group(FailureFile& file, const reports::KeptFailure& kept,
-               const reports::SweepResult& result) {
-  set_identity(file, kept, result);
-  if (kept.is_released) file.grouping = std::min(file.grouping, FailureFile::kGroupingBySignature);
-  file.released_place = kept.released_place;
-  file.role = kept.role;
-  file.functions = kept.functions;
-  file.former_place = kept.former_place;
+  file.message = of.signature ? "" : of.message;
+  if (of.signature && file.effective_match().empty()) file.role = of.signature->role;
 }
 
 void set_known_assertions(FailureFile& file, const reports::SweepResult& result) {
@@ -92,44 +72,26 @@ void set_run(FailureFile& file, const reports::KeptFailure& kept,
   if (!kept.unshrunk.empty()) file.unshrunk = kept.unshrunk;
   file.digest = kept.story->digest;
   file.build_ids = kept.story->build_ids;
-  file.is_rare = kept.is_rare;
   file.version = result.version;
 }
 
-// A file covers a crash in another function only if it names the handler of that panic.
-bool names_handler_of(const FailureFile& file, const FailureFile& met) {
-  return !file.functions.empty() && !met.functions.empty() &&
-         endings::compare({.functions = {file.functions.front()}},
-                          {.functions = {met.functions.front()}}) > Likeness::moved;
-}
-
-// Gives a known file, whose own run passes, the group that its failure has in `met`.
-void regroup(FailureFile& file, const reports::KeptFailure& kept, FailureFile met) {
-  if (names_handler_of(file, met)) return;
-  if (!met.role.empty()) met.former_place = kept.former_place;
-  if (met.signature && met.signature->line == 0) {
-    if (kept.is_released && file.signature && file.signature->functions.empty()) return;
-    met.released_place = file.signature ? file.released_place : file.place;
-    if (file.signature) met.signature->wording = file.signature->wording;
-  }
-  const auto group_of = [](FailureFile& of) {
-    return std::tie(of.place, of.signature, of.grouping, of.role, of.functions, of.former_place,
-                    of.released_place);
-  };
-  group_of(file) = group_of(met);
+// Gives a known file, whose own run passes, the group in which the seeds have met its failure.
+void regroup(FailureFile& file, const reports::Failure& failure,
+             const reports::SweepResult& result) {
+  const std::optional<endings::Signature> before = file.signature;
+  set_identity(file, failure, result);
+  if (before && file.signature && file.signature->line == 0)
+    file.signature->wording = before->wording;
 }
 
 // The file's own run, or a similar one, has shown its failure.
 void update_from_story(FailureFile& file, const reports::KeptFailure& kept,
                        const reports::ReplayResult& story, const reports::SweepResult& result) {
-  const bool has_new_run = kept.outcome == reports::KeptOutcome::fails && !kept.shrunk.empty();
-  const bool stays_old = file.rates.empty() && !file.is_known && !has_new_run;
-  const bool has_moved = kept.place != file.place && kept.place != kept.check;
-  if (kept.match.empty() && (has_moved || (!kept.message.empty() && !stays_old)))
-    set_group(file, kept, result);
+  if (!kept.migrated_from.empty() || (kept.match.empty() && file.grouping == result.grouping))
+    set_identity(file, kept, result);
   set_known_assertions(file, result);
   if (story.real) file.real = story.real;
-  if (has_new_run) set_run(file, kept, result);
+  if (kept.outcome == reports::KeptOutcome::fails) set_run(file, kept, result);
 }
 
 }  // namespace
@@ -152,10 +114,6 @@ FailureFile file_of(const reports::Failure& failure, const reports::SweepResult&
   set_identity(file, failure, result);
   set_known_assertions(file, result);
   file.rates = rates_to_keep(file, &failure, result);
-  if (const reports::Violation* const first = first_violation(failure.first)) {
-    file.role = first->finding.signature.role;
-    file.functions = first->finding.signature.functions;
-  }
   return file;
 }
 
@@ -167,11 +125,8 @@ std::optional<FailureFile> file_of_similar_run(const FailureFile& searched,
     if (!kept.other_signature) return {};
     found.check = kept.other_signature->check;
     found.place = kept.other_place;
-    found.role = kept.other_signature->role;
-    found.functions = kept.other_signature->functions;
     found.signature = kept.other_signature;
-    found.former_place = found.released_place = "";
-    found.is_known = found.is_released = found.shows_another = false;
+    found.is_known = found.shows_another = false;
   }
   // A later search begins with the same unshrunk run, from which this one descends.
   FailureFile file{.check = found.check,
@@ -184,10 +139,10 @@ std::optional<FailureFile> file_of_similar_run(const FailureFile& searched,
                    .shrunk = {},
                    .real = kept.story.value().real,
                    .unshrunk = searched.unshrunk};
-  set_group(file, found, result);
+  set_identity(file, found, result);
   set_run(file, found, result);
   set_known_assertions(file, result);
-  file.rates = rates_to_keep(file, failure_of(found, result), result);
+  file.rates = rates_to_keep(file, covered_failure(found, result), result);
   return file;
 }
 
@@ -195,23 +150,29 @@ FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
                     const reports::SweepResult& result) {
   const reports::Failure* const failure = failure_of(kept, result);
   if (kept.shows_another) {
+    if (!kept.migrated_from.empty()) set_identity(file, kept, result);
     if (failure != nullptr) file.is_mended = false;
     return file;
   }
   if (kept.story)
     update_from_story(file, kept, *kept.story, result);
   else if (file.is_known && kept.match.empty() && failure != nullptr)
-    regroup(file, kept, file_of(*failure, result));
+    regroup(file, *failure, result);
   else if (!file.is_known && kept.signature && kept.place != file.place)
-    set_group(file, kept, result);  // see follow_moved_failures()
+    set_identity(file, kept, result);  // see follow_moved_failures()
 
+  const bool is_complete = !result.interrupted && result.shards.missing.empty();
   if (kept.is_failing() && kept.state != reports::KeptState::is_new) {
     file.is_mended = false;
     file.rates = updated_rates(file, kept, result);
     file.rates_match = kept.match;
-  } else if (kept.is_fixed() && !result.interrupted && result.shards.missing.empty()) {
+  } else if (kept.is_fixed() && is_complete) {
     file.is_mended = true;
   }
+  if (file.is_mended || kept.is_failing() || !kept.failing_file.empty())
+    file.similar_runs = 0;
+  else if (kept.state == reports::KeptState::changed && is_complete)
+    file.similar_runs += kept.fresh_runs;
   return file;
 }
 

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "reports/model/sweep_result.h"
-#include "sim/harness/search/failure_file.h"
+#include "sim/harness/saved/failure_file.h"
 
 namespace quorate::sim {
 
@@ -13,8 +13,8 @@ namespace quorate::sim {
 FailureFile file_of(const reports::Failure& failure, const reports::SweepResult& result);
 
 // Returns a new file for the run that the search near `searched` has found; `kept` is the entry of
-// `searched`. Returns nothing if the result, being of an earlier release, lacks the failure's
-// group. REQUIRES: the outcome of `kept` is fails_nearby.
+// `searched`. Returns nothing if a stored result lacks the failure's signature.
+// REQUIRES: the outcome of `kept` is fails_nearby.
 std::optional<FailureFile> file_of_similar_run(const FailureFile& searched,
                                                const reports::KeptFailure& kept,
                                                const reports::SweepResult& result);

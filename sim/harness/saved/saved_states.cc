@@ -1,4 +1,6 @@
 #include "sim/harness/saved/saved_states.h"
+#include "sim/harness/saved/links.h"
+#include "sim/harness/saved/resemblance.h"
 
 #include <vector>
 
@@ -31,8 +33,8 @@ KeptState state_after(const KeptFailure& kept, const reports::SweepResult& resul
   if (kept.outcome != KeptOutcome::passes) return KeptState::not_run;
   if (!kept.failing_file.empty()) return KeptState::changed;
   if (kept.was_mended) return KeptState::still_fixed;
-  // Nobody expects the fix of a known failure, so a short search does not announce one.
-  const bool is_doubtful = kept.is_known && (kept.is_cut_short || kept.is_rare);
+  const bool is_doubtful =
+      kept.is_cut_short && kept.earlier_runs + kept.fresh_runs < kEnoughSimilarRuns;
   return kept.missing_parts > 0 || is_doubtful ? KeptState::changed : KeptState::fixed;
 }
 
@@ -42,8 +44,7 @@ const endings::Signature* moved_signature(const KeptFailure& kept, const Failure
                                           const reports::SweepResult& result) {
   for (const KeptFailure& other : result.kept)
     if (other.story && reports_own_failure(other) && other.signature &&
-        files.contains(other.file) &&
-        reports::are_one_group(files.at(kept.file), files.at(other.file)))
+        files.contains(other.file) && are_one_group(files.at(kept.file), files.at(other.file)))
       return &*other.signature;
   if (!kept.signature) return nullptr;
   for (const reports::Failure* const failure : unsaved)
@@ -56,6 +57,7 @@ const endings::Signature* moved_signature(const KeptFailure& kept, const Failure
 }  // namespace
 
 void follow_moved_failures(const FailureFiles& files, reports::SweepResult& result) {
+  link_failures(result);
   std::vector<const reports::Failure*> unsaved;
   for (const reports::Failure& failure : result.failures)
     if (kept_of(failure, result) == nullptr && !is_tolerated(failure)) unsaved.push_back(&failure);
@@ -69,13 +71,13 @@ void follow_moved_failures(const FailureFiles& files, reports::SweepResult& resu
     kept.signature = *moved;
     kept.place = place_text(*moved);
     kept.role = moved->role;
-    kept.functions = moved->functions;
-    kept.former_place = kept.released_place = "";
-    kept.is_released = false;
   }
+  link_failures(result);
 }
 
 void decide_states(reports::SweepResult& result) {
+  link_failures(result);
+  note_resemblances(result);
   for (KeptFailure& kept : result.kept) {
     kept.failing_file = failing_file_beside(kept, result);
     kept.state = state_after(kept, result);

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "sim/harness/saved/saved_runs.h"
+#include "sim/harness/saved/kept_entries.h"
 
 namespace quorate::sim::saved_states_test {
 
@@ -48,11 +48,16 @@ struct Group {
   reports::SweepResult result;
 };
 
-TEST_CASE_FIXTURE(Group, "a short search shows a fix, unless the failure is known") {
+TEST_CASE_FIXTURE(Group, "a short search shows a fix once all sweeps together have enough runs") {
   first().is_cut_short = true;
-  CHECK(state() == KeptState::fixed);
-  first().is_known = true;
-  CHECK(state() == KeptState::changed);
+  for (const bool is_known : {false, true}) {
+    first().is_known = is_known;
+    first().fresh_runs = 1;
+    first().earlier_runs = kEnoughSimilarRuns - 2;
+    CHECK(state() == KeptState::changed);
+    first().fresh_runs = 2;
+    CHECK(state() == KeptState::fixed);
+  }
 }
 
 TEST_CASE_FIXTURE(Group, "a shard's part of a search does not show a fix") {

@@ -11,8 +11,8 @@
 #include "reports/model/drill.h"
 #include "sim/harness/run/prepared.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/saved/known_failures.h"
 #include "sim/harness/search/deadline.h"
-#include "sim/harness/search/known_failures.h"
 
 namespace quorate::sim {
 

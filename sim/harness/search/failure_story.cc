@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "sim/harness/explain/replay.h"
+#include "sim/harness/explain/repository_path.h"
 #include "sim/harness/run/runs.h"
-#include "sim/harness/search/repository_path.h"
 #include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim {

@@ -1,5 +1,5 @@
 // Runs with several failures, of which some are known: alone, in a sweep, and in shards.
-#include "sim/harness/search/known_failures.h"
+#include "sim/harness/saved/known_failures.h"
 
 #include <doctest/doctest.h>
 
@@ -8,7 +8,8 @@
 #include "reports/formats/json_report.h"
 #include "reports/text/text_report.h"
 #include "sim/harness/run/scripted_fixture.h"
-#include "sim/harness/search/failing_run_fixture.h"
+#include "sim/harness/saved/failing_run_fixture.h"
+#include "sim/harness/saved/links.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/result_file.h"
 
@@ -41,6 +42,7 @@ struct Sweeps {
                                          .progress = {},
                                          .known = KnownFailures(marked(known))});
     result.kept = marked(known);
+    link_failures(result);
     return result;
   }
 

@@ -6,6 +6,8 @@
 #include <tuple>
 
 #include "core/base/bad_input.h"
+#include "sim/harness/saved/kept_entries.h"
+#include "sim/harness/saved/links.h"
 #include "sim/harness/search/sums.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
@@ -106,7 +108,6 @@ std::string sweep_difference(const reports::SweepResult& one, const reports::Swe
   same("the commit", one.commit, other.commit);
   same("the mistake", one.mistake, other.mistake);
   same("the plan", one.plan, other.plan);
-  same("the strategy", one.strategy, other.strategy);
   same("the count of shards", std::to_string(one.shards.count), std::to_string(other.shards.count));
   same("the count of scenarios", std::to_string(one.scenarios.size()),
        std::to_string(other.scenarios.size()));
@@ -164,7 +165,7 @@ void add_part(reports::SweepResult& sum, const reports::SweepResult& part) {
 }
 
 reports::SweepResult merge(const std::vector<ShardResult>& parts) {
-  // What an older result does not state goes with any, so all are compared with the newest.
+  // What a result does not state goes with any, so all are compared with the most complete one.
   const ShardResult& model = *std::ranges::min_element(parts, {}, [](const ShardResult& part) {
     return std::tuple(!part.result.known_files, part.result.version.empty(),
                       part.result.system.fingerprint.empty());
@@ -177,6 +178,7 @@ reports::SweepResult merge(const std::vector<ShardResult>& parts) {
   sum.shards = shards_of(parts);
   sum.resume.reset();
   for (std::size_t i = 1; i < parts.size(); ++i) add_part(sum, parts[i].result);
+  link_failures(sum);
   return sum;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "sim/harness/saved/saved_states.h"
 #include "sim/harness/search/same_failure.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/schedule.h"
@@ -16,11 +17,6 @@ namespace {
 // The WorkBudget of a search: some ten seconds, but enough long runs to meet most failures again.
 // A unit of work takes programs several times as long as linked nodes.
 constexpr std::uint64_t kLinkedNearbyWork = 10'000'000, kCostlyNearbyWork = 1'500'000;
-constexpr std::uint64_t kLeastNearbyRuns = 32;
-
-// Searches have their own range of seeds, which people do not type.
-constexpr std::uint64_t kFirstNearbySeed = 7'100'000'000, kSeedsPerVariant = 10'000,
-                        kNearbyVariants = 49'999;
 
 struct Sort {
   Scenario scenario;
@@ -58,7 +54,7 @@ std::vector<Sort> sorts_near(const NodeKind& kind, const SoughtFailure& failure)
     sorts.push_back({*failure.unshrunk});
   } else if (const std::optional<Scenario>& original = failure.original) {
     sorts.push_back({pinned(kind, *original, original->seed)});
-    // An old file has only the seed, which may draw other faults by now.
+    // Without an unshrunk run there is only the seed, which may draw other faults by now.
     if (!failure.record.check.empty()) sorts.push_back({*original});
   }
   for (Sort& sort : sorts) drop_expectations(sort.scenario);
@@ -82,16 +78,15 @@ std::vector<Sort> unshrunk_runs(const NodeKind& kind, const SoughtFailure& failu
 // So such a run counts only if its first failure has the recorded message.
 bool has_recorded_words(const RecordedFailure& record, const Violated& violated,
                         const Scenario& scenario) {
-  if (!record.signature || record.match) return true;
-  const Likeness likeness = compare(*record.signature, record.name_for(violated, scenario));
+  if (record.match) return true;
+  const Likeness likeness = record.likeness_of(violated, scenario);
   return likeness <= Likeness::moved && likeness != Likeness::reworded;
 }
 
 bool is_hit(const NodeKind& kind, const SoughtFailure& failure, const Sort& sort,
             const Violated& violated) {
   if (failure.record.check.empty())
-    return !violated.is_passed_over &&
-           (!failure.check_mark || failure.check_mark == mark_of_check(violated.check));
+    return !violated.is_passed_over && failure.check_mark == mark_of_check(violated.check);
   if (violated.check != failure.record.check) return false;
   if (violated.is_at_extreme_speed)
     return has_recorded_words(failure.record, violated, sort.scenario) &&
@@ -105,14 +100,13 @@ bool is_hit(const NodeKind& kind, const SoughtFailure& failure, const Sort& sort
 
 }  // namespace
 
-bool SoughtFailure::is_as_shrunk(const NodeKind& kind, const Violated& violated) const {
-  return shrunk && !record.match && !record.signature &&
-         usual_likeness(kind, violated) == Likeness::related &&
-         record.released.is_as_shrunk(violated, *shrunk);
-}
-
-bool is_nearby_seed(std::uint64_t seed) {
-  return seed - kFirstNearbySeed < kNearbyVariants * kSeedsPerVariant;
+std::optional<std::string> SoughtFailure::skip_reason_in(const RunResult& run) const {
+  const std::vector<reports::RunTogether>& tests = run.coverage.tests;
+  if (run.coverage.skip_reason || test_from_end == 0 || test_from_end > tests.size())
+    return run.coverage.skip_reason;
+  const reports::RunTogether& test = tests[tests.size() - test_from_end];
+  if (test.state != reports::RunTogether::State::skipped) return {};
+  return test.skip_reason;
 }
 
 std::optional<Scenario> nearby_scenario(const NodeKind& kind, const SoughtFailure& failure,
@@ -130,8 +124,9 @@ NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, c
       options.is_only_of_shrunk ? std::vector<Sort>() : unshrunk_runs(kind, failure);
   std::vector<std::pair<const Sort*, std::uint64_t>> all;  // each with its seed
   for (const Sort& run : own) all.emplace_back(&run, run.scenario.seed);
-  const std::uint64_t first_seed =
-      kFirstNearbySeed + options.variant % kNearbyVariants * kSeedsPerVariant;
+  const std::uint64_t first_seed = kFirstNearbySeed +
+                                   options.variant % kNearbyVariants * kSeedsPerVariant +
+                                   std::min(options.earlier_runs, kEnoughSimilarRuns);
   for (std::uint64_t nth = 0; !sorts.empty() && nth + own.size() < kNearbyRuns / options.divisor;
        ++nth)
     if (const Sort& sort = sorts[(first_seed + nth) % sorts.size()];
@@ -149,11 +144,12 @@ NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, c
   };
   WorkBudget work(
       part_of((kind.shares_process() ? kLinkedNearbyWork : kCostlyNearbyWork) / options.divisor),
-      part_of(kLeastNearbyRuns / options.divisor));
+      part_of(kEnoughSimilarRuns / options.divisor));
   NearbySearch search{.found = {}, .is_cut_short = options.deadline.has_passed()};
   const std::uint64_t runs = part_of(search.is_cut_short ? own.size() : all.size());
+  std::uint64_t made = 0;
   run_all(kind, runs, order, jobs, [&](std::size_t nth, const RunResult& result) {
-    doing("searching near a failure whose run has changed: run " + std::to_string(++search.runs));
+    doing("searching near a failure whose run has changed: run " + std::to_string(++made));
     const auto [sort, seed] = all[index_of(nth)];
     if (result.violated() && is_hit(kind, failure, *sort, *result.violated())) {
       search.found = {with_seed(sort->scenario, seed), result, sort->is_shrunk};
@@ -161,11 +157,16 @@ NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, c
       return false;
     }
     work.add(result);
-    if (search.runs < part_of(own.size())) return true;
-    if (work.is_spent() || search.runs == runs) return false;
+    if (!failure.skip_reason_in(result)) {
+      ++search.runs;
+      search.fresh_runs += index_of(nth) >= own.size() ? 1 : 0;
+    }
+    if (made < part_of(own.size())) return true;
+    if (work.is_spent() || made == runs) return false;
     search.is_cut_short = options.deadline.has_passed();
     return !search.is_cut_short;
   });
+  search.is_cut_short = search.is_cut_short || (!search.found && search.runs < made);
   return search;
 }
 

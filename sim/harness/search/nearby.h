@@ -22,9 +22,10 @@
 #include <string>
 
 #include "sim/harness/run/runs.h"
+#include "sim/harness/saved/known_failures.h"
+#include "sim/harness/saved/nearby_seeds.h"
+#include "sim/harness/saved/recorded_failure.h"
 #include "sim/harness/search/deadline.h"
-#include "sim/harness/search/known_failures.h"
-#include "sim/harness/search/recorded_failure.h"
 #include "sim/harness/search/shard.h"
 
 namespace quorate::sim {
@@ -42,14 +43,15 @@ struct SoughtFailure {
   std::optional<Scenario> original;
   std::optional<Scenario> unshrunk = {};  // `original`, as pinned() gave it when it failed
   KnownFailures known = {};               // the failures that a search ignores
-  // Without a `record`, any violation counts whose check has this mark_of_check(), if that is set.
-  std::optional<std::uint8_t> check_mark = {};
+  // Without a `record`, any violation counts whose check has this mark_of_check().
+  std::uint8_t check_mark = 0;
   // The nodes are now tested without a part of the failing run, so a pass does not show a fix.
   bool lacks_fault = false;
+  // If its test has failed among others: that test's position in Coverage::tests, from the end.
+  std::size_t test_from_end = 0;
 
-  // Returns whether `violated` is the violation that the shrunk run had when its file was written.
-  // In a file without a signature, that violation may be in a different group than `record`.
-  bool is_as_shrunk(const NodeKind& kind, const Violated& violated) const;
+  // Returns why `run` has skipped the failure's test, or nothing if that has run.
+  std::optional<std::string> skip_reason_in(const RunResult& run) const;
 };
 
 struct FailingRun {
@@ -59,16 +61,18 @@ struct FailingRun {
 };
 
 struct NearbySearch {
-  std::uint64_t runs = 0;  // up to `found`, this includes those of the other shards
+  std::uint64_t runs = 0;        // up to `found`, this includes those of the other shards
+  std::uint64_t fresh_runs = 0;  // those with a seed of the search; skipped runs count in neither
   std::optional<FailingRun> found;
-  bool is_cut_short = false;  // the deadline has ended the search
+  bool is_cut_short = false;  // the deadline has ended the search, or runs were skipped
 };
 
 struct NearbyOptions {
   Deadline deadline = {};  // the unshrunk run is made however late it is
   Shard shard = {};
-  std::uint64_t variant = 0;  // each value gives other seeds
-  std::uint64_t divisor = 1;  // of the usual amount of work
+  std::uint64_t variant = 0;       // each value gives other seeds
+  std::uint64_t divisor = 1;       // of the usual amount of work
+  std::uint64_t earlier_runs = 0;  // that many of the variant's seeds are passed over
   bool is_only_of_shrunk = false;
 };
 
@@ -77,9 +81,8 @@ struct NearbyOptions {
 NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, const Jobs& jobs,
                            const Doing& doing, const NearbyOptions& options = {});
 
-// Returns whether a search may have chosen this seed.
-bool is_nearby_seed(std::uint64_t seed);
-// Returns the scenario that a search runs with such a seed, or nothing if the failure has no run.
+// Returns the scenario that a search runs with one of its own seeds, or nothing if the failure has
+// no run.
 std::optional<Scenario> nearby_scenario(const NodeKind& kind, const SoughtFailure& failure,
                                         std::uint64_t seed);
 

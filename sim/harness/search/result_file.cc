@@ -6,6 +6,7 @@
 #include "core/base/bad_input.h"
 #include "reports/formats/json_report.h"
 #include "sim/harness/explain/replay.h"
+#include "sim/harness/saved/links.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
 
@@ -59,6 +60,7 @@ reports::SweepResult parse_result(const NodeKind& kind, std::string_view text,
                "this is not the result of a shard; `sweep --results FOLDER` writes those");
   reports::SweepResult sweep = reports::read_sweep(json);
   add_clause_titles(kind, sweep);
+  link_failures(sweep);
   return sweep;
 }
 

@@ -1,6 +1,6 @@
 // Results of sweeps as files. Their format is that of `sweep --json`.
 //
-// A result of an older release may lack the counts of faults. Its report then has no line
+// A stored result may lack the counts of faults. Its report then has no line
 // `injected`.
 #pragma once
 

@@ -6,7 +6,7 @@
 
 #include "reports/model/sweep_result.h"
 #include "sim/harness/run/node_kind.h"
-#include "sim/harness/search/failure_signature.h"
+#include "sim/harness/saved/failure_signature.h"
 #include "sim/support/endings/groups.h"
 
 namespace quorate::sim {

@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <optional>
 
+#include "sim/harness/explain/repository_path.h"
+#include "sim/harness/saved/failure_file.h"
 #include "sim/harness/scenario/scenario_json.h"
-#include "sim/harness/search/failure_file.h"
-#include "sim/harness/search/repository_path.h"
 #include "sim/harness/search/shrink_steps.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/utf8.h"
@@ -24,11 +24,8 @@ bool is_name(const std::string& word) { return word.find_first_of("/.") == std::
 std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word) {
   std::error_code none;
   const bool is_file = fs::exists(word, none) && !fs::is_directory(word, none);
-  const auto is_meant = [&word](const std::string& name) {
-    return name == word || (name == "each_restart" && word == "tour");  // its former name
-  };
   for (NamedScenario& scenario : kind.scenarios())
-    if (is_meant(scenario.name) && (scenario.file.empty() || !is_file)) return std::move(scenario);
+    if (scenario.name == word && (scenario.file.empty() || !is_file)) return std::move(scenario);
   return {};
 }
 
@@ -69,14 +66,13 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
   }
   const std::optional<FailureFile> kept = read_if_failure_file(word);
   if (!kept) return read_users_scenario(kind.format(), reading::bytes_of_json_file(word), word);
-  if (!kept->shrunk.empty())
-    return with_hardware_of(*kept, read_scenario(kind.format(), kept->shrunk, word));
+  if (!kept->shrunk.empty()) return read_scenario(kind.format(), kept->shrunk, word);
   if (depth == kDeepest) throw ScenarioError(word + ": saved failures name each other in a circle");
   try {
     Scenario original = with_seed(scenario_called(kind, kept->scenario, depth + 1), kept->seed);
     kind.fit(original);  // while it has its own name, which may be that of a test
     original.file = word;
-    return with_hardware_of(*kept, original);
+    return original;
   } catch (const ScenarioError& error) {
     if (depth > 0) throw;
     throw ScenarioError(word + ": this failure is not shrunk, so it needs its scenario: " +
@@ -102,17 +98,6 @@ std::vector<std::string> scenario_files_in(const NodeKind& kind, const std::stri
 }
 
 }  // namespace
-
-Scenario with_hardware_of(const FailureFile& kept, Scenario scenario) {
-  if (kept.had_strict_disk()) scenario.disk.is_strict = true;
-  if (kept.had_no_segments()) scenario.network.segment_bytes = 0;
-  if (kept.had_uniform_machines()) {
-    scenario.cluster.warm_up = 0;
-    scenario.cluster.has_distinct_pids = false;
-    scenario.network.unreachable_percent = 0;
-  }
-  return scenario;
-}
 
 std::vector<std::string> with_folders_expanded(const NodeKind& kind,
                                                const std::vector<std::string>& words) {

@@ -31,9 +31,4 @@ Scenario with_seed(Scenario scenario, std::uint64_t seed);
 // Returns the file to which reports link for the scenario `word`, or "" if there is none.
 std::string scenario_path(const NodeKind& kind, const std::string& word);
 
-struct FailureFile;
-
-// Returns the scenario with the disk and the network that were the default when `kept` was written.
-Scenario with_hardware_of(const FailureFile& kept, Scenario scenario);
-
 }  // namespace quorate::sim

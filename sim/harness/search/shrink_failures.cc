@@ -174,7 +174,7 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
       if (has_story) name_unshrunk_run(kind, whole, failure);
       continue;
     }
-    const RecordedFailure record{failure.check, failure.signature, {failure.check, failure.place}};
+    const RecordedFailure record{failure.check, failure.signature};
     const Violated own =
         record.find_in(shrunk->violated, shrunk->scenario).value_or(shrunk->violated);
     if (has_story && !tell_shrunk_run(kind, whole, *shrunk, own, *failure.first)) {

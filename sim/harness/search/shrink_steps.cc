@@ -75,7 +75,7 @@ std::string ShrunkName::text() const {
     name += static_cast<char>('a' + (std::ranges::find(all, step.simplification) - all.begin()));
     if (step.copy > 0) name += std::to_string(step.copy);
   }
-  return name + '-' + hex(checksum) + (check_mark ? hex(*check_mark) : "");
+  return name + '-' + hex(checksum) + hex(check_mark);
 }
 
 std::optional<ShrunkName> ShrunkName::parse(std::string_view text) {
@@ -99,7 +99,7 @@ std::optional<ShrunkName> ShrunkName::parse(std::string_view text) {
     return static_cast<std::uint8_t>(consume_number(digits, 16).value_or(0));
   };
   name.checksum = byte_in(rest.substr(0, 2));
-  if (rest.size() > 2) name.check_mark = byte_in(rest.substr(2));
+  name.check_mark = byte_in(rest.substr(std::min<std::size_t>(rest.size(), 2)));
   return name.text() == text ? std::optional(name) : std::nullopt;
 }
 

@@ -30,9 +30,9 @@ struct ShrunkName {
   std::string original;
   std::uint64_t seed = 0;
   std::vector<ShrinkStep> steps = {};
-  std::uint8_t checksum = 0;                    // the low byte of hash_without_seed()
-  std::vector<std::size_t> faults = {};         // ascending indexes; empty: all
-  std::optional<std::uint8_t> check_mark = {};  // see mark_of_check(); missing up to 0.7.0
+  std::uint8_t checksum = 0;             // the low byte of hash_without_seed()
+  std::vector<std::size_t> faults = {};  // ascending indexes; empty: all
+  std::uint8_t check_mark = 0;           // see mark_of_check()
 };
 
 // Returns a checksum of the check's name.

@@ -48,12 +48,6 @@ auto rank_of_story(const reports::Failure& failure) {
   return std::tuple(first.scenario, !first.usual_seed, first.told_seed());
 }
 
-// Of the shards that have found a kept failure, the one with the earliest similar run counts.
-auto rank_of_kept(const reports::KeptFailure& kept) {
-  return std::tuple(!kept.story, !kept.has_run(), kept.outcome == reports::KeptOutcome::not_run,
-                    kept.shrunk.empty(), kept.is_cut_short, kept.nearby_runs);
-}
-
 void add_broken_runs(reports::Failure& sum, const reports::Failure& part) {
   sum.extreme_runs += part.extreme_runs;
   add_messages(sum.messages, part.messages);
@@ -165,21 +159,6 @@ void add_joint_failures(reports::SweepResult& sum, const reports::JointFailures&
 const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Failure& part) {
   const auto key = [](const auto& one) { return std::tie(one.check, one.place); };
   return insert_or_add(sum.failures, part, key, add_broken_runs);
-}
-
-void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part) {
-  const auto key = [](const auto& one) { return std::tie(one.file); };
-  insert_or_add(sum.kept, part, key, [&sum](auto& to, const auto& from) {
-    if (to.missing_parts > 0 && from.missing_parts > 0) {
-      to.missing_parts -= std::min(to.missing_parts, sum.shards.count - from.missing_parts);
-      to.nearby_runs += from.nearby_runs;
-      to.is_cut_short = to.is_cut_short || from.is_cut_short;
-    } else if (rank_of_kept(from) < rank_of_kept(to)) {
-      to = from;
-    }
-    if (to.outcome == reports::KeptOutcome::no_verdict && to.reason.empty())
-      to.reason = from.reason;
-  });
 }
 
 bool gets_story(const std::vector<reports::Failure>& failures, std::size_t index) {

@@ -26,9 +26,6 @@ void add_joint_failures(reports::SweepResult& sum, const reports::JointFailures&
 // Adds `part`, and returns the entry of `sum` that now includes it.
 const reports::Failure& add_failure(reports::SweepResult& sum, const reports::Failure& part);
 
-// Every shard reruns all kept failures. A kept failure counts as failing if it fails in any shard.
-void add_kept(reports::SweepResult& sum, const reports::KeptFailure& part);
-
 // Keeps only the items of `sum` that `part` has too. Used for lists of what never happened.
 template <class Item>
 void keep_common(std::vector<Item>& sum, const std::vector<Item>& part) {

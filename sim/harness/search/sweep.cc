@@ -6,7 +6,8 @@
 #include "reports/model/test_outcome.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/run/warm_workers.h"
-#include "sim/harness/search/failure_signature.h"
+#include "sim/harness/saved/failure_signature.h"
+#include "sim/harness/saved/links.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/pace.h"
 #include "sim/harness/world/cannot_run.h"
@@ -60,8 +61,7 @@ void Sweeper::take_first_runs() {
     if (earlier_ && ++seen[planned.scenario] <= earlier_->scenarios[planned.scenario].runs)
       continue;
     has_news = tally_.add(planned, run) || has_news;
-    if (planned.scenario != start_->tour)
-      schedule_.played(planned, run.took_us, run.cost());
+    if (planned.scenario != start_->tour) schedule_.played(planned, run.took_us, run.cost());
   }
   is_spoiled_ = !start_->why_spoiled.empty();
   if (is_spoiled_) tally_.add(start_->runs.back().planned, without_verdict(start_->why_spoiled));
@@ -266,6 +266,7 @@ reports::SweepResult Sweeper::result(bool is_interrupted) {
   sum.shards = {.count = plan.shard.count, .included = {plan.shard.number}};
   sum.seconds = static_cast<double>(options_.deadline.elapsed_us()) / 1e6;
   if (earlier_) add_part(sum, *earlier_);
+  link_failures(sum);
   sum.limit_seconds = static_cast<double>(plan.lasts_us.value_or(0)) / 1e6;
   if (!is_interrupted) return sum;
   sum.resume = earlier_ ? earlier_->resume : reports::Resume{options_.build};

@@ -12,7 +12,7 @@
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/run_result.h"
-#include "sim/harness/search/known_failures.h"
+#include "sim/harness/saved/known_failures.h"
 #include "sim/harness/search/schedule.h"
 
 namespace quorate::sim {

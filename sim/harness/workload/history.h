@@ -51,7 +51,6 @@ struct Finding {
   std::string missed_value = {};  // the written value that a read should have found
   bool is_undecided = false;      // nothing was found, but a search was given up
   bool is_loss = false;           // `missed_value` is or may be gone, so its fate is worth tracing
-  std::string former_name = {};   // for a possible loss: its `name` in files of release 0.6.0
 
   bool is_violation() const { return !check.empty(); }
 };

@@ -37,7 +37,6 @@ void name_miss(const linear::History& history, std::span<const OperationSpan> sp
   } else if (is_forgotten || has_gone_back || is_gone || was_under_way) {
     if (is_gone) anomaly.kind = AnomalyKind::lost_write;
     anomaly.may_be_lost = true;
-    anomaly.was_stale_read = !is_forgotten && !has_gone_back;
   }
 }
 

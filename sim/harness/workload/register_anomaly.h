@@ -41,7 +41,6 @@ struct RegisterAnomaly {
   linear::OpId newer = linear::kNone;
   // The write is lost; or no later read finds it, and the node that misses it once had it.
   bool may_be_lost = false;
-  bool was_stale_read = false;  // with `may_be_lost`: files of release 0.6.0 call it a stale read
 };
 
 // Classifies a `contradiction` that linear::Judge has found. Returns nothing if no kind fits, the

@@ -138,7 +138,6 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
   const linear::Operation& read = history_.operations[anomaly.read];
   const OperationSpan& span = spans_[anomaly.read];
   finding.name = kNames[static_cast<std::size_t>(anomaly.kind)];
-  if (anomaly.may_be_lost) finding.former_name = kNames[anomaly.was_stale_read ? 0 : 1];
   std::string& text = finding.sentence = finding.name + ": at " + when(span.ended_at) + ' ' +
                                          client(anomaly.read) + " found " + shown(*read.seen()) +
                                          " in " + excerpt(keys_.text(read.key));

@@ -181,14 +181,12 @@ ObservedOutput::Failure Agreement::disagreements() const {
               .finding = {.signature = {.kind = has_outputs ? kDisagreement : ""}},
               .nodes = nodes,
               .detail = output_of_failed(role)};
-    const auto signature_of = [&](const std::string& text) {
-      return has_outputs
-                 ? endings::Signature{.role = role.name, .kind = kDisagreement}
-                 : endings::Signature{.role = role.name, .message = endings::without_numbers(text)};
-    };
-    const endings::Finding finding{
-        .signature = signature_of(run_.system.all_secrets.values.hidden_in(sentence)),
-        .former_signature = signature_of(sentence)};
+    endings::Finding finding{.signature = {.role = role.name}};
+    if (has_outputs)
+      finding.signature.kind = kDisagreement;
+    else
+      finding.signature.message =
+          endings::without_numbers(run_.system.all_secrets.values.hidden_in(sentence));
     if (all.sentence.empty())
       all = {sentence, finding, {}, nodes, output_of_failed(role)};
     else

@@ -53,7 +53,6 @@ ObservedOutput::Failure failure_of_check(const endings::Cause& check, const std:
                                          const Secrets& secrets) {
   endings::Finding finding = finding_of(check);
   finding.signature = signature_of_check(without_secrets(check, secrets));
-  if (!secrets.empty()) finding.former_signature = signature_of_check(check);
   const std::string test = check.test.empty() ? "" : check.test + ": ";
   return {reading::shown(test + finding.message, kLongestCause) + " (" + end + ')', finding};
 }
@@ -63,7 +62,6 @@ ObservedOutput::Failure failure_of_end(endings::LastWords said, const Exit& exit
   const int signal = exit.crash.signal;
   const endings::Termination how = termination_of(exit);
   endings::Finding finding = finding_of_end(said, how, exit.crash.frames, exit.crash.memo);
-  if (!secrets.empty()) finding.former_signature = signature_of_end(said, how, finding);
   said.message = secrets.hidden_in(said.message);
   if (said.cause) said.cause = without_secrets(*said.cause, secrets);
   finding.signature = signature_of_end(said, how, finding);

@@ -4,7 +4,7 @@
 #include "sim/harness/check/overtime.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/run/trace.h"
-#include "sim/harness/search/failure_signature.h"
+#include "sim/harness/saved/failure_signature.h"
 #include "sim/harness/search/same_failure.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/reproduce/real_means.h"

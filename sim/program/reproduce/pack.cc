@@ -1,7 +1,7 @@
 #include "sim/program/reproduce/pack.h"
 
 #include "core/base/bad_input.h"
-#include "sim/harness/search/failure_file.h"
+#include "sim/harness/saved/failure_file.h"
 #include "sim/linux/image/archive_writer.h"
 #include "sim/linux/image/open_image.h"
 #include "sim/linux/image/unpack.h"

@@ -25,7 +25,7 @@ std::string_view placeholder_like(std::string_view name) {
   return name.size() + 1 >= near.size() && name.size() > 1 && name[0] != '"' ? near : "";
 }
 
-// Whether a backslash before that name is dropped. Scripts of earlier releases may have variables
+// Whether a backslash before that name is dropped. Users' scripts may have variables
 // that resemble the later placeholders, so these must be spelled exactly.
 bool can_be_escaped(std::string_view name) {
   return !placeholder_like(name).empty() || name == "shared" ||

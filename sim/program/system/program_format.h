@@ -1,6 +1,6 @@
 // The scenario format for programs. It accepts the keys that have an effect on programs.
 //
-// Any other key is refused. Those that an earlier release accepted get a warning instead.
+// Any other key is refused. A few that stored scenarios have get a warning instead.
 #pragma once
 
 #include <functional>

@@ -186,7 +186,7 @@ TEST_CASE_FIXTURE(Application, "applications: the shipped PostgreSQL keeps what 
       "test":
         "sh -c '$PSQL -c \"INSERT INTO t VALUES ({id})\" && echo {id} >>{shared}/ids; sleep .5'",
       "finally": "sh -c '$PSQL -c \"TABLE t\" >rows && ! grep -vxFf rows {shared}/ids'"})json");
-  CHECK(run("$Q sweep quick_restarts system.json --seeds 3 --need-drills") == 0);
+  CHECK(run("$Q sweep crashes system.json --seeds 3 --need-drills") == 0);
   CHECK(says("the system loses its data: noticed by `finally`"));
 }
 

@@ -77,27 +77,6 @@ TEST_CASE("disks: the default is ext4, and a violation on the strict disk says i
   }
 }
 
-TEST_CASE("disks: a failure that release 0.2.0 kept is replayed on the disk that it had") {
-  Programs programs;
-  make_file_server(programs, "1", "");
-  programs.write_scenario("");
-  REQUIRE(programs.run("mkdir kept && cp '" QUORATE_SOURCE_ROOT
-                       "/sim/cli/released/program_failure.json' kept/old.json && "
-                       "sed 's/\"nodes\": 1/\"nodes\": 2/' system.json >two.json && "
-                       "sed 's/\"run\"/\"fsync_keeps_name\": true, &/' two.json >ext4.json") == 0);
-  CHECK(programs.run("$Q replay kept/old.json --system two.json") == 1);
-  CHECK(programs.run("$Q sweep s.json --system two.json --seeds 1 --failures kept") == 1);
-  CHECK(programs.run("$Q shrink kept/old.json --system two.json >smaller.json; "
-                     "$Q replay smaller.json --system two.json") == 1);
-  CHECK(programs.run("$Q replay kept/old.json --system ext4.json") == 0);
-  // One that is kept today has had ext4.
-  make_file_server(programs, "0", "");
-  CHECK(programs.run("$Q sweep crashes --system system.json --seeds 9 --failures new") == 1);
-  make_file_server(programs, "1", "");
-  // The server has a second bug: it confirms a request that has arrived only in part.
-  CHECK(programs.run("$Q replay $(grep -l '(not synced)' new/*) --system system.json") == 0);
-}
-
 TEST_CASE("disks: each file that is open hears of a failed sync once") {
   CHECK(printed_under(fault_at(500, "fail_sync"), R"(
     const int writer = make("f", 0), copy = dup(writer), other = open("f", O_RDONLY);

@@ -144,10 +144,10 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: a failure that was saved with a secret s
 TEST_CASE_FIXTURE(EnvFiles, "env files: a failure stays known without .env, as in CI") {
   REQUIRE(run("rm .env") == 0);
   const std::string hidden = "cannot lock {secret:PHRASE}";
-  make_node("", "cannot lock Acme Orders");
+  make_node("", "cannot lock Acme");
   save_as_known(hidden, hidden);
   CHECK(is_known());
-  make_node("", "cannot lock a log whose sum is wrong");
+  make_node("", "cannot lock a log");
   save_as_known(hidden, hidden);
   CHECK_FALSE(is_known());
 }

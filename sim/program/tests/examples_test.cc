@@ -66,7 +66,7 @@ void check_example(const Example& example) {
     return nlohmann::json::parse(programs.out).at("digest").get<std::string>();
   };
   if (is_thorough()) {
-    const std::string swarms = " crashes partitions mixed --jobs ";
+    const std::string swarms = " crashes partitions union_swarm --jobs ";
     CHECK(digest(swarms + '1') == digest(swarms + '2'));
   } else {
     REQUIRE(programs.run(R"(sed -i 's/"run"/"max_value_bytes": 16, "max_writes": 40, &/' )" +

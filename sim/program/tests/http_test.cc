@@ -264,7 +264,7 @@ http.server.HTTPServer(("", 8080), Handler).serve_forever())");
     programs.write("system.json",
                    R"({"nodes": 1, "warm_up_ms": 1000, "without": "crash", "run": ")" + command +
                        "\", " + kClient + '}');
-    CHECK_MESSAGE(programs.run(path + "$Q sweep mixed system.json --seeds 3 --jobs 1") == 0,
+    CHECK_MESSAGE(programs.run(path + "$Q sweep union_swarm system.json --seeds 3 --jobs 1") == 0,
                   command, programs.out, programs.err);
   }
 }
@@ -284,7 +284,7 @@ TEST_CASE("http: a path finds the value in JSON") {
   CHECK(programs.says("even without faults it reads \"[1, "));
   CHECK(sweep_with("/{key}/2") == 2);
   CHECK(programs.says("the path `value` finds nothing"));
-  CHECK(programs.run("$Q replay stale_reads s.json --without crash") == 2);
+  CHECK(programs.run("$Q replay deposed_leaders s.json --without crash") == 2);
   CHECK(programs.says("which has the value"));
   make_nodes(programs, R"(if (!is_put) { reply("200 OK");
       dprintf(client, *value ? "{\"base64\": \"YzE=\"}" : "{}"); continue; })",

@@ -4,8 +4,8 @@ end_to_end_tests += {'sim/program/tests': [
   'choices', 'clients', 'compose', 'containers', 'crashes', 'disks', 'drills', 'elsewhere',
   'env_files', 'examples', 'fault_effects', 'first_runs', 'first_starts', 'generated_systems',
   'hangs', 'holds', 'http', 'image_archives', 'init', 'inside', 'job_queues', 'kept_snapshot',
-  'known', 'limits', 'lives', 'log_lines', 'lost_processes', 'onboarding', 'own_checks',
-  'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs',
+  'known', 'limits', 'lives', 'log_lines', 'lost_processes', 'migration', 'onboarding',
+  'own_checks', 'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs',
   'projects', 'read_backs', 'real', 'recovery', 'replicas', 'request_kinds', 'results', 'roles',
   'runtimes', 'sabotage', 'screens', 'searches', 'shrinks', 'sites', 'starts', 'streams',
   'stuck_nodes', 'swarms', 'system_file', 'tours', 'varied_machines', 'verdicts', 'warm_up',
@@ -17,6 +17,6 @@ linux_tests = {'sim/program/tests': [
 slow_tests += {'sim/program/tests': [
   'applications', 'bench', 'bug_reports', 'catch_ups', 'clients', 'conformance', 'crashes', 'disks',
   'drills', 'elsewhere', 'examples', 'generated_systems', 'hangs', 'holds', 'image_archives',
-  'job_queues', 'known', 'limits', 'lives', 'lost_processes', 'machines', 'own_checks', 'own_store',
-  'packs', 'programs', 'real', 'recovery', 'results', 'runtimes', 'sabotage', 'searches', 'sites',
-  'swarms', 'verdicts']}
+  'job_queues', 'known', 'limits', 'lives', 'lost_processes', 'machines', 'migration',
+  'own_checks', 'own_store', 'packs', 'programs', 'real', 'recovery', 'results', 'runtimes',
+  'sabotage', 'searches', 'sites', 'swarms', 'verdicts']}

@@ -8,7 +8,7 @@ TEST_CASE("programs: a seed is the same run with any jobs, patches and processes
   REQUIRE(programs.run("sed 's/\"corrupts\"/\"warm_up_ms\": 50, &/' lesson.json >warm.json") == 0);
   for (const std::string system : {"lesson.json", "warm.json"}) {
     const auto digest = [&](const char* how) {
-      programs.run("$Q sweep mixed --seeds 6 --without preemption --system " + system + how +
+      programs.run("$Q sweep union_swarm --seeds 6 --without preemption --system " + system + how +
                    " | grep '^digest'");
       return programs.out;
     };

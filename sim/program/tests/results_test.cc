@@ -112,14 +112,17 @@ TEST_CASE_FIXTURE(Slots, "results: the files of commit 0f543a6 keep their verdic
   CHECK((run("$Q merge results/*") == 1 && says("14 of 20 runs")));
   build();
   const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";
-  for (int sweeps = 0; sweeps < 2; ++sweeps) CHECK(run(sweep + " --failures known") == 0);
-  CHECK(out.find("such runs fail") == out.npos);
+  CHECK(run(sweep + " --failures known") == 0);
+  CHECK(says("accepting every wrong answer like"));
+  CHECK(run(sweep + " --failures known --details") == 0);
+  CHECK_FALSE(says("such runs fail"));  // known failures leave no bound on the rate
   // That release called the lost write of one seed a stale read.
   CHECK(run("rm known/* && cp '" QUORATE_SOURCE_ROOT
             "/sim/cli/released/0.6.0/known/stale_read.json' "
             "known && $Q sweep crashes --system system.json --seeds 4..4 --failures known") == 4);
   CHECK(says("known failures have ended all runs"));
   build("-DSYNCS");
+  CHECK((run(sweep + " --details") == 0 && says("such runs fail")));
   CHECK(run("$Q sweep crashes partitions --system crashes.json --seeds 10 "
             "--failures known_match") == 0);
 }
@@ -134,9 +137,6 @@ TEST_CASE_FIXTURE(Slots, "results: the files of commit bb5bc47 keep their verdic
       "$Q sweep crashes power_cuts --system system.json --seeds 10 --failures known "
       "--deny known_covers_more";
   for (int sweeps = 0; sweeps < 2; ++sweeps) CHECK(run(sweep) == 0);
-  CHECK(text_of("known/lost_write.json").find(R"("grouping": 5)") != std::string::npos);
-  // By the present rules, too, a lost write and a stale read with one cause are one group.
-  CHECK(run(R"(sed -i 's/"grouping": 5/"grouping": 6/' known/* && )" + sweep) == 0);
   build("-DSYNCS");
   CHECK(run("$Q sweep crashes partitions --system crashes.json --seeds 10 "
             "--failures known_match") == 0);
@@ -156,9 +156,12 @@ TEST_CASE_FIXTURE(Slots, "results: the files of commit 7e7124b keep their verdic
             "--failures known_match") == 0);
 }
 
-TEST_CASE_FIXTURE(Slots, "results: the files of commit 0acfa81 keep their verdicts") {
-  REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT
-              "/sim/cli/released/0.9.0/.' .") == 0);
+TEST_CASE_FIXTURE(Slots, "results: the files of commits 0acfa81 and 6817531 keep their verdicts") {
+  std::string release;
+  SUBCASE("0acfa81") { release = "0.9.0"; }
+  SUBCASE("6817531") { release = "1.0.0"; }
+  REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT "/sim/cli/released/" + release +
+              "/.' .") == 0);
   CHECK((run("$Q merge results/*") == 1 && says("14 of 20 runs")));
   build();
   const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";

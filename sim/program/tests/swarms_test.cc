@@ -226,7 +226,7 @@ TEST_CASE("swarms: a quorum of two is wrong with five nodes, and never with thre
                                    "]}");
   const std::string sweep = "PATH=/usr/bin $Q sweep --jobs 1 ";
   CHECK(programs.run(sweep + "majority.json partitions " +
-                     (is_thorough() ? "stale_reads --seeds 3" : "--seeds 1")) == 0);
+                     (is_thorough() ? "deposed_leaders --seeds 3" : "--seeds 1")) == 0);
   CHECK(programs.run(sweep + "five.json --seeds 35" + (is_thorough() ? "" : " split.json")) == 1);
   CHECK(programs.says("always_linearizable"));
 }

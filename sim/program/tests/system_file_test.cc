@@ -162,7 +162,7 @@ TEST_CASE("system file: without crashes no swarm starts a node twice, and the sw
   CHECK(programs.run("$Q scenarios partitions all.json | "
                      R"(sed -E 's/(final_restart_percent": )[0-9]+/\10/' >partitions.json && )"
                      "$Q sweep partitions.json all.json --seeds 40") == 0);
-  CHECK(programs.run("$Q sweep mixed all.json --seeds 12 --without pause") == 1);
+  CHECK(programs.run("$Q sweep union_swarm all.json --seeds 12 --without pause") == 1);
   CHECK(programs.says("--without pause"));
 
   programs.write_scenario(R"({"at_ms": 5, "fault": "crash", "node": "node-1"})");

@@ -50,9 +50,8 @@ TEST_CASE_FIXTURE(Toured, "tours: one that fails ends the sweep, and its seed re
   const Json result = result_of("sweep --seeds 9 --jobs 2");
   CHECK(result.at("runs") <= 5);
   const Json& failed = result.at("scenarios").back().at("first");
-  for (const std::string name : {"each_restart", "tour"})
-    CHECK(result_of("replay " + name + " --seed " + failed.at("seed").dump()).at("digest") ==
-          failed.at("digest"));
+  CHECK(result_of("replay each_restart --seed " + failed.at("seed").dump()).at("digest") ==
+        failed.at("digest"));
   CHECK(result_of("sweep --seeds 9 --jobs 1").at("runs") == result.at("runs"));
 }
 

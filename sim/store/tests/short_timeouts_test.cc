@@ -1,7 +1,7 @@
 // Scenarios whose delays exceed the store's timeouts.
 #include <doctest/doctest.h>
 
-#include "sim/harness/search/failure_signature.h"
+#include "sim/harness/saved/failure_signature.h"
 #include "sim/store/tests/store_fixture.h"
 #include "sim/support/text/strings.h"
 

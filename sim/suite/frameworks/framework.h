@@ -76,8 +76,7 @@ struct TestResults {
 };
 
 struct FrameworkTraits {
-  // A kept failure may refer to the whole command as one test, named after its program, as releases
-  // up to 0.4.0 did.
+  // A kept failure may refer to the whole command as one test, named after its program.
   bool was_one_test = false;
   bool may_be_empty = false;  // its build tool also starts programs that have no tests
   int failure_exit_code = 1;  // the exit code if only checks have failed; 0: it may be any

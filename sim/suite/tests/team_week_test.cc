@@ -212,9 +212,8 @@ TEST_CASE_FIXTURE(Team, "team: another assert() on the line of a known one is ne
   compile("a", "a.c");
   CHECK(sweep_day() == "a: a.c:3: Assertion `time(0) % 2' failed.\n");
   mark_known();
-  // Up to grouping 3 the place had only the line, and the message began with it.
-  must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 6/"grouping": 3/' kept/*)");
-  must(R"(sed -i 's/"message": ".*Assertion/"message": "a.c:3: Assertion/' kept/*)");
+  // Up to grouping 3 the place had only the line.
+  must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 7/"grouping": 3/' kept/*)");
   must("sed -i '1s/^/\\n/' a.c");
   compile("a", "a.c");
   CHECK(sweep_day() == "");

@@ -26,8 +26,7 @@ struct Frame {
   std::optional<reports::SourceLine> source = {};
   Origin origin = Origin::user;
   bool is_inlined = false;
-  std::string label = {};     // its line in a printed stack: "Log::at(unsigned long) at log.cc:12"
-  std::string unscoped = {};  // addr2line's unqualified name, if we have qualified `function`
+  std::string label = {};  // its line in a printed stack: "Log::at(unsigned long) at log.cc:12"
 };
 
 using Frames = std::vector<Frame>;  // the innermost first
@@ -43,18 +42,9 @@ struct Finding {
   std::string termination = {};              // "Aborted" or "exit code 3", if a process has ended
   bool is_native_crash = false;              // `frames` were unwound at a signal, not parsed
 
-  // No report may show these three, since they may contain secrets. They serve only to match
-  // failures against saved files. Each may be empty if it equals what reports show.
-  std::string secret_message = {};  // the message before secrets were masked
-  // The signature (without program and role) and the failure's sentence in the form that release
-  // 0.6.0 saved.
-  std::optional<Signature> former_signature = {};
-  std::string former_sentence = {};
-  // For a panic of Go whose `frames` omit its handlers: the whole stack, by which saved files of
-  // release 0.9.0 and earlier name it.
-  Frames frames_with_handlers = {};
-  // Those of Secrets::placeholders_of_phrases() in this run, such as "{secret:DATABASE_URL}".
-  std::set<std::string> placeholders = {};
+  // The message before its secrets were hidden, or "" if it had none. No report may show it. It
+  // serves only the `match` of a known failure.
+  std::string secret_message = {};
 };
 
 }  // namespace quorate::sim::endings

@@ -10,9 +10,7 @@
 // the same, that is `possible`. Which frames are the user's is decided only in
 // sim/support/endings/origins.cc. A cause's fields become a Signature
 // (sim/support/endings/signature.h), and only compare() decides whether two are one failure. A
-// change of those fields needs a new `grouping` number, unless a saved signature itself shows its
-// rules. The known failures of all releases must stay known. Files without a signature are matched
-// by frozen code (sim/harness/search/released_failure.h).
+// change of those fields needs a migration (sim/harness/saved/migration.h).
 #pragma once
 
 #include <span>

@@ -83,8 +83,7 @@ void set_printed_frames(const Cause& cause, Finding& finding) {
   Frames first =
       symbolize({cause.frames.begin() + static_cast<std::ptrdiff_t>(cause.handler_frames),
                  cause.frames.end()});
-  if (!own_frames(first).empty())
-    finding.frames_with_handlers = std::exchange(finding.frames, std::move(first));
+  if (!own_frames(first).empty()) finding.frames = std::move(first);
 }
 
 std::string way_of(Termination end) {

@@ -24,25 +24,46 @@ Names words_of_pattern(const std::string& pattern) {
   return words;
 }
 
-// Returns the word with a bare $ for each $NAME and {secret:NAME}.
-std::string with_bare_placeholders(std::string word) {
-  const auto is_in_name = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
-  };
-  for (std::size_t at = 0; (at = word.find('$', at)) != word.npos;)
-    for (++at; at < word.size() && is_in_name(word[at]);) word.erase(at, 1);
-  for (std::size_t at = 0; (at = word.find("{secret:")) != word.npos;)
-    word.replace(at, std::min(word.find('}', at), word.size()) + 1 - at, 1, '$');
-  return word;
+// Stands for a placeholder without a value. No signature has a control character.
+constexpr char kAnyValue = '\1';
+
+// Returns the length of the $NAME or {secret:NAME} with which `text` begins, or 0.
+std::size_t length_of_placeholder(std::string_view text) {
+  const auto is_in_name = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+  if (text.starts_with("{secret:")) return text.find('}') + 1;
+  if (!text.starts_with('$')) return 0;
+  const std::size_t length = std::ranges::find_if_not(text.substr(1), is_in_name) - text.begin();
+  return length > 1 ? length : 0;
 }
 
-// Returns whether `word` may be `pattern` with a value in place of some of its placeholders.
-bool may_reveal(const std::string& pattern, const std::string& word) {
-  const std::string hidden = with_bare_placeholders(pattern);
-  if (std::ranges::count(hidden, '$') <= std::ranges::count(with_bare_placeholders(word), '$'))
-    return false;
-  const std::string before = hidden.substr(0, hidden.find('$')),
-                    after = hidden.substr(hidden.rfind('$') + 1);
+// Returns the words of `pattern`, with value_of(placeholder) for each one that `other` lacks. With
+// `has_stars`, those values get a * for each word that varies, like the rest of a pattern.
+Names words_with_values(const std::string& pattern, const std::string& other, bool has_stars,
+                        const auto& value_of) {
+  std::string text;
+  for (const std::string& word : words_of_pattern(pattern)) {
+    std::string filled;
+    for (std::size_t at = 0; at < word.size();) {
+      const std::size_t length = length_of_placeholder(std::string_view(word).substr(at));
+      const std::string part = word.substr(at, std::max<std::size_t>(length, 1));
+      filled += length == 0 || contains_any(other, {part}) ? part : value_of(part);
+      at += part.size();
+    }
+    text += ' ' + (has_stars && filled != word ? without_numbers(filled) : filled);
+  }
+  Names words = words_of_pattern(text);
+  const auto are_stars = [](const auto& one, const auto& next) {
+    return one == "*" && next == "*";
+  };
+  words.erase(std::unique(words.begin(), words.end(), are_stars), words.end());
+  return words;
+}
+
+// Returns whether `word` is `saved`, with some text for each kAnyValue.
+bool may_be_word(const std::string& saved, const std::string& word) {
+  if (saved.find(kAnyValue) == saved.npos) return saved == word;
+  const std::string before = saved.substr(0, saved.find(kAnyValue)),
+                    after = saved.substr(saved.rfind(kAnyValue) + 1);
   // If the value is an absolute folder, without_numbers() leaves only the file's name.
   return word == "*" || (after.starts_with('/') && word == before + without_folder(after)) ||
          (word.starts_with(before) && word.ends_with(after) &&
@@ -50,26 +71,39 @@ bool may_reveal(const std::string& pattern, const std::string& word) {
 }
 
 // A * replaces all words with digits in a row, and so matches several placeholders.
-bool may_be_equal(std::span<const std::string> one, std::span<const std::string> other) {
-  if (one.empty() || other.empty()) return one.empty() && other.empty();
-  if (one[0] != other[0] && !may_reveal(one[0], other[0]) && !may_reveal(other[0], one[0]))
-    return false;
-  return may_be_equal(one.subspan(1), other.subspan(1)) ||
-         (one[0] == "*" && may_be_equal(one, other.subspan(1))) ||
-         (other[0] == "*" && may_be_equal(one.subspan(1), other));
+bool may_be_words(std::span<const std::string> saved, std::span<const std::string> seen) {
+  if (saved.empty() || seen.empty()) return saved.empty() && seen.empty();
+  return may_be_word(saved[0], seen[0]) &&
+         (may_be_words(saved.subspan(1), seen.subspan(1)) ||
+          (seen[0] == "*" && may_be_words(saved.subspan(1), seen)));
 }
 
 // A value is hidden only while a variable or a secret has it.
-Likeness compare_patterns(const std::string& one, const std::string& other) {
-  if (one == other) return Likeness::identical;
-  return may_be_equal(words_of_pattern(one), words_of_pattern(other)) ? Likeness::moved
-                                                                      : Likeness::related;
+Likeness compare_patterns(const std::string& saved, const std::string& seen,
+                          const Secrets* values) {
+  if (saved == seen) return Likeness::identical;
+  if (values == nullptr) return Likeness::related;
+  for (const bool has_stars : {false, true}) {
+    // A value that is still hidden would show as a placeholder, so no * stands for it.
+    const auto saved_value = [&](const std::string& placeholder) {
+      const std::string value = values->value_of(placeholder);
+      if (value.empty()) return std::string(1, kAnyValue);
+      return has_stars && values->hidden_in(value) != value ? std::string("{hidden}") : value;
+    };
+    const auto seen_value = [&](const std::string& placeholder) {
+      const std::string value = values->value_of(placeholder);
+      return value.empty() ? placeholder : value;
+    };
+    if (may_be_words(words_with_values(saved, seen, has_stars, saved_value),
+                     words_with_values(seen, saved, has_stars, seen_value)))
+      return Likeness::moved;
+  }
+  return Likeness::related;
 }
 
 // In the name of a type, a $ is no placeholder: Java writes "Outer$Inner".
-Likeness compare_names(const std::string& one, const std::string& other) {
-  return one == other || contains_any(one + other, {"{secret:"}) ? compare_patterns(one, other)
-                                                                 : Likeness::related;
+Likeness compare_names(const std::string& saved, const std::string& seen, const Secrets* values) {
+  return compare_patterns(saved, seen, contains_any(saved + seen, {"{secret:"}) ? values : nullptr);
 }
 
 // Returns whether one of the names is the other with further parts in front.
@@ -143,20 +177,21 @@ bool is_place_in_source(const std::string& word) {
 
 }  // namespace
 
-Likeness compare(const Signature& one, const Signature& other) {
+Likeness compare(const Signature& one, const Signature& other, const Secrets* values) {
   if (one.check != other.check || one.cause_of_loss != other.cause_of_loss)
     return Likeness::different;
   if (one.program != other.program || one.role != other.role) return Likeness::related;
   // A missing value is identified by its cause. Chance decides whether a final read is the first to
   // miss it, and so whether it counts as a lost write.
-  const Likeness of_kinds = compare_names(one.kind, other.kind);
+  const Likeness of_kinds = compare_names(one.kind, other.kind, values);
   return std::max({one.cause_of_loss.empty() ? of_kinds : std::min(of_kinds, Likeness::reworded),
-                   compare_names(one.origin, other.origin),
-                   compare_patterns(one.subtest, other.subtest),
-                   compare_patterns(one.message, other.message),
-                   compare_patterns(one.ending, other.ending), compare_files(one.file, other.file),
-                   compare_lines(one, other), compare_functions(one.functions, other.functions),
-                   compare_waits(one, other), compare_wordings(one.wording, other.wording)});
+                   compare_names(one.origin, other.origin, values),
+                   compare_patterns(one.subtest, other.subtest, values),
+                   compare_patterns(one.message, other.message, values),
+                   compare_patterns(one.ending, other.ending, values),
+                   compare_files(one.file, other.file), compare_lines(one, other),
+                   compare_functions(one.functions, other.functions), compare_waits(one, other),
+                   compare_wordings(one.wording, other.wording)});
 }
 
 std::string place_text(const Signature& signature) {
@@ -178,17 +213,10 @@ std::string place_text(const Signature& signature) {
          around("; from ", signature.origin) + around(" (", signature.cause_of_loss, ")");
 }
 
-std::string as_saved(std::string sentence) {
-  constexpr std::string_view kShown = "; last output:";
-  for (std::size_t at = 0; (at = sentence.find(kShown, at)) != sentence.npos;)
-    sentence.replace(at, kShown.size(), "; it has said:");
-  return sentence;
-}
-
 std::string wording_of(std::string_view message) {
   constexpr std::size_t kEnough = 200;  // reports cut a message later, at a byte that may shift
   std::string wording;
-  Names words = words_of_pattern(as_saved(std::string(message)));
+  Names words = words_of_pattern(std::string(message));
   // assert() begins with the name of the program, and a team may link its code into several.
   if (words.size() > 1 && words[0].ends_with(':') && is_place_in_source(words[1]))
     words.erase(words.begin());

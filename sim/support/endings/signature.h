@@ -5,7 +5,9 @@
 // - Its line has shifted, and its `wording` is the same.
 // - A caller has left the stack or come back, as happens with tail calls.
 // - Its functions have moved out of a file that no longer exists.
-// - The value of an environment variable or a secret was hidden in only one of the two messages.
+// - A value is hidden in only one of the two messages. A placeholder then stands for the present
+//   value of its secret or variable. Only if that is unset, as in CI, does it stand for any one
+//   word.
 //
 // A known segfault stays known if a sanitizer catches it, unless the sanitizer reports an earlier
 // error, such as a use after free.
@@ -29,6 +31,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "sim/support/text/secrets.h"
 
 namespace quorate::sim::endings {
 
@@ -80,8 +84,9 @@ enum class Likeness : std::uint8_t {
   different,
 };
 
-// The only comparison of two failures. It is symmetric.
-Likeness compare(const Signature& one, const Signature& other);
+// The only comparison of two failures. Without `values` it is symmetric, and a placeholder equals
+// only itself. With them, `one` is a saved failure, and `other` was seen while those values held.
+Likeness compare(const Signature& one, const Signature& other, const Secrets* values = nullptr);
 
 inline bool is_same_group(Likeness likeness) { return likeness <= Likeness::reworded; }
 
@@ -89,10 +94,6 @@ inline bool is_same_group(Likeness likeness) { return likeness <= Likeness::rewo
 // "kv (db): src/log.c: Segmentation fault, in trim, called by compact". Equal names mean the same
 // group.
 std::string place_text(const Signature& signature);
-
-// Returns `sentence` with "it has said" before a program's last output. Saved failures and their
-// `match` patterns may have those words, so failures are compared in that form.
-std::string as_saved(std::string sentence);
 
 // Returns the start of `message`, without what any edit or checkout changes: places in the source,
 // and addresses. Other numbers stay, since only they tell assert(step == 1) from assert(step == 2).

@@ -64,22 +64,41 @@ TEST_CASE("signature: a line moves only with its message") {
                   failed_check(9, "unit: sum.cc:9: void add(): Assertion `n' failed.")) == moved);
 }
 
-TEST_CASE("signature: a hidden value stands for one word") {
-  const auto exit = [](const char* message) { return Signature{.message = message}; };
-  CHECK(both_ways(exit("$PGUSER is locked"), exit("postgres is locked")) == moved);
-  CHECK(both_ways(exit("$PGUSER is locked"), exit("postgres is gone")) == related);
-  CHECK(both_ways(exit("$PGUSER is locked"), exit("$PGHOST is locked")) == related);
-  CHECK(both_ways(exit("no user [$PGUSER]"), exit("no user []")) == related);
-  CHECK(both_ways(exit("$TEXT"), exit("postgres is gone")) == related);
+Likeness saved_and_seen(const char* saved, const char* seen, const Secrets& values = {}) {
+  return compare({.message = saved}, {.message = seen}, &values);
 }
 
-TEST_CASE("signature: a hidden value may be a number, a folder, or a part of a word") {
-  const auto exit = [](const char* message) { return Signature{.message = message}; };
-  CHECK(both_ways(exit("bind {secret:IP} {secret:PORT} fails"), exit("bind * fails")) == moved);
-  CHECK(both_ways(exit("bind {secret:IP} twice fails"), exit("bind * fails")) == related);
-  CHECK(both_ways(exit("no '{secret:DATA}/wal/log'"), exit("no 'log'")) == moved);
-  CHECK(both_ways(exit("no '{secret:DATA}/wal/log'"), exit("no 'catalog'")) == related);
-  CHECK(both_ways(exit("{secret:USER}:{secret:PW}"), exit("ann:{secret:PW}")) == moved);
+TEST_CASE("signature: a placeholder without a value stands for one word") {
+  CHECK(saved_and_seen("$PGUSER is locked", "postgres is locked") == moved);
+  CHECK(saved_and_seen("$PGUSER is locked", "postgres is gone") == related);
+  CHECK(saved_and_seen("no user [$PGUSER]", "no user []") == related);
+  CHECK(saved_and_seen("$TEXT", "postgres is gone") == related);
+  CHECK(both_ways({.message = "$PGUSER is locked"}, {.message = "ann is locked"}) == related);
+}
+
+TEST_CASE("signature: such a word may be a number, a folder, or a part of a word") {
+  CHECK(saved_and_seen("bind {secret:IP} {secret:PORT} fails", "bind * fails") == moved);
+  CHECK(saved_and_seen("bind {secret:IP} twice fails", "bind * fails") == related);
+  CHECK(saved_and_seen("no '{secret:DATA}/wal/log'", "no 'log'") == moved);
+  CHECK(saved_and_seen("no '{secret:DATA}/wal/log'", "no 'catalog'") == related);
+  CHECK(saved_and_seen("{secret:USER}:{secret:PW}", "ann:{secret:PW}") == moved);
+}
+
+TEST_CASE("signature: a placeholder with a value stands for that value alone") {
+  Secrets values;
+  values.add_variable("APP", "customers");
+  values.add_variable("USER", "ann");  // too short to be hidden
+  values.add("URL", "pg://db:5432");
+  values.add_ordinary("PORT", "5432");
+  CHECK(saved_and_seen("no table $APP", "no table invoices", values) == related);
+  CHECK(saved_and_seen("no user $USER", "no user ann", values) == moved);
+  CHECK(saved_and_seen("no user $USER", "no user bob", values) == related);
+  CHECK(saved_and_seen("no port {secret:PORT}", "no port *", values) == moved);
+  CHECK(saved_and_seen("cannot open {secret:URL}", "cannot open *", values) == related);
+  // A plain word is compared with the unhidden message.
+  CHECK(saved_and_seen("no table customers", "no table $APP", values) == moved);
+  CHECK(saved_and_seen("no table invoices", "no table $APP", values) == related);
+  CHECK(saved_and_seen("cannot open *", "cannot open {secret:URL}", values) == moved);
 }
 
 TEST_CASE("signature: further threads that get stuck do not make another hang") {

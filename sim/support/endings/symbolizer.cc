@@ -73,7 +73,7 @@ void add_owners(Frames& calls, const std::deque<std::string>& scopes) {
     scope = own + 1;
     const std::string name = bare_function(between(*own, "\t"));
     if (!call.is_inlined || name.empty() || name == call.function) continue;
-    call.unscoped = std::exchange(call.function, name);
+    call.function = name;
     call.label = frame_label(name, place_of(call));
   }
 }

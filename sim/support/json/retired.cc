@@ -15,6 +15,10 @@ struct RetiredRow {
 
 constexpr RetiredRow kRetired[] = {
     {StoredFile::scenario, "cluster.has_identity"},
+    {StoredFile::saved_failure, "former_place"},
+    {StoredFile::saved_failure, "functions"},
+    {StoredFile::saved_failure, "rare"},
+    {StoredFile::saved_failure, "released_place"},
     {StoredFile::system, "allow", "counts_added_requests"},
     {StoredFile::system, "allow", "vanished_failure"},
 };

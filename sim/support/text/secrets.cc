@@ -113,6 +113,7 @@ void Secrets::add_ordinary(const std::string& name, const std::string& value) {
 
 void Secrets::add_variable(const std::string& name, const std::string& value) {
   constexpr std::size_t kShortestValue = 8;
+  variables_.emplace('$' + name, value);
   add_lines(value, '$' + name, kShortestValue);
 }
 
@@ -132,11 +133,12 @@ std::set<std::string> Secrets::names() const {
   return all;
 }
 
-std::set<std::string> Secrets::placeholders_of_phrases() const {
-  std::set<std::string> all;
-  for (const auto& [name, value] : values_)
-    if (contains_any(value, {"://", " "})) all.insert(placeholder_of(name));
-  return all;
+std::string Secrets::value_of(std::string_view placeholder) const {
+  const std::string text(placeholder);
+  if (const auto variable = variables_.find(text); variable != variables_.end())
+    return variable->second;
+  const std::string value = revealed_in(text);
+  return value == text ? "" : value;
 }
 
 std::string Secrets::hide(std::string_view text, Source source) const {

@@ -22,8 +22,7 @@ class Secrets {
   void add(const std::string& name, const std::string& value);
   // Like add(), for a value that the user has not declared, and that no program may have read.
   void add_found(const std::string& name, const std::string& value);
-  // Adds a value that is not hidden. Only revealed_in() uses it, since saved failures may have its
-  // placeholder.
+  // Adds a value that is not hidden. It is kept, since saved failures may have its placeholder.
   void add_ordinary(const std::string& name, const std::string& value);
   // Adds an environment variable, which may or may not be a secret. So only lines of eight bytes or
   // more are hidden, as $NAME, and only by hidden_in().
@@ -31,9 +30,8 @@ class Secrets {
 
   bool empty() const { return values_.empty(); }
   std::set<std::string> names() const;
-  // Returns the placeholders of the URLs and phrases. Unlike a password, such a value is in no
-  // message by chance.
-  std::set<std::string> placeholders_of_phrases() const;
+  // Returns the present value of "{secret:NAME}" or "$NAME", or "" if it has none.
+  std::string value_of(std::string_view placeholder) const;
   const std::set<std::string>& declared_names() const { return declared_; }  // those of add()
 
   // Returns `text` with a placeholder for each line of a secret value, even one that was quoted,
@@ -61,6 +59,7 @@ class Secrets {
   std::multimap<std::string, std::string> values_;   // by name
   std::map<std::string, std::string> placeholders_;  // by a value's line, without quotes and blanks
   std::multimap<std::string, std::string> ordinary_;  // by name
+  std::map<std::string, std::string> variables_;      // by placeholder
   std::set<std::string> declared_;
   std::set<std::string> urls_;  // those with a password
 };

@@ -1,0 +1,55 @@
+// The failures that the user has marked as known, each identified by its check and its place (the
+// name of its group).
+//
+// This class looks at single runs. link_failures() decides whether a known failure has become
+// too frequent in a whole sweep.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "reports/model/sweep_result.h"
+#include "sim/harness/check/verdict.h"
+#include "sim/harness/saved/recorded_failure.h"
+#include "sim/harness/spec/scenario.h"
+
+namespace quorate::sim {
+
+class KnownFailures {
+ public:
+  KnownFailures() = default;  // none
+  // Takes the failures of `kept` that are marked as known. After run_kept() their places are up to
+  // date. `values`: see NodeKind::hidden_values().
+  explicit KnownFailures(const std::vector<reports::KeptFailure>& kept, const Secrets& values = {});
+
+  void add(const std::string& check, const std::string& place);
+  // Returns the place under which a sweep counts `failure`: the place of the known failure that
+  // matches it, or else the one derived from its signature.
+  std::string place_of(const Violated& failure, const Scenario& scenario) const;
+  // Returns the path of the known file that has this place, or an empty string.
+  std::string file_at(const std::string& check, const std::string& place) const;
+  bool has(const std::string& check, const std::string& place) const;
+  // Returns whether `failure` is in the group of a known signature, whatever name it has now.
+  bool has_group_of(const Violated& failure, const Scenario& scenario) const;
+  // Returns the run's first failure that is not known, or nothing if all are known.
+  std::optional<Violated> first_new(const Violated& violated, const Scenario& scenario) const;
+
+  // Returns the names of the known files, sorted, without their folder but with their `match`.
+  const std::vector<std::string>& files() const { return files_; }
+  // Returns the known assertions, for NodeKind::add_known_assertions(). They are sorted rarest
+  // first, so that a frequent assertion does not mask the failure rate of a rare one.
+  const std::vector<std::string>& assertions() const { return assertions_; }
+
+ private:
+  using Group = std::pair<std::string, std::string>;  // a check and a place
+
+  std::map<Group, std::string> file_by_group_;
+  std::vector<std::pair<RecordedFailure, std::string>> records_;  // each with its place
+  std::vector<std::string> files_;
+  std::vector<std::string> assertions_;
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,225 @@
+#include "sim/harness/saved/migration.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "reports/model/sweep_result.h"
+#include "sim/support/endings/groups.h"
+#include "sim/support/json/json_text.h"
+#include "sim/support/text/strings.h"
+
+namespace quorate::sim {
+
+namespace {
+
+// ---- the renames
+
+// An old name beside a failure of today.
+struct Renaming {
+  Signature& old;
+  const Signature& seen;
+  const OldName& name;
+  const std::string& sentence;  // of the failure
+  const Scenario& scenario;
+};
+
+// One name stood for every failure with that sentence, or with that line in its sentence.
+void was_named_by_sentence(const Renaming& its) {
+  Signature& old = its.old;
+  const std::string cause = old.cause_of_loss.empty() ? "" : " (" + old.cause_of_loss + ')';
+  const std::optional<reports::SourceLine> source = reports::source_line_in(its.sentence);
+  const bool is_that_line = source && its.name.grouping == 1 && old.line == source->line &&
+                            without_folder(old.file) == without_folder(source->file);
+  if (!is_that_line && its.name.place != sentence_pattern(its.sentence, its.scenario) + cause)
+    return;
+  const std::string cause_of_loss = old.cause_of_loss;
+  old = its.seen;
+  old.cause_of_loss = cause_of_loss;
+}
+
+// One name stood for every failure of a test under CTest.
+void was_named_by_ctest(const Renaming& its) {
+  if (its.old.role == its.seen.role && its.name.place.ends_with("Errors while running CTest"))
+    its.old = its.seen;
+}
+
+void had_no_role(const Renaming& its) {
+  if (its.old.role.empty()) its.old.role = its.seen.role;
+  if (its.old.program.empty()) its.old.program = its.seen.program;
+}
+
+// A failed check was its line alone. A crash was its message, and at most one function.
+void had_other_parts(const Renaming& its) {
+  Signature& old = its.old;
+  if (old.line != 0 && old.message.empty()) old.message = its.seen.message;
+  if (its.seen.message.empty() && !its.seen.functions.empty() && old.kind == its.seen.kind &&
+      contains_any(endings::without_numbers(its.seen.wording), {old.message}))
+    old.message.clear();
+  if (old.functions.empty()) old.functions = its.seen.functions;
+}
+
+// With a cause, compare() takes a lost write and a stale read for one failure.
+void had_no_cause_of_loss(const Renaming& its) {
+  const bool was_wrong_read = its.old.kind == its.seen.kind || its.name.place == "a lost write";
+  if (!was_wrong_read || !its.old.cause_of_loss.empty() || its.seen.cause_of_loss.empty()) return;
+  its.old.cause_of_loss = its.seen.cause_of_loss;
+}
+
+void had_sentence_as_wording(const Renaming& its) {
+  if (its.old.wording == endings::wording_of(its.sentence)) its.old.wording = its.seen.wording;
+}
+
+void had_no_waits(const Renaming& its) {
+  if (!its.old.waiting.empty()) return;
+  its.old.waiting = its.seen.waiting;
+  its.old.waits_for_lock = its.seen.waits_for_lock;
+}
+
+// The stack of a panic began with the handlers that had raised it again. The exit of a program that
+// was built as PIE had no stack, or only the runtime's last frame.
+void had_other_stack_of_go(const Renaming& its) {
+  Signature& old = its.old;
+  if (!its.name.version.starts_with("0.") || !its.seen.file.ends_with(".go") ||
+      its.seen.functions.empty())
+    return;
+  const auto first = std::ranges::find(old.functions, its.seen.functions.front());
+  if (old.functions.empty() || old.functions == std::vector<std::string>{"runtime"}) {
+    old.functions = its.seen.functions;
+  } else if (first != old.functions.end() && old.wording == its.seen.wording &&
+             contains_any(old.wording, {"[recovered"})) {
+    old.functions.erase(old.functions.begin(), first);
+  } else {
+    return;
+  }
+  if (old.line == 0) old.file = its.seen.file;
+}
+
+struct Rename {
+  int last_grouping;  // the last one whose files need it
+  void (*apply)(const Renaming&);
+};
+
+// They are applied in this order.
+constexpr Rename kRenames[] = {
+    {5, was_named_by_sentence}, {4, was_named_by_ctest},      {2, had_no_role},
+    {3, had_other_parts},       {4, had_sentence_as_wording}, {4, had_no_cause_of_loss},
+    {5, had_no_waits},          {6, had_other_stack_of_go},
+};
+
+struct Rewording {
+  int last_grouping;
+  std::string_view then, now;
+};
+
+constexpr Rewording kRewordings[] = {
+    {5, "leads generation", "leads term"},
+    {5, "of that generation", "of that term"},
+    {6, "; it has said:", "; last output:"},
+};
+
+// ---- files without a signature
+
+constexpr int kLastWithoutRole = 3, kLastWithoutSignature = 4;
+
+bool strip_prefix(std::string& text, const std::string& prefix) {
+  const bool has_it = text.starts_with(prefix);
+  if (has_it) text.erase(0, prefix.size());
+  return has_it;
+}
+
+bool strip_suffix(std::string& text, const std::string& suffix) {
+  const bool has_it = text.ends_with(suffix);
+  if (has_it) text.resize(text.size() - suffix.size());
+  return has_it;
+}
+
+// The punctuation of a place is ambiguous, so this takes off the parts that `seen` has, too. What
+// remains counts as the message.
+Signature fields_of_place(const OldName& name, const Signature& seen) {
+  Signature old{.check = name.check, .wording = endings::wording_of(name.sentence)};
+  std::string rest = between(name.place, "", "; id ");
+  if (strip_suffix(rest, " (" + seen.cause_of_loss + ')')) old.cause_of_loss = seen.cause_of_loss;
+  if (strip_suffix(rest, "; from " + seen.origin)) old.origin = seen.origin;
+  if (const std::size_t in = rest.rfind(", in "); in != rest.npos && !seen.functions.empty()) {
+    const std::string functions = rest.substr(in);
+    old.functions = {between(functions, ", in ", ", called by ")};
+    if (contains_any(functions, {", called by "}))
+      old.functions.push_back(between(functions, ", called by "));
+    rest.resize(in);
+  }
+  if (strip_prefix(rest, seen.program + " (" + seen.role + "): ")) old.program = seen.program;
+  if (!old.program.empty() || strip_prefix(rest, seen.role + ": ")) old.role = seen.role;
+  if (strip_prefix(rest, seen.subtest + ": ")) old.subtest = seen.subtest;
+  if (strip_prefix(rest, seen.ending + "; after ")) old.ending = seen.ending;
+  rest += ": ";
+  if (const auto source = reports::source_at(rest); source && seen.kind.empty()) {
+    old.file = source->file;
+    old.line = source->line;
+    rest = between(rest, ':' + std::to_string(old.line) + ": ");
+  }
+  if (!seen.kind.empty() && strip_prefix(rest, seen.kind + ": ")) old.kind = seen.kind;
+  strip_suffix(rest, ": ");
+  // The kind of a lost value is its whole name, and may differ from run to run.
+  (seen.cause_of_loss.empty() || !old.kind.empty() ? old.message : old.kind) = rest;
+  if (old.line == 0) old.file = seen.file;  // only a line had a file
+  return old;
+}
+
+// A place began with "kv (db): " or "TestLog: ".
+std::string role_in_place(const FailureFile& file) {
+  std::string head = between(file.place, "", ": ");
+  if (file.check == reports::kTestCheck)
+    return file.place.starts_with(file.scenario + ": ") ? file.scenario : head;
+  const bool has_role = file.grouping == kLastWithoutRole && head != file.place &&
+                        file.check != reports::kAssertionCheck && head.ends_with(')');
+  return has_role ? between(head, " (", ")") : "";
+}
+
+// The `about` of a shrunk run is "Shrunk from NAME, seed 7: SENTENCE."
+std::string sentence_in(const FailureFile& file) {
+  if (!file.message.empty() || file.shrunk.empty()) return file.message;
+  const reading::JsonValue shrunk = reading::parse_json(file.shrunk, "the shrunk scenario");
+  std::string sentence = between(between(reading::text_member(&shrunk, "about"), ", seed "), ": ");
+  strip_suffix(sentence, ".");
+  return sentence;
+}
+
+void reword(std::string& text, int grouping) {
+  for (const auto& [last_grouping, then, now] : kRewordings)
+    if (const std::size_t at = text.find(then); at != text.npos && grouping <= last_grouping)
+      text.replace(at, then.size(), now);
+}
+
+}  // namespace
+
+void reword_old_file(FailureFile& file) {
+  if (file.grouping <= kLastWithoutSignature) file.signature.reset();
+  if (file.grouping <= kLastWithoutRole) file.role = role_in_place(file);
+  reword(file.place, file.grouping);
+  if (!file.signature) return;
+  file.message.clear();  // it was a copy of the wording
+  reword(file.signature->message, file.grouping);
+  reword(file.signature->wording, file.grouping);
+}
+
+std::optional<OldName> old_name_of(const FailureFile& file) {
+  if (file.grouping >= FailureFile::kPresentGrouping) return {};
+  OldName name{file.grouping, file.version,   file.check,
+               file.place,    file.signature, file.signature ? "" : sentence_in(file)};
+  reword(name.sentence, file.grouping);
+  return name;
+}
+
+Signature as_signature(const OldName& name) {
+  return name.signature ? *name.signature : fields_of_place(name, {});
+}
+
+Signature renamed(const OldName& name, const Violated& failure, const Scenario& scenario) {
+  const Signature seen = signature_of(failure, scenario);
+  Signature old = name.signature ? *name.signature : fields_of_place(name, seen);
+  for (const auto& [last_grouping, apply] : kRenames)
+    if (name.grouping <= last_grouping) apply({old, seen, name, failure.sentence, scenario});
+  return old;
+}
+
+}  // namespace quorate::sim
