@@ -69,9 +69,9 @@ void keep_nearest_lines(Observations& all);
 std::string unmatched_text(const Observations& all, const std::string& pattern);
 
 // Returns the name that the observation has as a probe, in JSON and for --need-probe. Returns an
-// empty string for the kinds that were added after 0.3.0.
+// empty string for the kinds that are not probes.
 std::string probe_name(const Observation& observation);
-// The inverse of probe_name(), for reading results of 0.3.0 and earlier.
+// The inverse of probe_name(), for reading stored results that have only probes.
 std::optional<Observation> observation_named(std::string_view probe);
 
 // Returns how many of its sites each kind of fault has hit: "crash 20 of 31, stall 40 of 77".

@@ -98,14 +98,8 @@ TEST_CASE("a report that goes to a stream is written once") {
 TEST_CASE("a failure that a sweep had no time to shrink is shrunk by the next one") {
   Night night;
   night.stop(kBroken + "--for 10m --failures kept", "TERM");
-  json file = night.parsed(night.kept());
-  CHECK_FALSE(file.contains("shrunk"));
-  SUBCASE("in this release") {}
-  SUBCASE("in 0.1.0, which wrote the whole run") {
-    file.erase("version");
-    file["shrunk"] = {{"about", "Five writes."}};
-    night.write(night.kept(), file.dump());
-  }
+  CHECK_FALSE(night.parsed(night.kept()).contains("shrunk"));
+  SUBCASE("by a sweep") {}
   SUBCASE("by a shard") {
     night.run(kBroken + "--seeds 1 --failures kept --shard 1/1 --results r");
     night.run("$Q merge r --failures kept");

@@ -253,7 +253,7 @@ TEST_CASE("guests: a replica that waits for all nodes learns how many were up") 
 }
 
 TEST_CASE("guests: requests that are never answered make a sweep worthless, and it says so") {
-  const reports::SweepResult result = swept(testing<Mistake::never_deletes>(), "union_swarm");
+  const reports::SweepResult result = swept(testing<Mistake::never_deletes>(), "power_cuts");
   CHECK(result.violations == 0);
   CHECK(has(never_answered(result), "DEL was asked "));
 }

@@ -85,7 +85,7 @@ FailureFile failure_file_of(const reading::JsonValue& whole, const JsonMapping& 
   map_failure_file(json, file);
   file.rates = plain_rates(file);
   reword_old_file(file);
-  reading::JsonObject others = *without_retired(reading::StoredFile::saved_failure, whole).object();
+  reading::JsonObject others = *without_retired(reading::UsersFile::saved_failure, whole).object();
   std::erase_if(others, [](const reading::JsonMember& member) {
     return std::ranges::count(kFailureKeys, member.key) > 0;
   });

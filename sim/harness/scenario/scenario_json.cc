@@ -39,7 +39,7 @@ void number_nodes(Scenario& scenario) {
 
 Scenario scenario_from(const ScenarioFormat& format, JsonValue json, const std::string& name,
                        ErrorList* errors) {
-  json = without_retired(StoredFile::scenario, std::move(json));
+  json = without_retired(UsersFile::scenario, std::move(json));
   Scenario scenario;
   scenario.file = name;
   scenario.elects = format.elects();

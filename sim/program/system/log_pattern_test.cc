@@ -54,9 +54,8 @@ TEST_CASE("log pattern: each mistake is named") {
   CHECK(names(leads, "{term} {entry}", R"(no placeholder "entry")"));
   CHECK(names(leads, "{term:.*}", "takes no expression"));
   CHECK(names(leads, "[term {term}]", "set of characters"));
-  CHECK(names(leads, "({term}", "not a POSIX"));
-  CHECK(names(leads, "(?i){term}", "(?i is not supported"));
-  CHECK(names(leads, "{term}\\", "not a POSIX"));
+  CHECK(names(leads, "({term}", "not a valid"));
+  CHECK(names(leads, "{term}\\", "not a valid"));
 }
 
 }  // namespace quorate::sim::program::log_pattern_test

@@ -69,7 +69,7 @@ TEST_CASE("roles: a mistake is named with its place") {
            {R"("a-1": {})", "would be ambiguous"},
            {R"("a": {"node-2": {}})", "/roles/a/node-2: there is no such node"},
            {R"("a": {"cas": true})", "/roles/a/cas: there is no such key"},
-           {R"("a": {"leader": "("})", "/roles/a/leader: this is no POSIX"},
+           {R"("a": {"leader": "("})", "/roles/a/leader: this is not a valid"},
            {R"("a": {"run": "false"})", "/run: this has no effect"},
            {R"("a": {"agree": "true"})", "/a/agree: this takes two"},
            {R"("a": {"without": "client_pause"})", "applies to no role"},

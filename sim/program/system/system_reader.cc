@@ -757,7 +757,7 @@ class SystemReader {
 
 System read_system(const JsonValue& file, const std::string& name, const std::string& folder) {
   const JsonValue whole =
-      with_role_files(without_retired(StoredFile::system, file), Place(name), folder);
+      with_role_files(without_retired(UsersFile::system, file), Place(name), folder);
   System system = SystemReader(whole, name, folder, 0, 0, {}).read();
   system.read_again = [=](std::int64_t founders, std::int64_t spares, const TextsByName& chosen) {
     return SystemReader(whole, name, folder, founders, spares, chosen).read();

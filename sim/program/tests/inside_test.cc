@@ -94,10 +94,10 @@ TEST_CASE_FIXTURE(Counters, "inside: the logs and the trace begin in the warm-up
 TEST_CASE_FIXTURE(Counters, "inside: a shrunk scenario that is gone falls back to its own seed") {
   CHECK(replay("--seed 7 --json") == 0);
   const nlohmann::json digest = nlohmann::json::parse(out).at("digest");
-  CHECK(run("$Q replay s.json@7:a99-00 system.json --seed 3 --json") == 0);
+  CHECK(run("$Q replay s.json@7:a99-0000 system.json --seed 3 --json") == 0);
   CHECK(nlohmann::json::parse(out).at("digest") == digest);
   CHECK(says("This is s.json with seed 7"));
-  CHECK(run("$Q replay none.json@7:a99-00 system.json") == 2);
+  CHECK(run("$Q replay none.json@7:a99-0000 system.json") == 2);
 }
 
 TEST_CASE_FIXTURE(Programs, "inside: the manual's example of a stall" * Needs{"/usr/bin/python3"}) {

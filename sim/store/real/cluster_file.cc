@@ -159,7 +159,7 @@ void make_folder(const std::filesystem::path& folder) {
 }  // namespace
 
 ClusterFile read_cluster_text(std::string_view text, const std::string& name) {
-  const JsonValue json = without_retired(StoredFile::cluster, parse_json(text, name));
+  const JsonValue json = without_retired(UsersFile::cluster, parse_json(text, name));
   const Place whole(name);
   ClusterFile cluster;
   cluster.file = name;

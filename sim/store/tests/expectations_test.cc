@@ -29,12 +29,10 @@ RunResult run_expecting(const std::string& keys, const std::string& expect) {
   return Runner(StoreKind()).run(scenario, 1);
 }
 
-// Returns the check that has failed, the correction that a warning gives, or "passed".
+// Returns the check that has failed, or "passed".
 std::string outcome(const std::string& keys, const std::string& expect) {
   const RunResult run = run_expecting(keys, expect);
-  if (run.has_failed()) return run.violated()->check;
-  const auto warnings = warning_lines(run.coverage.observations);
-  return warnings.empty() ? "passed" : warnings[0].substr(warnings[0].rfind("; ") + 2);
+  return run.violated() ? run.violated()->check : "passed";
 }
 
 }  // namespace
@@ -60,10 +58,9 @@ TEST_CASE("expectations: each key fails when it is wrong") {
   CHECK(outcome(kSlowWrites, R"("digest": "0123456789abcdef")") == "expect_digest");
 }
 
-TEST_CASE("expectations: a file that counts the added write passes, and is told the right number") {
-  CHECK(outcome(kSlowWrites, R"("ok": 6)") == R"(write "ok": 5)");
-  CHECK(outcome(kSlowWrites, R"("ok": 6, "last_lsn": 6)") ==
-        R"(write "ok": 5, and write "last_lsn": 5)");
+TEST_CASE("expectations: a file that counts the added write fails, and is told the right number") {
+  for (const char* const expect : {R"("ok": 6)", R"("last_lsn": 6)"})
+    CHECK(run_expecting(kSlowWrites, expect).violated()->sentence.ends_with("6, but it was 5"));
 }
 
 TEST_CASE("expectations: the added write does not make up for one that has failed") {
@@ -111,12 +108,6 @@ TEST_CASE("expectations: a digest that was not compared is reported") {
   const RunResult run = run_expecting(R"("seed": 2)", R"("digest": "0123456789abcdef")");
   CHECK_FALSE(run.has_failed());
   CHECK(run.coverage.not_looked_at.size() == 1);
-}
-
-TEST_CASE("expectations: a digest from the first release's files passes, with a remark") {
-  const RunResult run = run_expecting(R"("seed": 1)", R"("digest": "02502d90fab2082b")");
-  CHECK_FALSE(run.has_failed());
-  CHECK(texts_of(run.coverage.observations, Observation::Kind::remark).size() == 1);
 }
 
 TEST_CASE("expectations: the leader at the end") {

@@ -137,15 +137,17 @@ TEST_CASE_FIXTURE(ForeignText, "foreign text: a known failure stays known with a
   CHECK(only_failure().at("known") == true);
 }
 
-TEST_CASE_FIXTURE(ForeignText, "foreign text: a password may happen to be a word of a message") {
+TEST_CASE_FIXTURE(
+    ForeignText,
+    "foreign text: a word that was hidden by chance is known only with that password") {
   write("fail.sh", "echo 'cannot reach postgres'; exit 1");
   write("pw", "postgres");
   sweep_system();
   run(R"(sed -i 's/"known": false/"known": true/' kept/*)");
-  for (const char* const password : {"madeup-password", "postgres"}) {
+  for (const std::string password : {"postgres", "madeup-password"}) {
     write("pw", password);
     sweep_system();
-    CHECK(only_failure().value("known", false));
+    CHECK(only_failure().value("known", false) == (password == "postgres"));
     CHECK_FALSE(mentions("known_covers_more"));
   }
 }

@@ -8,19 +8,19 @@ namespace quorate::sim::reading {
 namespace {
 
 struct RetiredRow {
-  StoredFile file;
+  UsersFile file;
   std::string_view path;       // keys joined by dots; a path through a list applies to each item
   std::string_view word = {};  // if set, only this string is dropped from the key's value
 };
 
 constexpr RetiredRow kRetired[] = {
-    {StoredFile::scenario, "cluster.has_identity"},
-    {StoredFile::saved_failure, "former_place"},
-    {StoredFile::saved_failure, "functions"},
-    {StoredFile::saved_failure, "rare"},
-    {StoredFile::saved_failure, "released_place"},
-    {StoredFile::system, "allow", "counts_added_requests"},
-    {StoredFile::system, "allow", "vanished_failure"},
+    {UsersFile::scenario, "cluster.has_identity"},
+    {UsersFile::saved_failure, "former_place"},
+    {UsersFile::saved_failure, "functions"},
+    {UsersFile::saved_failure, "rare"},
+    {UsersFile::saved_failure, "released_place"},
+    {UsersFile::system, "allow", "counts_added_requests"},
+    {UsersFile::system, "allow", "vanished_failure"},
 };
 
 // `value` is a string or a list of strings. Returns whether that word was all it had.
@@ -48,7 +48,7 @@ void drop_at(JsonValue& value, std::string_view path, std::string_view word) {
 
 }  // namespace
 
-JsonValue without_retired(StoredFile kind, JsonValue whole) {
+JsonValue without_retired(UsersFile kind, JsonValue whole) {
   for (const RetiredRow& row : kRetired)
     if (row.file == kind) drop_at(whole, row.path, row.word);
   return whole;

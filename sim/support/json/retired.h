@@ -10,9 +10,9 @@
 
 namespace quorate::sim::reading {
 
-enum class StoredFile : std::uint8_t { scenario, system, cluster, saved_failure };
+enum class UsersFile : std::uint8_t { scenario, system, cluster, saved_failure };
 
 // Returns `whole` without what is retired in that kind of file. `whole` may have any structure.
-JsonValue without_retired(StoredFile kind, JsonValue whole);
+JsonValue without_retired(UsersFile kind, JsonValue whole);
 
 }  // namespace quorate::sim::reading

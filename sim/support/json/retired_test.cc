@@ -9,7 +9,7 @@ namespace quorate::sim::reading::retired_test {
 
 namespace {
 
-std::string read_as(StoredFile kind, const std::string& text) {
+std::string read_as(UsersFile kind, const std::string& text) {
   return json_line(without_retired(kind, parse_json(text, "test")));
 }
 
@@ -17,20 +17,20 @@ std::string read_as(StoredFile kind, const std::string& text) {
 
 TEST_CASE("retired: a key is dropped only at its path, and in its kind of file") {
   const std::string text = R"({"has_identity": 1, "cluster": {"has_identity": true, "nodes": 3}})";
-  CHECK(read_as(StoredFile::scenario, text) == R"({"has_identity": 1, "cluster": {"nodes": 3}})");
-  CHECK(read_as(StoredFile::system, text) == text);
+  CHECK(read_as(UsersFile::scenario, text) == R"({"has_identity": 1, "cluster": {"nodes": 3}})");
+  CHECK(read_as(UsersFile::system, text) == text);
 }
 
 TEST_CASE("retired: a word is dropped from its list, and takes the key along if it was alone") {
-  CHECK(read_as(StoredFile::system, R"({"allow": ["vanished_failure", "few_seeds"]})") ==
+  CHECK(read_as(UsersFile::system, R"({"allow": ["vanished_failure", "few_seeds"]})") ==
         R"({"allow": ["few_seeds"]})");
-  CHECK(read_as(StoredFile::system, R"({"allow": ["vanished_failure"]})") == "{}");
-  CHECK(read_as(StoredFile::system, R"({"allow": "counts_added_requests"})") == "{}");
+  CHECK(read_as(UsersFile::system, R"({"allow": ["vanished_failure"]})") == "{}");
+  CHECK(read_as(UsersFile::system, R"({"allow": "counts_added_requests"})") == "{}");
 }
 
 TEST_CASE("retired: a malformed file is left to its reader") {
   for (const std::string text : {"7", R"({"cluster": 7})", R"({"allow": []})", R"({"allow": [7]})"})
-    for (const StoredFile kind : {StoredFile::scenario, StoredFile::system})
+    for (const UsersFile kind : {UsersFile::scenario, UsersFile::system})
       CHECK(read_as(kind, text) == text);
 }
 
