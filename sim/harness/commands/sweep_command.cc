@@ -332,14 +332,28 @@ void check_history_option(const sim::NodeKind& kind) {
   warn_of_secrets(kind, "--history");
 }
 
+// `quorate test` takes its variables and its folder from its caller, and has no options for them.
+reports::ShellCommand command_of_tests(const sim::NodeKind& kind) {
+  reports::ShellCommand command = sim::command_of(kind, {"test"});
+  std::vector<std::string>& words = command.words;
+  if (const auto option = std::ranges::find(words, "--variables"); option != words.end())
+    words.erase(option, option + 2);
+  if (const auto option = std::ranges::find(words, "--in"); option != words.end()) {
+    const std::string folder = option[1];
+    words.erase(option, option + 2);
+    words.insert(words.begin(), {"env", "-C", folder});
+  }
+  return command;
+}
+
 // Adds the commands that the verdict suggests: a longer sweep, one that finishes the search near a
 // saved failure, and one that shows a missed mistake.
 void add_next_commands(const UnderTest& tested, const SweepRequest& request,
                        reports::SweepResult& result) {
-  std::vector<std::string> words{is_of_tests(result) ? "test" : "sweep"};
-  if (!is_of_tests(result))
-    words.insert(words.end(), request.scenarios.begin(), request.scenarios.end());
-  reports::ShellCommand command = sim::command_of(tested.kind, words);
+  std::vector<std::string> words{"sweep"};
+  words.insert(words.end(), request.scenarios.begin(), request.scenarios.end());
+  reports::ShellCommand command =
+      is_of_tests(result) ? command_of_tests(tested.kind) : sim::command_of(tested.kind, words);
   if (!request.report.failures.empty())
     command = command.with({"--failures", request.report.failures});
   // Only the runs of programs are so costly that a default sweep has few.

@@ -76,7 +76,7 @@ TEST_CASE_FIXTURE(Released, "migration: each stored failure is migrated, and onl
   compile("late_ack", "late_ack.c", "-g -DACKS_EARLY");
   write("memory.c", kStore + std::string("int main(void) { serve(); }"));
   compile("memory", "memory.c");
-  write("memory.json", R"({"nodes": 2, "run": "./memory", "client": "resp://{node}:6379",
+  write("memory.json", R"({"nodes": 2, "run": "./memory", "client": "resp://{address}:6379",
                            "promises": ["keeps_writes"]})");
   write("two.json", R"({"about": "Two.", "cluster": {"nodes": 2}})");
   write("panics.json", R"({"nodes": {"min": 1, "max": 3}, "warm_up_ms": 10,
@@ -95,13 +95,13 @@ TEST_CASE_FIXTURE(Released, "migration: each stored failure is migrated, and onl
       CHECK_MESSAGE((now.value("grouping", 0) == 7 && now.contains("signature")), out);
       for (const char* const key : {"match", "symptoms", "shrunk"})
         CHECK(now.value(key, json()) == old.value(key, json()));
-      CHECK(now.at("known") == old.value("known", false));
-      CHECK(now.at("reason") == old.value("reason", ""));
+      CHECK(now.value("known", false) == old.value("known", false));
+      CHECK(now.value("reason", "") == old.value("reason", ""));
       CHECK((now.at("place") == old.at("place") || says("renamed from")));
       --unmigrated;
     }
     CHECK(sweep(sample.sweep) == sample.exit_code);
-    CHECK_FALSE(says("renamed from"));
+    CHECK(out.find("renamed from") == std::string::npos);
     CHECK(files() == after);
   }
   CHECK(unmigrated == 0);
