@@ -409,6 +409,7 @@ TEST_CASE("README.md installs each library that the build looks for, the optiona
     std::string library = text.substr(at, text.find('\'', at) - at);
     for (char& letter : library)
       letter = letter == '_' ? '-' : static_cast<char>(std::tolower(letter));
+    if (library == "libpcre2-8") library = "libpcre2-dev";  // one package has all its widths
     CAPTURE(library);
     const bool is_in_libc = library == "threads" || library == "dl";
     CHECK((is_in_libc || packages.find(library) != std::string::npos));

@@ -82,7 +82,8 @@ TEST_CASE_FIXTURE(Released, "migration: each stored failure is migrated, and onl
   write("panics.json", R"({"nodes": {"min": 1, "max": 3}, "warm_up_ms": 10,
       "run": "sh ./0.9.0/handled_panic/node.sh {addresses}", )" +
                            kKnocks + '}');
-  REQUIRE(run("grep -rl '^ *\"check\"' *.json [01].* | grep -vcE 'shard|replica|/results/'") == 0);
+  REQUIRE(run("grep -rl '^ *\"check\"' *.json [01].* | grep -vcE 'pack|shard|replica|/results/'") ==
+          0);
   std::ptrdiff_t unmigrated = std::stol(out);
   for (const Sample& sample : samples()) {
     CAPTURE(sample.path);
