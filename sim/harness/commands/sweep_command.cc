@@ -252,6 +252,11 @@ bool favours_swarms(const SweepRequest& request, const std::vector<sim::Scenario
          (request.seeds.empty() && std::ranges::any_of(scenarios, sim::is_swarm));
 }
 
+void set_kept(reports::SweepResult& result, std::vector<reports::KeptFailure> kept) {
+  result.kept = std::move(kept);
+  sim::link_failures(result);
+}
+
 // Sweeps the seeds. Unless they show a failure, it also makes the drills. Their cost is not known
 // beforehand, so under --for they come at half time, and the seeds then get all that is left.
 reports::SweepResult sweep_and_drill(sim::Sweeper& sweeper, const sim::FailureShrinker& shrinker,
@@ -262,8 +267,7 @@ reports::SweepResult sweep_and_drill(sim::Sweeper& sweeper, const sim::FailureSh
   const auto run_seeds = [&](std::int64_t least_reserve_us) {
     reports::SweepResult result =
         sweeper.run([&] { return std::max(reserve_us, least_reserve_us); });
-    result.kept = kept;
-    sim::link_failures(result);
+    set_kept(result, kept);
     return result;
   };
   if (planned.empty() || options.plan.shard.number != 1) return run_seeds(0);
@@ -295,9 +299,8 @@ void sweep_spare_time(sim::Sweeper& sweeper, const sim::FailureShrinker& shrinke
     return;
   const std::int64_t most_reserve_us = *options.deadline.left_us() - spare_us / 2;
   reports::SweepResult later = sweeper.run([&] { return std::min(reserve_us, most_reserve_us); });
-  later.kept = std::move(result.kept);
   sim::keep_shrunk_runs(result.failures, later);
-  sim::link_failures(later);
+  set_kept(later, std::move(result.kept));
   result = std::move(later);
   if (!sweeper.is_spoiled()) shrinker.shrink_all(scenarios, sweeper, end, result);
 }
@@ -445,9 +448,8 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   std::int64_t reserve_us = 0;  // for the failures so far
   std::vector<reports::Failure> shrunk;
   options.checkpoint = [&](reports::SweepResult so_far) {
-    so_far.kept = kept;
     sim::keep_shrunk_runs(shrunk, so_far);
-    sim::link_failures(so_far);
+    set_kept(so_far, kept);
     reserve_us = time_for_failures_us(request, shrinker, so_far, start_us);
     progress.found(outputs.save(std::move(so_far), result_file));
   };

@@ -12,6 +12,7 @@
 #include "sim/harness/saved/links.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/result_file.h"
+#include "sim/harness/search/sweep.h"
 
 namespace quorate::sim::known_failures_test {
 
