@@ -40,7 +40,7 @@ std::optional<SyncMark> DurableMark::read() const {
 bool DurableMark::exists() const { return ::access(path_.c_str(), F_OK) == 0; }
 
 void DurableMark::open(ByteCount offset) {
-  file_ = Fd(::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
+  file_ = Fd(::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   set(offset);
   sync();
   if (!read()) remove();

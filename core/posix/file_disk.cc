@@ -18,7 +18,7 @@ namespace quorate {
 
 namespace {
 
-constexpr mode_t kMode = 0644;
+constexpr mode_t kMode = 0600;
 constexpr ByteCount kPunchBytes{2 << 20};
 constexpr Duration kPunchInterval = milliseconds(20);
 

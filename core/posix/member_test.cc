@@ -1,6 +1,7 @@
 #include "core/posix/member.h"
 
 #include <doctest/doctest.h>
+#include <sys/stat.h>
 
 #include <csignal>
 #include <filesystem>
@@ -269,4 +270,19 @@ TEST_CASE("member: a disk that fails, ends it with a word about why") {
   const std::string why = cluster.ended(2);
   CHECK(contains(why, "follower-1 stops"));
   CHECK(contains(why, cluster.log(2) + ": Input/output error (EIO)"));
+}
+
+TEST_CASE("member: the files of a new data folder are only for their owner") {
+  namespace fs = std::filesystem;
+  const mode_t before = ::umask(0);
+  MemberCluster cluster(1);
+  cluster.start_all().stop(1);
+  ::umask(before);
+  int files = 0;
+  for (const fs::directory_entry& file : fs::directory_iterator(cluster.config(1).folder)) {
+    CAPTURE(file.path());
+    CHECK(file.status().permissions() == (fs::perms::owner_read | fs::perms::owner_write));
+    ++files;
+  }
+  CHECK(files >= 4);
 }

@@ -25,7 +25,7 @@ std::string head_of(const std::string& path, std::size_t most) {
 bool write_whole(const std::string& folder, const std::string& name, const std::string& text) {
   const std::string path = folder + "/" + name;
   const std::string draft = path + ".new";
-  Fd fd(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+  Fd fd(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   const bool is_written =
       fd && ::write(fd.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size());
   if (!is_written || ::fsync(fd.get()) != 0 || std::rename(draft.c_str(), path.c_str()) != 0) {

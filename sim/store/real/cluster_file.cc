@@ -149,7 +149,7 @@ void check_sense(const ClusterFile& cluster, const Place& whole) {
 // Its name lasts, too: at every start, as whoever made it may have died before that.
 void make_folder(const std::filesystem::path& folder) {
   const std::string what = "the data folder " + folder.string() + " can't be made: ";
-  if (::mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST)
+  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
     throw BadInput(what + errno_text(errno));
   const std::filesystem::path parent = folder.parent_path();
   const Fd fd(::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));

@@ -1,9 +1,13 @@
 #include "sim/store/real/cluster_file.h"
 
 #include <doctest/doctest.h>
+#include <sys/stat.h>
+
+#include <filesystem>
 
 #include "core/base/bad_input.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/system/temp_folder.h"
 
 using namespace quorate;
 using namespace quorate::cli;
@@ -198,4 +202,13 @@ TEST_CASE("cluster file: a name that there is not, is refused with what was perh
           "--id: etc/cluster.json has no member \"folower-1\"; did you mean \"follower-1\"? "
           "(members: leader, follower-1)");
   }
+}
+
+TEST_CASE("cluster file: a new data folder is only for its owner") {
+  const sim::TempFolder site("cluster_file");
+  const mode_t before = ::umask(0);
+  make_usual_folder(read_cluster_text(file_of(kTwo), site.path_of("cluster.json")), "follower-1");
+  ::umask(before);
+  CHECK(std::filesystem::status(site.path_of("data/follower-1")).permissions() ==
+        std::filesystem::perms::owner_all);
 }
