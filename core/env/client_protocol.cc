@@ -59,13 +59,21 @@ std::uint64_t session_number(std::string_view text) {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(0, parse_integer(text).value_or(0)));
 }
 
+[[gnu::noinline]] Command set_with_options(std::span<const std::string_view> words, Bytes& answer) {
+  for (const std::string_view option : words.subspan(3))
+    if (!is(option, "NX")) return refuse("ERR SET takes no other option than NX", answer);
+  Command command = compare_and_set(words[1], {}, words[2], answer);
+  command.is_set_nx = true;
+  return command;
+}
+
 // The verb, the key, what a CAS expects, and the argument.
 Command operation(const OperationRow& row, std::span<const std::string_view> words, Bytes& answer) {
   const bool is_cas = row.kind == OperationKind::cas;
   const bool has_argument = row.argument != OperationRow::Argument::none;
   const std::size_t count = is_cas ? 4 : has_argument ? 3 : 2;
   if (words.size() > count && row.kind == OperationKind::set)
-    return refuse("ERR SET takes a key and a value, and no options", answer);
+    return set_with_options(words, answer);
   if (words.size() > count && row.kind == OperationKind::del)
     return refuse("ERR DEL takes one key at a time", answer);
   if (words.size() != count) return wrong_count(row.verb, answer);
@@ -233,6 +241,11 @@ std::string not_leader_text(std::uint64_t leader, std::span<const std::string> a
   if (!command) return small_talk(arguments, version, modes, answer);
   if (modes.database && command->kind == CommandKind::request) return refuse(kOneDatabase, answer);
   return *command;
+}
+
+Reply as_set_nx(Reply reply) {
+  if (reply.kind == ReplyKind::count) reply.kind = reply.count > 0 ? ReplyKind::ok : ReplyKind::nil;
+  return reply;
 }
 
 void write_reply(const Reply& reply, ByteSpan values, std::span<const std::string> addresses,

@@ -3,6 +3,7 @@
 // For the node are SET key value, GET key and DEL key, and
 //   CAS key from to     writes `to` where the key has the value `from`: 1, or 0 where it has not;
 //   SETNX key value     the same where the key is not there at all, as in Redis;
+//   SET key value NX    the same write, answered with OK or nil;
 //   INCR key, INCRBY key amount, APPEND key value   as in Redis;
 //   ONCE client sequence <any write>   takes effect once, however often it is sent
 //                       (protocol/sessions.h); both numbers are 1 to 2^63 - 1. Only in the profile
@@ -55,12 +56,16 @@ struct Command {
   Once once = {};
   RespVersion version = RespVersion::two;
   std::optional<RefusedModes> modes = {};  // of the connection from now on, if they change
+  bool is_set_nx = false;                  // its reply goes through as_set_nx()
 };
 
 // `version` is what the connection speaks. Requires at least one argument. The views are those of
 // the arguments.
 Command read_command(const RespArguments& arguments, RespVersion version, Bytes& answer,
                      RefusedModes modes = {});
+
+// Returns the reply to a compare-and-set as `SET key value NX` gets it: OK or nil for 1 or 0.
+Reply as_set_nx(Reply reply);
 
 // `values` is Effects::values; `addresses` is where clients find the nodes, node n at n - 1, as far
 // as that is known.

@@ -96,6 +96,7 @@ TEST_CASE("client_protocol: a write behind ONCE, goes to the node with its sessi
         "del k once 9223372036854775807.9223372036854775807");
   CHECK(ask("ONCE 7 2 CAS k a b") == "cas k a>b once 7.2");
   CHECK(ask("ONCE 7 3 SETNX k b") == "cas k nothing>b once 7.3");
+  CHECK(ask("ONCE 7 3 SET k b nx") == "cas k nothing>b once 7.3");
 }
 
 TEST_CASE("client_protocol: an ONCE without sound numbers or a write, is refused") {
@@ -127,8 +128,8 @@ TEST_CASE("client_protocol: the wrong number of arguments, is an error that name
 }
 
 TEST_CASE("client_protocol: what Redis can and this can't, is refused and never half done") {
-  CHECK(ask("SET k v EX 10") == "-ERR SET takes a key and a value, and no options\r\n");
-  CHECK(ask("SET k v NX") == "-ERR SET takes a key and a value, and no options\r\n");
+  for (const char* words : {"SET k v EX 10", "SET k v XX", "SET k v NX PX 100"})
+    CHECK(ask(words) == "-ERR SET takes no other option than NX\r\n");
   CHECK(ask("DEL a b") == "-ERR DEL takes one key at a time\r\n");
   CHECK(ask("SPOP k") == "-ERR unknown command 'SPOP'\r\n");
   CHECK(ask("CLIENT KILL x") == "-ERR CLIENT takes SETNAME and SETINFO only\r\n");

@@ -5,6 +5,7 @@
 // only then has a name.
 #pragma once
 
+#include <bitset>
 #include <cstddef>
 #include <quorate/env.h>
 #include <cstdint>
@@ -48,6 +49,7 @@ struct Connection {
   std::uint64_t requests = 0;    // a client's, so far
   std::uint32_t unanswered = 0;  // those of them that wait for their answer
   bool reads = false;            // the last of them was a read
+  std::bitset<128> is_set_nx;    // of each unanswered request, at its number modulo the size
   struct Answer {
     std::uint64_t request = 0;
     Bytes bytes;

@@ -492,6 +492,8 @@ void Driver::take_request(Connection& connection, const Command& command, std::s
   if (command.kind == CommandKind::request) {
     ++connection.unanswered;
     connection.reads = command.request == OperationKind::get;
+    static_assert(kMaxUnanswered <= decltype(connection.is_set_nx)().size());
+    connection.is_set_nx[connection.requests % kMaxUnanswered] = command.is_set_nx;
     return tell(ClientRequest{ClientId(connection.socket.value()), connection.requests,
                               command.request, command.key, command.value, command.from,
                               command.once, waited});
@@ -564,7 +566,8 @@ void Driver::reply(const Reply& reply) {
   ByteSpan text = as_bytes(kRespOk);
   if (reply.kind != ReplyKind::ok) {
     scratch_.clear();
-    write_reply(reply, effects_.values, addresses_, connection->version, scratch_);
+    write_reply(connection->is_set_nx[reply.sequence % kMaxUnanswered] ? as_set_nx(reply) : reply,
+                effects_.values, addresses_, connection->version, scratch_);
     text = scratch_;
   }
   if (reply.sequence != connection->requests - connection->unanswered + 1 &&

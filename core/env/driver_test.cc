@@ -326,6 +326,22 @@ TEST_CASE("driver: requests that come in one piece, are answered in their order"
   CHECK(leader.at(client).out == "+OK\r\n$1\r\n1\r\n+PONG\r\n+OK\r\n$1\r\n2\r\n:1\r\n");
 }
 
+TEST_CASE("driver: SET with NX is answered with OK or nil, also among other writes") {
+  LeaderStage leader;
+  const SocketId client = leader.client(11);
+  std::string requests = "SET k 'a b' NX\r\n", answers = "+OK\r\n";
+  for (std::uint32_t n = 0; n < Driver::kMaxUnanswered; ++n) {
+    requests += "SETNX k c\r\nSET k d NX\r\nDEL other\r\n";
+    answers += ":0\r\n$-1\r\n:0\r\n";
+  }
+  leader.asks(client, requests + "GET k\r\n");
+  for (int n = 0; n < 4; ++n) leader.quorum();
+  CHECK(leader.at(client).out == answers + "$3\r\na b\r\n");
+  leader.asks(client, "HELLO 3\r\nSET k e NX\r\n");
+  leader.quorum();
+  CHECK(leader.at(client).out.ends_with("\r\n_\r\n"));
+}
+
 TEST_CASE("driver: what is no request, is told so behind the answers to those in front of it") {
   LeaderStage leader;
   const SocketId client = leader.client(11);

@@ -38,7 +38,10 @@ constexpr Argument kValue{"value", "string"};
 
 constexpr CommandDoc kCommands[] = {
     {"get", "string", "Reads the value of a key.", {kKey}},
-    {"set", "string", "Writes the value of a key.", {kKey, kValue}},
+    {"set",
+     "string",
+     "Writes the value of a key; with NX, only if the key does not exist.",
+     {kKey, kValue, {"NX", "string", "optional"}}},
     {"setnx", "string", "Sets a key unless it exists; returns 0 if it does.", {kKey, kValue}},
     {"cas",
      "string",

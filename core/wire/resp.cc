@@ -146,18 +146,43 @@ RespStatus scan_array_request(Cursor& cursor, RespArguments& arguments) {
 }
 
 [[gnu::noinline]] RespStatus scan_inline_request(Cursor& cursor, RespArguments& arguments) {
-  constexpr std::string_view kBlanks = " \t";
   std::string_view line;
   bool with_cr = false;
   const RespStatus status = cursor.line(line, with_cr, "too big inline request");
   if (status != RespStatus::whole) return status;
-  for (std::size_t end = 0;;) {
-    const std::size_t start = line.find_first_not_of(kBlanks, end);
-    if (start == line.npos) return RespStatus::whole;
-    if (arguments.size() == kRespMaxArguments) return cursor.fail("too many inline arguments");
-    end = std::min(line.find_first_of(kBlanks, start), line.size());
-    arguments.add(line.substr(start, end - start));
+  const std::string_view flaw = arguments.add_line(line);
+  return flaw.empty() ? RespStatus::whole : cursor.fail(flaw);
+}
+
+// Removes an escape, without its backslash, from the front of `text`, and returns its byte.
+// Requires that `text` is not empty.
+char take_escape(std::string_view& text) {
+  Byte number = 0;
+  if (text.size() >= 3 && text[0] == 'x' &&
+      std::from_chars(text.data() + 1, text.data() + 3, number, 16).ptr == text.data() + 3) {
+    text.remove_prefix(3);
+    return static_cast<char>(number);
   }
+  const char letter = text[0];
+  text.remove_prefix(1);
+  const std::size_t known = std::string_view("nrtba").find(letter);
+  return known == text.npos ? letter : "\n\r\t\b\a"[known];
+}
+
+// Removes a quoted part from the front of `text`, and appends what it stands for. Returns false if
+// its closing quote is missing.
+bool take_quoted(std::string_view& text, Bytes& to) {
+  const char quote = text[0];
+  text.remove_prefix(1);
+  while (!text.empty()) {
+    char next = text[0];
+    text.remove_prefix(1);
+    if (next == quote) return true;
+    if (next == '\\' && !text.empty() && (quote == '"' || text[0] == quote))
+      next = take_escape(text);
+    to.push_back(static_cast<Byte>(next));
+  }
+  return false;
 }
 
 RespStatus scan_text_line(Cursor& cursor, RespKind kind, RespReply& reply) {
@@ -222,6 +247,30 @@ RespStatus scan_one_reply(Cursor& cursor, RespReply& reply) {
 [[gnu::noinline]] void RespArguments::add_far(std::string_view argument) {
   if (size_ == kNear) far_.assign(near_.begin(), near_.end());
   far_.push_back(argument);
+}
+
+// As sdssplitargs() of Redis.
+[[gnu::noinline]] std::string_view RespArguments::add_line(std::string_view line) {
+  constexpr std::string_view kSpace = " \t\r\v\f";
+  unquoted_.clear();
+  for (;;) {
+    line.remove_prefix(std::min(line.find_first_not_of(kSpace), line.size()));
+    if (line.empty()) return {};
+    if (size_ == kRespMaxArguments) return "too many inline arguments";
+    const std::string_view plain = line.substr(0, line.find_first_of(" \t\r\"'"));
+    line.remove_prefix(plain.size());
+    if (!line.starts_with('"') && !line.starts_with('\'')) {
+      add(plain);
+      continue;
+    }
+    // The first quoted word reserves room for all, so that no view is invalidated.
+    const std::size_t begin = unquoted_.size();
+    unquoted_.reserve(begin + plain.size() + line.size());
+    append_bytes(unquoted_, as_bytes(plain));
+    if (!take_quoted(line, unquoted_) || (!line.empty() && kSpace.find(line[0]) == line.npos))
+      return "unbalanced quotes in request";
+    add(as_text(unquoted_).substr(begin));
+  }
 }
 
 [[gnu::flatten]] RequestScan scan_request(ByteSpan in, RespArguments& arguments) {

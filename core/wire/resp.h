@@ -4,7 +4,8 @@
 // 2; what a server tolerates, and the words of its refusals, follow Redis itself (networking.c).
 //
 //     request := '*' count CRLF ('$' length CRLF byte{length} CRLF){count}  |  inline
-//     inline  := what blanks and tabs divide, then LF or CRLF. No quoting: a quote is a plain byte.
+//     inline  := words that white space divides, then LF or CRLF. A word may end with a quoted
+//                part: "..." with the escapes \xHH \n \r \t \b \a \" \\, or '...' with \'.
 //     reply   := '+' text CRLF | '-' text CRLF | ':' integer CRLF | '$' length CRLF bytes CRLF
 //              | '$-1' CRLF | '*' count CRLF reply{count} | '*-1' CRLF
 //
@@ -72,8 +73,8 @@ struct RespScan {
 using RequestScan = RespScan;
 using ReplyScan = RespScan;
 
-// The arguments of one request: views into the scanned bytes, one behind the other in memory, so it
-// converts to std::span<const std::string_view>.
+// The arguments of one request: views into the scanned bytes, or for quoted words into this object.
+// They lie one behind the other in memory, so it converts to std::span<const std::string_view>.
 // The first few have their place in the object, so a local one costs no allocation; one that is
 // reused costs none for more, either. Not copied: the views would outlive their bytes.
 class RespArguments {
@@ -101,6 +102,8 @@ class RespArguments {
       add_far(argument);
     ++size_;
   }
+  // Adds the words of an inline request. Returns why it is malformed, or an empty string.
+  std::string_view add_line(std::string_view line);
 
  private:
   static constexpr std::size_t kNear = 8;
@@ -111,6 +114,7 @@ class RespArguments {
   std::array<std::string_view, kNear> near_;
   // All of them, the near ones too, once there are more than kNear.
   std::vector<std::string_view> far_;
+  Bytes unquoted_;  // the quoted words of an inline request
 };
 
 // Finds the first request in `in`, which begins where a request begins.

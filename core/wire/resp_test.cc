@@ -130,9 +130,21 @@ TEST_CASE("resp: empty requests, skipped and counted as consumed") {
   CHECK(read("*0\r\n*") == "..1");
 }
 
-TEST_CASE("resp: an inline line, blanks and tabs divide it and quotes do not") {
-  CHECK(read(" SET\t k  \"a b\" \r\nGET k\n") == "[SET k \"a b\"] [GET k] ");
-  CHECK(read("a\rb\r\r\n") == "[a\rb\r] ");
+TEST_CASE("resp: white space divides an inline line, and quotes work as in Redis") {
+  const auto words = [](const std::string& line) {
+    const std::string request = line + "\r\n";
+    RespArguments arguments;
+    std::string all(scan_request(as_bytes(request), arguments).reason);
+    for (const std::string_view word : arguments) all.append("<").append(word).append(">");
+    return all;
+  };
+  CHECK(words(" SET\t k\r v\r") == "<SET><k><v>");
+  CHECK(words(R"(SET "a b" 'c "d' "" '' e"f g")") == R"(<SET><a b><c "d><><><ef g>)");
+  CHECK(words(R"("\x41\xfF\x00\n\r\t\b\a\"\\")") == "<A\xff\0\n\r\t\b\a\"\\>"s);
+  CHECK(words(R"("\q\x4" "\xZZ\x-1" '\'\n\x41' a\n)") == R"(<qx4><xZZx-1><'\n\x41><a\n>)");
+  CHECK(words(times(300, "'quoted word' ")) == times(300, "<quoted word>"));
+  for (const char* line : {R"(a "b)", "it's", R"("a"b)", "'a''b'", R"("a\")", R"("a\)", R"('a\')"})
+    CHECK(words(line) == "unbalanced quotes in request");
 }
 
 TEST_CASE("resp: a pipeline cut anywhere, the same requests") {
