@@ -1,6 +1,7 @@
 #include "core/env/connections.h"
 
 #include <algorithm>
+#include <limits>
 
 #include "core/base/check.h"
 
@@ -24,6 +25,8 @@ Connection& Connections::open(SocketId socket, ConnectionKind kind, NodeId peer)
   connection.in.clear();  // the buffers keep their storage
   connection.out.clear();
   connection.arrivals.clear();
+  connection.answered_at = Time(std::numeric_limits<std::int64_t>::min());
+  connection.timed_out_at.reset();
   connection.taken = 0;
   connection.requests = 0;
   connection.unanswered = 0;

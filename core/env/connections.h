@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <quorate/env.h>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "core/base/buffer.h"
@@ -44,6 +45,8 @@ struct Connection {
     Time at;
   };
   std::vector<Arrival> arrivals;
+  Time answered_at;                  // when an answer was last queued, or taken by the socket
+  std::optional<Time> timed_out_at;  // when a request last timed out
   bool waits = false;            // one that has come whole has to wait for its turn
   std::uint64_t taken = 0;       // bytes of requests that have not, or no more
   std::uint64_t requests = 0;    // a client's, so far

@@ -52,6 +52,7 @@ TEST_CASE("connections: a slot used again, has nothing of the one before") {
   before.dirty = before.ends = before.held = before.waits = true;
   before.arrivals.push_back({9, Time(1)});
   before.taken = 5;
+  before.timed_out_at = before.answered_at = Time(1);
   before.requests = before.unanswered = 7;
   before.peer = NodeId(3);
   before.kind = ConnectionKind::unused;
@@ -59,6 +60,7 @@ TEST_CASE("connections: a slot used again, has nothing of the one before") {
   CHECK((after.in.empty() && after.out.empty()));
   CHECK_FALSE((after.dirty || after.ends || after.held || after.waits));
   CHECK((after.arrivals.empty() && after.taken == 0));
+  CHECK((after.answered_at < Time() && !after.timed_out_at));
   CHECK((after.requests == 0 && after.unanswered == 0 && after.peer.is_none()));
 }
 

@@ -467,6 +467,16 @@ Duration Driver::waited(Connection& connection, std::size_t size) const {
   return waited;
 }
 
+// A request's timeout leaves out the time for which the requests before it kept being answered, so
+// a pipeline of any length gets through a healthy cluster. But all that are waiting when one times
+// out count from their arrival, or they would time out one by one.
+Duration Driver::uncounted(const Connection& connection, Duration waited) const {
+  const Time arrived = now_ + Duration(-waited.us());
+  if (connection.answered_at <= arrived) return {};
+  const bool is_behind_timeout = connection.timed_out_at && *connection.timed_out_at >= arrived;
+  return is_behind_timeout ? Duration() : connection.answered_at - arrived;
+}
+
 // What waits to be told, to this client or in this turn to all, has a bound.
 bool Driver::may_ask(const Connection& connection) const {
   return connection.out.size() < kMaxAnswers && effects_.values.size() < kMaxAnswers &&
@@ -496,7 +506,7 @@ void Driver::take_request(Connection& connection, const Command& command, std::s
     connection.is_set_nx[connection.requests % kMaxUnanswered] = command.is_set_nx;
     return tell(ClientRequest{ClientId(connection.socket.value()), connection.requests,
                               command.request, command.key, command.value, command.from,
-                              command.once, waited});
+                              command.once, waited, uncounted(connection, waited)});
   }
   if (command.modes) connection.modes = *command.modes;
   if (command.kind == CommandKind::info) encode_bulk(scratch_, info_text(*node_));
@@ -555,6 +565,7 @@ void Driver::answer(Connection& connection, ByteSpan bytes) {
   connection.out.append(bytes);
   mark(connection);
   --connection.unanswered;
+  connection.answered_at = now_;
 }
 
 void Driver::reply(const Reply& reply) {
@@ -565,6 +576,7 @@ void Driver::reply(const Reply& reply) {
   if (connection == nullptr || connection->kind != ConnectionKind::client) return;
   ByteSpan text = as_bytes(kRespOk);
   if (reply.kind != ReplyKind::ok) {
+    if (reply.kind == ReplyKind::timeout) connection->timed_out_at = now_;
     scratch_.clear();
     write_reply(connection->is_set_nx[reply.sequence % kMaxUnanswered] ? as_set_nx(reply) : reply,
                 effects_.values, addresses_, connection->version, scratch_);
@@ -605,6 +617,7 @@ void Driver::flush(Env& env, Connection& connection) {
     }
     if (rules_->planted(Bug::drops_unsent_bytes)) return connection.out.clear();
     connection.out.consume(sent.value());
+    connection.answered_at = now_;
   }
   if (connection.ends) {
     drop(env, connection);

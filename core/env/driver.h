@@ -36,7 +36,7 @@ class Driver final : public Server {
   // A client may have so many writes under way on one connection before it is made to wait.
   static constexpr std::uint32_t kMaxUnanswered = 128;
   // What may have come of a client and wait for its turn behind them, in bytes and in pieces: each
-  // request's own time counts from its arrival, so it has to be seen when that is.
+  // request's timeout may count from its arrival, so it has to be seen when that is.
   static constexpr std::size_t kMaxWaiting = std::size_t{1} << 20;
   static constexpr std::size_t kMaxArrivals = 256;
   // Connections that have not said hello yet; the oldest gives way.
@@ -143,6 +143,7 @@ class Driver final : public Server {
   bool must_wait(const Connection& connection, const Command& command) const;
   bool has_answered_last(const Connection& connection) const;
   Duration waited(Connection& connection, std::size_t size) const;
+  Duration uncounted(const Connection& connection, Duration waited) const;
   bool may_ask(const Connection& connection) const;
   [[gnu::cold, gnu::noinline]] void forget_sends(NodeId peer);
 

@@ -352,7 +352,7 @@ TEST_CASE("driver: what is no request, is told so behind the answers to those in
   CHECK(leader.at(client).closed);
 }
 
-TEST_CASE("driver: a write that waited for its turn, ends when its time is over since it came") {
+TEST_CASE("driver: a write behind a timeout, ends when its time is over since it came") {
   LeaderStage leader;
   const Time began = leader.world.time;
   const Duration timeout = NodeConfig().write_timeout;
@@ -365,21 +365,56 @@ TEST_CASE("driver: a write that waited for its turn, ends when its time is over 
   leader.asks(client, second.substr(9) + set("k", "3"));
   leader.world.time = began + milliseconds(300);
   leader.asks(client, "GET k\r\n" + set("k", "4"));
-  leader.world.time = began + milliseconds(400);
-  leader.quorum();
-  CHECK(leader.at(client).out == "+OK\r\n$1\r\n1\r\n");
-  CHECK(leader.driver.next_deadline() <= began + milliseconds(200) + timeout);
   const auto passes = [&](Time at) {
     leader.world.time = at;
     leader.driver.time_passed(leader.env);
-    return leader.at(client).out.substr(std::string("+OK\r\n$1\r\n1\r\n").size());
+    return std::exchange(leader.at(client).out, "");
   };
   const std::string told = "-TIMEOUT no quorum in time; the fate of this write is unknown\r\n";
+  CHECK(passes(began + timeout) == told + "$-1\r\n");
   CHECK(passes(began + milliseconds(200) + timeout + microseconds(-1)) == "");
-  CHECK(passes(began + milliseconds(200) + timeout) == told + told + "$1\r\n1\r\n");
-  CHECK(passes(began + milliseconds(300) + timeout + microseconds(-1)) ==
-        told + told + "$1\r\n1\r\n");
-  CHECK(passes(began + milliseconds(300) + timeout) == told + told + "$1\r\n1\r\n" + told);
+  CHECK(passes(began + milliseconds(200) + timeout) == told + told + "$-1\r\n");
+  CHECK(passes(began + milliseconds(300) + timeout + microseconds(-1)) == "");
+  CHECK(passes(began + milliseconds(300) + timeout) == told);
+}
+
+TEST_CASE("driver: a pipeline times out only when its answers stop, and then all at once") {
+  LeaderStage leader;
+  const SocketId client = leader.client(11);
+  const auto passes = [&](Duration span) {
+    leader.world.time = leader.world.time + span;
+    leader.driver.time_passed(leader.env);
+    return std::exchange(leader.at(client).out, "");
+  };
+  std::string pipeline;
+  for (int n = 0; n < 22; ++n) pipeline += "SET k v\r\nGET k\r\n";
+  leader.asks(client, pipeline);
+  for (int n = 0; n < 20; ++n) {  // four times the timeout in all
+    REQUIRE(passes(milliseconds(200)) == "");
+    leader.quorum();
+    REQUIRE(passes(Duration()) == "+OK\r\n$1\r\nv\r\n");
+  }
+  const std::string told =
+      "-TIMEOUT no quorum in time; the fate of this write is unknown\r\n$1\r\nv\r\n";
+  CHECK(passes(NodeConfig().write_timeout + microseconds(-1)) == "");
+  CHECK(passes(microseconds(1)) == told);
+  CHECK(passes(Duration()) == told);
+}
+
+TEST_CASE("driver: a write does not time out because its client was slow to take earlier answers") {
+  LeaderStage leader;
+  const SocketId client = leader.client(11);
+  leader.asks(client, set("k", std::string(Driver::kMaxAnswers, 'v')));
+  leader.quorum();
+  leader.at(client).room = 0;
+  leader.asks(client, "GET k\r\nSET k v\r\n");
+  leader.world.time = leader.world.time + NodeConfig().write_timeout;
+  leader.quorum();
+  leader.at(client).room = 2 * Driver::kMaxAnswers;
+  leader.driver.writable(leader.env, client);
+  leader.driver.time_passed(leader.env);
+  leader.quorum();
+  CHECK(leader.at(client).out.ends_with("v\r\n+OK\r\n"));
 }
 
 TEST_CASE("driver: one whose time is over when its turn comes, times out in the same moment") {

@@ -19,7 +19,6 @@ class MemberCluster {
  public:
   explicit MemberCluster(std::uint32_t members = 3) {
     config_.node.members = members;
-    // A pipelined request's timeout includes the syncs of all before it, so no shorter one is safe.
     config_.node.write_timeout = config_.node.peer_silence = kPatience;
     for (std::uint32_t n = 1; n <= members; ++n) {
       config_.places.push_back({local(free_port()), local(free_port())});

@@ -115,9 +115,10 @@ struct NodeState {
     if (log.has_garbage() || log.applied() < up_to) has_long_work = true;
   }
 
-  // Since when does a request wait that has its turn now? Since it came, whoever was before it.
+  // Returns the time from which the timeout counts of a request that has its turn now.
   Time began(Time now, const ClientRequest& request) const {
-    return now + Duration(-rules->counts_as_waited(request.waited).us());
+    const Duration counted(request.waited.us() - request.uncounted.us());
+    return now + Duration(-rules->counts_as_waited(counted).us());
   }
 
   // Answers a read with what is applied here.

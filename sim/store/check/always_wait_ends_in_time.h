@@ -1,6 +1,6 @@
-// Times each attempt of a request from its arrival, by the node's clock. A paused node must answer
-// when it resumes, and a node with a full socket when there is room. A node that goes down need not
-// answer.
+// Times each attempt of a request by the node's clock: from its arrival, or in a pipeline from the
+// last answer before it. A paused node must answer when it resumes, and a node with a full socket
+// when there is room. A node that goes down need not answer.
 #pragma once
 
 #include <algorithm>
@@ -18,20 +18,22 @@ class AlwaysWaitEndsInTime : public Guarantee {
 
   void on(const event::Answered& answered) const {
     const Time at = answered.exchange.answered_at;
-    Time latest = std::max(answered.deadline, world().paused_until(answered.node));
+    const Time deadline = at <= answered.deadline
+                              ? answered.deadline
+                              : last_deadline(answered.node, answered.line, answered.exchange);
+    Time latest = std::max(deadline, world().paused_until(answered.node));
     if (answered.line.blocked_since <= latest)
       latest = std::max(latest, answered.line.blocked_until);
     if (at > latest && is_timed(answered.exchange))
-      report(violation("a request was answered {} us after its deadline",
-                       (at - answered.deadline).us()),
-             answered.node, answered.request, answered.exchange);
+      report(violation("a request was answered {} us after its deadline", (at - deadline).us()),
+             answered.node, answered.request, answered.exchange, deadline);
     // With elections a timeout may come early: the leader may be deposed, or a follower may relay a
     // timeout that was measured on the leader's clock.
     if (answered.outcome == Outcome::timeout && at < answered.deadline &&
         evidence().is(kFixedLeader))
       report(violation("a request was answered with a timeout {} us before its deadline",
                        (answered.deadline - at).us()),
-             answered.node, answered.request, answered.exchange);
+             answered.node, answered.request, answered.exchange, answered.deadline);
   }
 
   void on(const event::ExchangeEnded& ended) const {
@@ -40,24 +42,28 @@ class AlwaysWaitEndsInTime : public Guarantee {
     if (ended.unanswered == nullptr || !is_timed(*ended.unanswered) || node.is_none() ||
         contains(evidence().starting, node))
       return;
-    const Time deadline = evidence().deadline(node, *ended.unanswered);
+    const Time deadline = last_deadline(node, line, *ended.unanswered);
     if (!line.is_blocked &&
         std::min(now(), line.closed_at) > std::max(deadline, world().paused_until(node)))
       report(violation("{} has not answered client {}, whose deadline passed {} us ago", node,
                        ended.request.client + 1, (now() - deadline).us()),
-             node, ended.request, *ended.unanswered);
+             node, ended.request, *ended.unanswered, deadline);
   }
 
  private:
+  Time last_deadline(NodeId node, const ClientLine& line, const Exchange& exchange) const {
+    return evidence().after(node, line.last_restart(exchange), cluster_config().write_timeout);
+  }
+
   // Adds the request, its arrival and its deadline.
   [[gnu::cold, gnu::noinline]] void report(Violated violated, NodeId node, const Request& request,
-                                           const Exchange& exchange) const {
+                                           const Exchange& exchange, Time deadline) const {
     if (!exchange.lsn.is_none()) violated.subject = format("{}", exchange.lsn);
     violated.detail = format("{} {} of client-{}{} reached {} at {}, so its deadline was {}",
                              verb_of(request), shown(request.key), request.client + 1,
                              violated.subject.empty() ? "" : " (" + violated.subject + ')', node,
                              reports::virtual_time(exchange.reached_at.us()),
-                             reports::virtual_time(evidence().deadline(node, exchange).us()));
+                             reports::virtual_time(deadline.us()));
     violated.requests = {request.number};
     violated.nodes = bit(node);
     verdict().violate(std::move(violated));

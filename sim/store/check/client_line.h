@@ -4,6 +4,7 @@
 
 #include <quorate/env.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -22,6 +23,7 @@ struct Exchange {
   bool was_behind = false;           // it arrived while earlier requests were unanswered
   bool may_be_unread = false;        // backpressure may have kept the node from reading it (S6)
   Time answered_at = Time::never();  // when the first byte of the answer left
+  Time counts_from = Time::never();  // set when a request before it times out; see last_restart()
   Lsn lsn = {};                      // where a fixed leader has appended it; none: not yet
   std::uint64_t chain = 0;
   std::uint64_t settled_before = 0;  // Backlog::settled() when it arrived
@@ -45,6 +47,12 @@ struct LineState {
   Time blocked_since = Time::never();
   Time blocked_until = {};
   Time closed_at = Time::never();  // when the client closed the connection
+  Time last_answer_at = {};        // when the last answer was complete
+
+  // Returns the latest time from which the timeout of an unanswered request may count (S6).
+  Time last_restart(const Exchange& exchange) const {
+    return std::min(exchange.counts_from, std::max(exchange.reached_at, last_answer_at));
+  }
 };
 
 struct ClientLine : LineState {

@@ -153,6 +153,29 @@ TEST_CASE("pipelined: each of several, has its own deadline, to the microsecond"
   CHECK(second_at(Trial::kTimeout) == "always_wait_ends_in_time");
 }
 
+TEST_CASE("pipelined: an answer restarts the timeouts after it, unless one has timed out") {
+  Trial trial;
+  trial.ask(1).ask(2, kGet).ask(3).ask(4, kGet).ask(5).all_hold(1).at(milliseconds(10));
+  trial.tell("+OK").tell("$2\r\nv1").hold(kLeader, 2, {.value = "v3", .sequence = 3});
+  const Duration due = Trial::kTimeout + milliseconds(10);
+  SUBCASE("the first write after the answer") {
+    trial.at(due + microseconds(1)).tell("-TIMEOUT");
+  }
+  SUBCASE("a write after that one's timeout") {
+    CHECK(trial.at(due).tell("-TIMEOUT").tell("$2\r\nv1").verdict() == "");
+    trial.hold(kLeader, 3, {.value = "v5", .sequence = 5});
+    trial.at(due + microseconds(1)).tell("-TIMEOUT");
+  }
+  CHECK(trial.sentence() == "a request was answered 1 us after its deadline");
+}
+
+TEST_CASE("pipelined: DEPOSED restarts the timeouts after it, like any other answer") {
+  Trial trial(elected());
+  trial.ask(1).ask(2, kGet).at(milliseconds(10)).tell("-DEPOSED");
+  trial.at(Trial::kTimeout + milliseconds(10)).tell("-TIMEOUT");
+  CHECK(trial.verdict() == "");
+}
+
 TEST_CASE("pipelined: the time of each, counts from its last byte") {
   Trial trial;
   trial.send(1).send(2).come(1).hold(kLeader, 1).come(2, 1).at(milliseconds(10)).come(2);

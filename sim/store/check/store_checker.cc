@@ -389,6 +389,16 @@ void StoreChecker::answer_is_whole(NodeId node, ClientLine& line, Exchange& exch
   else
     evidence_.backlog.answered(*evidence_.world);
   ++line.answered;
+  if (outcome == Outcome::timeout && reply.text.starts_with("TIMEOUT")) {  // not DEPOSED
+    // The timeout may have waited for the socket, but was not decided before this time.
+    Time earliest = exchange.answered_at;
+    for (const NodeId any : evidence_.nodes)
+      earliest = std::min(earliest, evidence_.deadline(any, exchange));
+    for (std::uint64_t nth = line.answered + 1; nth <= line.reached; ++nth)
+      if (Exchange& behind = line.exchange(nth); behind.reached_at < earliest)
+        behind.counts_from = line.last_restart(behind);
+  }
+  line.last_answer_at = evidence_.now();
   line.answered_bytes = request.ends_at;
   line.timed_out_last = outcome == Outcome::timeout && exchange.was_behind;
   if (outcome != Outcome::ok) return;
