@@ -1,7 +1,7 @@
 // Bytes that came and are not used up yet: a queue of bytes, contiguous to read.
 //
-// Grows as needed and keeps its storage until release(); who bounds it asks size() first. Views are
-// good until the next change.
+// Grows as needed and keeps its storage until release() or shrink(); who bounds it asks size()
+// first. Views are good until the next change.
 #pragma once
 
 #include <cstddef>
@@ -41,15 +41,20 @@ class Buffer {
   // As new: its next room() is what a new one's would be. Only its memory need not be asked for
   // again, unless that is larger than most need.
   void release() {
-    constexpr std::size_t kKept = std::size_t{64} << 10;
     clear();
-    if (storage_.size() > kKept)
-      storage_ = Bytes();
-    else
-      storage_.clear();
+    shrink();
+    storage_.clear();
   }
+  // Frees the storage if it is large, and the buffer is empty.
+  void shrink() {
+    if (is_large() && empty()) storage_ = Bytes();
+  }
+  bool is_large() const { return storage_.size() > kKept; }
+  std::size_t capacity() const { return storage_.capacity(); }
 
  private:
+  static constexpr std::size_t kKept = std::size_t{64} << 10;
+
   [[gnu::noinline]] void make_room(std::size_t least) {
     if (begin_ > 0) {
       std::memmove(storage_.data(), storage_.data() + begin_, size());

@@ -63,4 +63,11 @@ Connection* Connections::oldest_pending(std::size_t limit) {
   return pending >= limit ? oldest : nullptr;
 }
 
+std::size_t Connections::buffer_memory() const {
+  std::size_t bytes = 0;
+  for (const Connection& connection : by_slot_)
+    bytes += connection.in.capacity() + connection.out.capacity();
+  return bytes;
+}
+
 }  // namespace quorate

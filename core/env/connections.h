@@ -59,6 +59,10 @@ struct Connection {
   };
   std::vector<Answer>
       early;  // answers whose turn has not come: they leave in the order of the requests
+
+  bool has_large_buffer() const {
+    return kind == ConnectionKind::client && (in.is_large() || out.is_large());
+  }
 };
 
 class Connections {
@@ -91,6 +95,7 @@ class Connections {
 
   Connection& at_slot(std::uint32_t slot) { return by_slot_[slot]; }
   std::size_t slots() const { return by_slot_.size(); }
+  std::size_t buffer_memory() const;
 
  private:
   std::vector<Connection> by_slot_;          // never fewer than there were

@@ -165,6 +165,8 @@ void Driver::writable(Env& env, SocketId socket) {
 void Driver::time_passed(Env& env) {
   begin_turn(env);
   if (!node_) return;
+  if (now_ >= shrink_at_) [[unlikely]]
+    shrink_idle_buffers();
   tell(DeadlinePassed{});
   end_turn(env);
 }
@@ -205,6 +207,21 @@ void Driver::hang_up(Env& env) {
 void Driver::check_room(Env& env) {
   for (const RoomQuery& query : std::exchange(effects_.room_queries, {}))
     tell(RoomChecked{query, env.disk.has_room(query.bytes)});
+}
+
+// A client with a request or an answer under way is looked at again after its next flush.
+void Driver::shrink_idle_buffers() {
+  shrink_at_ = Time::never();
+  for (std::uint32_t slot = 0; slot < connections_.slots(); ++slot) {
+    Connection& connection = connections_.at_slot(slot);
+    if (!connection.has_large_buffer()) continue;
+    if (now_ < connection.answered_at + kIdle) {
+      shrink_at_ = now_ + kIdle;
+    } else {
+      connection.in.shrink();
+      connection.out.shrink();
+    }
+  }
 }
 
 // Clients that were not read from, and may go on.
@@ -625,6 +642,8 @@ void Driver::flush(Env& env, Connection& connection) {
                                  connection.unanswered == 0 && !connection.in.empty())) {
     push(resumed_, slot_of(connection.socket));
   }
+  if (connection.has_large_buffer()) [[unlikely]]
+    shrink_at_ = std::min(shrink_at_, now_ + kIdle);
 }
 
 void Driver::flush(Env& env) {

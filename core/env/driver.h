@@ -19,6 +19,7 @@
 #include <quorate/env.h>
 #include <quorate/server.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -50,6 +51,10 @@ class Driver final : public Server {
 
   // Answers that may wait for room or for the end of the turn: who has so many gets no further.
   static constexpr std::size_t kMaxAnswers = std::size_t{1} << 20;
+
+  // A client that has had no answer for this long gives its large buffers back. Freeing them after
+  // each answer made reads of 500 KB three times slower.
+  static constexpr Duration kIdle = milliseconds(100);
 
   // `rules` must outlive the driver and its copies. Who must ask another node is told where that
   // one's clients find it: node n is at addresses[n - 1], where that is known.
@@ -87,7 +92,7 @@ class Driver final : public Server {
     if (!node_ || halted_) return Time::never();
     if (!resumed_.empty()) [[unlikely]]
       return now_;
-    return node_->next_deadline();
+    return std::min(node_->next_deadline(), shrink_at_);
   }
   // What was decided in the last turn.
   const Facts& facts() const { return effects_.facts; }
@@ -105,6 +110,8 @@ class Driver final : public Server {
   const Node* node() const { return node_ ? &*node_ : nullptr; }
   // The most that any connection has held in a buffer at the end of its turn so far, in bytes.
   std::size_t most_buffered() const { return most_buffered_; }
+  // The memory that the buffers of all connections take up now, in bytes.
+  std::size_t buffer_memory() const { return connections_.buffer_memory(); }
 
  private:
   // Closes the connection; tells the node if it was a peer's.
@@ -154,6 +161,7 @@ class Driver final : public Server {
   [[gnu::cold, gnu::noinline]] void dial_wanted(Env& env);
   [[gnu::cold, gnu::noinline]] void hang_up(Env& env);
   [[gnu::cold, gnu::noinline]] void check_room(Env& env);
+  [[gnu::cold, gnu::noinline]] void shrink_idle_buffers();
   [[gnu::noinline]] void resume(Env& env);
   void append(Env& env);
   [[gnu::cold, gnu::noinline]] void append_refused(ErrorKind why);
@@ -182,6 +190,7 @@ class Driver final : public Server {
   std::vector<std::uint32_t> dirty_;    // slots to flush
   std::vector<std::uint32_t> resumed_;  // clients that may go on, in the next turn if not in this
   Bytes scratch_;
+  Time shrink_at_ = Time::never();  // when shrink_idle_buffers() is due
   ByteCount written_;      // up to here the file has what the log has
   ByteCount durable_;      // up to here it is durable
   ByteCount sync_covers_;  // what the sync under way will have made durable

@@ -467,6 +467,32 @@ TEST_CASE("driver: many reads that came together, leave together and in more tha
   CHECK(leader.driver.next_deadline() > leader.world.time);
 }
 
+TEST_CASE("driver: clients give their large buffers back once they are idle") {
+  LeaderStage leader;
+  const std::string value(500'000, 'v');
+  const auto use = [&](std::uint64_t id) {
+    const SocketId client = leader.client(id);
+    leader.asks(client, set("k", value) + "GET k\r\n");
+    leader.quorum();
+    CHECK(leader.at(client).out == "+OK\r\n$500000\r\n" + value + "\r\n");
+  };
+  const auto memory_after = [&](Duration span) {
+    for (const Time end = leader.world.time + span; leader.driver.next_deadline() <= end;) {
+      leader.world.time = leader.driver.next_deadline();
+      leader.driver.time_passed(leader.env);
+    }
+    return leader.driver.buffer_memory();
+  };
+  use(11);  // the followers' buffers grow, too
+  const std::size_t idle = memory_after(Driver::kIdle);
+  for (std::uint64_t id = 12; id < 20; ++id) {
+    use(id);
+    leader.world.time = leader.world.time + milliseconds(1);
+  }
+  CHECK(memory_after(microseconds(Driver::kIdle.us() / 2)) > idle + 16 * value.size());
+  CHECK(memory_after(Driver::kIdle + Driver::kIdle) < idle + value.size());
+}
+
 TEST_CASE("driver: INFO, tells how the node stands") {
   LeaderStage leader;
   const SocketId client = leader.client(11);
