@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/env/client_numbers.h"
 #include "core/env/info.h"
 #include "core/protocol/founding.h"
 #include "core/wire/frame.h"
@@ -229,7 +230,7 @@ void Driver::resume(Env& env) {
   for (std::size_t i = 0; i < resumed_.size(); ++i) {
     Connection& connection = connections_.at_slot(resumed_[i]);
     if (connection.kind != ConnectionKind::client) continue;
-    take_what_came(connection);
+    take_what_came(env, connection);
     read_from(env, connection);
   }
   resumed_.clear();
@@ -389,7 +390,7 @@ void Driver::hear_peer(Env& env, Connection& connection) {
     const bool is_before_end = !had_all && got.value().bytes < room.size();
     if (is_before_end && rules_->planted(Bug::drops_what_comes_with_the_end))
       return drop(env, connection);
-    take_what_came(connection);
+    take_what_came(env, connection);
     most_buffered_ = std::max(most_buffered_, connection.in.size());
   }
 }
@@ -407,8 +408,8 @@ void Driver::forget_sends(NodeId peer) {
 }
 
 // What has to wait for its turn does so from now on.
-void Driver::take_what_came(Connection& connection) {
-  connection.waits = take_requests(connection);
+void Driver::take_what_came(Env& env, Connection& connection) {
+  connection.waits = take_requests(env, connection);
   if (!connection.waits) return;
   const std::uint64_t come = connection.taken + connection.in.size();
   if (connection.arrivals.empty() || connection.arrivals.back().up_to < come)
@@ -416,7 +417,7 @@ void Driver::take_what_came(Connection& connection) {
 }
 
 // Whether one that has come whole waits for those before it.
-bool Driver::take_requests(Connection& connection) {
+bool Driver::take_requests(Env& env, Connection& connection) {
   RespArguments arguments;
   while (connection.kind == ConnectionKind::client && !connection.ends && !connection.in.empty()) {
     if (connection.unanswered >= kMaxUnanswered) return true;
@@ -434,7 +435,7 @@ bool Driver::take_requests(Connection& connection) {
     } else if (scan.status == RespStatus::malformed) {
       encode_error(scratch_, "ERR Protocol error: " + std::string(scan.reason));
     } else {
-      const Command command = understand(connection, arguments);
+      const Command command = understand(env, connection, arguments);
       if (connection.unanswered > 0 && must_wait(connection, command)) return true;
       take_request(connection, command, scan.consumed);
       connection.in.consume(scan.consumed);
@@ -501,14 +502,19 @@ bool Driver::may_ask(const Connection& connection) const {
 }
 
 // What it answers is in scratch_.
-Command Driver::understand(const Connection& connection, const RespArguments& arguments) {
+Command Driver::understand(Env& env, const Connection& connection, const RespArguments& arguments) {
   const Command command = read_command(arguments, connection.version, scratch_, connection.modes);
   if (command.key == kIdentityKey && is_write(command.request) && config_.elects()) [[unlikely]] {
     encode_error(scratch_, "ERR this key holds the cluster's identity, and is read-only");
     return {};
   }
-  if (command.once.is_none() || config_.elects()) return command;
-  encode_error(scratch_, "ERR ONCE needs the profile replicated_log");
+  if (command.once.is_none()) return command;
+  const std::string refusal =
+      config_.elects() ? refusal_of_client(command.once.client, env.clock.wall_clock(), *node_)
+                       : "ERR ONCE needs the profile replicated_log";
+  if (refusal.empty()) return command;
+  scratch_.clear();  // the write itself may have been refused
+  encode_error(scratch_, refusal);
   return {};
 }
 

@@ -143,9 +143,9 @@ class Driver final : public Server {
   void turn_away(Env& env, const Connection& connection, NodeId sender);
   bool is_welcome(const Connection& connection, NodeId from, const Hello& hello);
   [[gnu::cold, gnu::noinline]] void damaged_frame(Env& env, Connection& connection);
-  Command understand(const Connection& connection, const RespArguments& arguments);
-  void take_what_came(Connection& connection);
-  bool take_requests(Connection& connection);
+  Command understand(Env& env, const Connection& connection, const RespArguments& arguments);
+  void take_what_came(Env& env, Connection& connection);
+  bool take_requests(Env& env, Connection& connection);
   void take_request(Connection& connection, const Command& command, std::size_t size);
   bool must_wait(const Connection& connection, const Command& command) const;
   bool has_answered_last(const Connection& connection) const;

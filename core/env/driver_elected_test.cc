@@ -309,3 +309,43 @@ TEST_CASE("driver: INFO in the profile replicated_log, tells the role and who le
   candidate.asks(candidate.client(11), "INFO\r\n");
   tells(candidate.at(SocketId(11)).out, {"role:candidate", "leader:0"});
 }
+
+namespace {
+
+struct DatedStage : ElectedStage {
+  static constexpr std::uint64_t kNowUs = 1'800'000'000'000'000;
+
+  DatedStage() { world.date = microseconds(kNowUs); }
+  std::string increments(std::uint64_t number) {
+    asks(socket, "ONCE " + std::to_string(number) + " 1 INCR k\r\n");
+    agree();
+    return std::exchange(at(socket).out, "");
+  }
+
+  SocketId socket = client(11);
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(DatedStage, "driver: one client's number does not lock the others out of ONCE") {
+  constexpr std::uint64_t kHourUs = 3'600'000'000;
+  for (const std::uint64_t number : {kNowUs * 1000, (kNowUs + kHourUs) * 100, UINT64_MAX / 2})
+    CHECK(increments(number).starts_with("-ERR this client number"));
+  for (std::uint64_t n = 1; n <= config().max_sessions + 2; ++n)
+    REQUIRE(increments((kNowUs + n) * 100 + 99) == ":" + std::to_string(n) + "\r\n");
+  CHECK(increments(kNowUs * 1000).starts_with("-ERR this client number"));
+  CHECK(increments((kNowUs + kHourUs / 60) * 100).starts_with(":"));  // a clock that is a bit ahead
+}
+
+TEST_CASE_FIXTURE(DatedStage, "driver: a cluster with longer client numbers goes on with them") {
+  world.date = microseconds(kNowUs * 10);
+  REQUIRE(increments(kNowUs * 1000) == ":1\r\n");
+  world.date = microseconds(kNowUs);
+  CHECK(increments(kNowUs * 1000) == ":1\r\n");
+  CHECK(increments(kNowUs * 1001) == ":2\r\n");
+  CHECK(increments(UINT64_MAX / 2).starts_with("-ERR this client number"));
+
+  FollowerStage behind;
+  behind.asks(behind.client(11), "ONCE " + std::to_string(kNowUs * 1000) + " 1 INCR k\r\n");
+  CHECK(behind.at(SocketId(11)).out.starts_with("-TRYAGAIN"));
+}

@@ -26,6 +26,7 @@ struct Played final : Clock, Sockets, Disk {
   };
 
   Time now() const override { return time; }
+  Duration wall_clock() const override { return date; }
   Result<SocketId> dial(NodeId) override { return ErrorKind::refused; }
   Result<Taken> read(SocketId id, std::span<Byte> to) override {
     ++reads;
@@ -63,6 +64,7 @@ struct Played final : Clock, Sockets, Disk {
   std::map<std::uint64_t, Socket> sockets;
   Bytes file;
   Time time{1'000'000};
+  Duration date;  // since 1970
   int appends = 0;
   int cuts = 0;
   int syncs = 0;

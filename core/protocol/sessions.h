@@ -17,8 +17,8 @@
 // therefore no session may begin that is not numbered above all that were ever dropped. So nothing
 // ever takes effect twice. The price: a client that was away for so long that as many others came
 // is refused (no_session) and never learns what became of its last request; and whoever begins a
-// session numbers it upward, by the clock for instance. One that takes the greatest number there is
-// and is dropped, leaves no number for anybody else.
+// session numbers it upward, by the clock for instance. One that took the greatest number there is
+// would leave none for anybody else, so a node refuses it (env/client_numbers.h).
 // Source: Raft thesis 6.3, which leaves open what a dropped session means.
 #pragma once
 

@@ -190,7 +190,7 @@ void add_node(Program& program) {
       "      replicated_log). Each client counts its sequence up from 1. The nodes\n"
       "      remember 1024 clients. A new client needs a higher number than all that\n"
       "      were forgotten (NOSESSION names it), and no two clients may share one.\n"
-      "      So take the time in microseconds, and append the number of the worker.\n"
+      "      So take the time in microseconds, and append two digits for the worker.\n"
       "\n"
       "Keys of each of the cluster file's `members`:\n"
       "  name, peers, clients   its name, and where members and clients reach it;\n"
