@@ -66,6 +66,19 @@ std::uint16_t Address::port() const {
   return ntohs(reinterpret_cast<const sockaddr_in*>(&storage)->sin_port);
 }
 
+std::string Address::host() const {
+  char host[NI_MAXHOST] = "";
+  getnameinfo(get(), size, host, sizeof(host), nullptr, 0, NI_NUMERICHOST);
+  return host;
+}
+
+bool Address::is_loopback() const {
+  const std::string numbers = host();
+  return numbers == "::1" || numbers.starts_with("127.") || numbers.starts_with("::ffff:127.");
+}
+
+bool Address::is_wildcard() const { return host() == "0.0.0.0" || host() == "::"; }
+
 std::optional<Address> numeric_address(std::string_view text) {
   std::vector<Address> found;
   const int failed = find(text, AI_NUMERICHOST, found);

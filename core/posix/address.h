@@ -23,6 +23,9 @@ struct Address {
   const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&storage); }
   int family() const { return storage.ss_family; }
   std::uint16_t port() const;
+  std::string host() const;  // in numbers, such as "127.0.1.1"
+  bool is_loopback() const;
+  bool is_wildcard() const;  // 0.0.0.0 or [::]
 };
 
 // All three throw PosixError, which names the text and what is wrong with it. Port 0 is none.

@@ -101,12 +101,21 @@ std::vector<std::string> addresses_of(const MemberConfig& config) {
   return addresses;
 }
 
+LoopbackWatch loopback_watch_of(const MemberConfig& config) {
+  const std::size_t own = config.node.id.value() - 1;
+  if (!config.places[own].listen_peers.empty()) return {};
+  std::vector<std::string> addresses;
+  for (const MemberConfig::Place& place : config.places) addresses.push_back(place.peers);
+  return {addresses, own};
+}
+
 }  // namespace
 
 Member::Member(const MemberConfig& config, MemberEars ears)
     : config_(completed(config)),
       ears_(std::move(ears)),
       loop_(settings_of(config_, ears_)),
+      loopback_(loopback_watch_of(config_)),
       start_(start_in_folder(config_, loop_.disk())),
       driver_(start_, sound_rules(), addresses_of(config_)),
       cluster_(driver_.cluster()) {
@@ -131,7 +140,9 @@ Member::Member(const MemberConfig& config, MemberEars ears)
 bool Member::turn(Time until) {
   const Time due = std::min(until, driver_.next_deadline());
   const Time begins = moment();
-  const Happenings& happenings = loop_.wait(due);
+  const Happenings& happenings = loop_.wait(std::min(due, loopback_.due()));
+  if (const std::string notice = loopback_.look(loop_.now()); !notice.empty() && ears_.notice)
+    ears_.notice(notice);
   constexpr Duration kStandstill = milliseconds(1000);
   if (due < loop_.now() && loop_.now() - due >= kStandstill && ears_.stood_still)
     ears_.stood_still(loop_.now() - due, due < begins && begins - due >= kStandstill);

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "core/env/driver.h"
+#include "core/posix/loopback_watch.h"
 #include "core/posix/poll_loop.h"
 #include "core/posix/stand_in.h"
 
@@ -91,6 +92,7 @@ class Member {
   MemberConfig config_;
   MemberEars ears_;
   PollLoop loop_;
+  LoopbackWatch loopback_;
   Start start_;
   Driver driver_;
   std::uint64_t cluster_ = 0;          // as the folder has it
