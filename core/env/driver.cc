@@ -36,10 +36,12 @@ bool is_undone(const Fact& fact, const std::vector<Send>& sends) {
 
 }  // namespace
 
-Driver::Driver(const Start& start, const Rules& rules, std::vector<std::string> addresses)
+Driver::Driver(const Start& start, const Rules& rules, std::vector<std::string> addresses,
+               Roster roster)
     : config_(start.config),
       rules_(&rules),
       addresses_(std::move(addresses)),
+      roster_(std::move(roster)),
       mark_(start.mark),
       loss_(mark_.loss) {}
 
@@ -126,7 +128,7 @@ void Driver::dialed(Env& env, SocketId socket, bool established) {
     drop(env, *connection);
   } else {
     connection->kind = ConnectionKind::pending;
-    encode_frame(hello(), {}, connection->out);
+    connection->out.append(encode_hello(hello()));
     mark(*connection);
     read_from(env, *connection);
   }
@@ -261,10 +263,30 @@ void Driver::halt(Env& env) {
 
 Message Driver::hello() const { return {config_.id, node_->log().generation(), node_->hello()}; }
 
-bool Driver::take_hello(Env& env, Connection& connection, const Message& message) {
+// Returns a view of scratch_.
+ByteSpan Driver::encode_hello(const Message& hello) {
+  scratch_.clear();
+  encode_frame(hello, {}, scratch_);
+  if (!roster_.empty()) encode_roster(roster_, hello, scratch_);
+  return scratch_;
+}
+
+// Any other frame fits, too.
+bool Driver::roster_fits(NodeId peer, const FrameScan& frame) {
+  if (frame.status != FrameStatus::whole || !is_roster(frame.message)) return true;
+  const RosterVerdict verdict = compare_roster(frame, roster_, node_->hello());
+  if (verdict == RosterVerdict::differs) effects_.note(FactKind::other_addresses, peer, Lsn());
+  if (verdict == RosterVerdict::corrupted) effects_.note(FactKind::frame_damaged, peer, Lsn());
+  return verdict == RosterVerdict::fits;
+}
+
+// `rest` is what has come after the hello. That normally includes the roster, so the node never
+// hears of a stranger. If the roster comes later, it is still before any record, vote or ack.
+bool Driver::take_hello(Env& env, Connection& connection, const Message& message, ByteSpan rest) {
   const auto* hello = std::get_if<Hello>(&message.body);
   if (hello == nullptr || message.from.is_none()) return false;
-  if (!is_welcome(connection, message.from, *hello)) {
+  if (!is_welcome(connection, message.from, *hello) ||
+      !roster_fits(message.from, scan_frame(rest))) {
     turn_away(env, connection, config_.id);
     return false;
   }
@@ -290,9 +312,7 @@ void Driver::turn_away(Env& env, const Connection& connection, NodeId sender) {
   if (!connection.peer.is_none()) return;
   Message answer = hello();
   answer.from = sender;
-  scratch_.clear();
-  encode_frame(answer, {}, scratch_);
-  [[maybe_unused]] const auto sent = env.sockets.write(connection.socket, scratch_);
+  [[maybe_unused]] const auto sent = env.sockets.write(connection.socket, encode_hello(answer));
 }
 
 bool Driver::is_welcome(const Connection& connection, NodeId from, const Hello& hello) {
@@ -325,7 +345,10 @@ void Driver::take_frames(Env& env, Connection& connection) {
       continue;
     }
     if (connection.kind == ConnectionKind::pending) {
-      if (!take_hello(env, connection, scan.message)) return drop(env, connection);
+      if (!take_hello(env, connection, scan.message, connection.in.bytes().subspan(scan.size)))
+        return drop(env, connection);
+    } else if (is_roster(scan.message)) [[unlikely]] {
+      if (!roster_fits(connection.peer, scan)) return drop(env, connection);
     } else {
       const ByteSpan frame = connection.in.bytes().first(scan.size);
       tell(PeerSaid{connection.peer, scan.message, frame.subspan(scan.head_size)});
@@ -554,6 +577,8 @@ void Driver::append(Env& env) {
 }
 
 void Driver::encode(const Send& send, Connection& connection) {
+  if (std::holds_alternative<Hello>(send.message.body)) [[unlikely]]
+    return connection.out.append(encode_hello(send.message));
   const bool has_payload = send.payload_size > 0;
   if (connection.out.size() < kMaxAnswers ||
       !(has_payload || std::holds_alternative<Confirm>(send.message.body)))

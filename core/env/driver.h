@@ -27,6 +27,7 @@
 #include "core/base/push.h"
 #include "core/env/client_protocol.h"
 #include "core/env/connections.h"
+#include "core/env/roster.h"
 #include "core/env/start.h"
 #include "core/protocol/node.h"
 
@@ -58,7 +59,8 @@ class Driver final : public Server {
 
   // `rules` must outlive the driver and its copies. Who must ask another node is told where that
   // one's clients find it: node n is at addresses[n - 1], where that is known.
-  Driver(const Start& start, const Rules& rules, std::vector<std::string> addresses = {});
+  Driver(const Start& start, const Rules& rules, std::vector<std::string> addresses = {},
+         Roster roster = {});
 
   // Reads the log, and starts the node as soon as what it found is durable: bytes that a crashed
   // process had not synced may be in the file and still be lost. If the log has something that a
@@ -138,8 +140,10 @@ class Driver final : public Server {
   [[gnu::noinline]] void hear_client(Env& env, Connection& connection);
   void take_frames(Env& env, Connection& connection);
   [[gnu::cold, gnu::noinline]] bool take_hello(Env& env, Connection& connection,
-                                               const Message& message);
+                                               const Message& message, ByteSpan rest);
   Message hello() const;
+  [[gnu::cold, gnu::noinline]] ByteSpan encode_hello(const Message& hello);
+  [[gnu::cold, gnu::noinline]] bool roster_fits(NodeId peer, const FrameScan& frame);
   void turn_away(Env& env, const Connection& connection, NodeId sender);
   bool is_welcome(const Connection& connection, NodeId from, const Hello& hello);
   [[gnu::cold, gnu::noinline]] void damaged_frame(Env& env, Connection& connection);
@@ -200,6 +204,7 @@ class Driver final : public Server {
   std::size_t most_buffered_ = 0;
   bool gathering_ = false;  // between begin() and end()
   std::vector<std::string> addresses_;
+  Roster roster_;
   SyncMark mark_;
   TailLoss loss_;  // until the node has started
 };

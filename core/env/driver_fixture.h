@@ -79,8 +79,9 @@ inline Start without_doubt(NodeConfig config) {
 }
 
 struct DriverStage {
-  explicit DriverStage(const NodeConfig& config, std::vector<std::string> addresses = {})
-      : driver(without_doubt(config), sound_rules(), std::move(addresses)) {}
+  explicit DriverStage(const NodeConfig& config, std::vector<std::string> addresses = {},
+                       Roster roster = {})
+      : driver(without_doubt(config), sound_rules(), std::move(addresses), std::move(roster)) {}
 
   void hears(SocketId socket, const Message& message, ByteSpan records = {}) {
     Bytes frame;

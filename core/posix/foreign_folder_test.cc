@@ -94,13 +94,75 @@ TEST_CASE("foreign port: a member with data is refused there") {
   CHECK(second.value_at(2) == "two");
 }
 
+TEST_CASE("foreign port: an empty member gets neither a place nor data there") {
+  for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log})
+    for (const bool rejoins : {false, true}) {
+      Cluster first(100, profile);
+      Cluster second(200, profile);
+      first.start_with("one");
+      first.stop(2);
+      second.config().places[0].peers = first.config().places[0].peers;
+      second.config().rejoins = rejoins;
+      second.start(2);
+      CHECK(first.decides(1, FactKind::other_addresses, NodeId(2)));
+      CHECK(second.decides(2, FactKind::other_addresses, NodeId(1)));
+      second.stop(2);
+      CHECK(second.log_bytes(2).empty());
+    }
+}
+
+TEST_CASE("foreign port: an empty member that listens there takes no data from those who dial") {
+  for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
+    Cluster first(100, profile);
+    Cluster second(200, profile);
+    first.start_with("one");
+    first.stop(1);
+    second.config().places[0].peers = first.config().places[0].peers;
+    second.start(1);
+    for (const std::uint32_t n : {2U, 3U}) {
+      CHECK(second.decides(1, FactKind::other_addresses, NodeId(n)));
+      CHECK(first.decides(n, FactKind::other_addresses, NodeId(1)));
+    }
+    second.stop(1);
+    CHECK(second.log_bytes(1).empty());
+  }
+}
+
+TEST_CASE("addresses: a cluster moves one member at a time, and then replaces a disk") {
+  for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
+    Cluster cluster(100, profile);
+    cluster.start_with("old");
+    cluster.stop_all();
+    cluster.start(1);
+    // Of these addresses, member 1 knows none.
+    for (const std::uint32_t n : {2U, 3U}) {
+      cluster.config().places[n - 1] = {local(free_port()), local(free_port())};
+      cluster.start(n);
+      REQUIRE(cluster.decides(1, FactKind::peer_connected, NodeId(n)));
+    }
+    CHECK(cluster.value_at(1) == "old");
+
+    cluster.stop_all();
+    for (MemberConfig::Place& place : cluster.config().places)
+      place = {local(free_port()), local(free_port())};
+    for (const std::uint32_t n : {1U, 2U}) cluster.start(n);
+    // The new disk is in a new machine, whose address the running members don't know.
+    cluster.config().places[2] = {local(free_port()), local(free_port())};
+    cluster.empty_folder(3);
+    cluster.config().rejoins = true;
+    cluster.start(3);
+    CHECK(cluster.decides(3, FactKind::appended, NodeId(), Lsn(1)));
+    CHECK(cluster.value_at(1) == "old");
+  }
+}
+
 TEST_CASE("foreign port: an empty member does not displace the one that is connected") {
   for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
     Cluster first(100, profile);
     Cluster second(200, profile);
     first.start_with("one");
     REQUIRE(first.decides(1, FactKind::peer_connected, NodeId(2)));
-    second.config().places[0].peers = first.config().places[0].peers;
+    for (const std::size_t n : {0U, 2U}) second.config().places[n] = first.config().places[n];
     second.start(2);
     CHECK(first.decides(1, FactKind::place_taken, NodeId(2)));
     CHECK(second.decides(2, FactKind::misplaced, NodeId(2)));

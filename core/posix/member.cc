@@ -12,6 +12,7 @@
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
 #include "core/posix/process.h"
+#include "core/posix/roster_entry.h"
 #include "core/protocol/cluster_number.h"
 
 namespace quorate {
@@ -101,6 +102,13 @@ std::vector<std::string> addresses_of(const MemberConfig& config) {
   return addresses;
 }
 
+Roster roster_of(const MemberConfig& config) {
+  Roster roster;
+  for (const MemberConfig::Place& place : config.places)
+    roster.push_back(roster_entry(place.peers, place.clients));
+  return roster;
+}
+
 LoopbackWatch loopback_watch_of(const MemberConfig& config) {
   const std::size_t own = config.node.id.value() - 1;
   if (!config.places[own].listen_peers.empty()) return {};
@@ -117,7 +125,7 @@ Member::Member(const MemberConfig& config, MemberEars ears)
       loop_(settings_of(config_, ears_)),
       loopback_(loopback_watch_of(config_)),
       start_(start_in_folder(config_, loop_.disk())),
-      driver_(start_, sound_rules(), addresses_of(config_)),
+      driver_(start_, sound_rules(), addresses_of(config_), roster_of(config_)),
       cluster_(driver_.cluster()) {
   Env env = loop_.env();
   if (std::optional<LogMirror> mapped = loop_.disk().map())

@@ -217,6 +217,11 @@ std::string narrate(const Fact& fact, Profile profile) {
       return "rejected a second " + peer +
              " that lacks this cluster's data. Unless that member has just restarted or "
              "reconnected, check its --id, and `peers` in its cluster file";
+    case FactKind::other_addresses:
+      return "rejected " + peer +
+             ", whose cluster file has different addresses for half of the members or more: it "
+             "seems to be from another cluster. Check `peers` in both files. If the cluster has "
+             "moved, restart each member with the new file";
     case FactKind::commit_disputed:
       return "rejected " + peer + ", whose log lacks the committed record " + lsn +
              ": stop this member, and save its folder";

@@ -162,7 +162,8 @@ struct Forward {
   bool is_read = false;
 };
 
-// The answer, with a record that holds the value where it is one.
+// The answer, with a record that holds the value where it is one. With ticket 0 it is not an
+// answer, but the sender's roster (env/roster.h).
 struct Forwarded {
   std::uint64_t ticket = 0;
   ReplyKind reply = ReplyKind::ok;

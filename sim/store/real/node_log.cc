@@ -26,6 +26,7 @@ bool is_change_of_state(FactKind kind) {
     case FactKind::foreign_cluster:
     case FactKind::misplaced:
     case FactKind::place_taken:
+    case FactKind::other_addresses:
     case FactKind::commit_disputed:
     case FactKind::identity_settled:
     case FactKind::unknown_format:
@@ -52,7 +53,7 @@ bool NodeLog::is_said(const Fact& fact) {
   if (fact.kind == FactKind::commit_disputed) return !disputing_peers_.insert(fact.peer).second;
   if (fact.kind == FactKind::peer_connected) turned_away_.erase(fact.peer);
   if (fact.kind != FactKind::foreign_cluster && fact.kind != FactKind::misplaced &&
-      fact.kind != FactKind::place_taken)
+      fact.kind != FactKind::place_taken && fact.kind != FactKind::other_addresses)
     return false;
   const std::pair why(fact.kind, fact.a);
   const auto [known, is_new] = turned_away_.emplace(fact.peer, why);
