@@ -42,8 +42,7 @@ Driver::Driver(const Start& start, const Rules& rules, std::vector<std::string> 
       rules_(&rules),
       addresses_(std::move(addresses)),
       roster_(std::move(roster)),
-      mark_(start.mark),
-      loss_(mark_.loss) {}
+      mark_(start.mark) {}
 
 // ---- start
 
@@ -56,44 +55,47 @@ void Driver::start(Env& env) {
 void Driver::start_from(Env& env, LogMirror file) {
   begin_turn(env);
   WalRecovery found;
-  const ByteCount durable =
-      rules_->planted(Bug::takes_lost_page_for_damage) ? Wal::kAll : env.disk.known_durable();
-  Wal wal = Wal::recover_from(std::move(file), found, durable, rules_->covered_cuts(),
-                              !rules_->planted(Bug::finds_records_in_values));
+  Wal wal = Wal::recover_from(std::move(file), found, mark_, rules_->covered_cuts());
   if (found.unknown_at || !ReplicatedLog::can_read(wal, config_.max_sessions)) {
     effects_.note(found.unknown_at ? Unknown::own_record : Unknown::own_snapshot, NodeId(),
                   wal.snapshot().lsn, found.unknown_at.value_or(ByteCount()));
     return halt(env);
   }
-  judge_tail(found, wal.end() + found.torn_bytes);
+  if (found.torn() && rules_->planted(Bug::takes_damage_for_the_end)) found.loss = mark_.loss;
+  if (found.torn() && rules_->planted(Bug::takes_lost_page_for_damage))
+    found.loss.records = TailLoss::certain;
+  found.loss = rules_->assumed_loss(found.loss, wal.last_lsn());
   if (found.torn() && !rules_->planted(Bug::keeps_torn_tail) && !env.disk.cut(wal.end()))
     return halt(env);
   written_ = wal.end();
   found_.emplace(std::move(wal), found);
   if (rules_->planted(Bug::trusts_page_cache)) durable_ = written_;
-  if (durable_ == written_ && !found.torn()) return start_node(env);
+  if (durable_ == written_ && !found.torn() && !found.is_corrupt) return start_node(env);
+  start_sync(env);
+}
+
+SyncMark Driver::current_mark() const {
+  if (!node_ && !found_) return mark_;
+  SyncMark mark = node_ ? node_->log().wal().mark(node_->doubt().loss())
+                        : found_->first.mark(found_->second.loss);
+  if (rules_->planted(Bug::mark_lags_behind)) mark.offset = durable_;
+  if (rules_->planted(Bug::mark_omits_vote)) mark.vote = NodeId();
+  return mark;
+}
+
+void Driver::start_sync(Env& env) {
   syncing_ = true;
   sync_covers_ = written_;
+  mark_ = current_mark();
   env.disk.start_sync();
 }
 
-void Driver::judge_tail(const WalRecovery& found, ByteCount file_end) {
-  loss_ = mark_.judge(found.intact_end, file_end);
-  // Damage before the tail may have hidden a generation, too.
-  if (found.corrupt()) loss_ = std::max(loss_, TailLoss::possible);
-  if (config_.elects() && found.may_hide_late_vote()) loss_ = TailLoss::certain;
-  // The whole folder may be an older copy. A fixed leader has to wait for a quorum anyway, so it
-  // always asks those followers, but waits for no others.
-  if (loss_ == TailLoss::none && config_.is_leader()) {
-    loss_ = TailLoss::possible;
-    config_.doubt_timeout = std::min(config_.doubt_timeout, microseconds(1));
-  }
-  loss_ = rules_->assumed_loss(loss_);
-}
-
 void Driver::start_node(Env& env) {
-  node_.emplace(config_, *rules_, std::move(found_->first), found_->second, loss_);
+  node_.emplace(config_, *rules_, std::move(found_->first), found_->second);
   found_.reset();
+  // A crash may have come before the hole was punched, or may have undone that.
+  if (const ByteCount begin = node_->log().wal().begin(); config_.elects() && !begin.is_none())
+    env.disk.drop(begin);
   node_->start(now_, effects_);
   told_ = true;
   // Whoever came before we were ready has been kept waiting.
@@ -716,10 +718,8 @@ void Driver::perform(Env& env) {
     if (!resumed_.empty() && ++rounds < kMostRounds) resume(env);
   } while ((told_ || !dirty_.empty()) && !halted_);
   facts_on_disk_ = 0;
-  if (halted_ || syncing_ || durable_ >= written_) return;
-  syncing_ = true;
-  sync_covers_ = written_;
-  env.disk.start_sync();
+  if (halted_ || syncing_) return;
+  if (durable_ < written_ || mark_.loss != node_->doubt().loss()) start_sync(env);
 }
 
 // ---- a disk that takes no more

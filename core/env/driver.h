@@ -106,8 +106,12 @@ class Driver final : public Server {
 
   // Its cluster number, with the log's origin as far as that is known (cluster_number.h).
   std::uint64_t cluster() const { return node_ ? node_->config().cluster : config_.cluster; }
-  // What the mark must say at the next start. The caller stores it before the mark's offset moves.
-  TailLoss tail_loss() const { return node_ ? node_->doubt().loss() : loss_; }
+  // Returns the mark that describes the log as it is now. Requires that the file has the whole log,
+  // as it does between turns and when a sync begins.
+  SyncMark current_mark() const;
+  // The mark of the last sync that has begun. The caller stores it durably after the log, and only
+  // then calls synced(). A mark that can't be stored is a failed sync.
+  const SyncMark& sync_mark() const { return mark_; }
   // Null before the node has started.
   const Node* node() const { return node_ ? &*node_ : nullptr; }
   // The most that any connection has held in a buffer at the end of its turn so far, in bytes.
@@ -119,7 +123,7 @@ class Driver final : public Server {
   // Closes the connection; tells the node if it was a peer's.
   [[gnu::noinline]] void drop(Env& env, Connection& connection);
 
-  void judge_tail(const WalRecovery& found, ByteCount file_end);
+  void start_sync(Env& env);
   [[gnu::cold, gnu::noinline]] void start_node(Env& env);
   // Of the turn before only the facts are left: perform() takes the rest off its lists.
   void begin_turn(Env& env) {
@@ -206,7 +210,6 @@ class Driver final : public Server {
   std::vector<std::string> addresses_;
   Roster roster_;
   SyncMark mark_;
-  TailLoss loss_;  // until the node has started
 };
 
 }  // namespace quorate

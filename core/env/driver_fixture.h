@@ -73,10 +73,7 @@ struct Played final : Clock, Sockets, Disk {
 };
 
 // The start of a node that trusts its log, so that a test need not play its peers first.
-inline Start without_doubt(NodeConfig config) {
-  config.doubt_timeout = Duration();
-  return {config, SyncMark()};
-}
+inline Start without_doubt(const NodeConfig& config) { return {config, SyncMark::none()}; }
 
 struct DriverStage {
   explicit DriverStage(const NodeConfig& config, std::vector<std::string> addresses = {},

@@ -134,24 +134,6 @@ TEST_CASE("driver: a log with records, stays with the leader whose log began wit
   CHECK(origin_of(follower.driver.cluster()) == 6);
 }
 
-TEST_CASE("driver: a log that was damaged from its first record on, is none without records") {
-  NodeConfig config;
-  config.id = NodeId(2);
-  config.cluster += std::uint64_t{5} << kOriginAt;
-  DriverStage follower(config);
-  for (std::uint64_t lsn = 1; lsn <= 3; ++lsn)
-    encode_record({Generation(1), Lsn(lsn), {}, 0, Op::set, "k", "v"}, follower.world.file);
-  follower.world.file.front() ^= 1;
-  follower.driver.start(follower.env);
-  follower.driver.synced(follower.env, true);
-  REQUIRE(follower.driver.node()->log().last().is_none());
-  follower.driver.accepted_peer(follower.env, SocketId(1));
-  const std::uint64_t anew = config.cluster + (std::uint64_t{1} << kOriginAt);
-  follower.hears(SocketId(1), {NodeId(1), Generation(1), Hello{anew, Lsn(), Generation(), false}});
-  CHECK(follower.at(SocketId(1)).closed);
-  CHECK(follower.driver.cluster() == config.cluster);
-}
-
 TEST_CASE("driver: a leader that learns its log's origin from a follower, tells it to the next") {
   LeaderStage leader;
   const std::uint64_t known = NodeConfig().cluster + (std::uint64_t{5} << kOriginAt);

@@ -11,14 +11,20 @@ namespace {
 
 // Records what the folder shows, before the claim and the recovery remove those traces.
 SyncMark mark_at_start(const NodeConfig& config, const FoundFolder& found) {
-  SyncMark mark = found.mark.value_or(SyncMark());
-  if (!found.mark && found.had_mark) mark.loss = TailLoss::unknown;
-  mark.loss = mark.judge(found.log_bytes, found.log_bytes);
-  if (!found.log_bytes.is_none()) return mark;
-  if (found.rejoins) mark.loss = TailLoss::certain;
-  // A fixed leader must not trust its new origin after a crash during its restore.
-  const bool replaces_origin = config.is_leader() && origin_of(found.cluster.value_or(0)) != 0;
-  if (!found.cluster || replaces_origin) mark.loss = std::max(mark.loss, TailLoss::unknown);
+  SyncMark mark = found.mark.value_or(SyncMark::none(found.log_bytes));
+  const auto lose = [&mark](TailLoss records) {
+    mark.loss = {std::max(mark.loss.records, records), true};
+  };
+  // A log without `member` and `durable` is one that the operator has vouched for.
+  if (!found.mark && found.cluster && found.keeps_mark) lose(TailLoss::unknown);
+  if (found.log_bytes.is_none()) {
+    if (found.rejoins) lose(TailLoss::certain);
+    // A fixed leader must not trust its new origin after a crash during its restore.
+    if (!found.cluster || config.is_leader()) lose(TailLoss::unknown);
+  }
+  // A lone node has nobody to ask. A fixed leader allows for its followers' unknown losses.
+  const bool can_ask = config.members > 1 && (config.elects() || config.is_leader());
+  if (mark.loss.records == TailLoss::unknown && !can_ask) mark.loss = {};
   return mark;
 }
 
@@ -35,6 +41,7 @@ Start plan_start(NodeConfig config, const FoundFolder& found, std::uint64_t rand
   // If the folder had an origin, the log of that origin is gone.
   if (config.is_leader() && found.log_bytes.is_none())
     config.cluster = with_new_origin(config.cluster, random);
+  config.asks_followers = true;
   if (config.identity_seed == 0) config.identity_seed = random;
   if (config.election_seed == 0) config.election_seed = mix(random);
   return {config, mark_at_start(config, found)};

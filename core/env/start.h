@@ -2,15 +2,12 @@
 //
 // `quorate node` and the simulator both start each process with plan_start(), so a simulated node
 // knows no more than a real one. In particular, nobody tells it that its cluster is new.
-//
-// Every release of quorate that writes a checksum into the file `member` also stores the mark in
-// `durable`. So if `member` has a checksum and the mark is missing, the mark was lost.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 
-#include "core/log/tail_loss.h"
+#include "core/log/sync_mark.h"
 #include "core/protocol/config.h"
 
 namespace quorate {
@@ -20,7 +17,7 @@ struct FoundFolder {
   ByteCount log_bytes = {};
   std::optional<SyncMark> mark = {};          // the file `durable`, if it exists
   std::optional<std::uint64_t> cluster = {};  // the number in the file `member`, if that exists
-  bool had_mark = false;                      // `member` shows that `durable` should exist
+  bool keeps_mark = true;                     // false: the cluster has "synced": false
   bool rejoins = false;                       // the operator has given --rejoin
 };
 
@@ -32,8 +29,8 @@ struct Start {
 // `config.cluster` must be a cluster number (cluster_number.h). `random` must differ between any
 // two starts; a new origin is drawn from it, and each seed of `config` that is 0.
 //
-// Before it starts the Driver, the caller durably stores the mark's loss, and then the cluster
-// number. After each turn it stores Driver::cluster() and Driver::tail_loss().
+// Before it starts the Driver, the caller durably stores the mark, and then the cluster number.
+// After each turn it stores Driver::cluster(), and with each sync Driver::sync_mark().
 Start plan_start(NodeConfig config, const FoundFolder& found, std::uint64_t random);
 
 }  // namespace quorate

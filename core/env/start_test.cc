@@ -11,36 +11,47 @@ using namespace quorate;
 
 constexpr ByteCount kSize(100);
 
-TailLoss loss_of(const FoundFolder& found) { return plan_start({}, found, 1).mark.loss; }
+constexpr Loss kUnknown{TailLoss::unknown, true};
+
+Loss loss_of(const FoundFolder& found, const NodeConfig& config = {}) {
+  return plan_start(config, found, 1).mark.loss;
+}
 
 }  // namespace
 
-TEST_CASE("start: only a log that ends at its mark is beyond doubt") {
-  CHECK(loss_of({kSize, SyncMark{kSize}, 1}) == TailLoss::none);
-  CHECK(loss_of({kSize, SyncMark{ByteCount(60)}, 1}) == TailLoss::possible);
-  CHECK(loss_of({ByteCount(60), SyncMark{kSize}, 1}) == TailLoss::certain);
-  CHECK(loss_of({.log_bytes = kSize, .cluster = 1}) == TailLoss::possible);
-  CHECK(loss_of({.log_bytes = kSize, .cluster = 1, .had_mark = true}) == TailLoss::unknown);
+TEST_CASE("start: bytes beyond the mark are no reason for doubt, but a missing mark is") {
+  CHECK(loss_of({kSize, SyncMark{ByteCount(60)}, 1}) == Loss());
+  CHECK(loss_of({.log_bytes = kSize, .cluster = 1}) == kUnknown);
+}
+
+TEST_CASE("start: a log without a mark is trusted after a rescue, and if nothing is synced") {
+  CHECK(loss_of({.log_bytes = kSize}) == Loss());
+  CHECK(loss_of({.log_bytes = kSize, .cluster = 1, .keeps_mark = false}) == Loss());
+  CHECK(plan_start({}, {.log_bytes = kSize}, 1).mark.search_below == kSize);
 }
 
 TEST_CASE("start: an empty folder may be a lost disk, also after a crash at the first start") {
-  const Start first = plan_start({}, {}, 1);
-  CHECK(first.mark.loss == TailLoss::unknown);
-  CHECK(loss_of({ByteCount(), first.mark, first.config.cluster}) == TailLoss::unknown);
+  NodeConfig elected;
+  elected.profile = Profile::replicated_log;
+  const Start first = plan_start(elected, {}, 1);
+  CHECK(first.mark.loss == kUnknown);
+  CHECK(loss_of({ByteCount(), first.mark, first.config.cluster}, elected) == kUnknown);
+  CHECK(loss_of({ByteCount(), SyncMark(), first.config.cluster}, elected) == Loss());
 }
 
-TEST_CASE("start: a fixed leader with an empty log can't tell what it has lost") {
+TEST_CASE("start: a fixed leader with an empty log is in doubt, but not its follower") {
   const FoundFolder found{ByteCount(), SyncMark(), plan_start({}, {}, 1).config.cluster};
-  CHECK(loss_of(found) == TailLoss::unknown);
-  NodeConfig follower;
-  follower.id = NodeId(2);
-  CHECK(plan_start(follower, found, 1).mark.loss == TailLoss::possible);
+  CHECK(loss_of(found) == kUnknown);
+  NodeConfig other;
+  SUBCASE("a follower") { other.id = NodeId(2); }
+  SUBCASE("a lone node") { other.members = 1; }
+  CHECK(loss_of({}, other) == Loss());
 }
 
 TEST_CASE("start: --rejoin matters only without a log") {
-  CHECK(loss_of({.rejoins = true}) == TailLoss::certain);
+  CHECK(loss_of({.rejoins = true}) == Loss{TailLoss::certain, true});
   CHECK(loss_of({.log_bytes = kSize, .mark = SyncMark{kSize}, .cluster = 1, .rejoins = true}) ==
-        TailLoss::none);
+        Loss());
 }
 
 TEST_CASE("start: a fixed leader draws another origin each time that its log begins") {

@@ -45,6 +45,8 @@ class LogMirror {
   void seal(ByteCount at, ByteCount room);
   // Requires tail_begin() <= to <= end(), or that nothing was appended yet.
   void truncate(ByteCount to);
+  // Drops all bytes. The next one has the offset 0.
+  void clear() { *this = file_ == nullptr ? LogMirror() : LogMirror(*file_, {}, {}); }
   // Frees the bytes before `offset`, except those in a sealed segment that reaches beyond it.
   void release(ByteCount offset);
   // Returns a mirror with all bytes from `offset` on in one segment. The file must contain these

@@ -1,14 +1,14 @@
 #include "core/log/log_walk.h"
 
 #include <algorithm>
-#include <optional>
 
 namespace quorate {
 
 namespace {
 
 bool is_sound(ByteSpan from) {
-  return scan_record(from).status == RecordStatus::whole || is_unknown_record(from);
+  return has_sound_lengths(from) &&
+         (scan_record(from).status == RecordStatus::whole || is_unknown_record(from));
 }
 
 // Returns the first offset in [from, to) whose bytes match, or else `to`. It asks the mirror again
@@ -20,14 +20,15 @@ ByteCount find_offset(const LogMirror& file, ByteCount from, ByteCount to, Predi
     const ByteSpan bytes = file.from(from);
     const std::size_t count = std::min(to - from, kStride).value();
     for (std::size_t at = 0; at < count; ++at)
-      if (matches(bytes.subspan(at))) return from + ByteCount(at);
+      if (matches(bytes.subspan(at), from + ByteCount(at))) return from + ByteCount(at);
   }
   return to;
 }
 
 // Visits the bytes between two records.
 bool visit_gap(const LogMirror& file, ByteCount from, ByteCount to, const LogVisitor& visit) {
-  ByteCount broken = find_offset(file, from, to, [](ByteSpan bytes) { return bytes[0] != 0; });
+  ByteCount broken =
+      find_offset(file, from, to, [](ByteSpan bytes, ByteCount) { return bytes[0] != 0; });
   // The CRC of a damaged record may begin with zeros.
   if (broken < to && (broken - from).value() < record_format::kPrefix) broken = from;
   return (broken == from || visit({LogPiece::Kind::zeros, from, broken - from})) &&
@@ -36,33 +37,33 @@ bool visit_gap(const LogMirror& file, ByteCount from, ByteCount to, const LogVis
 
 }  // namespace
 
-std::size_t next_sound(const LogMirror& file, std::size_t at, bool& is_begin) {
-  ByteCount offset = file.begin() + ByteCount(at);
-  while (is_begin) {
-    const std::optional<std::size_t> size = size_of_damaged(file.from(offset));
-    if (!size) break;
-    offset = std::min(offset + ByteCount(*size), file.end());
-    if (offset == file.end() || is_sound(file.from(offset))) return (offset - file.begin()).value();
-  }
-  is_begin = false;
-  offset = find_offset(file, offset + ByteCount(1), file.end(),
-                       [](ByteSpan bytes) { return has_sound_lengths(bytes) && is_sound(bytes); });
-  return (offset - file.begin()).value();
+ByteCount next_note(const LogMirror& file, ByteCount at, ByteCount to) {
+  using namespace record_format;
+  return find_offset(file, at + ByteCount(1), to, [](ByteSpan bytes, ByteCount offset) {
+    return bytes.size() >= kFixed &&
+           load_le<std::uint64_t>(bytes.data() + kClient) == offset.value() &&
+           !is_data(static_cast<Op>(bytes[kOp])) && is_sound(bytes);
+  });
 }
 
 void walk_log(const LogMirror& file, const LogVisitor& visit) {
-  bool is_begin = file.begin().is_none();  // A hole may end within a record.
   for (ByteCount offset = file.begin(), next; offset < file.end(); offset = next) {
-    if (const RecordScan scan = scan_record(file.from(offset));
-        scan.status == RecordStatus::whole) {
-      is_begin |= !is_data(scan.record.op) && scan.record.client.value() == offset.value();
+    const ByteSpan bytes = file.from(offset);
+    if (const RecordScan scan = scan_record(bytes); scan.status == RecordStatus::whole) {
       next = offset + ByteCount(scan.size);
       if (!visit({LogPiece::Kind::record, offset, next - offset, scan.record})) return;
     } else {
-      next = file.begin() + ByteCount(next_sound(file, (offset - file.begin()).value(), is_begin));
+      const ByteCount skipped(has_sound_lengths(bytes) ? claimed_size(bytes) : 1);
+      next = find_offset(file, offset + skipped, file.end(),
+                         [](ByteSpan rest, ByteCount) { return is_sound(rest); });
       if (!visit_gap(file, offset, next, visit)) return;
     }
   }
+}
+
+bool has_record(const LogMirror& file) {
+  return find_offset(file, file.begin(), file.end(),
+                     [](ByteSpan bytes, ByteCount) { return is_sound(bytes); }) < file.end();
 }
 
 }  // namespace quorate

@@ -1,7 +1,7 @@
 // Finds the records in the bytes of a log file, including those that follow damaged bytes. wal.h
 // interprets the records.
 //
-// Both functions require a mirror of one segment, and keep only a little of a StoredLog in memory.
+// All functions require a mirror of one segment, and keep only a little of a StoredLog in memory.
 #pragma once
 
 #include <cstddef>
@@ -12,13 +12,9 @@
 
 namespace quorate {
 
-// Returns where the first intact record after the damaged one at `at` begins, or else the end of
-// the file. Both positions count from file.begin().
-//
-// `is_begin` says that a record began at `at`. Damaged records are then skipped whole as long as
-// their size is known, because a client's value may contain bytes that look like a record. Once a
-// size is unknown, `is_begin` is cleared, and any byte may be the first of a record.
-std::size_t next_sound(const LogMirror& file, std::size_t at, bool& is_begin);
+// Returns the first offset after `at`, and before `to`, of an intact record that names its own
+// offset, or else `to`. A data record does not count, since a client's value may contain one.
+ByteCount next_note(const LogMirror& file, ByteCount at, ByteCount to);
 
 struct LogPiece {
   enum class Kind {
@@ -35,7 +31,10 @@ struct LogPiece {
 // Returns false to end the walk.
 using LogVisitor = std::function<bool(const LogPiece&)>;
 
-// Divides the whole file into pieces, and visits them in order.
+// Divides the whole file into pieces, and visits them in order. After a broken piece whose size is
+// lost, it may list records that are part of a client's value.
 void walk_log(const LogMirror& file, const LogVisitor& visit);
+// Whether the file has any intact record.
+bool has_record(const LogMirror& file);
 
 }  // namespace quorate

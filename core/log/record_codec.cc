@@ -1,7 +1,5 @@
 #include "core/log/record_codec.h"
 
-#include <algorithm>
-
 #include "core/base/check.h"
 #include "core/base/crc32.h"
 
@@ -12,16 +10,6 @@ using namespace record_format;
 namespace {
 
 bool is_op(Byte op) { return op >= static_cast<Byte>(Op::set) && op <= static_cast<Byte>(kLastOp); }
-
-// Would the CRC be right with that number at that place?
-template <class Number>
-bool is_sound_with(ByteSpan record, std::size_t at, Number number) {
-  Byte bytes[sizeof(Number)];
-  store_le(bytes, number);
-  const std::uint32_t before = crc32(record.subspan(kLength, at - kLength));
-  return crc32(record.subspan(at + sizeof(Number)), crc32(bytes, before)) ==
-         load_le<std::uint32_t>(record.data() + kCrc);
-}
 
 }  // namespace
 
@@ -53,8 +41,7 @@ RecordScan scan_record(ByteSpan from, CrcCheck check) {
   const std::size_t size = claimed_size(from);
   if (size < kFixed || size > kMaxRecord) return damaged;
   if (from.size() < size) return {RecordStatus::incomplete, 0, {}};
-  // The inner lengths first: they cost less than the CRC and turn away most of what is no record,
-  // which matters where recovery looks for a sound record at every byte behind a damaged one.
+  // The inner lengths first: they cost less than the CRC and turn away most of what is no record.
   if (!has_sound_lengths(from) || !is_op(from[kOp])) return damaged;
   if (from[kOp] == static_cast<Byte>(Op::cas) && !read_cas(read_record(from).value)) return damaged;
   const std::uint32_t crc = load_le<std::uint32_t>(from.data() + kCrc);
@@ -75,32 +62,6 @@ bool has_sound_lengths(ByteSpan from) {
   const std::size_t key = load_le<std::uint16_t>(from.data() + kKeyLength);
   return size <= from.size() && kFixed + key <= size &&
          kFixed + key + load_le<std::uint32_t>(from.data() + kKey + key) == size;
-}
-
-// The length and those of key and value say the same. Where they don't, one of them is damaged: it
-// is the one with which the CRC is right as soon as it says what the others do.
-std::optional<std::size_t> size_of_damaged(ByteSpan from) {
-  if (from.size() < kFixed) return {};
-  const std::size_t size = claimed_size(from);
-  const auto inner_size = [from](std::size_t key) {
-    return kFixed + key + load_le<std::uint32_t>(from.data() + kKey + key);
-  };
-  const std::size_t key = load_le<std::uint16_t>(from.data() + kKeyLength);
-  const std::size_t inner = kFixed + key <= from.size() ? inner_size(key) : 0;
-  if (inner == size && size <= kMaxRecord) return size;
-  if (inner > 0 && inner <= std::min(from.size(), kMaxRecord) &&
-      is_sound_with(from.first(inner), kLength, static_cast<std::uint32_t>(inner - kPrefix)))
-    return inner;
-  if (size < kFixed || size > std::min(from.size(), kMaxRecord)) return {};
-  const ByteSpan record = from.first(size);
-  if (kFixed + key <= size &&
-      is_sound_with(record, kKey + key, static_cast<std::uint32_t>(size - kFixed - key)))
-    return size;
-  for (std::size_t other = 0; other <= std::min(kMaxKey, size - kFixed); ++other)
-    if (inner_size(other) == size &&
-        is_sound_with(record, kKeyLength, static_cast<std::uint16_t>(other)))
-      return size;
-  return {};
 }
 
 void encode_cas(const CasValue& cas, Bytes& to) {

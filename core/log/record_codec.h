@@ -59,10 +59,6 @@ bool is_unknown_record(ByteSpan from);
 // Whether a record's three lengths fit each other and the bytes. It costs much less than the CRC.
 bool has_sound_lengths(ByteSpan from);
 
-// How long was the damaged record that was written there? Nothing: more than one of its lengths is
-// damaged, or so much of it is missing. It may be more than there is: then the rest was torn off.
-std::optional<std::size_t> size_of_damaged(ByteSpan from);
-
 // What scan_record() reads, without the CRC: for bytes that were checked before (our own log in
 // memory). Requires that a whole record begins at `from`.
 inline RecordView read_record(ByteSpan from) {

@@ -125,24 +125,6 @@ TEST_CASE("record_codec: a flipped bit in the value, passes only where the CRC i
   CHECK(status(bytes, CrcCheck::no) == RecordStatus::whole);
 }
 
-TEST_CASE("record_codec: a record with one damaged byte, still tells how long it was") {
-  const Bytes sound = encoded(sample());
-  const Bytes followed = [&sound] {
-    Bytes bytes = sound;
-    append_bytes(bytes, sound);
-    return bytes;
-  }();
-  for (std::size_t at = 0; at < sound.size(); ++at)
-    for (int bits = 1; bits < 256; ++bits) {
-      Bytes bytes = followed;
-      bytes[at] = static_cast<Byte>(bytes[at] ^ bits);
-      REQUIRE(size_of_damaged(bytes) == sound.size());
-    }
-  CHECK(size_of_damaged(ByteSpan(sound).first(sound.size() - 1)) == sound.size());
-  CHECK_FALSE(size_of_damaged(ByteSpan(sound).first(kFixed)));
-  CHECK_FALSE(size_of_damaged(Bytes(1000)));
-}
-
 TEST_CASE("record_codec: a forged length, is refused before it is believed") {
   const Bytes sound = encoded(sample());
   for (const std::uint32_t length :

@@ -22,13 +22,12 @@
 // The others say what became of the log as a whole. Two of them carry the LSN that is the last one
 // while they are written:
 // - generation: from here on this node lives in that generation, and its vote there went to the
-//   node that its sequence names (0: to nobody yet). In a damaged log the lost records count.
-//   During the repair its value is that of a cut;
+//   node that its sequence names (0: to nobody yet);
 // - cut: only records up to `lsn` count any longer. Its sequence is the generation of the record at
 //   `lsn`, so that it can't be taken for a cut of another log, should an earlier cut be lost to
-//   damage. Its value, if not empty, is an LSN of 8 bytes: the node held records up to there, lost
-//   some to damage, and may not vouch for its log before it holds that LSN again. Its key, if not
-//   empty, is whom the node has voted for, 4 bytes: with the damage the vote may be gone.
+//   damage.
+//   Stored logs may have cuts with a value of 8 bytes, `restore_until`: the node had lost the
+//   records up to that LSN to damage. Their key, if not empty, is the node's vote, 4 bytes.
 // And two the LSN up to which a snapshot reaches (snapshot_format.h):
 // - chunk: a part of a snapshot, which begins at its sequence; its key says which snapshot;
 // - snapshot: the chunks before it are the whole of it, and what it stands for is no longer needed.

@@ -14,10 +14,10 @@
 // crash leaves it whole or leaves nothing of it. The note says what remains of the log: the records
 // after `base`, whose generation was base_generation, replayed from the file's offset starts_at on.
 // One's own snapshot keeps what follows it, from the offset follows_at on, and maybe some records
-// before, which are no loss should they be damaged; one that a leader gave keeps nothing, and both
-// offsets are the note's own place. The note restates generation (as every
-// record does), vote, and up to where a damaged log is to be given back: what is before may then be
-// dropped from the file (Disk::drop), and an offset still means one thing for ever.
+// before; one that a leader gave keeps nothing, and both
+// offsets are the note's own place. The note restates generation (as every record does) and vote:
+// what is before may then be dropped from the file (Disk::drop), and an offset still means one
+// thing for ever. restore_until is that of a cut (record_format.h), and is written as 0.
 // Source: the book's "Low-Water Mark"; Raft section 7.
 #pragma once
 
@@ -60,7 +60,6 @@ struct StoredSnapshot {
 // What a log begins with when another node's snapshot replaces it.
 struct AfterInstall {
   Generation last_generation;
-  Lsn restore_until = {};  // none, or beyond the snapshot
   NodeId vote = {};
 };
 

@@ -14,7 +14,7 @@ using namespace snapshot_format;
 
 namespace {
 
-// Whether key and value are what this release writes with that op.
+// Whether this release can read key and value with that op.
 bool has_known_form(const RecordView& record) {
   const std::size_t key = record.key.size(), value = record.value.size();
   const bool is_lsn_or_empty = value == 0 || value == sizeof(std::uint64_t);
@@ -25,54 +25,6 @@ bool has_known_form(const RecordView& record) {
     case Op::snapshot: return key == kId && value == kNote;
     default: return true;
   }
-}
-
-bool is_zeros(ByteSpan bytes) {
-  return std::ranges::all_of(bytes, [](Byte byte) { return byte == 0; });
-}
-
-// Is the record sound but for the first `lost` bytes of its CRC, 1 to 3?
-bool is_sound_after(ByteSpan tail, std::size_t lost) {
-  using namespace record_format;
-  const RecordScan scan = scan_record(tail, CrcCheck::no);
-  if (scan.status != RecordStatus::whole) return false;
-  const std::uint32_t crc = crc32(tail.subspan(kLength, scan.size - kLength));
-  return (crc ^ load_le<std::uint32_t>(tail.data() + kCrc)) >> (8 * lost) == 0;
-}
-
-// Does the unsound record at `offset`, with which `tail` begins, touch a sector that the disk never
-// got? That reads as zeros: all of it, or from where the file ended when it was written last. The
-// record is taken to have at most `longest` bytes, whatever its lengths say.
-bool lacks_sector(ByteSpan tail, ByteCount offset, std::size_t longest) {
-  using namespace record_format;
-  constexpr std::size_t kSector = 512;
-  const std::size_t first = kSector - offset.value() % kSector;
-  if (tail.size() < std::max(first, kFixed)) return false;
-  // A CRC may begin with zeros by chance.
-  if (is_zeros(tail.first(first)) && (first >= kLength || is_sound_after(tail, first))) return true;
-  // Where the record's size is lost, the sector holds one of its three lengths.
-  const std::size_t guess = kFixed + load_le<std::uint16_t>(tail.data() + kKeyLength);
-  const std::size_t size = std::min(size_of_damaged(tail).value_or(guess), longest);
-  for (std::size_t at = first; at < size && at + kSector <= tail.size(); at += kSector)
-    if (is_zeros(tail.subspan(at, kSector))) return true;
-  return false;
-}
-
-struct DamagedRecords {
-  std::uint64_t all = 0;
-  std::uint64_t notes = 0;  // those that may be a generation's note, with or without an LSN
-};
-
-// As far as their sizes can be told.
-DamagedRecords count_damaged(ByteSpan bytes) {
-  using record_format::kFixed;
-  DamagedRecords count;
-  while (const std::optional<std::size_t> size = size_of_damaged(bytes)) {
-    ++count.all;
-    if (*size == kFixed || *size == kFixed + sizeof(std::uint64_t)) ++count.notes;
-    bytes = bytes.subspan(std::min(*size, bytes.size()));
-  }
-  return count;
 }
 
 Lsn lsn_in(std::string_view value) {
@@ -87,180 +39,123 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 
 }  // namespace
 
-Wal Wal::recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable, CoveredCuts cuts,
-                      bool skips_damaged, LogIndex index) {
-  found = {};
-  const ByteCount begin = file.begin();
+Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, CoveredCuts cuts,
+                      const LogIndex& index) {
+  const ByteCount file_end = file.end();
+  found = {.broken_at = file_end, .torn_bytes = {}};
+  file.release(std::min(mark.start, file_end));
   Wal wal;
-  wal.mirror_ = std::move(file);
-  wal.index_ = std::move(index);
-  wal.begin_ = begin;
-  // A head is dropped only for a snapshot that is durable: where none can be read, that is damage.
-  wal.damaged_ = wal.awaits_note_ = !begin.is_none();
-  const ByteSpan bytes = wal.mirror_.from(begin);
-  std::size_t at = 0;
-  bool is_begin = begin.is_none();  // what was dropped ends anywhere
-  ByteCount unproven_from = kAll;
-  std::size_t hiding = 0;  // the bytes since the last note that may hide data records
-  while (at < bytes.size()) {
-    const ByteCount offset = begin + ByteCount(at);
-    const RecordScan scan = scan_record(wal.mirror_.from(offset));
-    const bool is_whole = scan.status == RecordStatus::whole;
-    if (is_whole ? scan.record.client.value() == offset.value() && !has_known_form(scan.record)
-                 : is_unknown_record(bytes.subspan(at))) {
-      found.unknown_at = found.unknown_at.value_or(offset);
-      // Otherwise it may lie in a client's value: it counts unless a snapshot's note leads past it.
-      if (is_whole || is_begin) return wal;
-    }
-    if (is_whole) {
-      if (!is_data(scan.record.op) && scan.record.client.value() == offset.value()) {
-        if (scan.record.op == Op::chunk) wal.assume_records_in(hiding, scan.record);
-        hiding = 0;
-        unproven_from = kAll;
-        found.doubtful_notes = 0;
-        is_begin = true;
-      }
-      if (wal.begin_with(scan.record, offset, offset + ByteCount(scan.size))) {
-        found = {};
-        at = (wal.note_.starts_at - begin).value();
-        is_begin = !wal.damaged_;
-        continue;
-      }
-      if (wal.begin_behind(scan.record, offset + ByteCount(scan.size), cuts)) {
-        found = {};
-        at = (wal.note_.follows_at - begin).value();
-        is_begin = !wal.damaged_;
-        continue;
-      }
-      const bool is_skipped = cuts == CoveredCuts::skip && scan.record.op == Op::cut &&
-                              scan.record.lsn < wal.snapshot().lsn;
-      if (!is_skipped && !wal.replay(scan.record, offset, scan.size)) {
-        if (!found.corrupt()) found.damaged_at = offset;
-        found.damaged_bytes = found.damaged_bytes + ByteCount(scan.size);
-      }
-      // Damage that a cut has bridged is history: the log behind it is whole.
-      if (!wal.damaged_) found.damaged_bytes = found.damaged_at = ByteCount();
-      at += scan.size;
-      continue;
-    }
-    const bool was_begin = std::exchange(is_begin, is_begin && skips_damaged);
-    const std::size_t next = next_sound(wal.mirror_, at, is_begin);
-    // Where the sizes are lost, no length may span intact records: this may be the middle of a
-    // value, or a record that an earlier recovery has cut short and that newer ones follow.
-    const bool is_unwritten =
-        offset >= std::max(known_durable, wal.snapshot_end()) &&
-        lacks_sector(bytes.subspan(at), offset, (was_begin ? bytes.size() : next) - at);
-    if (is_unwritten || next == bytes.size()) {
-      found.torn_bytes = ByteCount(bytes.size() - at);
-      break;
-    }
-    if (!found.corrupt()) found.damaged_at = offset;
-    found.damaged_bytes = found.damaged_bytes + ByteCount(next - at);
-    found.doubtful_notes += count_damaged(bytes.subspan(at, next - at)).notes;
-    // A dropped head that is shorter than a block leaves no hole, but zeros.
-    if (!is_begin && offset.is_none() && wal.snapshot().is_none()) wal.awaits_note_ = true;
-    if (!is_begin) unproven_from = std::min(unproven_from, offset);
-    hiding += wal.pass_damage(offset, bytes.subspan(at, next - at),
-                              scan_record(bytes.subspan(next)).record, is_begin);
-    at = next;
+  Reading reading;
+  // A pass that has read beyond the log's end has seen too much, so it is repeated without that.
+  for (;; file = std::move(wal.mirror_)) {
+    wal = Wal();
+    wal.begin_ = file.begin();
+    wal.mirror_ = std::move(file);
+    wal.index_ = index;
+    wal.found_mark_ = mark;
+    reading = wal.replay_file(cuts, found);
+    if (found.unknown_at) return wal;
+    const ByteCount end = reading.gap.value_or(reading.at);
+    if (end < wal.begin_)
+      wal.mirror_.clear();
+    else
+      wal.mirror_.truncate(end);
+    if (!reading.gap && end >= wal.snapshot_end()) break;
   }
-  found.intact_end = std::min(begin + ByteCount(at), unproven_from);
-  if (!begin.is_none() && wal.damaged_ && wal.snapshot_.id.is_none()) {
-    wal.restore_until_ = std::max({wal.restore_until_, wal.partial_.id.lsn, Lsn(1)});
-    if (!found.corrupt()) found.damaged_at = begin + ByteCount(at);
-    // A broken tail may be the lost snapshot's note, and so counts as damage. It must go all the
-    // same: by its length it could swallow the notes that are written next.
-    found.damaged_bytes = found.damaged_bytes + found.torn_bytes;
-  }
-  wal.mirror_.truncate(begin + ByteCount(at));
+  wal.found_mark_.search_below = std::min(mark.search_below, wal.end());
+  wal.found_mark_.start = ByteCount();
+  wal.live_in(mark.generation, mark.vote);
   wal.plain_from_ = wal.end();
-  if (found.corrupt()) wal.known_damage_ = found.damaged_at;
+  found.torn_bytes = file_end - wal.end();
+  found.is_corrupt = wal.end() < mark.offset;
+  found.loss = mark.loss;
+  const bool stands_in = mark.generation.is_none();
+  if (found.is_corrupt || (stands_in && reading.restore_until > wal.last_lsn()))
+    found.loss = {TailLoss::certain, mark.loss.promises || stands_in};
   return wal;
 }
 
-bool Wal::replay(const RecordView& record, ByteCount offset, std::size_t size) {
-  if (!is_data(record.op) && record.client.value() != offset.value()) {
-    replay_behind_damage({});  // bytes of a value that look like a note
-    return false;
-  }
-  const bool damaged_before = damaged_;
-  // Every record says where it was written. But a dropped head may end inside a value that contains
-  // records, so a later note overrules them.
-  if (!is_data(record.op) && std::exchange(awaits_note_, false)) generation_ = Generation();
-  if (!is_data(record.op) || offset >= snapshot_.note_end)
-    live_in(record.generation,
-            NodeId(record.op == Op::generation ? static_cast<std::uint32_t>(record.sequence) : 0));
-  if (record.op == Op::chunk || record.op == Op::snapshot) return replay_snapshot(record, offset);
-  if (record.op == Op::generation) {
-    const bool follows = !damaged_ && record.lsn == last_lsn();
-    if (!follows) replay_behind_damage(record);
-    return follows || damaged_before;
-  }
-  if (record.op == Op::cut) {
-    // Whoever cut below an earlier snapshot could not read it: a power loss has since brought back
-    // a dropped head. Only a log that begins at LSN 1 can do without that snapshot.
-    const bool is_below_snapshot = offset >= snapshot_.note_end && record.lsn < snapshot().lsn;
-    // Behind damage a cut heals if what it kept is what we have: then whatever was lost is history.
-    if (record.lsn > last_lsn() || record.lsn < base() ||
-        (is_below_snapshot && !base().is_none()) ||
-        generation_at(record.lsn).value() != record.sequence) {
-      replay_behind_damage(record);
-      return false;
+Wal::Reading Wal::replay_file(CoveredCuts cuts, WalRecovery& found) {
+  Reading reading{begin_};
+  // A head is dropped only for a snapshot, without which no record means anything.
+  if (!begin_.is_none()) reading.gap = ByteCount();
+  ByteCount broken_at = end();
+  while (reading.at < end()) {
+    const ByteSpan bytes = mirror_.from(reading.at);
+    const RecordScan scan = scan_record(bytes);
+    const bool is_whole = scan.status == RecordStatus::whole;
+    const bool is_in_place = scan.record.client.value() == reading.at.value();
+    if (is_whole ? is_in_place && !has_known_form(scan.record) : is_unknown_record(bytes)) {
+      // In a gap it may lie in a client's value, and counts only if the log does not continue.
+      found.unknown_at = found.unknown_at.value_or(reading.at);
+      if (!reading.gap) break;
+    } else if (is_whole && (is_data(scan.record.op) || is_in_place) &&
+               replay(scan.record, scan.size, cuts, reading)) {
+      if (reading.gap) continue;
+      broken_at = end();
+      found.unknown_at.reset();
+      continue;
     }
-    if (is_below_snapshot) snapshot_ = {};
-    index_.cut(record.lsn);
-    if (record.key.size() == sizeof(std::uint32_t))
-      live_in(record.generation, NodeId(load_le<std::uint32_t>(as_bytes(record.key).data())));
-    restore_until_ = lsn_in(record.value);
-    damaged_ = false;
-    return true;
+    broken_at = std::min(broken_at, reading.at);
+    if (!pass_break(reading)) break;
   }
-  if (damaged_ || record.lsn != last_lsn().next() || record.generation < last_generation()) {
-    replay_behind_damage(record);
-    return false;
+  if (broken_at < end()) found.broken_at = std::min(found.broken_at, broken_at);
+  return reading;
+}
+
+bool Wal::replay(const RecordView& record, std::size_t size, CoveredCuts cuts, Reading& reading) {
+  const ByteCount offset = reading.at, next = offset + ByteCount(size);
+  const bool is_new = offset >= snapshot_.note_end;  // else this is the second pass over it
+  if (record.op == Op::snapshot) {
+    if (is_new && begin_with(record, next, reading)) return true;
+    if (is_new && !reading.gap) return false;
+  } else if (record.op == Op::chunk) {
+    if (is_new) replay_chunk(record, offset);
+  } else if (record.op == Op::cut) {
+    const bool is_skipped = cuts == CoveredCuts::skip && record.lsn < snapshot().lsn;
+    if (!is_skipped && !replay_cut(record, reading) && !reading.gap) return false;
+  } else if (!reading.gap) {
+    const bool is_note = record.op == Op::generation;
+    if (is_note ? record.lsn != last_lsn()
+                : record.lsn != last_lsn().next() || record.generation < last_generation())
+      return false;
+    if (!is_note) index_.add({offset, record.generation, static_cast<std::uint32_t>(size)});
+    live_in(record.generation, NodeId(is_note ? static_cast<std::uint32_t>(record.sequence) : 0));
   }
-  index_.add({offset, record.generation, static_cast<std::uint32_t>(size)});
-  if (last_lsn() >= restore_until_) restore_until_ = Lsn();
+  reading.at = next;
   return true;
 }
 
-std::size_t Wal::pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next,
-                             bool is_next_proven) {
-  using namespace record_format;
-  damaged_ = true;
-  if (offset < snapshot_.note_end) return 0;
-  if (next.op != Op::chunk) {
-    // The last damaged record may be the cut of a repair, and the others what it was to bring back.
-    if (const std::uint64_t count = count_damaged(bytes).all; count > 1)
-      restore_until_ =
-          Lsn(std::max({restore_until_, last_lsn(), partial_.id.lsn}).value() + count - 1);
-    return is_next_proven ? 0 : bytes.size();
-  }
-  const std::uint64_t held = read_id(next.lsn, next.key) == partial_.id ? partial_.held : 0;
-  std::size_t size = bytes.size();
-  if (next.sequence > held && size > kFixed + kId && next.sequence - held <= size - kFixed - kId) {
-    // The missing chunk hides no record. It would begin here, and name its own offset.
-    const std::size_t at = size - kFixed - kId - (next.sequence - held);
-    if (load_le<std::uint64_t>(bytes.data() + at + kClient) == offset.value() + at) size = at;
-  }
-  return size;
+bool Wal::replay_cut(const RecordView& record, Reading& reading) {
+  if (reading.gap && reading.at >= found_mark_.search_below) return false;
+  // Whoever cut below an earlier snapshot could not read it: a power loss has since brought back a
+  // dropped head. Only a log that begins at LSN 1 can do without that snapshot.
+  const bool is_below_snapshot = reading.at >= snapshot_.note_end && record.lsn < snapshot().lsn;
+  if (record.lsn > last_lsn() || record.lsn < base() || (is_below_snapshot && !base().is_none()) ||
+      generation_at(record.lsn).value() != record.sequence)
+    return false;
+  if (is_below_snapshot) snapshot_ = {};
+  index_.cut(record.lsn);
+  const bool has_vote = record.key.size() == sizeof(std::uint32_t);
+  live_in(record.generation,
+          NodeId(has_vote ? load_le<std::uint32_t>(as_bytes(record.key).data()) : 0));
+  reading.restore_until = lsn_in(record.value);
+  if (std::exchange(reading.gap, {})) last_break_ = last_break_.value_or(begin_);
+  return true;
 }
 
-// Every other record tells where the log ended when it was written, but a chunk does not. So before
-// a chunk the damage counts as all the records that would fit there.
-void Wal::assume_records_in(std::size_t bytes, const RecordView& chunk) {
-  using record_format::kFixed;
-  if (bytes < kFixed) return;
-  // The damage may also hide the note of an installed snapshot.
-  const Lsn known = std::max({restore_until_, last_lsn(), partial_.id.lsn, chunk.lsn});
-  restore_until_ = Lsn(known.value() + bytes / kFixed);
-}
-
-void Wal::replay_behind_damage(const RecordView& record) {
-  damaged_ = true;
-  restore_until_ = std::max({restore_until_, last_lsn(), record.lsn});
-  if (record.op == Op::generation || record.op == Op::cut)
-    restore_until_ = std::max(restore_until_, lsn_in(record.value));
+bool Wal::pass_break(Reading& reading) {
+  if (reading.at >= found_mark_.search_below) return false;
+  last_break_ = std::max(last_break_.value_or(ByteCount()), reading.at);
+  if (!reading.gap && reading.at < note_.follows_at && !snapshot().is_none()) {
+    index_.begin_behind(snapshot().lsn);  // The snapshot stands for what is broken.
+    base_generation_ = snapshot().generation;
+    reading.at = note_.follows_at;
+    return true;
+  }
+  reading.gap = reading.gap.value_or(reading.at);
+  reading.at = next_note(mirror_, reading.at, std::min(found_mark_.search_below, end()));
+  return reading.at < found_mark_.search_below;
 }
 
 Lsn Wal::last_of_generation(Generation generation, Lsn at_most) const {
@@ -295,7 +190,6 @@ Lsn Wal::run_from(Lsn first, ByteCount at_most) const {
   write({generation, lsn, client, sequence, op, key, value});
   live_in(generation, NodeId());
   index_.add({offset, generation, static_cast<std::uint32_t>((end() - offset).value())});
-  got_back(lsn);
   return lsn;
 }
 
@@ -307,33 +201,19 @@ void Wal::append_shipped(const RecordView& record, ByteSpan encoded) {
   append_bytes(mirror_.tail(), encoded);
   live_in(record.generation, NodeId());
   index_.add({offset, record.generation, static_cast<std::uint32_t>(encoded.size())});
-  got_back(record.lsn);
-}
-
-void Wal::got_back(Lsn lsn) {
-  if (restore_until_.is_none() || lsn < restore_until_) return;
-  restore_until_ = Lsn();
-  plain_from_ = end();
 }
 
 void Wal::enter(Generation generation, NodeId vote) {
   QUORATE_CHECK(generation > generation_, "the generation clock only goes forward");
-  // Further damage may hit the only other record that tells how much is missing.
-  const Lsn reached = std::max(last_lsn(), restore_until_);
-  const Lsn lsn = damaged_ ? reached : last_lsn();
-  Byte value[sizeof(std::uint64_t)];
-  store_le(value, reached.value());
-  const std::size_t size = reached > lsn ? sizeof(value) : 0;
-  before_enter_ = {end() + ByteCount(record_format::kFixed + size), generation_, voted_for_,
-                   plain_from_};
+  before_enter_ = {end() + ByteCount(record_format::kFixed), generation_, voted_for_, plain_from_};
   live_in(generation, vote);
-  append_note(Op::generation, lsn, vote.value(), as_text({value, size}));
+  append_note(Op::generation, last_lsn(), vote.value());
 }
 
 void Wal::vote(NodeId candidate) {
   QUORATE_CHECK(voted_for_.is_none(), "one vote a generation");
   voted_for_ = candidate;
-  append_note(Op::generation, last_lsn(), candidate.value(), {});
+  append_note(Op::generation, last_lsn(), candidate.value());
 }
 
 void Wal::live_in(Generation generation, NodeId vote) {
@@ -346,32 +226,22 @@ void Wal::live_in(Generation generation, NodeId vote) {
   if (!vote.is_none()) voted_for_ = vote;
 }
 
-void Wal::cut(Lsn keep, Lsn restore_until) {
+void Wal::cut(Lsn keep) {
   QUORATE_CHECK(keep <= last_lsn() && keep >= snapshot_.id.lsn,
                 "a cut keeps what a snapshot stands for, and nothing that is not there");
-  Byte value[sizeof(std::uint64_t)];
-  store_le(value, restore_until.value());
-  const std::size_t size = restore_until > keep ? sizeof(value) : 0;
-  // With this node's vote once more: a cut heals damage before it, which may have hidden the vote.
-  Byte vote[sizeof(std::uint32_t)];
-  store_le(vote, voted_for_.value());
-  append_note(Op::cut, keep, generation_at(keep).value(), as_text({value, size}),
-              as_text({vote, voted_for_.is_none() ? 0 : sizeof(vote)}));
+  append_note(Op::cut, keep, generation_at(keep).value());
   index_.cut(keep);
-  restore_until_ = restore_until > keep ? restore_until : Lsn();
-  damaged_ = false;
 }
 
-void Wal::append_note(Op op, Lsn lsn, std::uint64_t sequence, std::string_view value,
-                      std::string_view key) {
-  write({generation_, lsn, ClientId(end().value()), sequence, op, key, value});
+void Wal::append_note(Op op, Lsn lsn, std::uint64_t sequence) {
+  write({generation_, lsn, ClientId(end().value()), sequence, op, {}, {}});
   plain_from_ = end();
 }
 
 void Wal::forget_unwritten(ByteCount end) {
   QUORATE_CHECK(end <= this->end(), "the file can't be ahead of its mirror");
   mirror_.truncate(end);
-  if (end < plain_from_ && plain_from_ == before_enter_.note_end && !damaged_) {
+  if (end < plain_from_ && plain_from_ == before_enter_.note_end) {
     generation_ = before_enter_.generation;
     voted_for_ = before_enter_.voted_for;
     plain_from_ = std::exchange(before_enter_, {}).plain_from;
@@ -384,26 +254,22 @@ void Wal::forget_unwritten(ByteCount end) {
     return index_.cut(keep);
   }
   WalRecovery found;
-  const ByteCount known_damage = known_damage_;
-  *this = recover_from(std::move(mirror_).join(begin_), found);
+  *this = recover_from(std::move(mirror_).join(begin_), found, found_mark_);
   // New damage would take records from a running node that has vouched for them.
-  if (const StoredLog* const file = mirror_.file()) {
-    if (found.corrupt() && found.damaged_at != known_damage) file->fail(found.damaged_at);
-    if (found.torn()) file->fail(this->end());
-  }
+  if (found.torn() && mirror_.file() != nullptr) mirror_.file()->fail(found.broken_at);
   QUORATE_CHECK(!found.torn(), "a file ends with a whole record");
 }
 
 // ---- recovering snapshots
 
-bool Wal::begin_with(const RecordView& record, ByteCount offset, ByteCount end) {
-  if (record.op != Op::snapshot || record.client.value() != offset.value()) return false;
+bool Wal::begin_with(const RecordView& record, ByteCount end, Reading& reading) {
   const std::optional<SnapshotId> id = read_id(record.lsn, record.key);
   const std::optional<Note> note = read_note(record.value);
-  if (!id || !note || offset < snapshot_.note_end || partial_.id != *id || !partial_.is_whole())
+  if (!id || !note || partial_.id != *id || !partial_.is_whole()) return false;
+  if (note->starts_at > note->follows_at || note->follows_at > reading.at || note->base > id->lsn)
     return false;
-  if (note->starts_at > note->follows_at || note->follows_at > offset || note->base > id->lsn)
-    return false;
+  const bool lacks_head = note->starts_at < begin_;  // It was dropped for a newer snapshot.
+  if (lacks_head && reading.at >= found_mark_.search_below) return false;
   std::uint32_t crc = 0;
   for (const StoredSnapshot::Chunk& chunk : partial_.chunks) crc = crc32(bytes_of(chunk), crc);
   if (crc != id->crc) return false;
@@ -411,44 +277,14 @@ bool Wal::begin_with(const RecordView& record, ByteCount offset, ByteCount end) 
   snapshot_.note_end = end;
   note_ = *note;
   note_.starts_at = std::max(note->starts_at, begin_);
-  index_.begin_behind(note->base);
-  base_generation_ = note->base_generation;
+  index_.begin_behind(lacks_head ? id->lsn : note->base);
+  base_generation_ = lacks_head ? id->generation : note->base_generation;
   generation_ = record.generation;
   voted_for_ = note->vote;
-  restore_until_ = note->restore_until;
-  damaged_ = note->starts_at < begin_;  // dropped for a newer one that is damaged now
-  return true;
-}
-
-bool Wal::replay_snapshot(const RecordView& record, ByteCount offset) {
-  if (offset < snapshot_.note_end) {  // seen before, or older
-    if (!damaged_ || record.op != Op::snapshot || record.lsn != snapshot_.id.lsn) return true;
-    restore_until_ = std::max(restore_until_, note_.last);
-    return false;
-  }
-  if (record.op == Op::chunk) {
-    replay_chunk(record, offset);
-    return true;
-  }
-  // Parts of it are damaged, and what it stood for is gone with them.
-  replay_behind_damage(record);
-  if (const std::optional<Note> note = read_note(record.value))
-    restore_until_ = std::max({restore_until_, note->last, note->restore_until});
-  return false;
-}
-
-bool Wal::begin_behind(const RecordView& record, ByteCount end, CoveredCuts cuts) {
-  if (record.op != Op::snapshot || end != snapshot_.note_end) return false;
-  // If the damage hides a cut, the log may reach the snapshot's LSN by records that were cut.
-  const SnapshotId& id = snapshot_.id;
-  const bool reaches_snapshot =
-      last_lsn() >= id.lsn && (generation_at(id.lsn) == id.generation || cuts == CoveredCuts::skip);
-  if (!damaged_ || reaches_snapshot) return false;
-  index_.begin_behind(snapshot_.id.lsn);
-  base_generation_ = snapshot_.id.generation;
-  restore_until_ = note_.restore_until;
-  damaged_ = note_.follows_at < begin_;
-  note_.follows_at = std::max(note_.follows_at, begin_);
+  reading = {lacks_head ? std::max(note->follows_at, begin_) : note->starts_at};
+  reading.restore_until = note->restore_until;
+  if (note->follows_at < begin_) reading.gap = ByteCount();
+  if (lacks_head) last_break_ = last_break_.value_or(begin_);
   return true;
 }
 
@@ -527,17 +363,14 @@ void Wal::finish_snapshot(Lsn base) {
     return lsn < last_lsn() ? index_.at(lsn.next()).offset : end();
   };
   append_snapshot_note({behind(base), behind(partial_.id.lsn), base, generation_at(base),
-                        last_lsn(), restore_until_, voted_for_});
+                        last_lsn(), Lsn(), voted_for_});
 }
 
 void Wal::install_snapshot(const AfterInstall& after) {
   index_.begin_behind(partial_.id.lsn);
   base_generation_ = after.last_generation;
-  restore_until_ = after.restore_until;
   voted_for_ = after.vote;
-  damaged_ = false;
-  append_snapshot_note(
-      {end(), end(), base(), base_generation_, base(), restore_until_, voted_for_});
+  append_snapshot_note({end(), end(), base(), base_generation_, base(), Lsn(), voted_for_});
 }
 
 ByteCount Wal::needed_from() const {

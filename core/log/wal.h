@@ -28,27 +28,20 @@
 #include "core/log/log_mirror.h"
 #include "core/log/record_codec.h"
 #include "core/log/snapshot_format.h"
+#include "core/log/sync_mark.h"
 
 namespace quorate {
 
-// What recovery found. Three answers: whole, torn, corrupt. (Torn and corrupt may come together.)
+// What recovery found.
 struct WalRecovery {
-  ByteCount torn_bytes;  // what a crash left unfinished, cut from the mirror: the file must follow
-  ByteCount damaged_bytes;  // those before a sound record; if the snapshot is lost, torn ones too
-  ByteCount damaged_at;     // the first of them
+  ByteCount broken_at;   // the file's first break, or else its end
+  ByteCount torn_bytes;  // cut from the mirror's end: the file must follow
   // The first record that a newer release has written. Then nothing else that was found counts.
   std::optional<ByteCount> unknown_at = {};
-  // Where the last intact record ends. After damage that hides the records' sizes, only a note
-  // proves that what follows is the log's, and not a part of some client's value.
-  ByteCount intact_end = {};
-  // How many damaged records after the last intact note have the size of a generation's note.
-  std::uint64_t doubtful_notes = 0;
-  // Whether the node may have voted in a generation far beyond all that its log still shows. That
-  // takes two notes: one for the leap, and one for the vote. The records behind them prove nothing,
-  // since a node that catches up appends those of old generations.
-  bool may_hide_late_vote() const { return doubtful_notes >= 2; }
+  bool is_corrupt = false;  // the log ends before its mark
+  Loss loss = {};           // that, together with what the mark had stored
+
   bool torn() const { return !torn_bytes.is_none(); }
-  bool corrupt() const { return !damaged_bytes.is_none(); }
 };
 
 class Wal {
@@ -57,27 +50,33 @@ class Wal {
 
   Wal() = default;
 
-  // Reads a whole file, of which all before `begin` was dropped; what was dropped and is there
-  // nevertheless, whole or in part, is passed over. A torn tail (damage with no sound record behind
-  // it) is dropped from the mirror. Damage with sound records behind it ends the log before it, as
-  // does a snapshot that can't be read although a head was dropped for it; restore_until() says up
-  // to where this node may have vouched for the log. Source: Protocol-Aware Recovery (FAST '18): a
-  // crash and a corruption are different things.
-  // Beyond `known_durable` (Disk) the tail is torn from the first record that lacks a sector,
-  // whatever follows: a sync that covered anything later would have written that sector.
+  // Reads a whole file, of which all before `begin` was dropped. The log ends at the first break,
+  // and what follows is dropped from the mirror. If the snapshot for which a head was dropped can't
+  // be read, the log is empty and begins at offset 0 again.
+  //
+  // Behind a break below mark.search_below, it searches for a record that names its own offset. The
+  // log continues if it finds a whole snapshot, or a cut that keeps only records from before the
+  // break. That finds the start of a log without a mark, and passes the breaks that stored logs of
+  // the folder formats 1 to 4 keep after a repair.
   static Wal recover(Bytes file, WalRecovery& found, ByteCount begin = {},
-                     ByteCount known_durable = kAll) {
-    return recover_from(LogMirror(begin, std::move(file)), found, known_durable);
+                     const SyncMark& mark = SyncMark::none()) {
+    return recover_from(LogMirror(begin, std::move(file)), found, mark);
   }
-  // Requires a mirror of one segment. `skips_damaged` is always true, but for a mistake.
-  static Wal recover_from(LogMirror file, WalRecovery& found, ByteCount known_durable = kAll,
-                          CoveredCuts cuts = CoveredCuts::replay, bool skips_damaged = true,
-                          LogIndex index = {});
+  // Requires a mirror of one segment.
+  static Wal recover_from(LogMirror file, WalRecovery& found,
+                          const SyncMark& mark = SyncMark::none(),
+                          CoveredCuts cuts = CoveredCuts::replay, const LogIndex& index = {});
   // Like recover_from(), but takes no memory for each record. The result is read-only, and can't
   // look up records by their LSN.
-  static Wal outline(LogMirror file, WalRecovery& found, ByteCount known_durable = kAll) {
-    return recover_from(std::move(file), found, known_durable, CoveredCuts::replay, true,
-                        LogIndex::outline());
+  static Wal outline(LogMirror file, WalRecovery& found, const SyncMark& mark = SyncMark::none()) {
+    return recover_from(std::move(file), found, mark, CoveredCuts::replay, LogIndex::outline());
+  }
+  // Returns the mark to store once the file is synced up to end().
+  SyncMark mark(const Loss& loss) const {
+    const ByteCount start = needed_from();
+    const bool has_break = last_break_ && *last_break_ >= start;
+    return {end(),      loss,  generation_,
+            voted_for_, start, has_break ? found_mark_.search_below : ByteCount()};
   }
 
   // The low-water mark: of the records up to there only the snapshot is left. 0: all are here.
@@ -93,15 +92,10 @@ class Wal {
   // none. Where that is before base(), nobody knows any more: an LSN before it.
   Lsn last_of_generation(Generation generation, Lsn at_most) const;
 
-  // The generation this node lives in: the greatest one that the log has a record of.
+  // The generation this node lives in: the greatest one in the log, or in its mark.
   Generation generation() const { return generation_; }
   // To whom this node gave its vote in generation(); none: to nobody.
   NodeId voted_for() const { return voted_for_; }
-  // Up to this LSN the node must get its log back before it may vouch for it; none if all is well.
-  Lsn restore_until() const { return restore_until_; }
-
-  // Records were found damaged, and no cut has drawn a line under it yet.
-  bool is_damaged() const { return damaged_; }
 
   ByteCount begin() const { return begin_; }
   ByteCount end() const { return mirror_.end(); }
@@ -134,9 +128,9 @@ class Wal {
   void enter(Generation generation, NodeId vote = {});
   // In generation() this node's vote goes to that one. Requires that it has given none there.
   void vote(NodeId candidate);
-  // Only records up to `keep` count any longer. With `restore_until`, see record_format.h.
+  // Only records up to `keep` count any longer.
   // Requires snapshot().lsn <= keep <= last_lsn().
-  void cut(Lsn keep, Lsn restore_until);
+  void cut(Lsn keep);
 
   // ---- snapshots
 
@@ -144,8 +138,6 @@ class Wal {
   const SnapshotId& snapshot() const { return snapshot_.id; }
   // Where it is whole in the file.
   ByteCount snapshot_end() const { return snapshot_.note_end; }
-  // Whether it was installed while the log lacked records beyond it.
-  bool is_snapshot_of_repair() const { return !note_.restore_until.is_none(); }
   // From there on the file is needed, once that is durable.
   ByteCount needed_from() const;
   // What is here of one that is not whole yet.
@@ -185,45 +177,42 @@ class Wal {
   void forget_unwritten(ByteCount end);
 
  private:
+  // One pass of recovery over the file.
+  struct Reading {
+    ByteCount at;  // of the next record
+    // Where the log ends, unless a later snapshot or cut lets it continue.
+    std::optional<ByteCount> gap = {};
+    Lsn restore_until = {};  // from the last cut or snapshot, see record_format.h
+  };
+  // Stops at the first break that it does not pass, or at the end of the file.
+  Reading replay_file(CoveredCuts cuts, WalRecovery& found);
+  // Takes the intact record at `reading.at`, and moves on. False: it doesn't follow the one before.
+  bool replay(const RecordView& record, std::size_t size, CoveredCuts cuts, Reading& reading);
+  bool replay_cut(const RecordView& record, Reading& reading);
   // Is it the note of a newer snapshot that is whole? Then begins with that instead.
-  bool begin_with(const RecordView& record, ByteCount offset, ByteCount end);
-  bool replay_snapshot(const RecordView& record, ByteCount offset);
-  // Is this the note of the present one, and is something damaged before it that it stands for?
-  // Then begins with what follows it.
-  bool begin_behind(const RecordView& record, ByteCount end, CoveredCuts cuts);
+  bool begin_with(const RecordView& record, ByteCount end, Reading& reading);
+  // Moves on from a break at `reading.at`. Returns false if the reading ends there.
+  bool pass_break(Reading& reading);
   void replay_chunk(const RecordView& record, ByteCount offset);
   ByteSpan bytes_of(const StoredSnapshot::Chunk& chunk) const;
   ByteSpan bytes_of(const StoredSnapshot& snapshot, std::uint64_t at) const;
   void forget_chunks(ByteCount from);
   void append_snapshot_note(const snapshot_format::Note& note);
   void write(const RecordView& record);
-  void append_note(Op op, Lsn lsn, std::uint64_t sequence, std::string_view value,
-                   std::string_view key = {});
-  // Takes the next sound record of a file into the index. False: it doesn't follow the one before.
-  bool replay(const RecordView& record, ByteCount offset, std::size_t size);
-  // The `bytes` at `offset` are damaged, and `next` follows them. Unless `is_next_proven`, that may
-  // be part of a client's value. Returns how many of the bytes may hide records of which `next`
-  // tells nothing.
-  std::size_t pass_damage(ByteCount offset, ByteSpan bytes, const RecordView& next,
-                          bool is_next_proven);
-  void assume_records_in(std::size_t bytes, const RecordView& chunk);
-  void replay_behind_damage(const RecordView& record);
+  void append_note(Op op, Lsn lsn, std::uint64_t sequence);
   void live_in(Generation generation, NodeId vote);
-  void got_back(Lsn lsn);
 
   LogMirror mirror_;
   ByteCount begin_;  // all before is dropped
   LogIndex index_;   // of the data records
   Generation base_generation_;
-  bool awaits_note_ = false;  // recovery has met none since the dropped head
   StoredSnapshot snapshot_;
   snapshot_format::Note note_;  // of it
   StoredSnapshot partial_;
   Generation generation_;
   NodeId voted_for_;
-  Lsn restore_until_;
-  bool damaged_ = false;  // the index ends before the file does
-  ByteCount known_damage_ = kAll;  // where recovery found it
+  SyncMark found_mark_;                  // for reading the file again
+  std::optional<ByteCount> last_break_;  // the last one that recovery has passed
   // From here on there are only data records and chunks of partial_, which are easy to take back.
   ByteCount plain_from_;
   // What the last enter() has changed. A node with a full disk tries to enter its peers' generation

@@ -1,8 +1,8 @@
 // What may a file of any bytes do to recovery? It never throws; what it finds is a log with LSNs
 // without holes and generations that never fall; recovering once more changes nothing; what is
-// appended behind a cut that knows of the damage is all there the next time; and if bytes were only
-// written over, then the log is what it was or recovery says otherwise. All this with snapshots,
-// too, and where the head of the file was dropped.
+// appended then is all there the next time; and if bytes were only written over, then the log is
+// what it was or recovery says otherwise. All this with snapshots, too, where the head of the file
+// was dropped, and with or without a mark.
 //
 // The input is a program that writes a file, whole or with damage, or (first byte odd) the file
 // itself with sound CRCs put where records seem to be.
@@ -68,7 +68,7 @@ SnapshotId id_of(Lsn lsn, Generation generation) {
 // One's own, up to some LSN behind the one before.
 void take_snapshot(Wal& wal, Input& input) {
   const std::uint64_t before = wal.snapshot().lsn.value(), last = wal.last_lsn().value();
-  if (last == before || !wal.restore_until().is_none()) return;  // who may not vouch takes none
+  if (last == before) return;
   const Lsn up_to(before + 1 + input.below(last - before));
   const Lsn base(wal.base().value() + input.below(up_to.value() - wal.base().value() + 1));
   give(wal, id_of(up_to, wal.generation_at(up_to)), 100, 1 + input.below(30));
@@ -82,9 +82,7 @@ void install_snapshot(Wal& wal, Input& input) {
   const Lsn lsn = goes_on ? partial : Lsn(wal.last_lsn().value() + 1 + input.below(4));
   const std::size_t chunks = 1 + input.below(4);
   if (give(wal, id_of(lsn, wal.generation()), chunks, 1 + input.below(30)))
-    wal.install_snapshot({wal.partial().generation,
-                          wal.restore_until() > wal.partial().lsn ? wal.restore_until() : Lsn(),
-                          wal.voted_for()});
+    wal.install_snapshot({wal.partial().generation, wal.voted_for()});
 }
 
 void write(Wal& wal, Input& input) {
@@ -100,7 +98,7 @@ void write(Wal& wal, Input& input) {
     case 0: return wal.enter(wal.generation().next());
     case 1:
     case 2:  // what follows is of another generation, so that no record is written twice
-      wal.cut(keep, Lsn(keep.value() + input.below(4)));
+      wal.cut(keep);
       return wal.enter(wal.generation().next());
     default: break;
   }
@@ -165,7 +163,6 @@ void check_invariants(const Wal& wal) {
 void check_same(const Wal& a, const Wal& b) {
   QUORATE_CHECK(a.last_lsn() == b.last_lsn() && a.end() == b.end(), "the same records");
   QUORATE_CHECK(a.generation() == b.generation(), "the same generation");
-  QUORATE_CHECK(a.restore_until() == b.restore_until(), "the same need of a restore");
   // What a snapshot stands for may be gone from one of them.
   for (Lsn lsn = std::max(a.base(), b.base()).next(); lsn <= a.last_lsn(); lsn = lsn.next())
     QUORATE_CHECK(a.end_of(lsn) == b.end_of(lsn), "each at the same place");
@@ -173,7 +170,7 @@ void check_same(const Wal& a, const Wal& b) {
 
 Wal recovered(const Wal& wal, WalRecovery& found) {
   const ByteSpan mirror = wal.bytes(wal.begin(), wal.end());
-  return Wal::recover(Bytes(mirror.begin(), mirror.end()), found, wal.begin());
+  return Wal::recover(Bytes(mirror.begin(), mirror.end()), found, wal.begin(), wal.mark({}));
 }
 
 }  // namespace
@@ -190,29 +187,22 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   WalRecovery found, again_found;
   const ByteCount begin = program.written.begin();
-  Wal wal = Wal::recover(file, found, begin);
+  const bool has_mark = (data[0] & 3) == 0;
+  Wal wal =
+      Wal::recover(file, found, begin, has_mark ? program.written.mark({}) : SyncMark::none());
   check_invariants(wal);
   if (found.unknown_at) return 0;  // a node does not start from that, and changes nothing
-  // Where a snapshot stands for what is damaged, that there is more to be given back says it, too.
-  const bool says_so =
-      found.torn() || found.corrupt() || wal.restore_until() > program.written.restore_until();
+  const bool says_so = has_mark ? found.is_corrupt : found.torn();
   if ((data[0] & 1) == 0 && program.only_overwritten && !says_so) check_same(wal, program.written);
   QUORATE_CHECK(wal.end() + found.torn_bytes == begin + ByteCount(file_size),
                 "only a torn tail is dropped");
-  // If the snapshot is lost, a torn tail may have been its note, and counts as damage, too.
-  const bool lacks_snapshot = !begin.is_none() && wal.is_damaged() && wal.snapshot().is_none();
-  const ByteCount kept_damage =
-      found.damaged_bytes - (lacks_snapshot ? found.torn_bytes : ByteCount());
-  QUORATE_CHECK(found.damaged_at + kept_damage <= wal.end(), "damage lies before a sound record");
   check_same(wal, recovered(wal, again_found));
-  QUORATE_CHECK(!again_found.torn() && again_found.damaged_bytes == kept_damage,
-                "a second recovery finds the damage and nothing else");
+  QUORATE_CHECK(!again_found.torn(), "a second recovery finds no break");
 
   if (wal.generation() == Generation(~std::uint64_t{0})) return 0;
-  wal.cut(wal.last_lsn(), Lsn());  // knows of the damage, if there was any
   wal.enter(wal.generation().next());
   wal.append(wal.generation(), ClientId(1), 1, Op::set, "k", "v");
   check_same(wal, recovered(wal, again_found));
-  QUORATE_CHECK(!again_found.torn() && !again_found.corrupt(), "what was cut off is history");
+  QUORATE_CHECK(!again_found.torn(), "what was cut off is history");
   return 0;
 }

@@ -51,11 +51,11 @@ void write_word(Wal& wal, const std::string& word) {
   switch (word[0]) {
     case 'g': return wal.enter(Generation(number));
     case 'v': return wal.vote(NodeId(static_cast<std::uint32_t>(number)));
-    case '<': return wal.cut(Lsn(number), Lsn());
+    case '<': return wal.cut(Lsn(number));
     case 'p': return give(wal, given, given.size / 2);
     case 'i':
       give(wal, given, given.size);
-      return wal.install_snapshot({given.generation, Lsn(), wal.voted_for()});
+      return wal.install_snapshot({given.generation, wal.voted_for()});
     default: break;
   }
   REQUIRE(word[0] == 's');
@@ -89,8 +89,6 @@ std::string tell(const Wal& wal) {
     wal.read_snapshot(state);
     REQUIRE(as_text(state) == state_at(wal.snapshot().lsn.value()));
   }
-  if (!wal.restore_until().is_none())
-    text += " | until " + std::to_string(wal.restore_until().value());
   return text;
 }
 
@@ -101,8 +99,9 @@ Bytes bytes_of(const Wal& wal) {
 
 Wal read_again(const Wal& wal) {
   WalRecovery found;
-  Wal again = Wal::recover(bytes_of(wal), found, wal.begin());
+  Wal again = Wal::recover(bytes_of(wal), found, wal.begin(), {.start = wal.needed_from()});
   CHECK(!found.torn());
+  CHECK(tell(Wal::recover(bytes_of(wal), found, wal.begin())) == tell(again));
   CHECK(again.generation() == wal.generation());
   CHECK(again.voted_for() == wal.voted_for());
   CHECK(again.partial() == wal.partial());
@@ -170,7 +169,8 @@ TEST_CASE("wal snapshot: what was dropped and is there in part, is passed over")
     WalRecovery found;
     const Wal again = Wal::recover(partly, found);
     CHECK(tell(again) == tell(dropped));
-    CHECK(!found.corrupt());
+    CHECK(again.mark({}) == dropped.mark({}));
+    CHECK(tell(Wal::recover(partly, found, {}, dropped.mark({}))) == tell(dropped));
   }
 }
 
@@ -188,41 +188,7 @@ TEST_CASE("wal snapshot: torn anywhere in it, the log is what it was before") {
             Bytes(file.begin(), file.begin() + static_cast<std::ptrdiff_t>(size)), found);
         REQUIRE(torn.last_lsn() == Lsn(4));
         REQUIRE(torn.snapshot() == before.snapshot());
-        REQUIRE(!found.corrupt());
       }
-    }
-  }
-}
-
-TEST_CASE("wal snapshot: damage that only chunks follow is a loss, unless it hit a chunk") {
-  const auto damaged_after = [](const std::string& before, const std::string& after) {
-    Bytes file = bytes_of(log_of(before + " " + after));
-    file[log_of(before).end().value() - 1] ^= 1;
-    WalRecovery found;
-    return Wal::recover(file, found).restore_until();
-  };
-  CHECK(damaged_after("a b c", "p2") == Lsn(3));
-  CHECK(damaged_after("a b g2 i9", "p20") >= Lsn(9));
-
-  Bytes file = bytes_of(log_of("a b c p2"));
-  file[log_of("a b c").end().value()] ^= 1;
-  WalRecovery found;
-  CHECK(tell(Wal::recover(file, found)) == "0 | a b c");
-}
-
-TEST_CASE("wal snapshot: a record in a value does not tell how far the log reached") {
-  const std::string record(as_text(bytes_of(log_of("x"))));
-  for (const std::string& value : {record, record + "tail", record + "and" + record}) {
-    Wal wal = log_of("a b c");
-    const std::size_t last = wal.end().value();
-    wal.append(Generation(1), ClientId(1), 1, Op::set, "k", value);
-    write_word(wal, "p2");
-    // The zeros begin anywhere, and end with the lengths of the last record.
-    for (std::size_t first = 0; first <= last; ++first) {
-      Bytes file = bytes_of(wal);
-      for (std::size_t at = first; at <= last + record_format::kFixed; ++at) file[at] = 0;
-      WalRecovery found;
-      REQUIRE_MESSAGE(Wal::recover(file, found).restore_until() >= Lsn(4), first);
     }
   }
 }
@@ -234,86 +200,31 @@ TEST_CASE("wal snapshot: a damaged cut that the snapshot covers brings no record
   CHECK(tell(Wal::recover(file, found)) == "3 | d e | 3");
 }
 
-TEST_CASE("wal snapshot: whichever two records are damaged, the log knows how far it reached") {
-  for (const std::string words :
-       {"a b c s2/2", "a b c d s2/1 drop", "a b s2/2 c d p3", "a b s1/1 drop c d s3/3 p4",
-        "a g2 i9 p20", "a g2 i9 drop b p20", "a x y z g2 <1 b c s2/0 v2", "a b p1 c p2"}) {
-    const Wal whole = log_of(words);
-    const Bytes file = bytes_of(whole);
-    std::vector<std::size_t> records;
-    for (std::size_t at = 0; at < file.size(); at += scan_record(ByteSpan(file).subspan(at)).size)
-      records.push_back(at);
-    records.pop_back();  // damage there is a torn tail
-    for (const std::size_t first : records) {
-      for (const std::size_t second : records) {
-        Bytes damaged = file;
-        damaged[first] ^= 1;
-        damaged[second] ^= 2;
-        WalRecovery found;
-        const Wal read = Wal::recover(damaged, found, whole.begin());
-        CHECK_MESSAGE(std::max(read.last_lsn(), read.restore_until()) >= whole.last_lsn(), words,
-                      ": bytes ", first, " and ", second);
-      }
-    }
-  }
-}
-
-TEST_CASE("wal snapshot: a note that can't be used still tells how far the log reached") {
-  const auto with_only_last = [](const Wal& wal, std::size_t note_bytes) {
-    Bytes file = bytes_of(wal);
-    std::fill_n(file.begin(), file.size() - record_format::kFixed - note_bytes, Byte{1});
-    WalRecovery found;
-    return Wal::recover(file, found).restore_until();
-  };
-  CHECK(with_only_last(log_of("a b c s2/2"), snapshot_format::kId + snapshot_format::kNote) ==
-        Lsn(3));
-  Wal restoring = log_of("a b");
-  restoring.cut(Lsn(2), Lsn(7));
-  CHECK(with_only_last(restoring, sizeof(Lsn)) == Lsn(7));
-}
-
-TEST_CASE("wal snapshot: damaged anywhere in what is needed, is said and not vouched for") {
-  Wal wal = log_of("a b c d s4/3 drop e");
+TEST_CASE("wal snapshot: a break before its note loses the whole log, which then begins at 0") {
+  const Wal wal = log_of("a b c d s4/3 drop e");
   const Bytes file = bytes_of(wal);
   for (std::size_t at = 0; at < file.size(); ++at) {
     CAPTURE(at);
     Bytes damaged = file;
     damaged[at] ^= 0x20;
     WalRecovery found;
-    const Wal read = Wal::recover(damaged, found, wal.begin());
-    const ByteCount place = wal.begin() + ByteCount(at);
-    if (place < wal.end_of(Lsn(4))) {
-      REQUIRE(tell(read) == "4 | e | 4");  // what the snapshot stands for is no loss
-      REQUIRE(!found.corrupt());
-      continue;
-    }
-    if (found.torn()) {
-      REQUIRE(place >= wal.snapshot_end());  // the last record
-      continue;
-    }
-    REQUIRE(found.corrupt());
-    REQUIRE(read.restore_until() >= Lsn(4));
-    REQUIRE(read.last_lsn() < Lsn(5));
+    Wal read = Wal::recover(damaged, found, wal.begin(), wal.mark({}));
+    REQUIRE(found.loss.records == TailLoss::certain);
+    const bool has_snapshot = wal.begin() + ByteCount(at) >= wal.snapshot_end();
+    REQUIRE(tell(read) == (has_snapshot ? "3 | d | 4" : "0 |"));
+    REQUIRE(read.mark({}).start == (has_snapshot ? wal.begin() : ByteCount()));
+    REQUIRE(read.end() == (has_snapshot ? wal.snapshot_end() : ByteCount()));
+    REQUIRE(tell(read_again(write(read, "i6 f"))) == "6 | f | 6");
   }
 }
 
-TEST_CASE("wal snapshot: damaged as the last record of a log without its head, counts as damage") {
-  const Wal wal = log_of("a b c d s4/4 drop");
-  const Bytes file = bytes_of(wal);
-  for (std::size_t back = 1; back <= 40; ++back) {
-    CAPTURE(back);
-    Bytes damaged = file;
-    damaged[damaged.size() - back] ^= 0x20;
-    WalRecovery found;
-    Wal read = Wal::recover(damaged, found, wal.begin());
-    REQUIRE((found.corrupt() && read.is_damaged()));
-    REQUIRE((read.restore_until() == Lsn(4) && read.last_lsn() == Lsn()));
-    REQUIRE(read.end() + found.torn_bytes == wal.end());
-    // And it says so again, also when something was written behind it.
-    read.enter(Generation(9));
-    const Wal again = Wal::recover(bytes_of(read), found, wal.begin());
-    REQUIRE((again.is_damaged() && again.restore_until() == Lsn(4)));
-  }
+TEST_CASE("wal snapshot: a file that ends before its start is an empty log") {
+  const Wal wal = log_of("a b c d s4/4");
+  Bytes file = bytes_of(wal);
+  file.resize(60);
+  WalRecovery found;
+  CHECK(Wal::recover(file, found, {}, wal.mark({})).end().is_none());
+  CHECK((found.is_corrupt && found.torn()));
 }
 
 TEST_CASE("wal snapshot: a head that ends inside a value, takes no generation from it") {
@@ -329,41 +240,22 @@ TEST_CASE("wal snapshot: a head that ends inside a value, takes no generation fr
     if (is_snapshot_lost) file[chunk_at] ^= 1;
     WalRecovery found;
     const Wal read = Wal::recover(file, found, begin);
-    CHECK(read.is_damaged() == is_snapshot_lost);
-    CHECK((read.generation() == Generation(2) && read.voted_for() == NodeId(3)));
+    CHECK(read.generation() == Generation(is_snapshot_lost ? 0 : 2));
+    CHECK(read.voted_for() == NodeId(is_snapshot_lost ? 0 : 3));
   }
 }
 
-TEST_CASE("wal snapshot: a torn tail behind a lost one, is cut, and the next notes are found") {
-  Wal wal = log_of("a b c s3/3 drop");
-  const std::size_t before = bytes_of(wal).size();
-  wal.append(Generation(1), ClientId(1), 1, Op::set, "key", std::string(60, 'd'));
-  const Bytes file = bytes_of(wal);
-  for (std::size_t size = before + 1; size < file.size(); ++size) {
-    CAPTURE(size - before);
-    Bytes torn(file.begin(), file.begin() + static_cast<std::ptrdiff_t>(size));
-    torn[20] ^= 0x20;  // in the snapshot
-    WalRecovery found;
-    Wal read = Wal::recover(torn, found, wal.begin());
-    REQUIRE((found.torn() && read.is_damaged() && read.restore_until() >= Lsn(3)));
-    read.enter(Generation(9));
-    read.vote(NodeId(2));
-    const Wal again = Wal::recover(bytes_of(read), found, wal.begin());
-    REQUIRE((!found.torn() && again.is_damaged() && again.restore_until() >= Lsn(3)));
-    REQUIRE((again.generation() == Generation(9) && again.voted_for() == NodeId(2)));
-  }
-}
-
-TEST_CASE("wal snapshot: damage before it and behind it, is no loss before and a loss behind") {
+TEST_CASE("wal snapshot: without a mark, a break in what it stands for loses nothing") {
   const Wal wal = log_of("a b c d e s4/2 drop f g");
   const std::uint64_t behind = (wal.end_of(Lsn(5)) - wal.begin()).value() - 1;  // in e
   Bytes file = bytes_of(wal);
   file[3] ^= 1;  // in c
   WalRecovery found;
   CHECK(tell(Wal::recover(file, found, wal.begin())) == "4 | e f g | 4");
+  const SyncMark next = Wal::recover(file, found, wal.begin()).mark({});
+  CHECK(tell(Wal::recover(file, found, wal.begin(), next)) == "4 | e f g | 4");
   file[behind] ^= 1;
-  CHECK(tell(Wal::recover(file, found, wal.begin())) == "4 | | 4 | until 7");
-  CHECK(found.corrupt());
+  CHECK(tell(Wal::recover(file, found, wal.begin())) == "0 |");
 }
 
 TEST_CASE("wal snapshot: a cut back to it, heals what is damaged before it") {
@@ -372,29 +264,17 @@ TEST_CASE("wal snapshot: a cut back to it, heals what is damaged before it") {
   file[3] ^= 1;
   WalRecovery found;
   CHECK(tell(Wal::recover(file, found, wal.begin())) == "4 | f | 4");
-  CHECK(!found.corrupt());
+  CHECK(!found.torn());
 }
 
-TEST_CASE("wal snapshot: a damaged one, is healed by another that is installed behind it") {
-  Wal wal = log_of("a b c d s4/3 drop e");
+TEST_CASE("wal snapshot: in a stored log, a broken one is replaced by one that follows it") {
+  const Wal wal = log_of("a b c d s4/3 drop e i6 f");
   Bytes file = bytes_of(wal);
   file[100] ^= 1;
   WalRecovery found;
-  Wal damaged = Wal::recover(file, found, wal.begin());
-  REQUIRE(damaged.is_damaged());
-  CHECK(tell(write(damaged, "i6 f")) == "6 | f | 6");
-  CHECK(tell(read_again(damaged)) == "6 | f | 6");
-}
-
-TEST_CASE("wal snapshot: installed before what was to be given back, the rest is still owed") {
-  Wal wal;
-  const SnapshotId id = id_of(6, Generation(1));
-  give(wal, id, id.size);
-  wal.install_snapshot({wal.partial().generation, Lsn(8), wal.voted_for()});
-  CHECK(tell(wal) == "6 | | 6 | until 8");
-  CHECK(tell(read_again(wal)) == "6 | | 6 | until 8");
-  CHECK(tell(write(wal, "g")) == "6 | g | 6 | until 8");
-  CHECK(tell(write(wal, "h")) == "6 | g h | 6");
+  const Wal read = Wal::recover(file, found, wal.begin());
+  CHECK(tell(read) == "6 | f | 6");
+  CHECK(read.mark({}) == wal.mark({}));
 }
 
 TEST_CASE("wal snapshot: one half taken, is there after being read back, and can be gone on with") {
@@ -439,24 +319,23 @@ TEST_CASE("wal snapshot: where logs agree behind it, is asked within what is kno
 
 TEST_CASE("wal snapshot: a cut into what it stands for, is a broken invariant") {
   Wal wal = log_of("a b c s3/2 drop");
-  CHECK_THROWS_AS(wal.cut(Lsn(2), Lsn()), InvariantBroken);
+  CHECK_THROWS_AS(wal.cut(Lsn(2)), InvariantBroken);
   CHECK(tell(write(wal, "<3 d")) == "2 | c d | 3");
 }
 
-TEST_CASE("wal snapshot: one that a power loss brings back never lies beyond the log's end") {
-  for (const auto& [older, told] :
-       {std::pair{"s3/0", "0 | a b | until 4"}, std::pair{"s3/1", "1 | b c d | 3 | until 4"}}) {
-    Wal wal = log_of("a b c "s + older + " d s4/4");
-    Bytes file = bytes_of(wal);
-    wal.drop_head();
-    const auto dropped = static_cast<std::ptrdiff_t>(wal.begin().value());
-    file[wal.begin().value()] ^= 1;  // the newer snapshot's first chunk
+TEST_CASE("wal snapshot: a stored log that lost it may begin again behind a cut to LSN 0") {
+  const Wal wal = log_of("a b c s3/0 d s4/4");
+  Bytes file = bytes_of(wal);
+  const std::size_t dropped = wal.needed_from().value();
+  file[dropped] ^= 1;  // the newer snapshot's first chunk
+  encode_record({Generation(1), Lsn(), ClientId(file.size()), 0, Op::cut, {}, {}}, file);
+  append_bytes(file, bytes_of(log_of("a b")));
+  for (const std::size_t begin : {dropped, std::size_t{0}}) {  // A power loss may undo a hole.
+    const Bytes rest(file.begin() + static_cast<std::ptrdiff_t>(begin), file.end());
     WalRecovery found;
-    Wal repaired = Wal::recover(Bytes(file.begin() + dropped, file.end()), found, wal.begin());
-    repaired.cut(Lsn(), Lsn(4));
-    write(repaired, "a b c").cut(Lsn(2), Lsn(4));
-    append_bytes(file, repaired.bytes(wal.end(), repaired.end()));
-    CHECK(tell(Wal::recover(file, found)) == told);
+    const Wal read = Wal::recover(rest, found, ByteCount(begin));
+    CHECK(tell(read) == "0 | a b");
+    CHECK(tell(Wal::recover(rest, found, ByteCount(begin), read.mark({}))) == "0 | a b");
   }
 }
 

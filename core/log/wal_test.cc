@@ -2,18 +2,18 @@
 //   "a b c"     three records with these values, of the generation the log lives in (1 at first)
 //   "g2"        enters generation 2
 //   "<2"        cuts: only the records up to LSN 2 count any longer
-//   "<2?5"      likewise, and the node may not vouch for its log before it holds LSN 5 again
-// What is read back is told in the same words: "a b@2 | until 5 | torn 7 | corrupt 49 at 51".
+// What is read back is told in the same words: "a b@2 | in 3 | torn 7", or "a | lost at 49" if the
+// log breaks before its mark.
 #include "core/log/wal.h"
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <sstream>
 #include <string>
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/base/crc32.h"
 
 namespace wal_test {
 
@@ -24,19 +24,8 @@ namespace {
 
 void write_word(Wal& wal, const std::string& word) {
   if (word[0] == 'g') return wal.enter(Generation(std::stoull(word.substr(1))));
-  if (word[0] == '<') {
-    const std::size_t until = word.find('?');
-    return wal.cut(Lsn(std::stoull(word.substr(1))),
-                   until == std::string::npos ? Lsn() : Lsn(std::stoull(word.substr(until + 1))));
-  }
-  const Generation generation = std::max(wal.generation(), Generation(1));
-  if (wal.restore_until().is_none()) {
-    wal.append(generation, ClientId(1), 1, Op::set, "k", word);
-    return;
-  }
-  Bytes shipped;  // what is lost can only come from a peer
-  encode_record({generation, wal.last_lsn().next(), ClientId(1), 1, Op::set, "k", word}, shipped);
-  wal.append_shipped(read_record(shipped), shipped);
+  if (word[0] == '<') return wal.cut(Lsn(std::stoull(word.substr(1))));
+  wal.append(std::max(wal.generation(), Generation(1)), ClientId(1), 1, Op::set, "k", word);
 }
 
 Wal& write(Wal& wal, const std::string& words) {
@@ -68,24 +57,49 @@ std::string tell(const Wal& wal) {
   }
   if (wal.generation() > wal.last_generation() && wal.generation() > Generation(1))
     text += " | in " + std::to_string(wal.generation().value());
-  if (!wal.restore_until().is_none())
-    text += " | until " + std::to_string(wal.restore_until().value());
   return text;
 }
 
 std::string tell(const WalRecovery& found) {
-  std::string text;
-  if (found.torn()) text += " | torn " + std::to_string(found.torn_bytes.value());
-  if (found.corrupt())
-    text += " | corrupt " + std::to_string(found.damaged_bytes.value()) + " at " +
-            std::to_string(found.damaged_at.value());
-  return text;
+  if (found.is_corrupt) return " | lost at " + std::to_string(found.broken_at.value());
+  if (found.loss.records == TailLoss::certain) return " | in repair";
+  return found.torn() ? " | torn " + std::to_string(found.torn_bytes.value()) : "";
 }
 
-std::string recovered(Bytes file) {
+// By default nothing of the file is known to be synced.
+std::string recovered(Bytes file, const SyncMark& mark = {}) {
   WalRecovery found;
-  const Wal wal = Wal::recover(std::move(file), found);
+  const Wal wal = Wal::recover(std::move(file), found, {}, mark);
   return tell(wal) + tell(found);
+}
+
+// The whole file was synced.
+std::string synced(const Bytes& file) {
+  return recovered(file, {ByteCount(file.size()), {}, Generation(1)});
+}
+
+// The same under a mark of the folder formats 2 to 4.
+std::string upgraded(const Bytes& file) {
+  return recovered(file,
+                   {.offset = ByteCount(file.size()), .search_below = ByteCount(file.size())});
+}
+
+// Appends a repair as stored logs have it: a cut that names the LSN to get back, and then records.
+Bytes repaired(Bytes file, std::uint64_t keep, std::uint64_t until, const std::string& values) {
+  Byte value[sizeof(until)];
+  store_le(value, until);
+  encode_record({Generation(1),
+                 Lsn(keep),
+                 ClientId(file.size()),
+                 keep == 0 ? 0U : 1U,
+                 Op::cut,
+                 {},
+                 as_text(value)},
+                file);
+  std::istringstream in(values);
+  for (std::string word; in >> word;)
+    encode_record({Generation(1), Lsn(++keep), ClientId(1), 1, Op::set, "k", word}, file);
+  return file;
 }
 
 // Where each record of the file lies: all records, also notes and what was cut. Ends with its size.
@@ -216,7 +230,7 @@ TEST_CASE("wal: what breaks its invariants, is refused") {
   CHECK_THROWS_AS(wal.append(Generation(2), ClientId(), 0, Op::set, "k", "v"), InvariantBroken);
   CHECK_THROWS_AS(wal.append(Generation(3), ClientId(), 0, Op::cut, "", ""), InvariantBroken);
   CHECK_THROWS_AS(wal.enter(Generation(3)), InvariantBroken);
-  CHECK_THROWS_AS(wal.cut(Lsn(2), Lsn()), InvariantBroken);
+  CHECK_THROWS_AS(wal.cut(Lsn(2)), InvariantBroken);
   CHECK_THROWS_AS(wal.append_shipped(read_record(other), other), InvariantBroken);
   CHECK(tell(wal) == "a@3");
 }
@@ -232,7 +246,7 @@ TEST_CASE("wal: torn at every byte of the last record, ends before it") {
 }
 
 TEST_CASE("wal: a note torn at every byte, has not happened") {
-  for (const char* note : {"g2", "<1", "<1?5"}) {
+  for (const char* note : {"g2", "<1"}) {
     const Bytes file = file_of("g1 a b "s + note);
     const std::size_t last = places(file)[3];
     for (std::size_t size = last + 1; size < file.size(); ++size)
@@ -240,10 +254,12 @@ TEST_CASE("wal: a note torn at every byte, has not happened") {
   }
 }
 
-TEST_CASE("wal: damage in the last record, can't be told from a torn write") {
+TEST_CASE("wal: a broken last record is torn beyond the mark, and lost before it") {
   const Bytes file = file_of("a b c");
-  for (std::size_t at = places(file)[2]; at < file.size(); ++at)
-    CHECK(recovered(flipped(file, at)) == "a b | torn 49");
+  for (std::size_t at = places(file)[2]; at < file.size(); ++at) {
+    CHECK(recovered(flipped(file, at), {ByteCount(2 * kSize)}) == "a b | torn 49");
+    CHECK(synced(flipped(file, at)) == "a b | lost at 98");
+  }
 }
 
 TEST_CASE("wal: a torn file that was cut, goes on behind the last sound record") {
@@ -260,247 +276,98 @@ TEST_CASE("wal: zeros behind the log, are a torn tail however many") {
   CHECK(recovered(Bytes(100)) == " | torn 100");
 }
 
-TEST_CASE("wal: zeros between records, are corruption") {
-  const Bytes file = file_of("a b c");
-  const Bytes holed =
-      joined(joined(part(file, 0, kSize), Bytes(512)), part(file, kSize, 3 * kSize));
-  CHECK(recovered(holed) == "a | until 3 | corrupt 610 at 49");
-}
-
 // ---- corrupt
 
-TEST_CASE("wal: damage at every byte of an earlier record, is never a silent cut") {
-  const Bytes file = file_of("a b c d");
-  for (std::size_t at = 0; at < 3 * kSize; ++at) {
+TEST_CASE("wal: a log ends at its first break, and the mark alone says whether that is a loss") {
+  const Bytes file = file_of("g1 a b g2 <1 c d");
+  const std::vector<std::size_t> begins = places(file);
+  for (std::size_t at = 0; at < file.size(); ++at) {
     CAPTURE(at);
-    for (const int bits : {1, 2, 4, 8, 16, 32, 64, 128, 255}) {
+    const ByteCount broken(*(std::ranges::upper_bound(begins, at) - 1));
+    for (const std::size_t marked : begins) {
       WalRecovery found;
-      const Wal wal = Wal::recover(flipped(file, at, bits), found);
-      REQUIRE(found.corrupt());
-      REQUIRE(!found.torn());
-      REQUIRE(found.damaged_at == ByteCount(at / kSize * kSize));
-      REQUIRE(wal.last_lsn() == Lsn(at / kSize));
-      REQUIRE(wal.restore_until() == Lsn(4));
-      REQUIRE(wal.end() == ByteCount(file.size()));
+      const Wal wal = Wal::recover(flipped(file, at, 1 << at % 8), found, {},
+                                   {ByteCount(marked), {}, Generation(1)});
+      REQUIRE((wal.end() == broken && found.broken_at == broken));
+      REQUIRE(found.loss == Loss{broken.value() < marked ? TailLoss::certain : TailLoss::none});
     }
   }
 }
 
-TEST_CASE("wal: a note damaged at every byte, is corruption too") {
-  for (const char* note : {"g2", "<1", "<2?5"}) {
-    const Bytes file = file_of("g1 a b "s + note + " c");
-    const std::vector<std::size_t> at = places(file);
-    for (std::size_t byte = at[3]; byte < at[4]; ++byte) {
-      WalRecovery found;
-      const Wal wal = Wal::recover(flipped(file, byte), found);
-      REQUIRE(found.corrupt());
-      REQUIRE(wal.last_lsn() <= Lsn(2));
-      REQUIRE(wal.restore_until() >= Lsn(2));
-    }
-  }
-}
-
-TEST_CASE("wal: damage with only a generation behind it, is corruption") {
-  CHECK(recovered(damaged_file("a b g2", 1)) == "a | in 2 | until 2 | corrupt 49 at 49");
-}
-
-TEST_CASE("wal: two damaged notes may hide a late vote, unless an intact one follows") {
-  const auto may_hide = [](const std::string& words, std::initializer_list<std::size_t> damaged) {
-    const Bytes whole = file_of(words);
-    Bytes file = whole;
-    for (const std::size_t place : damaged) file = flipped(file, places(whole)[place] + 20);
-    WalRecovery found;
-    Wal::recover(std::move(file), found);
-    return found.may_hide_late_vote();
-  };
-  CHECK(may_hide("a g7 g8 b", {1, 2}));
-  CHECK(may_hide("a g7 b g8 c", {1, 3}));
-  CHECK_FALSE(may_hide("a g7 g8 b", {2}));
-  CHECK_FALSE(may_hide("a g7 g8 b g9", {1, 2}));
-  CHECK_FALSE(may_hide("a b c d", {1, 2}));
-}
-
-TEST_CASE("wal: damage at two places and a torn end, are told together") {
-  Bytes file = file_of("a b c d e f");
-  file = flipped(flipped(std::move(file), kSize + 9), 3 * kSize + 30);
-  CHECK(recovered(part(file, 0, file.size() - 5)) == "a | until 5 | torn 44 | corrupt 196 at 49");
-}
-
-TEST_CASE("wal: a length forged in the last record, is a torn tail") {
-  for (const std::uint32_t length : {0u, 40u, 42u, 0x7fffffffu, 0xffffffffu}) {
-    Bytes file = file_of("a b c");
-    store_le(file.data() + 2 * kSize + record_format::kLength, length);
-    CHECK(recovered(file) == "a b | torn 49");
-  }
-}
-
-TEST_CASE("wal: a length forged in an earlier record, is corruption and swallows nothing") {
-  const std::uint32_t sound = kSize - record_format::kPrefix;
-  for (const std::uint32_t length :
-       {0u, sound - 1, sound + 1, sound + 49, 0x7fffffffu, 0xffffffffu}) {
-    Bytes file = file_of("a b c");
-    store_le(file.data() + kSize + record_format::kLength, length);
-    CHECK(recovered(file) == "a | until 3 | corrupt 98 at 49");
-  }
-}
-
-TEST_CASE("wal: a record that is there twice, is corruption") {
-  const Bytes file = file_of("a b c");
-  const Bytes twice = joined(part(file, 0, 2 * kSize), part(file, kSize, 3 * kSize));
-  CHECK(recovered(twice) == "a b | until 3 | corrupt 98 at 98");
-}
-
-TEST_CASE("wal: a record that was taken out, is corruption") {
+TEST_CASE("wal: intact records that do not continue the log are a break") {
   const Bytes file = file_of("a b c d");
-  const Bytes holed = joined(part(file, 0, kSize), part(file, 2 * kSize, 4 * kSize));
-  CHECK(recovered(holed) == "a | until 4 | corrupt 98 at 49");
+  const auto then = [&file](const Bytes& rest) { return joined(part(file, 0, 2 * kSize), rest); };
+  CHECK(synced(then(part(file, kSize, 3 * kSize))) == "a b | lost at 98");
+  CHECK(synced(then(part(file, 3 * kSize, 4 * kSize))) == "a b | lost at 98");
+  CHECK(synced(then(joined(Bytes(512), part(file, 2 * kSize, 3 * kSize)))) == "a b | lost at 98");
+  CHECK(synced(then(file_of("g9 x"))) == "a b | lost at 98");
+  CHECK(synced(joined(file_of("g5 a"), part(file, kSize, 2 * kSize))) == "a@5 | lost at 96");
 }
 
-TEST_CASE("wal: the record before a note taken out, is corruption, since the note says its place") {
-  for (const char* note : {"g2", "<3"}) {
-    const Bytes file = file_of("a b c "s + note);
-    const Bytes holed = joined(part(file, 0, 2 * kSize), part(file, 3 * kSize, file.size()));
-    WalRecovery found;
-    CAPTURE(note);
-    CHECK(tell(Wal::recover(holed, found)).starts_with("a b"));
-    CHECK(found.corrupt());
-  }
-}
-
-TEST_CASE("wal: a piece of another log spliced in, is corruption") {
-  const Bytes file = file_of("a b c");
-  const Bytes other = file_of("g9 x y z");
-  const Bytes early = part(other, 0, 47 + kSize);  // enters 9 and writes LSN 1
-  const Bytes spliced =
-      joined(joined(part(file, 0, 2 * kSize), early), part(file, 2 * kSize, 3 * kSize));
-  WalRecovery found;
-  CHECK(Wal::recover(spliced, found).restore_until() == Lsn(3));
-  CHECK(found.corrupt());
-}
-
-TEST_CASE("wal: a generation that falls from one record to the next, is corruption") {
-  const Bytes newer = file_of("g5 a");
-  const Bytes older = file_of("x y");
-  CHECK(recovered(joined(newer, part(older, kSize, 2 * kSize))) ==
-        "a@5 | until 2 | corrupt 49 at 96");
-}
-
-// ---- damage is healed by a cut that knew of it
-
-TEST_CASE("wal: damage behind a cut to what was sound, is history") {
-  WalRecovery found;
-  Wal wal = Wal::recover(damaged_file("a b c d", 2), found);
-  CHECK(tell(wal) == "a b | until 4");
-  CHECK(recovered(file_of(write(wal, "<2?4"))) == "a b | until 4");
-  CHECK(recovered(file_of(write(wal, "c"))) == "a b c | until 4");
-  CHECK(recovered(file_of(write(wal, "d"))) == "a b c d");
-  CHECK(recovered(file_of(write(wal, "e g2 f"))) == "a b c d e f@2");
-}
-
-TEST_CASE("wal: a restart in the middle of a restore, still knows how far it has to go") {
-  WalRecovery found;
-  Wal wal = Wal::recover(damaged_file("a b c d e", 1), found);
-  write(wal, "<1?5 b c");
-  const Bytes file = file_of(wal);
-  CHECK(recovered(file) == "a b c | until 5");
-  CHECK(recovered(part(file, 0, file.size() - 1)) == "a b | until 5 | torn 48");
-}
-
-TEST_CASE("wal: a crash before the cut was written, leaves the damage to be found again") {
-  WalRecovery found;
-  Wal wal = Wal::recover(damaged_file("a b c", 1), found);
-  const std::size_t before = wal.end().value();
-  const Bytes file = file_of(write(wal, "<1?3"));
-  for (std::size_t size = before; size < file.size(); ++size) {
-    Wal again = Wal::recover(part(file, 0, size), found);
-    REQUIRE(found.corrupt());
-    REQUIRE(tell(again) == "a | until 3");
-  }
-}
-
-TEST_CASE("wal: a cut from before the damage, heals nothing") {
-  CHECK(recovered(damaged_file("a b c <2 d e", 0)) == " | until 4 | corrupt 292 at 0");
-  CHECK(recovered(damaged_file("a b c <2 d e", 1)) == "a | until 4 | corrupt 243 at 49");
-}
-
-TEST_CASE("wal: damage in a cut, is not healed by a later cut that didn't know of it") {
-  CHECK(recovered(file_of("g1 a b c <2 g2 d <3 e")) == "a b d@2 e@2");
-  CHECK(recovered(damaged_file("g1 a b c <2 g2 d <3 e", 4)) ==
-        "a b c | in 2 | until 4 | corrupt 192 at 194");
-}
-
-TEST_CASE("wal: damage in a generation's note before a cut, doesn't turn the generation back") {
-  CHECK(recovered(damaged_file("g1 a g2 b <1", 2)).starts_with("a | in 2"));
-  CHECK(recovered(damaged_file("g1 a g2 <1", 2)).starts_with("a | in 2"));
-}
-
-TEST_CASE("wal: damage in what a cut took back, is history") {
-  CHECK(recovered(damaged_file("a b c <2 d e", 2)) == "a b d e");
-  CHECK(recovered(damaged_file("a b c <1 d e", 1)) == "a d e");
-}
-
-TEST_CASE("wal: damage in what a restore gave back, is found like any other") {
-  WalRecovery found;
-  Wal wal = Wal::recover(damaged_file("a b c", 1), found);
-  const Bytes file = file_of(write(wal, "<1?3 b c d"));
-  const std::vector<std::size_t> at = places(part(file, 3 * kSize, file.size()));
-  CHECK(recovered(flipped(file, 3 * kSize + at[1] + 9)) == "a | until 4 | corrupt 147 at 202");
-}
-
-TEST_CASE("wal: an entry into a generation behind damage, heals nothing") {
-  WalRecovery found;
-  Wal wal = Wal::recover(damaged_file("a b c", 1), found);
-  CHECK(recovered(file_of(write(wal, "g4"))) == "a | in 4 | until 3 | corrupt 98 at 49");
-}
-
-TEST_CASE("wal: a value that looks like records, can't speak for the log when its own is torn") {
-  Wal inner = log_of("x <0");
-  const Bytes forged_bytes = file_of(inner);
-  const std::string value = std::string(as_text(forged_bytes)) + "tail";
-  Wal wal = log_of("a b");
-  wal.append(Generation(1), ClientId(1), 1, Op::set, "k", value);
-  const Bytes file = file_of(wal);
-  CHECK(recovered(file) == "a b " + value);
-  WalRecovery found;
-  CHECK(tell(Wal::recover(part(file, 0, file.size() - 1), found)).starts_with("a b"));
-}
-
-TEST_CASE("wal: a value that looks like records, can't speak for the log when its own is damaged") {
+TEST_CASE("wal: records within a broken value say nothing about the log") {
   const Bytes file = file_with_forged_records();
   const std::vector<std::size_t> at = places(file);
   for (std::size_t byte = at[2]; byte < at[3]; ++byte) {
-    CAPTURE(byte - at[2]);
-    for (const int bits : {1, 2, 4, 8, 16, 32, 64, 128, 255}) {
-      WalRecovery found;
-      const Wal wal = Wal::recover(flipped(file, byte, bits), found);
-      REQUIRE(tell(wal) == "a b | until 4");
-      REQUIRE(wal.generation() == Generation(1));
-      REQUIRE(wal.voted_for() == NodeId());
-      REQUIRE(found.damaged_at == ByteCount(at[2]));
-    }
+    REQUIRE(synced(flipped(file, byte)) == "a b | lost at 98");
+    REQUIRE(recovered(part(file, 0, byte + 1), {}).starts_with("a b"));
   }
 }
 
-TEST_CASE("wal: a value that looks like records, is torn with its own") {
-  const Bytes file = file_with_forged_records();
-  const std::vector<std::size_t> at = places(file);
-  for (std::size_t size = at[2] + 1; size < at[3]; ++size)
-    REQUIRE(recovered(part(file, 0, size)) == "a b | torn " + std::to_string(size - at[2]));
+TEST_CASE("wal: the mark keeps the promises and the loss, also when an append is refused") {
+  const Bytes file = damaged_file("g1 a g7 b", 1);
+  const SyncMark mark{ByteCount(file.size()), {}, Generation(7), NodeId(3)};
+  WalRecovery found;
+  Wal wal = Wal::recover(file, found, {}, mark);
+  REQUIRE(found.loss == Loss{TailLoss::certain, false});
+  const SyncMark next = wal.mark(found.loss);
+  CHECK(next == SyncMark{ByteCount(47), found.loss, Generation(7), NodeId(3)});
+  write(wal, "g8 x <0 g9").forget_unwritten(next.offset);
+  CHECK(wal.mark(found.loss) == next);
+  CHECK(recovered(file_of(wal), next) == " | in 7 | in repair");
 }
 
-TEST_CASE("wal: two damaged records side by side, are passed over whatever their values hold") {
-  const Bytes file = file_with_forged_records();
-  const std::vector<std::size_t> at = places(file);
-  CHECK(recovered(flipped(flipped(file, at[1] + 9), at[3] - 1)) ==
-        "a | until 4 | corrupt " + std::to_string(file.size() - at[1]) + " at " +
-            std::to_string(at[1]));
+TEST_CASE("wal: a break under a mark without a generation takes the promises, too") {
+  const Bytes file = damaged_file("g1 a g7", 2);
+  WalRecovery found;
+  Wal::recover(file, found, {}, {ByteCount(file.size())});
+  CHECK(found.loss == Loss{TailLoss::certain, true});
+}
+
+// ---- logs that were repaired in place
+
+TEST_CASE("wal: a cut that keeps only what lies before a break lets a stored log continue") {
+  const Bytes broken = damaged_file("a b c d", 2);
+  CHECK(upgraded(broken) == "a b | lost at 98");
+  CHECK(upgraded(repaired(broken, 2, 4, "c d e")) == "a b c d e");
+  CHECK(upgraded(repaired(broken, 1, 4, "x y z")) == "a x y z");
+  CHECK(upgraded(repaired(broken, 3, 4, "d")) == "a b | lost at 98");
+  CHECK(upgraded(damaged_file("g1 a b c <2 g2 d <3 e", 4)) == "a b c | lost at 194");
+}
+
+TEST_CASE("wal: an unfinished repair in a stored log is a certain loss, once") {
+  const Bytes file = repaired(damaged_file("a b c d", 1), 1, 4, "b");
+  CHECK(upgraded(file) == "a b | in repair");
+  const ByteCount size(file.size());
+  CHECK(recovered(file, {size, {}, Generation(1), {}, {}, size}) == "a b");
+}
+
+TEST_CASE("wal: the search behind a break covers only the bytes from before the upgrade") {
+  const Bytes stored = repaired(damaged_file("a b c", 1), 1, 3, "b c");
+  WalRecovery found;
+  Wal wal = Wal::recover(stored, found);
+  const SyncMark mark = write(wal, "d e <3 f").mark({});
+  REQUIRE(mark.search_below == ByteCount(stored.size()));
+  CHECK(recovered(file_of(wal), mark) == "a b c f");
+  CHECK(recovered(flipped(file_of(wal), stored.size()), mark) ==
+        "a b c | lost at " + std::to_string(stored.size()));
+  CHECK(Wal::recover(file_of("a b <1 c"), found).mark({}).search_below.is_none());
 }
 
 // ---- the disk refused
 
 TEST_CASE("wal: a log that the file took only in part, becomes what it was there") {
-  const std::vector<std::string> words{"g1", "a",  "b",    "g2", "<1", "c",
-                                       "d",  "g3", "<2?4", "e",  "f",  "h"};
+  const std::vector<std::string> words{"g1", "a",  "b",  "g2", "<1", "c",
+                                       "d",  "g3", "<2", "e",  "f",  "h"};
   std::vector<std::pair<ByteCount, std::string>> stages;
   Wal wal;
   for (const std::string& word : words) {
@@ -521,15 +388,6 @@ TEST_CASE("wal: a record that the file refused, takes its generation with it") {
   wal.append(Generation(2), ClientId(1), 1, Op::set, "k", "b");
   wal.forget_unwritten(written);
   CHECK(wal.generation() == Generation(1));
-}
-
-TEST_CASE("wal: a healing cut that the file refused, leaves the log in need of a restore") {
-  WalRecovery found;
-  Wal wal = Wal::recover(damaged_file("a b c", 1), found);
-  const ByteCount written = wal.end();
-  write(wal, "<1?3 b c").forget_unwritten(written);
-  CHECK(tell(wal) == "a | until 3");
-  CHECK(recovered(file_of(write(wal, "<1?3 b c"))) == "a b c");
 }
 
 TEST_CASE("wal: a file that is ahead of its mirror, is a broken invariant") {
@@ -566,36 +424,14 @@ TEST_CASE("wal: any history of writes, is what recovery reads back at each of it
     for (int step = 0; step < 12; ++step) {
       const std::size_t choice = lcg.below(8);
       const std::string keep = std::to_string(lcg.below(wal.last_lsn().value() + 1));
-      const std::string until = std::to_string(lcg.below(wal.last_lsn().value() + 3));
       if (choice < 4)
         write(wal, std::string(1 + lcg.below(40), 'v'));
       else if (choice == 4)
         write(wal, "g" + std::to_string(wal.generation().value() + 1 + lcg.below(3)));
       else
-        write(wal, "<" + keep + (choice == 5 ? "?" + until : ""));
+        write(wal, "<" + keep);
       REQUIRE(recovered(file_of(wal)) == tell(wal));
     }
-  }
-}
-
-TEST_CASE("wal: random damage, never loses a record without a word") {
-  const std::string words = "g1 a b g2 c <2 g3 d e g4 <3 f h";
-  const Bytes file = file_of(words);
-  const std::string sound = recovered(file);
-  const std::size_t last = *(places(file).end() - 2);
-  Lcg lcg;
-  for (int round = 0; round < 5000; ++round) {
-    Bytes bytes = file;
-    for (std::size_t n = 1 + lcg.below(3); n > 0; --n) {
-      const std::size_t at = lcg.below(last);
-      bytes[at] = static_cast<Byte>(lcg.below(256));
-    }
-    WalRecovery found;
-    const Wal wal = Wal::recover(bytes, found);
-    const bool needs_no_word = tell(wal) == sound;  // unchanged, or in what was cut
-    CAPTURE(tell(wal));
-    REQUIRE((needs_no_word || (found.corrupt() && !wal.restore_until().is_none())));
-    REQUIRE(wal.end() == ByteCount(file.size()));
   }
 }
 
@@ -616,7 +452,7 @@ TEST_CASE("wal: a sealed record never moves, and a run ends with its segment") {
   CHECK(wal.run_from(Lsn(5), ByteCount(1000)) == Lsn(8));
 
   const ByteCount end = wal.end();
-  wal.cut(Lsn(3), Lsn());
+  wal.cut(Lsn(3));
   wal.forget_unwritten(end);  // reads all segments anew
   REQUIRE(wal.last_lsn() == Lsn(100));
   for (Lsn lsn(1); lsn <= wal.last_lsn(); lsn = lsn.next()) CHECK(wal.record(lsn).lsn == lsn);
@@ -638,43 +474,12 @@ TEST_CASE("wal: unsynced sectors that are lost in any order are a torn tail, at 
           static_cast<std::uint64_t>(std::ranges::mismatch(file, whole).in1 - file.begin()));
       if (intact == wal.end()) continue;
       WalRecovery found;
-      const Wal left = Wal::recover(file, found, {}, durable);
-      REQUIRE((found.torn() && !found.corrupt() && left.restore_until().is_none()));
+      const Wal left = Wal::recover(file, found, {}, {durable});
+      REQUIRE((found.torn() && found.loss == Loss()));
       REQUIRE((left.end() <= intact && intact < wal.end_of(left.last_lsn().next())));
-      Wal::recover(file, found, {}, wal.end());
-      REQUIRE(found.corrupt());
+      Wal::recover(file, found, {}, {wal.end()});
+      REQUIRE(found.is_corrupt);
     }
-  }
-}
-
-TEST_CASE("wal: the length of a record that was cut short does not span the records after it") {
-  Wal wal = log_of(std::string(600, 'a') + " intact");
-  const ByteCount durable = wal.end();
-  write_word(wal, std::string(as_text(file_of("inner"))) + std::string(2000, 'b'));
-  Bytes file = flipped(file_of(wal), wal.end().value() - 1);
-  std::fill_n(file.begin(), 512, Byte{0});
-  // The sizes are lost, so this cuts the file within the last value, after the record in it.
-  WalRecovery found;
-  wal = Wal::recover(file, found, {}, durable);
-  REQUIRE((wal.end() > durable && found.torn()));
-
-  file = file_of(write(wal, "<0 synced " + std::string(2000, 'c')));
-  std::fill_n(file.begin() + 1024, 512, Byte{0});  // a sector of the last record
-  CHECK(tell(Wal::recover(file, found, {}, durable)) == "synced");
-}
-
-TEST_CASE("wal: a flipped bit is damage even where nothing is known to be durable") {
-  Wal wal;
-  for (int n = 0; n < 20; ++n)
-    wal.append(Generation(1), ClientId(), 0, Op::set, "k", std::string(25, 'v'));
-  const ByteSpan whole = wal.bytes(ByteCount(), wal.end());
-  for (std::size_t bit = 0; bit < 8 * wal.end_of(Lsn(19)).value(); ++bit) {
-    Bytes file(whole.begin(), whole.end());
-    file[bit / 8] ^= static_cast<Byte>(1U << bit % 8);
-    if (file[511] == 0) continue;  // a record begins there: just what a lost sector leaves
-    file.resize(4096);  // lost pages, which a damaged length reaches into
-    WalRecovery found;
-    REQUIRE(Wal::recover(file, found, {}, ByteCount()).restore_until() == Lsn(20));
   }
 }
 

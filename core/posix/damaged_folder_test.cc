@@ -22,7 +22,6 @@ class Cluster : public MemberCluster {
     node.profile = profile;
     node.heartbeat = node.redial_most = milliseconds(10);
     node.election_timeout = milliseconds(50);
-    node.doubt_timeout = milliseconds(3'600'000);
     for (const std::uint32_t n : {1U, 2U, 3U}) start(n);
     for (const std::uint32_t n : {1U, 2U, 3U})
       if (n == 1 || node.elects()) REQUIRE(decides(n, FactKind::doubt_ended));
@@ -56,6 +55,7 @@ class Cluster : public MemberCluster {
     SUBCASE("all of the log") { fs::resize_file(log(1), 0); }
     SUBCASE("beyond an old mark") {
       halve();
+      fs::remove(folder(1) + "/durable");
       DurableMark(folder(1)).open(ByteCount(record_format::kFixed));
     }
     SUBCASE("and the mark as well") {
@@ -83,18 +83,21 @@ class Cluster : public MemberCluster {
   }
 };
 
-TEST_CASE("damaged folder: a late member does not advise emptying the folder of a peer with data") {
-  MemberCluster cluster;
-  cluster.config().node.profile = Profile::replicated_log;
-  cluster.config().node.doubt_timeout = milliseconds(10);
-  cluster.start(1);
-  cluster.start(2);
-  REQUIRE(cluster.decides(2, FactKind::synced, NodeId(), Lsn(1)));
-  cluster.stop(1);
-  std::string advice;
-  Member late(cluster.config(3), {{}, [&advice](const std::string& notice) { advice = notice; }});
-  while (advice.find("Start all other members") == std::string::npos) late.turn();
-  CHECK(advice.find("new cluster") == std::string::npos);
+TEST_CASE("damaged folder: two empty folders wait for the member that has the data") {
+  Cluster cluster(Profile::replicated_log);
+  cluster.write_keys();
+  REQUIRE(cluster.decides(3, FactKind::synced, NodeId(), Lsn(kKeys + 2)));
+  for (const std::uint32_t n : {1U, 2U, 3U}) cluster.stop(n);
+  cluster.config().node.peer_silence = milliseconds(500);
+  for (const std::uint32_t n : {1U, 2U}) {
+    fs::remove_all(cluster.folder(n));
+    fs::create_directory(cluster.folder(n));
+    cluster.start(n);
+  }
+  for (const std::uint32_t n : {1U, 2U}) REQUIRE(cluster.decides(n, FactKind::doubt_lasts));
+  CHECK(cluster.refuses_reads());
+  cluster.start(3);
+  cluster.check_keys();
 }
 
 TEST_CASE("damaged folder: a fixed leader serves nothing until it has its log back") {
@@ -172,26 +175,27 @@ TEST_CASE("damaged folder: torn tails on all members do not stop the cluster") {
   }
 }
 
-TEST_CASE("damaged folder: a torn tail waits for a missing member only until the timeout") {
+TEST_CASE("damaged folder: after a power loss, a majority serves without the missing member") {
   Cluster cluster(Profile::replicated_log);
   cluster.write_keys();
   for (const std::uint32_t n : {1U, 2U, 3U}) cluster.stop(n);
   std::ofstream(cluster.log(1), std::ios::app) << "half of a record";
-  cluster.config().node.doubt_timeout = milliseconds(100);
   for (const std::uint32_t n : {1U, 2U}) cluster.start(n);
   cluster.check_keys();
 }
 
-TEST_CASE("damaged folder: a loss outlasts the timeout, until the operator accepts it") {
+TEST_CASE("damaged folder: a loss lasts until the operator accepts it") {
   Cluster cluster(Profile::replicated_log);
   cluster.write_keys();
   for (const std::uint32_t n : {1U, 2U, 3U}) cluster.stop(n);
   fs::resize_file(cluster.log(1), fs::file_size(cluster.log(1)) / 2);
   SUBCASE("with its mark") {}
   SUBCASE("without one") { fs::remove(cluster.folder(1) + "/durable"); }
-  cluster.config().node.doubt_timeout = milliseconds(1);
   for (const std::uint32_t n : {1U, 2U}) cluster.start(n);
-  REQUIRE(cluster.decides(1, FactKind::doubt_lasts));
+  for (int election = 0; election < 3; ++election) {
+    cluster.forget(2);
+    REQUIRE(cluster.decides(2, FactKind::stood));
+  }
   CHECK(cluster.refuses_reads());
   cluster.stop(1);
   for (const char* name : {"/durable", "/member"}) fs::remove(cluster.folder(1) + name);
@@ -231,7 +235,7 @@ TEST_CASE("clean stop: the mark covers a write that was not synced yet, unless i
     member->run();
     member.reset();
     const ByteCount synced = error == 0 ? ByteCount(fs::file_size(cluster.log(1))) : before;
-    CHECK(DurableMark(config.folder).read() == SyncMark{synced, TailLoss::none});
+    CHECK(DurableMark(config.folder).read(synced).trusted() == SyncMark{synced, {}, Generation(1)});
   }
 }
 

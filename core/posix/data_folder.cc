@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "core/log/log_walk.h"
 #include "core/log/record_format.h"
 #include "core/posix/log_file.h"
 #include "core/posix/posix_error.h"
@@ -27,9 +28,7 @@ bool may_be_record(const std::string& head) {
 void require_log(const std::string& path) {
   if (may_be_record(head_of(path, record_format::kOp + 1))) return;
   const LogFile log = read_log_file(path);
-  WalRecovery found;
-  log.recover(found);
-  if (!log.begin.is_none() || found.unknown_at || found.torn_bytes.value() < log.bytes.size())
+  if (!log.begin.is_none() || is_unknown_record(log.bytes) || has_record({log.begin, log.bytes}))
     return;
   throw PosixError("the file " + path + " is not a log: there is no record in its " +
                    std::to_string(log.bytes.size()) + " bytes. It is left as it is");
@@ -94,7 +93,10 @@ void require_kept_log(const std::string& folder) {
 }
 
 std::optional<Claim> find_claim(const std::string& folder, const NodeConfig& node) {
-  if (!is_claimed(folder)) return {};
+  if (!is_claimed(folder)) {
+    require_log(folder + "/log");
+    return {};
+  }
   const Claim claim = read_claim(folder);
   require_own(folder, claim, node);
   return claim;
@@ -102,7 +104,6 @@ std::optional<Claim> find_claim(const std::string& folder, const NodeConfig& nod
 
 void claim_folder(const std::string& folder, const std::optional<Claim>& found,
                   const NodeConfig& node) {
-  if (!found) require_log(folder + "/log");
   if (!found || found->cluster != node.cluster)
     note_member(folder, node.id, node.cluster);
   else if (!found->has_crc)

@@ -17,15 +17,16 @@ namespace quorate {
 // PosixError if
 // - the folder is another member's, or its log began under other rules than the cluster has now:
 //   what was on a quorum then may be on none now;
-// - the file is damaged, or a newer release has written it.
+// - the file is damaged, or a newer release has written it;
+// - there is no `member`, and the file `log` is not a log. A crash tears a log's first record, but
+//   leaves a head of it, or zeros: whatever else has no record in it is somebody's file, which
+//   recovery would cut to nothing.
 // Requires that node.cluster is a cluster number without an origin. Changes nothing, so call it
 // before the folder is opened, too.
 std::optional<Claim> find_claim(const std::string& folder, const NodeConfig& node);
 
-// Stores the id and the cluster number of `node`, unless they were `found`. Throws PosixError if
-// there is no `member`, and the file `log` is not a log. A crash tears a log's first record, but
-// leaves a head of it, or zeros: whatever else has no record in it is somebody's file, which
-// recovery would cut to nothing. Requires that the caller has the folder locked.
+// Stores the id and the cluster number of `node`, unless they were `found`. Requires that the
+// caller has the folder locked.
 void claim_folder(const std::string& folder, const std::optional<Claim>& found,
                   const NodeConfig& node);
 

@@ -6,6 +6,8 @@
 #include <fstream>
 
 #include "core/posix/cluster_fixture.h"
+#include "core/posix/log_file.h"
+#include "core/posix/posix_error.h"
 
 using namespace quorate;
 
@@ -30,7 +32,7 @@ struct ZeroedPage : MemberCluster {
 TEST_CASE("durable_mark: a cluster that lost unsynced pages everywhere serves again") {
   ZeroedPage cluster;
   for (const std::uint32_t n : {1U, 2U, 3U})
-    DurableMark(cluster.config(n).folder).open(ByteCount(47));
+    REQUIRE(DurableMark(cluster.config(n).folder).store({ByteCount(47), {}, Generation(1)}) == 0);
   cluster.start_all();
   RawClient client(cluster.port(1));
   CHECK(client.ask({"SET", "f", "v"}) == "+OK");
@@ -38,16 +40,83 @@ TEST_CASE("durable_mark: a cluster that lost unsynced pages everywhere serves ag
   CHECK(client.ask({"GET", "a"}) == "$4096");
 }
 
-TEST_CASE("durable_mark: zeros in what was synced, or may have been, are damage") {
+TEST_CASE("durable_mark: zeros in what was synced are a loss, and what follows them is saved") {
   ZeroedPage cluster;
   const std::string folder = cluster.config(1).folder;
-  const ByteCount size(std::filesystem::file_size(cluster.log(1)));
-  SUBCASE("by the mark") { CHECK(DurableMark(folder).read() == SyncMark{size}); }
+  const Bytes before = read_log_file(cluster.log(1)).bytes;
+  FactKind says = FactKind::doubt_begun;
+  SUBCASE("by the mark") { says = FactKind::damage_found; }
   SUBCASE("without one") { std::filesystem::remove(folder + "/durable"); }
-  SUBCASE("with a damaged one") { std::ofstream(folder + "/durable") << std::string(12, '\0'); }
+  SUBCASE("with a damaged one") { std::ofstream(folder + "/durable") << std::string(48, '\0'); }
+  SUBCASE("on a full disk") {
+    std::filesystem::create_symlink("/dev/full", folder + "/discarded.new");
+  }
+  const bool has_room = !std::filesystem::exists(folder + "/discarded.new");
   cluster.start(1);
-  CHECK(cluster.decides(1, FactKind::damage_found));
-  CHECK(std::filesystem::file_size(cluster.log(1)) == size.value());
+  CHECK(cluster.decides(1, says));
+  Bytes after = read_log_file(cluster.log(1)).bytes;
+  REQUIRE(after.size() < 8192);
+  const std::string saved = folder + "/discarded-" + std::to_string(after.size());
+  REQUIRE(std::filesystem::exists(saved) == has_room);
+  if (!has_room) return;
+  append_bytes(after, read_log_file(saved).bytes);
+  CHECK(after == before);
+}
+
+TEST_CASE("durable_mark: any changed bit is an unknown loss, and keeps a known one") {
+  const TempFolder folder;
+  const SyncMark mark{ByteCount(900), {TailLoss::certain, false},
+                      Generation(7),  NodeId(2),
+                      ByteCount(300), ByteCount(500)};
+  DurableMark file(folder.path());
+  constexpr int kHeadBits = 12 * 8;
+  for (int bit = 0; bit < 48 * 8; bit += 5) {
+    REQUIRE(file.store(mark) == 0);
+    REQUIRE(file.read(ByteCount(1000)).trusted() == mark);
+    std::fstream bytes(folder.path() + "/durable");
+    const int old = bytes.seekg(bit / 8).get();
+    bytes.seekp(bit / 8).put(static_cast<char>(old ^ 1 << bit % 8)).flush();
+    const SyncMark found = file.read(ByteCount(1000)).trusted().value();
+    REQUIRE(found.loss == Loss{bit < kHeadBits ? TailLoss::unknown : TailLoss::certain, true});
+    REQUIRE((found.generation.is_none() && found.search_below == ByteCount(1000)));
+  }
+}
+
+TEST_CASE("durable_mark: a new head, as a downgraded member writes it, voids the rest") {
+  const TempFolder folder;
+  DurableMark file(folder.path());
+  REQUIRE(file.store({ByteCount(100), {}, Generation(7), NodeId(2), ByteCount(50)}) == 0);
+  file.open(ByteCount(900));
+  const SyncMark found = file.read(ByteCount(1000)).trusted().value();
+  CHECK(found == SyncMark{.offset = ByteCount(900),
+                          .loss = {TailLoss::unknown, true},
+                          .search_below = ByteCount(1000)});
+}
+
+TEST_CASE("durable_mark: a head alone is trusted only if the log ends exactly there") {
+  const TempFolder folder;
+  DurableMark file(folder.path());
+  file.open(ByteCount(100));
+  CHECK(file.read(ByteCount(100)).trusted()->loss == Loss());
+  CHECK(file.read(ByteCount(150)).trusted()->loss == Loss{TailLoss::unknown, true});
+}
+
+TEST_CASE("durable_mark: a write is confirmed only when it is within the mark of a quorum") {
+  MemberCluster cluster;
+  cluster.start_all();
+  for (int write = 0; write < 20; ++write) {
+    REQUIRE(RawClient(cluster.port(1)).ask({"SET", "k", "v"}) == "+OK");
+    for (const std::uint32_t n : {1U, 2U, 3U}) {
+      const ByteCount size(std::filesystem::file_size(cluster.log(n)));
+      REQUIRE(DurableMark(cluster.config(n).folder).read(size).mark.offset == size);
+    }
+  }
+}
+
+TEST_CASE("durable_mark: a member does not start with a mark that it can't write") {
+  MemberCluster cluster;
+  std::filesystem::create_symlink("/dev/full", cluster.config(1).folder + "/durable");
+  CHECK_THROWS_AS(Member(cluster.config(1)), DiskError);
 }
 
 TEST_CASE("durable_mark: the dropped head of a copied log is not taken for lost pages") {
@@ -62,7 +131,6 @@ TEST_CASE("durable_mark: the dropped head of a copied log is not taken for lost 
         << as_text(wal.bytes(ByteCount(8192), wal.end()));
     FileDisk disk({folder.path(), true, {}, {}});
     WalRecovery found;
-    CHECK(Wal::recover(disk.read().value(), found, disk.begin(), disk.known_durable()).snapshot() ==
-          wal.snapshot());
+    CHECK(Wal::recover(disk.read().value(), found, disk.begin()).snapshot() == wal.snapshot());
   }
 }

@@ -12,7 +12,9 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/posix/log_reader.h"
+#include "core/posix/discarded_bytes.h"
+#include "core/posix/log_file.h"
+#include "core/posix/posix_error.h"
 
 namespace quorate {
 
@@ -53,8 +55,7 @@ FileDisk::FileDisk(const FileDiskSettings& settings) : settings_(settings), mark
   if (!folder_) throw_errno("the data folder " + settings_.folder);
   lock_folder();
   open_log();
-  if (settings_.synced)
-    worker_ = std::make_unique<SyncWorker>([this] { return settings_.sync(log_.get()); });
+  if (settings_.synced) worker_ = std::make_unique<SyncWorker>([this] { return sync_here(); });
 }
 
 FileDisk::~FileDisk() {
@@ -94,15 +95,31 @@ void FileDisk::open_log() {
 }
 
 void FileDisk::open_mark() {
-  const std::optional<SyncMark> stored = mark_.read();
-  if (mark_.exists()) found_mark_ = stored.value_or(SyncMark{ByteCount(), TailLoss::unknown});
-  const RecoveryBounds bounds = LogReader(settings_.folder + "/log").bounds(stored);
-  begin_ = bounds.begin;
-  known_durable_ = bounds.known_durable;
+  found_mark_ = mark_.read(size_);
+  const bool has_mark = found_mark_.is_intact();
+  begin_ = begin_of_data(log_.get());
+  known_durable_ = has_mark ? std::min(found_mark_.mark.offset, size_) : size_;
+  // A mark lies beyond the hole, unless the very first pages have never reached the disk.
+  if (!settings_.mark && known_durable_ <= begin_ && known_durable_ < size_) {
+    if (known_durable_.is_none())
+      begin_ = ByteCount();
+    else
+      known_durable_ = size_;
+  }
   if (!settings_.synced) return mark_.remove();
-  if (stored) mark_.set_loss(stored->loss);
-  lacks_mark_ = !stored && !size_.is_none();
-  if (!lacks_mark_) mark_.open(stored ? stored->offset : ByteCount());
+  if (settings_.mark) return;
+  lacks_mark_ = !has_mark && !size_.is_none();
+  if (!lacks_mark_) mark_.open(has_mark ? found_mark_.mark.offset : ByteCount());
+}
+
+void FileDisk::start_with(const SyncMark& mark) {
+  if (!settings_.synced) return;
+  sync_mark_ = mark;
+  int error = mark_.store(mark);
+  if (error == 0 && ::fsync(folder_.get()) != 0) error = errno;
+  if (error != 0)
+    throw DiskError("the file " + settings_.folder +
+                    "/durable can't be written: " + errno_text(error));
 }
 
 // ---- the file
@@ -170,7 +187,11 @@ bool FileDisk::reserve(ByteCount bytes) {
 
 Status FileDisk::cut(ByteCount size) {
   if (size >= size_) return Done{};
+  const ByteCount first = std::max({size, begin_, sync_mark_.start});
+  if (first < std::min(size_, std::max(sync_mark_.offset, sync_mark_.search_below)))
+    discarded_ = save_discarded(settings_.folder, log_.get(), first, size_);
   if (!cut_back(size)) return ErrorKind::io_error;
+  begin_ = std::min(begin_, size);
   return Done{};
 }
 
@@ -219,8 +240,8 @@ bool FileDisk::cut_back(ByteCount size) {
   return true;
 }
 
-ErrorKind FileDisk::failed(const char* what, int error) {
-  last_error_ = std::string(what) + " " + settings_.folder + "/log: " + errno_text(error);
+ErrorKind FileDisk::failed(const char* what, int error, const char* file) {
+  last_error_ = std::string(what) + " " + settings_.folder + "/" + file + ": " + errno_text(error);
   return kind_of(error);
 }
 
@@ -230,6 +251,7 @@ void FileDisk::start_sync() {
   QUORATE_CHECK(!syncing_, "one sync at a time");
   syncing_ = true;
   sync_covers_ = size_;
+  if (settings_.mark) sync_mark_ = settings_.mark();
   if (sync_failed_)
     at_once_ = false;
   else if (!worker_)
@@ -240,6 +262,13 @@ void FileDisk::start_sync() {
     worker_->start();
 }
 
+int FileDisk::sync_here() {
+  if (const int error = settings_.sync(log_.get()); error != 0 || !settings_.mark) return error;
+  const int error = mark_.store(sync_mark_);
+  has_mark_failed_ = error != 0;
+  return error;
+}
+
 void FileDisk::sync_tail() {
   // Only the sync that is under way would report its error.
   const auto await_sync = [this] {
@@ -248,7 +277,8 @@ void FileDisk::sync_tail() {
     while (syncing_ && !take_done()) ::poll(&done, 1, -1);
   };
   await_sync();
-  if (broken_ || sync_covers_ == size_) return;
+  const bool is_marked = !settings_.mark || settings_.mark() == sync_mark_;
+  if (broken_ || (sync_covers_ == size_ && is_marked)) return;
   start_sync();
   await_sync();
 }
@@ -271,10 +301,10 @@ std::optional<bool> FileDisk::take_done() {
   if (!error) return {};
   syncing_ = false;
   if (*error == 0) {
-    unmarked_ = sync_covers_;
+    if (!settings_.mark) unmarked_ = sync_covers_;
     return true;
   }
-  failed("syncing", *error);
+  failed("syncing", *error, has_mark_failed_ ? "durable" : "log");
   sync_failed_ = true;
   return false;
 }

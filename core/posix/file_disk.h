@@ -7,7 +7,8 @@
 //   where it says so, it is left to the loop (leave_syncs()), on its own thread.
 // - What is dropped becomes a hole in the file, so that an offset stays what it is; after a start
 //   the file is read from its first byte on that isn't one.
-// - A second file remembers how far the log was synced (durable_mark.h).
+// - A second file remembers how far the log was synced (durable_mark.h). For a member of the store,
+//   syncing that file is the second step of each sync.
 // - A failed sync stays failed: the kernel may have dropped what it could not write and call it
 //   clean, so a second try would succeed and mean nothing (PostgreSQL's fsyncgate). Each later one
 //   is told as failed, without a call; and read() looks past the kernel's copy, at what the disk
@@ -18,6 +19,7 @@
 
 #include <quorate/env.h>
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -37,6 +39,8 @@ struct FileDiskSettings {
   bool synced = true;
   std::function<int(int fd)> sync;  // instead of fdatasync, for tests; returns 0 or an errno
   std::function<int(int fd, ByteCount before)> punch;  // the same, instead of fallocate
+  // Only for a member of the store: returns the mark of the sync that is beginning.
+  std::function<SyncMark()> mark = {};
 };
 
 class FileDisk final : public Disk {
@@ -54,6 +58,7 @@ class FileDisk final : public Disk {
   std::optional<LogMirror> map();
   Status append(ByteSpan bytes) override;
   bool has_room(ByteCount bytes) override;
+  // For a member of the store, first saves what may have been durable (discarded_bytes.h).
   Status cut(ByteCount size) override;
   // Punches a hole, where the file system can do that; where it can't, the file only grows. A large
   // hole is left to punch_next(), unless its room is needed sooner.
@@ -66,7 +71,7 @@ class FileDisk final : public Disk {
   bool is_sync_left() const { return due_; }
   bool take_left() { return std::exchange(due_, false); }
   // 0 or an errno. Meanwhile another thread may do all else.
-  int sync_here() const { return settings_.sync(log_.get()); }
+  int sync_here();
   void tell_ended(int error) { ended_ = error; }
 
   // Becomes readable when a sync is over; -1 where that is known at once.
@@ -76,16 +81,18 @@ class FileDisk final : public Disk {
   // Whether the sync succeeded, once; nothing while it is under way.
   std::optional<bool> take_done();
 
-  // For a clean stop: blocks until the whole file is synced, so that the mark is exact and the next
-  // start has no doubt. After a failure the mark stays where it is. No sync may be started later.
+  // For a clean stop: blocks until the whole file is synced, and its mark with it. After a failure
+  // the mark stays where it is. No sync may be started later.
   void sync_tail();
 
-  // Writes down how far the last sync reached. Call it when the answers that waited have left.
+  // Unless the mark is synced with the log, writes down how far the last sync reached. Call it when
+  // the answers that waited have left.
   void update_mark();
-  // The mark at the start. Nothing if its file was missing; if that was damaged, an unknown loss.
-  const std::optional<SyncMark>& found_mark() const { return found_mark_; }
-  // Stores that in the mark, durably.
-  void note_loss(TailLoss loss) { mark_.set_loss(loss); }
+  const StoredMark& found_mark() const { return found_mark_; }
+  // For a member of the store: durably stores the mark with which it starts. Throws PosixError.
+  void start_with(const SyncMark& mark);
+  // What became of the bytes that cut() had to save; empty: there were none.
+  const std::string& discarded() const { return discarded_; }
   ByteCount size() const { return size_; }
 
   // Punches a part of a large hole, if one is due: a punch blocks appends for about 1 ms per MiB,
@@ -99,7 +106,7 @@ class FileDisk final : public Disk {
   void lock_folder();
   void open_log();
   void open_mark();
-  ErrorKind failed(const char* what, int error);
+  ErrorKind failed(const char* what, int error, const char* file = "log");
   bool cut_back(ByteCount size);
   Status try_append(ByteSpan bytes);
   bool reserve(ByteCount bytes);
@@ -112,7 +119,10 @@ class FileDisk final : public Disk {
   Fd log_;
   std::optional<MappedLog> mapped_;
   DurableMark mark_;
-  std::optional<SyncMark> found_mark_;
+  StoredMark found_mark_;
+  SyncMark sync_mark_;  // of the last sync that has begun, or of the start
+  std::atomic<bool> has_mark_failed_ = false;
+  std::string discarded_;
   bool lacks_mark_ = false;  // until the first sync has shown what is durable
   ByteCount known_durable_;  // at the start
   ByteCount sync_covers_;

@@ -22,7 +22,7 @@ class Cluster : public MemberCluster {
     NodeConfig& node = config().node;
     node.profile = profile;
     node.identity_seed = seed;
-    node.heartbeat = node.redial_most = node.doubt_timeout = milliseconds(10);
+    node.heartbeat = node.redial_most = milliseconds(10);
     node.election_timeout = milliseconds(50);
   }
 

@@ -24,16 +24,6 @@ void LogReader::drop_cached_pages() const {
   ::posix_fadvise(file_.get(), 0, 0, POSIX_FADV_DONTNEED);
 }
 
-RecoveryBounds LogReader::bounds(const std::optional<SyncMark>& mark) {
-  const ByteCount durable = mark ? std::min(mark->offset, size_) : size_;
-  if (durable > hole_end_ || durable == size_) return {hole_end_, durable};
-  // The mark should lie beyond the hole. Either the very first pages never reached the disk, or the
-  // mark was kept for another log, which a copy of another member's has replaced.
-  WalRecovery found;
-  if (durable.is_none() && Wal::outline(mirror(hole_end_), found).snapshot().is_none()) return {};
-  return {hole_end_, size_};
-}
-
 LogMirror LogReader::mirror(ByteCount begin, ByteCount end) {
   end = std::min(end, size_);
   begin = std::min(begin, end);

@@ -1,21 +1,13 @@
 // A log file that is opened read-only, and read without loading it into memory.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "core/base/fd.h"
-#include "core/log/tail_loss.h"
 #include "core/log/wal.h"
 #include "core/posix/mapped_log.h"
 
 namespace quorate {
-
-// The arguments of Wal::recover() for a file.
-struct RecoveryBounds {
-  ByteCount begin;
-  ByteCount known_durable;
-};
 
 // All methods throw PosixError, which names the file.
 class LogReader {
@@ -26,9 +18,8 @@ class LogReader {
   ByteCount size() const { return size_; }
   // Makes later reads see what the disk has, rather than the kernel's copy.
   void drop_cached_pages() const;
-  // `mark` is the content of the file `durable`, or nullopt if that file is missing or damaged.
-  // Invalidates earlier mirrors.
-  RecoveryBounds bounds(const std::optional<SyncMark>& mark);
+  // Where the first byte lies that is not in a hole.
+  ByteCount hole_end() const { return hole_end_; }
   // Returns the range [begin, end) of the file, clamped to size(), and invalidates earlier mirrors.
   // The bytes are loaded only if the file system can't map them.
   LogMirror mirror(ByteCount begin, ByteCount end = Wal::kAll);

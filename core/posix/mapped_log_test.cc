@@ -31,7 +31,7 @@ class LogOnDisk {
   // That makes the log read itself again.
   void refuse_a_cut() {
     const ByteCount written = wal_.end();
-    wal_.cut(Lsn(1), Lsn());
+    wal_.cut(Lsn(1));
     wal_.forget_unwritten(written);
   }
 

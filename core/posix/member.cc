@@ -48,7 +48,8 @@ Address listening(const std::string& at, const std::string& found, const std::st
   }
 }
 
-PollLoopSettings settings_of(const MemberConfig& config, const MemberEars& ears) {
+PollLoopSettings settings_of(const MemberConfig& config, const MemberEars& ears,
+                             std::function<SyncMark()> mark) {
   check(config);
   ignore_write_signals();
   PollLoopSettings settings;
@@ -64,7 +65,7 @@ PollLoopSettings settings_of(const MemberConfig& config, const MemberEars& ears)
   const MemberConfig::Place& self = config.places[config.node.id.value() - 1];
   settings.listen_peers = listening(self.listen_peers, self.peers, "listen_peers");
   settings.listen_clients = listening(self.listen_clients, self.clients, "listen_clients");
-  settings.disk = {config.folder, config.synced, config.sync, {}};
+  settings.disk = {config.folder, config.synced, config.sync, {}, std::move(mark)};
   settings.notice = ears.notice;
   return settings;
 }
@@ -86,12 +87,13 @@ MemberConfig completed(MemberConfig config) {
 // `disk` has the folder locked.
 Start start_in_folder(const MemberConfig& config, FileDisk& disk) {
   const std::optional<Claim> claim = find_claim(config.folder, config.node);
-  FoundFolder found{.log_bytes = disk.size(), .mark = disk.found_mark(), .rejoins = config.rejoins};
+  FoundFolder found{.log_bytes = disk.size(),
+                    .mark = disk.found_mark().trusted(),
+                    .keeps_mark = config.synced,
+                    .rejoins = config.rejoins};
   if (claim) found.cluster = claim->cluster;
-  // Every release that writes the CRC also keeps the file `durable`.
-  found.had_mark = claim && claim->has_crc && config.synced;
   const Start start = plan_start(config.node, found, random_number());
-  disk.note_loss(start.mark.loss);
+  disk.start_with(start.mark);
   claim_folder(config.folder, claim, start.config);
   return start;
 }
@@ -122,7 +124,7 @@ LoopbackWatch loopback_watch_of(const MemberConfig& config) {
 Member::Member(const MemberConfig& config, MemberEars ears)
     : config_(completed(config)),
       ears_(std::move(ears)),
-      loop_(settings_of(config_, ears_)),
+      loop_(settings_of(config_, ears_, [this] { return driver_.current_mark(); })),
       loopback_(loopback_watch_of(config_)),
       start_(start_in_folder(config_, loop_.disk())),
       driver_(start_, sound_rules(), addresses_of(config_), roster_of(config_)),
@@ -136,6 +138,8 @@ Member::Member(const MemberConfig& config, MemberEars ears)
     if (fact.kind == FactKind::unknown_format)
       throw PosixError("the log " + config_.folder + "/log is left as it is: " + narrate(fact));
   report();
+  if (const std::string& saved = loop_.disk().discarded(); !saved.empty() && ears_.notice)
+    ears_.notice(saved);
   if (halted()) throw DiskError(why_halted());
   if (!config_.synced) return;
   const auto turn = [this] {
@@ -189,7 +193,6 @@ void Member::report() {
     else
       note_member(config_.folder, config_.node.id, cluster_);
   }
-  loop_.disk().note_loss(driver_.tail_loss());
   for (const Fact& fact : driver_.facts()) {
     has_seen_data_ |= fact.kind == FactKind::peer_connected && !fact.lsn.is_none();
     if (const std::string notice = notice_of(fact); !notice.empty() && ears_.notice)
@@ -201,26 +204,23 @@ void Member::report() {
 std::string Member::notice_of(const Fact& fact) const {
   const auto file = [this](const char* name) { return config_.folder + "/" + name; };
   if (fact.kind == FactKind::damage_found)
-    return "the log " + file("log") + " is corrupted: " + narrate(fact) +
-           ". Start all other members to repair it";
-  if (fact.kind == FactKind::started && start_.mark == SyncMark{ByteCount(), TailLoss::unknown} &&
+    return "the log " + file("log") + " is corrupted: " + narrate(fact);
+  if (fact.kind == FactKind::started && !loop_.disk().found_mark().is_intact() && config_.synced &&
       !fact.lsn.is_none())
     return "the file " + file("durable") + " is corrupted or missing, and is written again";
   const bool is_lost =
       fact.kind == FactKind::doubt_begun && static_cast<TailLoss>(fact.a) == TailLoss::certain;
-  if (!is_lost && fact.kind != FactKind::doubt_lasts) return {};
-  const char* const state = is_lost && !start_.mark.offset.is_none()
-                                ? " is corrupted: its end was synced, and is broken or gone"
-                                : " may lack confirmed writes";
-  const bool may_be_new =
-      driver_.node()->doubt().is_certain() && !has_seen_data_ && !driver_.node()->log().has_begun();
+  if (!is_lost && (fact.kind != FactKind::doubt_lasts || fact.b == 1)) return {};
+  const bool may_be_new = driver_.node()->doubt().is_certain() && !has_seen_data_ &&
+                          driver_.node()->log().generation().is_none();
   const char* const if_new =
       may_be_new ? ". To begin a new cluster instead, if no member has data, stop all members, "
                    "move their folders away, and start them without --rejoin"
                  : "";
-  return "the log " + file("log") + state +
-         ". Start all other members to repair it. If their data is lost, too, see \"Repairing a "
-         "member\" in the manual's store/cluster.md" + if_new;
+  return "the log " + file("log") +
+         " may lack confirmed writes. Start all other members to repair it. If their data is lost, "
+         "too, see \"Repairing a member\" in the manual's store/cluster.md" +
+         if_new;
 }
 
 std::string Member::why_halted() const {

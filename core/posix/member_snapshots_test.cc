@@ -71,13 +71,12 @@ TEST_CASE("member: it restarts from a log whose head is dropped, and serves what
 
 TEST_CASE("member: who was away for longer than the log reaches back, is given a snapshot") {
   Snapshooters cluster(3);
-  cluster.config().node.doubt_timeout = milliseconds(1);
-  cluster.start(1);
-  cluster.start(2);
+  for (const std::uint32_t n : {1U, 2U, 3U}) cluster.start(n);
+  for (const std::uint32_t n : {1U, 2U, 3U}) REQUIRE(cluster.decides(n, FactKind::doubt_ended));
+  cluster.stop(3);
   for (const char mark : {'a', 'b', 'c', 'd'}) cluster.write(1, 40, mark);
   cluster.start(3);
   CHECK((cluster.decides(3, FactKind::snapshot_installed, std::nullopt, Lsn(40))));
-  CHECK(cluster.decides(3, FactKind::doubt_ended));
   cluster.stop(1);  // the others go on, and the one that has it from a snapshot answers
   CHECK(RawClient(cluster.port(3)).ask_until_served({"SET", "k", "w"}) == "+OK");
   CHECK(cluster.has(3, 40, 'd'));

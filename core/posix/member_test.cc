@@ -126,10 +126,11 @@ TEST_CASE("member: a damaged log, is spoken of, and nothing is served from it") 
   std::vector<std::string> notices;
   Member member(cluster.config(1),
                 {{}, [&notices](const std::string& text) { notices.push_back(text); }});
-  for (const Time end = from_now(kPatience); notices.empty() && member.turn(end);) {
+  for (const Time end = from_now(kPatience); notices.size() < 3 && member.turn(end);) {
   }
-  REQUIRE(notices.size() == 1);
-  CHECK(contains(notices[0], "the log " + cluster.log(1) + " is corrupted: CORRUPTION"));
+  REQUIRE(notices.size() == 3);
+  CHECK(contains(notices[0], "are saved in " + cluster.config(1).folder + "/discarded-47"));
+  CHECK(contains(notices[1], "the log " + cluster.log(1) + " is corrupted: CORRUPTION"));
 }
 
 TEST_CASE("member: SIGTERM, SIGINT and SIGHUP, end its run and nothing else") {

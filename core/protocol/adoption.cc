@@ -66,7 +66,7 @@ bool Adoption::take(NodeState& node, const RecordView& record, ByteSpan encoded,
   if (record.lsn <= node.log.last()) {
     if (node.log.wal().generation_at(record.lsn) == record.generation) return true;
     if (!node.may_replace_after(record.lsn.prev(), best_.node, out)) return false;
-    node.cut(record.lsn.prev(), Lsn(), out);
+    node.cut(record.lsn.prev(), out);
   }
   if (!continues(node.log.wal(), record, node.log.generation())) return false;
   node.log.append_shipped(record, encoded);

@@ -48,10 +48,12 @@ enum class Bug : std::uint8_t {
   speaks_before_generation_is_durable,  // A crash would let the leader use the generation again.
   serves_at_once,                       // The log must first be on a quorum again.
   writes_while_overtaking,              // A quorum must know of each generation that has records.
-  takes_damage_for_the_end,             // The node waits until it has the lost records back.
-  keeps_repair_to_itself,               // A restoring leader waits until it hears of the end.
-  finds_records_in_values,              // The value of a damaged record may contain whole records.
+  takes_damage_for_the_end,             // A break before the mark is a loss, whatever follows it.
   takes_lost_page_for_damage,           // Unsynced pages reach the disk in any order, on all nodes.
+  mark_lags_behind,                     // An ack would rest on bytes that look like a torn tail.
+  mark_omits_vote,                      // A break in the log would take the node's vote.
+  trusts_promised_generation,           // The mark's generation says nothing about the log.
+  first_start_times_out,                // The absent member may have the only copy of the data.
   backs_leader_with_lost_tail,          // The node may have forgotten its vote for a successor.
   cuts_to_its_mark_at_start,            // Later records may be committed; the next leader decides.
   trusts_page_cache,                    // After a kill, the log's tail may be in memory only.

@@ -22,7 +22,7 @@ enum class DeadlineName : std::size_t {
   leadership,  // a majority must have been heard by then
   forwarded,   // the leader must have answered by then
   step,        // the next step of long work is due
-  doubt,       // the peers that could resolve it must have done so by then
+  doubt,       // a node that is still in doubt then says whom it waits for
   count
 };
 

@@ -4,30 +4,24 @@
 
 namespace quorate {
 
-namespace {
-
-// Whether the node would act any differently with that loss than without.
-bool matters(const NodeConfig& config, TailLoss loss) {
-  if (loss == TailLoss::certain) return true;
-  if (loss == TailLoss::none || config.members == 1) return false;
-  if (loss == TailLoss::possible && config.doubt_timeout == Duration()) return false;
-  // A fixed leader allows for followers that are damaged without knowing it.
-  return config.elects() || config.is_leader();
-}
-
-}  // namespace
-
-Doubt::Doubt(const NodeConfig& config, TailLoss loss, bool has_records)
-    : loss_(matters(config, loss) ? loss : TailLoss::none),
+Doubt::Doubt(const NodeConfig& config, const Loss& loss, bool has_records)
+    : loss_(loss),
       elects_(config.elects()),
       has_seen_records_(has_records),
       has_seen_generation_(has_records),
-      short_of_quorum_(
-          acks_needed(elects_ ? QuorumRule::majority_of_all : config.quorum, config.followers())),
-      timeout_(config.doubt_timeout) {
-  if (!lasts() || !(elects_ || config.is_leader())) return;
+      peer_silence_(config.peer_silence) {
+  if (!lasts() || !(elects_ ? loss.promises : config.is_leader())) return;
   for (std::uint32_t n = 1; n <= config.members; ++n)
     if (NodeId(n) != config.id) unheard_ |= Links::bit(NodeId(n));
+}
+
+Fact Doubt::wait() const {
+  return {FactKind::doubt_lasts, NodeId(), Lsn(), unheard_, may_be_first_start() ? 1U : 0U};
+}
+
+void Doubt::start(Time now, Lsn last, Deadlines& deadlines, Effects& out) const {
+  out.note(FactKind::doubt_begun, NodeId(), last, static_cast<std::uint64_t>(loss_.records));
+  remind_later(now, deadlines);
 }
 
 void Doubt::connected(Time now, const PeerConnected& event, Deadlines& deadlines, Effects& out) {
@@ -37,23 +31,23 @@ void Doubt::connected(Time now, const PeerConnected& event, Deadlines& deadlines
   has_seen_generation_ |= has_seen_records_ || !event.generation.is_none();
   if (elects_ && unheard_ == 0 && !has_seen_generation_ && !is_certain())
     return end(DoubtEnd::new_cluster, deadlines, out);
-  if (--short_of_quorum_ == 0) deadlines.set(DeadlineName::doubt, now + timeout_);
+  remind_later(now, deadlines);
 }
 
-void Doubt::time_out(Deadlines& deadlines, Effects& out) {
+void Doubt::remind_later(Time now, Deadlines& deadlines) const {
+  constexpr Duration kUsualRepair = milliseconds(5000);  // an election, and copying a log
+  deadlines.set(DeadlineName::doubt, now + (unheard_ != 0 ? peer_silence_ : kUsualRepair));
+}
+
+void Doubt::remind(Deadlines& deadlines, Effects& out) const {
   deadlines.clear(DeadlineName::doubt);
-  has_timed_out_ = true;
-  if (is_explicable()) {
-    if (elects_) end(DoubtEnd::timeout, deadlines, out);
-  } else if (timeout_ > Duration()) {
-    out.note(FactKind::doubt_lasts, NodeId(), Lsn(), unheard_);
-  }
+  out.facts.push_back(wait());
 }
 
 void Doubt::end(DoubtEnd why, Deadlines& deadlines, Effects& out) {
   if (!lasts()) return;
   out.note(FactKind::doubt_ended, NodeId(), Lsn(), static_cast<std::uint64_t>(why),
-           static_cast<std::uint64_t>(loss_));
+           static_cast<std::uint64_t>(loss_.records));
   deadlines.clear(DeadlineName::doubt);
   *this = {};
 }

@@ -1,20 +1,18 @@
-// Tracks a starting node's *doubt*: it may have lost the end of its log (tail_loss.h), and needs
-// its peers to find out.
-//
-// A lost tail may have held records that the node acknowledged, votes, and generations. So while
-// the doubt lasts:
-// - a fixed leader enters no new generation before it has asked its followers (restore.h);
-// - with elections, a node acknowledges nothing before it has each peer's hello, which tells it
-//   every generation that it may have forgotten, and its vote counts only if no member is missing
-//   from the election (Ballot, in wire/message.h);
-// - a node whose loss is certain neither votes nor helps a fixed leader to restore its log.
-// The doubt ends when the node has caught up with a leader. sim/docs/store/recovery.md has the
-// argument, and explains why a loss that is merely possible also ends with a timeout.
+// Tracks a starting node's *doubt*: it may have lost records (Loss, in sync_mark.h), and needs its
+// peers to find out, or to get them back. While the doubt lasts:
+// - a fixed leader enters no new generation before it has asked enough followers (restore.h);
+// - a node whose loss is certain neither votes nor helps a fixed leader to restore its log;
+// - with elections, any other node's vote counts only if no member is missing from the election
+//   (Ballot, in wire/message.h);
+// - with elections, a node that has lost its promises acknowledges nothing before it has each
+//   peer's hello, which tells it every generation that it may have forgotten.
+// The doubt ends when the node has caught up with a leader, or when all hellos show that the
+// cluster is new. It never ends by a timeout. sim/docs/store/recovery.md has the argument.
 #pragma once
 
 #include <cstdint>
 
-#include "core/log/tail_loss.h"
+#include "core/log/sync_mark.h"
 #include "core/protocol/config.h"
 #include "core/protocol/deadlines.h"
 #include "core/protocol/effects.h"
@@ -25,36 +23,36 @@ class Doubt {
  public:
   Doubt() = default;
   // `has_records`: the node's own log shows that the cluster is not new.
-  Doubt(const NodeConfig& config, TailLoss loss, bool has_records);
+  Doubt(const NodeConfig& config, const Loss& loss, bool has_records);
 
-  TailLoss loss() const { return loss_; }
-  bool lasts() const { return loss_ != TailLoss::none; }
-  bool is_certain() const { return loss_ == TailLoss::certain; }
+  const Loss& loss() const { return loss_; }
+  bool lasts() const { return loss_.records != TailLoss::none; }
+  bool is_certain() const { return loss_.records == TailLoss::certain; }
   // Whether the node's loss is unknown, and neither its own log nor any hello has shown a record.
-  bool may_be_first_start() const { return loss_ == TailLoss::unknown && !has_seen_records_; }
-  // Whether a crash or the cluster's first start explains what the node has found. Only then may
-  // it go on without the peers that could prove otherwise.
-  bool is_explicable() const { return loss_ <= TailLoss::possible || may_be_first_start(); }
-  // With elections: whether the node is in doubt, and lacks the hello of some peer.
+  bool may_be_first_start() const {
+    return loss_.records == TailLoss::unknown && !has_seen_records_;
+  }
+  // With elections: whether the node has lost its promises, and lacks the hello of some peer.
   bool awaits_hellos() const { return unheard_ != 0 && elects_; }
-  // Whether `doubt_timeout` has passed since the node heard from a quorum.
-  bool has_timed_out() const { return has_timed_out_; }
+  // Returns the fact `doubt_lasts`, which says whom the node waits for.
+  Fact wait() const;
 
-  // The next two require lasts(). Call time_out() when DeadlineName::doubt is due.
+  // The next three require lasts(). Call remind() when DeadlineName::doubt is due.
+  void start(Time now, Lsn last, Deadlines& deadlines, Effects& out) const;
   void connected(Time now, const PeerConnected& event, Deadlines& deadlines, Effects& out);
-  void time_out(Deadlines& deadlines, Effects& out);
+  void remind(Deadlines& deadlines, Effects& out) const;
   // Does nothing unless the doubt lasts.
   void end(DoubtEnd why, Deadlines& deadlines, Effects& out);
 
  private:
-  TailLoss loss_ = TailLoss::none;
+  void remind_later(Time now, Deadlines& deadlines) const;
+
+  Loss loss_;
   bool elects_ = false;
   bool has_seen_records_ = false;
   bool has_seen_generation_ = false;
-  bool has_timed_out_ = false;
-  std::uint32_t unheard_ = 0;  // A bit for each peer, as in Links.
-  int short_of_quorum_ = 0;    // The hellos still needed before the timeout starts.
-  Duration timeout_;
+  std::uint32_t unheard_ = 0;  // The peers whose hellos matter, a bit each as in Links.
+  Duration peer_silence_;
 };
 
 }  // namespace quorate

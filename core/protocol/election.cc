@@ -1,5 +1,7 @@
 #include "core/protocol/election.h"
 
+#include <tuple>
+
 #include "core/base/mix.h"
 
 namespace quorate {
@@ -29,7 +31,11 @@ bool Voter::asked(NodeState& node, Time now, NodeId candidate, const VoteRequest
   if (refusal) {
     out.note(FactKind::vote_refused, candidate, request.last_lsn, request.proposed.value(),
              static_cast<std::uint64_t>(*refusal));
-    const Ballot ballot = node.has_lost_records() ? Ballot::abstained : Ballot::refused;
+    // What is left of a corrupted log may be the only copy of committed records.
+    const bool has_more = std::tuple(request.last_generation, request.last_lsn) <
+                          std::tuple(wal.generation_at(durable), durable);
+    const Ballot ballot =
+        node.doubt.is_certain() && !has_more ? Ballot::abstained : Ballot::refused;
     node.send(candidate, Vote::of(ballot, request.proposed, request.is_pre), now, out);
     return false;
   }

@@ -127,11 +127,15 @@ std::string doubt_text(TailLoss loss, Lsn last) {
   return "asks the other members whether it has lost records after " + lsn_text(last);
 }
 
-std::string lasting_doubt_text(std::uint64_t unheard, Profile profile) {
+std::string lasting_doubt_text(std::uint64_t unheard, bool may_be_new, Profile profile) {
   std::string names;
   for (std::uint32_t n = 1; n <= kMaxMembers; ++n)
     if ((unheard & Links::bit(NodeId(n))) != 0)
       names += (names.empty() ? "" : " and ") + node_name(NodeId(n), profile);
+  if (may_be_new && !names.empty())
+    return "waits for " + names + ": " +
+           (profile == Profile::replicated_log ? "a new cluster needs all its members"
+                                               : "a first start needs more followers");
   return "has not recovered its log yet: waits for " +
          (names.empty() ? "enough members with intact logs" : names);
 }
@@ -142,8 +146,6 @@ std::string doubt_end_text(DoubtEnd why, TailLoss loss) {
       return loss == TailLoss::certain ? "has recovered the lost end of its log"
                                        : "is up to date with the members that it has reached";
     case DoubtEnd::new_cluster: return "no member has records: the cluster is new";
-    case DoubtEnd::timeout:
-      return "has waited for doubt_timeout_ms: assumes that its log has not lost its end";
   }
   return "?";
 }
@@ -255,8 +257,8 @@ std::string narrate(const Fact& fact, Profile profile) {
              (fact.a == 0 ? "" : ", generation " + a);
     case FactKind::torn_tail_cut: return "truncated a torn tail of " + a + " bytes after " + lsn;
     case FactKind::damage_found:
-      return "CORRUPTION: the log is corrupted after " + lsn + ", and " + a +
-             " bytes are discarded, intact records among them";
+      return "CORRUPTION: synced records are broken or gone from byte " + a + " on, so " +
+             (fact.lsn.is_none() ? "the whole log is lost" : "the log ends at " + lsn);
     case FactKind::generation_entered: return "enters generation " + a;
     case FactKind::serving:
       return "serves clients" +
@@ -270,12 +272,9 @@ std::string narrate(const Fact& fact, Profile profile) {
     case FactKind::sync_failed:
       return "a sync FAILED: the data on disk can no longer be trusted, stops";
     case FactKind::doubt_begun: return doubt_text(static_cast<TailLoss>(fact.a), fact.lsn);
-    case FactKind::doubt_lasts: return lasting_doubt_text(fact.a, profile);
+    case FactKind::doubt_lasts: return lasting_doubt_text(fact.a, fact.b == 1, profile);
     case FactKind::doubt_ended:
       return doubt_end_text(static_cast<DoubtEnd>(fact.a), static_cast<TailLoss>(fact.b));
-    case FactKind::restore_begun:
-      return "recovering: neither acks nor votes until it has " + lsn_text(Lsn(fact.a)) + " again";
-    case FactKind::restored: return "recovered its log up to " + lsn + ": acks and votes again";
     // ---- the election and the leader
     case FactKind::stood:
       return fact.b == 1 ? "hears from no leader: asks for pre-votes for " + generation

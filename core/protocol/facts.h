@@ -17,7 +17,7 @@ namespace quorate {
 enum class FactKind : std::uint8_t {
   started,             // lsn: last, a: generation
   torn_tail_cut,       // lsn: last, a: bytes
-  damage_found,        // lsn: last sound, a: bytes, b: restore until
+  damage_found,        // lsn: last, a: the offset of the break
   generation_entered,  // lsn: last, a: generation
   serving,             // lsn: all up to here is on a quorum again
   peer_connected,      // peer, lsn: its last, a: that record's generation
@@ -46,8 +46,6 @@ enum class FactKind : std::uint8_t {
   state_rebuilt,       // lsn: up to
   disk_refused,        // lsn: first record that found no room
   sync_failed,         // lsn: durable before
-  restore_begun,       // lsn: last sound, a: restore until
-  restored,            // lsn: last
   frame_damaged,       // peer (none: not known yet)
   answer_kept,         // a: of which request on its connection, b: client
   stood,               // a: generation it would lead, b: 1 asks first whether it would be voted for
@@ -78,7 +76,8 @@ enum class FactKind : std::uint8_t {
   leader_stalled,      // peer, lsn: the high-water mark
   unknown_format,      // peer, lsn: of a snapshot, a: Unknown, b: the offset of an own record
   doubt_begun,         // lsn: last, a: TailLoss
-  doubt_lasts,         // a: the peers that have not said hello, a bit each as in Links
+  doubt_lasts,         // a: the peers that have not said hello, a bit each as in Links;
+                       // b: 1 if this may be the first start
   doubt_ended,         // a: DoubtEnd, b: TailLoss
   identity_settled,    // a: ClusterIdentity
   place_taken,         // peer: who it says it is; that member is connected already
@@ -113,7 +112,6 @@ enum class StepDown : std::uint8_t {
 enum class DoubtEnd : std::uint8_t {
   caught_up,    // with a leader; or a fixed leader with its followers
   new_cluster,  // no member has a log
-  timeout,
 };
 
 // What is intact, but in a format that this release does not know.

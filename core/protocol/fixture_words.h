@@ -64,6 +64,7 @@ struct LetterWords {
            std::to_string(m.proposed.value()) + " with " + tell(m.last_lsn, m.last_generation);
   }
   std::string operator()(const Vote& m) const {
+    if (m.ballot() == Ballot::abstained) return "abstains in " + std::to_string(m.proposed.value());
     if (!m.granted) return "no vote for " + std::to_string(m.proposed.value());
     return std::string(m.is_pre ? "I would vote for " : "a vote for ") +
            std::to_string(m.proposed.value()) + " with " + tell(m.last_lsn, m.last_generation);

@@ -18,19 +18,6 @@ Hello Follower::hello(const NodeState& node) {
           node.log.wal().generation_at(durable), is_restoring};
 }
 
-void Follower::start(NodeState& node, Effects& out) {
-  const Wal& wal = node.log.wal();
-  damaged_ = !wal.restore_until().is_none() && !node.planted(Bug::takes_damage_for_the_end);
-  if (damaged_) {
-    out.note(FactKind::restore_begun, NodeId(), wal.last_lsn(), wal.restore_until().value());
-    node.vouches_from = wal.restore_until();
-  } else if (wal.is_damaged()) {  // nothing but notes: nothing is to be given back
-    node.log.cut(wal.last_lsn(), Lsn(), true);
-  }
-  started_restoring_ = node.is_restoring();
-  apply(node, out);
-}
-
 void Follower::connected(NodeState& node, Time now, const PeerConnected& event, Effects& out) {
   // An elected leader is who ships to us. This may be the last hello that we waited for.
   if (node.config.elects()) return send_withheld(node, now, out);
@@ -43,22 +30,12 @@ void Follower::connected(NodeState& node, Time now, const PeerConnected& event, 
   awaits_reship_ = false;
   if (!event.hello.restoring && !in_generation(node, event.peer, event.generation, out))
     out.hang_up(event.peer);
-  owes_hello_ =
-      event.hello.restoring && started_restoring_ && !node.planted(Bug::keeps_repair_to_itself);
-  if (owes_hello_) renew_hello(node, now, out);
-}
-
-void Follower::renew_hello(NodeState& node, Time now, Effects& out) {
-  if (node.is_restoring()) return;
-  owes_hello_ = false;
-  node.send(leader_, hello(node), now, out);
 }
 
 void Follower::gone(NodeId peer) {
   if (peer != leader_) return;
   leader_ = NodeId();
   ack_owed_ = false;
-  owes_hello_ = false;
 }
 
 bool Follower::in_generation(NodeState& node, NodeId peer, Generation generation, Effects& out) {
@@ -97,7 +74,7 @@ void Follower::other_message(NodeState& node, Time now, const PeerSaid& event, E
   } else if (const auto* want = std::get_if<Want>(&event.message.body)) {
     give_snapshot(node, now, event.peer, *want, true, out);
   } else if (const auto* ask = std::get_if<AskRoom>(&event.message.body)) {
-    const bool may_vote = !damaged_ && !node.doubt.lasts() && !node.awaits_durable_log();
+    const bool may_vote = !node.doubt.lasts() && !node.log.awaits_durable_snapshot();
     stall_.asked_for_room(node);
     if (may_vote) out.room_queries.push_back({event.peer, ask->bytes});
   }
@@ -114,29 +91,19 @@ void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const S
     return;
   }
   ship_came_ = now;
-  owes_hello_ = false;  // a leader that ships has its log
   if (node.doubt.lasts() && !leader_last_) leader_last_ = ship.last_lsn;
   if (!prev_matches(node, now, event.peer, ship, out)) return;
   awaits_reship_ = false;
-  // What the leader doesn't have can't be given back, and nobody was told OK for it.
-  node.vouches_from = std::min(node.vouches_from, ship.last_lsn);
-  // What is to be given back, or that it is less than our file says, stands in the file first.
-  if (node.log.wal().restore_until() > ship.last_lsn) damaged_ = true;
-  verify(node, std::min(ship.prev_lsn, node.log.last()), out);
+  verified_ = std::max(verified_, std::min(ship.prev_lsn, node.log.last()));
   const bool all_taken = take_records(node, now, event, ship, out);
   // What an older generation left behind the leader's start is not in the leader's log.
   const Lsn start = ship.generation_start;
-  if (all_taken && !damaged_ && node.log.last() > start && !node.config.elects() &&
+  if (all_taken && node.log.last() > start && !node.config.elects() &&
       start >= node.high_water_mark && !node.planted(Bug::keeps_older_tail) &&
       node.log.wal().generation_at(start.next()) < node.log.generation())
     cut(node, start, out);
   if (node.config.elects()) learn_mark(node, ship.high_water_mark, out);
   if (!all_taken) return;
-  if (damaged_ || node.log.last() < node.vouches_from) {  // not an ack: go on from here
-    send_ack(node, now, event.peer, damaged_ ? verified_ : node.log.last(), AckStatus::mismatch,
-             out);
-    return;
-  }
   ack_owed_ = true;
   acknowledge(node, now, out);
 }
@@ -216,30 +183,19 @@ bool Follower::has(NodeState& node, NodeId leader, const RecordView& record, Eff
       record.lsn > wal.base() && wal.generation_at(record.lsn) != record.generation;
   if (conflicts ? !node.planted(Bug::keeps_conflicting)
                 : record.lsn > node.high_water_mark && node.planted(Bug::cuts_at_repeated_record)) {
-    // What we may not vouch for yet is remembered over the cut: the damage may have hidden an
-    // earlier one, so that even what looked sound before it is not the leader's.
     if (node.may_replace_after(record.lsn.prev(), leader, out)) cut(node, record.lsn.prev(), out);
     return false;
   }
   out.note(FactKind::ship_repeated, leader, record.lsn);
   if (node.planted(Bug::applies_repeated)) wrongly::apply_again(node, record, out);
-  verify(node, record.lsn, out);
+  verified_ = std::max(verified_, record.lsn);
   return true;
 }
 
 void Follower::cut(NodeState& node, Lsn keep, Effects& out) {
-  node.cut(keep, node.vouches_from, out);
+  node.cut(keep, out);
   verified_ = std::min(verified_, keep);
   acked_ = std::min(acked_, keep);
-  if (std::exchange(damaged_, false)) mended_at_ = node.log.wal().end();
-}
-
-// A cut ends the damage, and notes what is still missing. A log that seems to miss nothing must be
-// the leader's first: damage may have hidden a cut, and so brought back a tail that was replaced.
-void Follower::verify(NodeState& node, Lsn up_to, Effects& out) {
-  verified_ = std::max(verified_, up_to);
-  if (damaged_ && (node.log.last() < node.vouches_from || verified_ >= node.vouches_from))
-    cut(node, node.log.last(), out);
 }
 
 void Follower::give(NodeState& node, Time now, NodeId leader, const Fetch& fetch, Effects& out) {
@@ -272,16 +228,9 @@ Lsn Follower::may_ack(const NodeState& node) const {
   return node.rules->may_ack(verified_, node.log.durable(), node.log.last());
 }
 
-// This needs no leader. The next one may replace the repaired tail, which is then no loss.
-bool Follower::finish_repair(NodeState& node, Effects& out) const {
-  if (damaged_ || node.awaits_durable_log() || !node.log.is_durable(mended_at_)) return false;
-  if (!std::exchange(node.vouches_from, Lsn()).is_none())
-    out.note(FactKind::restored, NodeId(), node.log.durable());
-  return true;
-}
-
 void Follower::acknowledge(NodeState& node, Time now, Effects& out) {
-  if (!finish_repair(node, out) || leader_.is_none() || !node.log.generation_is_durable()) return;
+  if (leader_.is_none() || node.log.awaits_durable_snapshot() || !node.log.generation_is_durable())
+    return;
   if (node.doubt.lasts()) [[unlikely]] {
     if (node.awaits_hellos()) return;
     if (leader_last_ && may_ack(node) >= *leader_last_)
@@ -313,7 +262,6 @@ void Follower::send_ack(NodeState& node, Time now, NodeId leader, Lsn lsn, AckSt
 void Follower::synced(NodeState& node, Time now, Effects& out) {
   apply(node, out);
   acknowledge(node, now, out);
-  if (owes_hello_) renew_hello(node, now, out);
 }
 
 void Follower::apply_backlog(NodeState& node, Effects& out) {
@@ -338,9 +286,6 @@ void Follower::append_refused(NodeState& node, Time now, bool generation_lost, E
   verified_ = Lsn();
   intake_.stop();
   ack_owed_ = false;
-  mended_at_ = std::min(mended_at_, node.log.wal().end());
-  // What is damaged is cut before anything is written behind it, notes too.
-  damaged_ = damaged_ || node.log.wal().is_damaged() || !node.log.wal().restore_until().is_none();
   awaits_reship_ = true;
   if (leader_.is_none()) return;
   if (generation_lost)  // what we'd say would be of the older one
@@ -350,7 +295,7 @@ void Follower::append_refused(NodeState& node, Time now, bool generation_lost, E
 }
 
 void Follower::deadline(NodeState& node, Time now, Effects& out) {
-  if (node.config.elects()) return look_for_leader(node, now, out);
+  if (node.config.elects()) return look_for_leader(node, now);
   if (!node.deadlines.due(DeadlineName::heartbeat, now)) return;
   const std::uint32_t due = node.links.due_for_heartbeat(now, node.deadlines);
   if (!leader_.is_none() && (due & Links::bit(leader_)) != 0)
@@ -383,13 +328,12 @@ void Follower::generation_entered() {
   intake_.stop();
 }
 
-void Follower::look_for_leader(NodeState& node, Time now, Effects& out) {
+void Follower::look_for_leader(NodeState& node, Time now) {
   if (!node.deadlines.due(DeadlineName::election, now)) return;
   if (now < heard_ + patience_)
     return node.deadlines.set(DeadlineName::election, heard_ + patience_);
   // Who doesn't know what its own log has lost, can't say how good it is.
-  if (!finish_repair(node, out)) return await_leader(node, now);
-  if (node.doubt.is_certain() || node.awaits_hellos()) return await_leader(node, now);
+  if (node.is_restoring() || node.awaits_hellos()) return await_leader(node, now);
   wants_to_stand_ = true;
 }
 
@@ -442,13 +386,7 @@ void Follower::take_chunk(NodeState& node, Time now, const PeerSaid& event, cons
   awaits_reship_ = false;
   verified_ = chunk.id.lsn;
   ack_owed_ = true;
-  // What our log had beyond it may be in no log any more: the next ship tells where the leader's
-  // ends, and so how much is to be given back.
-  damaged_ = !node.log.wal().restore_until().is_none();
-  if (damaged_)
-    send_ack(node, now, event.peer, chunk.id.lsn, AckStatus::mismatch, out);
-  else
-    acknowledge(node, now, out);
+  acknowledge(node, now, out);
 }
 
 void Follower::learn_mark(NodeState& node, Lsn said, Effects& out) {

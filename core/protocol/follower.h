@@ -18,7 +18,7 @@ namespace quorate {
 
 class Follower {
  public:
-  void start(NodeState& node, Effects& out);
+  void start(NodeState& node, Effects& out) { apply(node, out); }
   // Of the profile replicated_log: waits from now on for a leader, and stands for election when
   // none is heard in time.
   void await_leader(NodeState& node, Time now);
@@ -38,7 +38,6 @@ class Follower {
   }
   // Whose leader has not spoken yet.
   void generation_entered();
-  bool is_damaged() const { return damaged_; }
   // Is a snapshot of the leader's on its way to us?
   bool takes_snapshot() const { return intake_.is_under_way(); }
 
@@ -49,8 +48,6 @@ class Follower {
   // `generation_lost`: the record of the generation just entered was among what the disk refused.
   void append_refused(NodeState& node, Time now, bool generation_lost, Effects& out);
   void deadline(NodeState& node, Time now, Effects& out);
-  // Sends the answers that it has withheld from its leader while in doubt, if it now may.
-  void send_withheld(NodeState& node, Time now, Effects& out);
   // Applies one step of what it may apply.
   void apply_backlog(NodeState& node, Effects& out);
 
@@ -64,7 +61,7 @@ class Follower {
   void follow(NodeState& node, Time now, NodeId leader, Effects& out);
   void confirm(NodeState& node, Time now, NodeId leader, const Confirm& asked, Effects& out);
   void learn_mark(NodeState& node, Lsn said, Effects& out);
-  void look_for_leader(NodeState& node, Time now, Effects& out);
+  void look_for_leader(NodeState& node, Time now);
   [[gnu::noinline]] void other_message(NodeState& node, Time now, const PeerSaid& event,
                                        Effects& out);
   void shipped(NodeState& node, Time now, const PeerSaid& event, const Ship& ship, Effects& out);
@@ -84,17 +81,11 @@ class Follower {
   void take_chunk(NodeState& node, Time now, const PeerSaid& event, const Chunk& chunk,
                   Effects& out);
   [[gnu::noinline]] void cut(NodeState& node, Lsn keep, Effects& out);
-  // The log equals the leader's up to there.
-  void verify(NodeState& node, Lsn up_to, Effects& out);
   void give(NodeState& node, Time now, NodeId leader, const Fetch& fetch, Effects& out);
 
   Lsn may_ack(const NodeState& node) const;
-  // Ends the repair if all that damage has taken is back and durable, and so is the cut that says
-  // so. Returns whether the log is whole, with or without a repair.
-  bool finish_repair(NodeState& node, Effects& out) const;
-  // A fixed leader that restores its own log counts a follower only by its hello (restore.h). A
-  // repair that lacked nothing but its sync ends without that leader, which must then be told.
-  [[gnu::cold, gnu::noinline]] void renew_hello(NodeState& node, Time now, Effects& out);
+  // Sends the answers that it has withheld from its leader while in doubt, if it now may.
+  void send_withheld(NodeState& node, Time now, Effects& out);
   void acknowledge(NodeState& node, Time now, Effects& out);
   void send_ack(NodeState& node, Time now, NodeId leader, Lsn lsn, AckStatus status, Effects& out);
   static Lsn may_apply(const NodeState& node) {
@@ -130,11 +121,6 @@ class Follower {
   std::optional<std::uint64_t> withheld_round_;
   SnapshotIntake intake_;
   StallWatch stall_;
-  ByteCount mended_at_;   // nothing is acknowledged before the cut that ends there is durable
-  bool damaged_ = false;  // the log lost records: it is cut when the leader's ships give them back
-  // A hello leaves before connected() is called, so any hello of such a process may be out of date.
-  bool started_restoring_ = false;
-  bool owes_hello_ = false;  // to the leader of this connection, see renew_hello()
 };
 
 }  // namespace quorate

@@ -68,9 +68,7 @@ bool IdentityGuard::admits(const NodeState& node, const PeerSaid& event, Effects
 }
 
 Lsn IdentityGuard::failed_founding(const NodeState& node, NodeId peer) const {
-  // A cut would end the repair of a damaged log. That repair replaces the record anyway.
-  if (announced_by(peer).is_none() || node.log.wal().is_damaged() || !node.vouches_from.is_none())
-    return {};
+  if (announced_by(peer).is_none()) return {};
   const Founding own = find_founding(node.log);
   return own.identity.is_none() || own.identity == announced_by(peer) ? Lsn() : own.lsn;
 }

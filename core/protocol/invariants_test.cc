@@ -186,9 +186,8 @@ TEST_CASE("invariants: no message trips one") {
     NodeConfig config = configs[seed % std::size(configs)];
     config.snapshot_bytes = config.log_kept_bytes = ByteCount(seed % 3 * 100);
     Bytes file = file_with(seed % 7 < 2 ? "" : "g1 +@1 a@1 g2 +@2 b@2");
-    if (seed % 7 > 4) file[file.size() / 2] ^= 1;
     Stage stage(config);
-    stage.start(file);
+    seed % 7 > 4 ? stage.start_damaged(file, file.size() / 2) : stage.start(file);
     Liars liars(stage, seed);
     try {
       for (int turn = 0; turn < 150; ++turn) liars.take_turn();

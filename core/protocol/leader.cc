@@ -10,17 +10,8 @@ namespace quorate {
 // ---- start: restore, take a generation, wait for the quorum, serve
 
 void Leader::start(NodeState& node, Time now, Effects& out) {
-  const Wal& wal = node.log.wal();
-  const bool damaged = !wal.restore_until().is_none();
-  if (damaged && !node.planted(Bug::takes_damage_for_the_end)) {
-    out.note(FactKind::restore_begun, NodeId(), wal.last_lsn(), wal.restore_until().value());
-    restore_.emplace(wal.end());
-    return;
-  }
-  // Where nothing but notes was damaged, nothing is to be given back.
-  if (damaged || wal.is_damaged()) node.log.cut(wal.last_lsn(), Lsn(), true);
-  if (node.doubt.lasts())
-    restore_.emplace(ByteCount());
+  if (Restore::is_needed(node))
+    restore_.emplace();
   else
     begin_generation(node, now, out);
 }
@@ -88,7 +79,7 @@ void Leader::take_office(NodeState& node, Time now, Effects& out) {
 
 void Leader::step_down(NodeState& node, Effects& out) {
   if (is_serving() && node.planted(Bug::cuts_to_its_mark_at_step_down))
-    node.cut(node.high_water_mark, Lsn(), out);
+    node.cut(node.high_water_mark, out);
   if (node.planted(Bug::leaves_them_waiting)) return;
   leadership_.refuse_all(ReplyKind::not_leader, out);
   writes_.give_up(out);
@@ -319,7 +310,8 @@ void Leader::other_message(NodeState& node, Time now, const PeerSaid& event, Eff
   } else if (const auto* hello = std::get_if<Hello>(&event.message.body)) {
     Progress& follower = writes_.follower(event.peer);
     if (!restore_ || !follower.restoring) return;
-    follower.take_hello(*hello, event.message.generation);  // its repair has ended
+    // During an upgrade, an older follower says hello again when its repair has ended.
+    follower.take_hello(*hello, event.message.generation);
     continue_restore(node, now, out);
   } else if (const auto* chunk = std::get_if<Chunk>(&event.message.body)) {
     leadership_.heard(event.peer, now);

@@ -1,7 +1,7 @@
 // The role of the leader: how it takes office, admits requests, and steps down. The path of a write
 // is in write_path.h.
 //
-// In the profile ack_quorum the parts are: restoring (when its own log may be damaged, see
+// In the profile ack_quorum the parts are: restoring (asking the followers for their logs, see
 // restore.h), then taking a generation (durable before anything leaves), then waiting until what
 // the log held at the start is on a quorum again, then serving. In the profile replicated_log the
 // generation was taken by the candidate; the parts are: adopting (only under that election rule,
@@ -44,8 +44,6 @@ class Leader {
   void deadline(NodeState& node, Time now, Effects& out);
   void request(NodeState& node, Time now, const ClientRequest& event, Effects& out);
   void turn_ended(NodeState& node, Time now, Effects& out);
-  // Goes on with the restore, if there is one, now that it may have waited long enough.
-  void continue_restore(NodeState& node, Time now, Effects& out);
   // Before it serves: applies one step of what is committed.
   void apply_backlog(NodeState& node, Effects& out);
 
@@ -58,6 +56,7 @@ class Leader {
   Transfer transfer() const;
 
  private:
+  void continue_restore(NodeState& node, Time now, Effects& out);
   void begin_generation(NodeState& node, Time now, Effects& out);
   void overtake(NodeState& node, Generation generation, Effects& out);
   void take_office(NodeState& node, Time now, Effects& out);

@@ -3,8 +3,8 @@
 //
 // For tests only. A life is a number: crashes with torn writes, lost connections, syncs held back,
 // full disks and damaged files in an order that it fixes, then all is mended. Damage stays within
-// what restore.h can mend: a damaged leader with F - Q + 1 sound followers, or a sound leader; and
-// the last record of a file is left alone, where damage is a torn write. The simulator does all
+// what restore.h can mend: a damaged leader with F - Q + 1 sound followers, or a sound leader.
+// The simulator does all
 // this at length; this is the short way, when a test of one rule is not enough.
 #pragma once
 
@@ -94,29 +94,16 @@ class Life {
     const std::size_t sound = followers_ - (all.size() - all.count(1));
     if (all.count(1) != 0 && sound < followers_ - needed_ + 1) return;
     Bytes& file = cluster_.node(id).file();
-    const std::size_t last = begin_of_last_record(file);
-    if (last == 0) return;
-    file[draw(last)] ^= 0x10;
+    if (file.empty()) return;
+    file[draw(file.size())] ^= 0x10;
     damaged_ = all;
-  }
-  static std::size_t begin_of_last_record(const Bytes& file) {
-    std::size_t last = 0;
-    for (std::size_t at = 0; at < file.size();) {
-      const RecordScan scan = scan_record(ByteSpan(file).subspan(at));
-      if (scan.status == RecordStatus::whole) last = at;
-      at += scan.status == RecordStatus::whole ? scan.size : 1;
-    }
-    return last;
   }
 
   // Who has all its log back, in its file too, may be damaged anew.
   void note_mended() {
     for (auto at = damaged_.begin(); at != damaged_.end();) {
       Stage& node = cluster_.node(*at);
-      WalRecovery found;
-      const bool whole = Wal::recover(node.file(), found).restore_until().is_none();
-      const bool mended = whole && !found.corrupt() && node.is_up() && !node.has_unsynced() &&
-                          !node.node().hello().restoring;
+      const bool mended = node.is_up() && node.stored.loss == Loss();
       at = mended ? damaged_.erase(at) : std::next(at);
     }
   }

@@ -45,10 +45,8 @@ TEST_CASE("newer peer: the winner of an election does not fetch an unknown recor
 }
 
 TEST_CASE("newer peer: a leader that restores its log does not fetch an unknown record again") {
-  Bytes file = file_with("a@1 b@1 c@1");
-  file[60] ^= 1;
   Stage leader(config_of(1, 2));
-  leader.start(file).hello(2, "3@1", 1).sent();
+  leader.start_damaged(file_with("a@1 b@1 c@1"), 60).hello(2, "3@1", 1).hello(3, "0", 1).sent();
   leader.says(2, Give{Lsn(1), Generation(1), Lsn(3), true, 1}, newer_record(2));
   CHECK(says_so(leader));
   CHECK(leader.sent().empty());

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/log/record_format.h"
 #include "core/protocol/cluster_number.h"
 #include "core/protocol/well_formed.h"
 #include "core/protocol/wrongly.h"
@@ -23,17 +22,16 @@ std::uint64_t with_logged_origin(std::uint64_t cluster, const Wal& wal) {
 
 }  // namespace
 
-Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecovery& found,
-           TailLoss loss)
+Node::Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecovery& found)
     : state_(config, rules, std::move(wal)), found_(found), role_(Follower()) {
   QUORATE_CHECK(config.members >= 1 && config.members <= kMaxMembers, "a cluster of 1 to 32 nodes");
   QUORATE_CHECK(!config.id.is_none() && config.id.value() <= config.members,
                 "a node is a member of its cluster");
   if (!config.elects())
     state_.config.cluster = with_logged_origin(config.cluster, state_.log.wal());
-  state_.started_damaged = found.corrupt();
-  state_.doubt = Doubt(config, loss, state_.log.has_begun());
-  if (config.is_leader() && state_.doubt.lasts() && !state_.log.has_begun())
+  state_.doubt = Doubt(config, found.loss, state_.log.has_begun());
+  state_.started_damaged = state_.doubt.is_certain();
+  if (config.is_leader() && Restore::is_needed(state_) && !state_.log.has_begun())
     state_.origin_search.open();
   if (config.is_leader()) role_.emplace<Leader>(config);
 }
@@ -68,14 +66,11 @@ NodeId Node::leader() const {
 void Node::start(Time now, Effects& out) {
   const Lsn last = state_.log.last();
   out.note(FactKind::started, NodeId(), last, state_.log.generation().value());
-  const TailLoss loss = state_.doubt.loss();
-  if (found_.torn() && loss != TailLoss::certain)
+  if (found_.is_corrupt)
+    out.note(FactKind::damage_found, NodeId(), last, found_.broken_at.value());
+  else if (found_.torn())
     out.note(FactKind::torn_tail_cut, NodeId(), last, found_.torn_bytes.value());
-  if (found_.corrupt())
-    out.note(FactKind::damage_found, NodeId(), last, found_.damaged_bytes.value(),
-             state_.log.wal().restore_until().value());
-  if (loss != TailLoss::none)
-    out.note(FactKind::doubt_begun, NodeId(), last, static_cast<std::uint64_t>(loss));
+  if (state_.doubt.lasts()) state_.doubt.start(now, last, state_.deadlines, out);
   if (state_.config.elects()) {
     start_elected(now, out);
   } else if (auto* leader = std::get_if<Leader>(&role_)) {
@@ -156,13 +151,13 @@ void Node::on(Time, const SyncFailed&, Effects& out) {
 // The disk takes back all that this turn has appended: records, cuts, snapshots, generations and
 // votes. These are the conclusions that may rest on them, and what becomes of each:
 // - the state and the high-water mark: taken back below;
-// - the end of a repair: only a sync decides that (NodeState::awaits_durable_log());
+// - the end of a doubt: only durable records decide that;
 // - a vote that waits for its sync, a candidacy, an office without its first entry: given up;
 // - how far the log equals the leader's, and a snapshot on its way: Follower::append_refused();
 // - waiting writes, and each follower's position: WritePath::append_refused();
 // - the hellos that a node in doubt has heard: they still count, since `relearned_` is kept;
 // - the cluster's identity: open again if another founding record is back (identity_guard.h);
-// - a fixed leader's origin, in a follower's hint: kept. At worst the hints then differ (N4).
+// - a fixed leader's origin, in a follower's hint: kept. At worst the hints then differ.
 // And these are the turn's messages, which have not left yet:
 // - a ship is dropped or corrected, so that it describes the log as it is now;
 // - acks, votes, hellos and the answers to a fetch report only durable records;
@@ -184,8 +179,6 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
   if (state_.log.applied() != applied)
     state_.state_rebuilt(std::min(applied, state_.log.last()), out);
   voter_.forget();
-  // Without room to go beyond the votes that damage may have hidden, it could give one twice.
-  if (state_.log.generation() < beyond_damage_) out.halt = true;
   const bool is_in_office = leads() && state_.log.wal().last_generation() == before;
   if (state_.config.elects() && !is_in_office) {
     // A cut or a snapshot that the disk refused is undone: what was learned to be committed with it
@@ -220,7 +213,7 @@ void Node::on(Time now, const DeadlinePassed&, Effects& out) {
   if (state_.deadlines.due(DeadlineName::redial, now))
     state_.links.redial(now, state_.deadlines, out);
   forwards_.expire(state_, now, out);
-  if (state_.deadlines.due(DeadlineName::doubt, now)) doubt_deadline(now, out);
+  if (state_.deadlines.due(DeadlineName::doubt, now)) doubt_deadline(out);
   if (state_.config.elects() && !leads()) beat(now, out);
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->deadline(state_, now, out);
@@ -230,12 +223,10 @@ void Node::on(Time now, const DeadlinePassed&, Effects& out) {
     std::get<Follower>(role_).deadline(state_, now, out);
 }
 
-void Node::doubt_deadline(Time now, Effects& out) {
-  state_.doubt.time_out(state_.deadlines, out);
-  if (auto* leader = std::get_if<Leader>(&role_))
-    leader->continue_restore(state_, now, out);
-  else if (auto* follower = std::get_if<Follower>(&role_))
-    follower->send_withheld(state_, now, out);
+void Node::doubt_deadline(Effects& out) {
+  state_.doubt.remind(state_.deadlines, out);
+  if (state_.planted(Bug::first_start_times_out) && state_.doubt.may_be_first_start())
+    state_.doubt.end(DoubtEnd::new_cluster, state_.deadlines, out);
 }
 
 [[gnu::flatten]] void Node::on(Time now, const ClientRequest& event, Effects& out) {
@@ -290,8 +281,7 @@ void Node::learn_followers_origin(const PeerConnected& event, Effects& out) {
   if (origin_of(learned) == 0) return;
   // No hint is newer than the leader's own generation. But if a crash has interrupted its restore,
   // it may have stored that generation without the origin that it had just learned.
-  const bool knows_origin =
-      !state_.log.generation().is_none() && state_.doubt.loss() <= TailLoss::possible;
+  const bool knows_origin = !state_.log.generation().is_none() && !state_.doubt.lasts();
   if (!has_only_hint(event.hello))
     search.close();
   else if (was_open && !knows_origin)
@@ -299,7 +289,7 @@ void Node::learn_followers_origin(const PeerConnected& event, Effects& out) {
   else
     return;
   if (std::exchange(state_.config.cluster, learned) == learned || !was_open) return;
-  // The followers that came earlier were told another origin. Those of release 0.8.0 and before
+  // The followers that came earlier were told another origin. During an upgrade, older ones may
   // learn it only as they connect.
   for (std::uint32_t n = 1; n <= state_.config.members; ++n)
     if (NodeId(n) != event.peer && state_.links.is_connected(NodeId(n))) out.hang_up(NodeId(n));
@@ -317,19 +307,13 @@ void Node::learn_leaders_origin(const Hello& leader) {
 
 void Node::start_elected(Time now, Effects& out) {
   identity_.start(state_, now, out);
-  // Damage may have hidden generations that this node has voted in: it goes beyond all of them.
-  if (state_.log.wal().is_damaged()) {
-    const std::uint64_t hidden = found_.damaged_bytes.value() / record_format::kFixed;
-    beyond_damage_ = Generation(state_.log.generation().value() + hidden + 1);
-    enter(now, beyond_damage_, out);
-  }
   auto& follower = std::get<Follower>(role_);
   if (state_.planted(Bug::cuts_to_its_mark_at_start)) wrongly::cut_to_mark(state_, out);
   follower.start(state_, out);
   follower.await_leader(state_, now);
   for (std::uint32_t n = 1; n < state_.config.id.value(); ++n)
     state_.links.want(NodeId(n), now, state_.deadlines, out);
-  if (state_.config.majority() == 1 && !follower.is_damaged() && !state_.doubt.lasts())
+  if (state_.config.majority() == 1 && !state_.doubt.lasts())
     role_.emplace<Candidate>().stand(state_, now, out);
   change_role(now, out);
 }
@@ -452,7 +436,7 @@ void Node::drop_failed_founding(Time now, NodeId peer, Effects& out) {
     out.note(FactKind::stepped_down, NodeId(), state_.log.last(), state_.log.generation().value(),
              static_cast<std::uint64_t>(StepDown::failed_founding));
   become_follower(now, out);
-  state_.cut(founding.prev(), Lsn(), out);
+  state_.cut(founding.prev(), out);
 }
 
 void Node::take_vote_request(Time now, NodeId candidate, const VoteRequest& request, Effects& out) {

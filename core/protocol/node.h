@@ -26,8 +26,7 @@ class Node {
  public:
   // `wal` is what recovery found, all of it durable. `rules` must outlive the node and its copies.
   // Requires 1 <= config.id <= config.members <= kMaxMembers.
-  Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecovery& found,
-       TailLoss loss = TailLoss::none);
+  Node(const NodeConfig& config, const Rules& rules, Wal wal, const WalRecovery& found);
 
   void start(Time now, Effects& out);
   // One of the events of effects.h.
@@ -102,7 +101,7 @@ class Node {
   bool has_only_hint(const Hello& peer) const;
   void learn_followers_origin(const PeerConnected& event, Effects& out);
   [[gnu::cold, gnu::noinline]] void learn_leaders_origin(const Hello& leader);
-  [[gnu::cold]] void doubt_deadline(Time now, Effects& out);
+  [[gnu::cold]] void doubt_deadline(Effects& out);
   [[gnu::cold]] void take_step(Time now, Effects& out);
 
   // ---- the profile replicated_log
@@ -147,8 +146,7 @@ class Node {
 
   NodeState state_;
   WalRecovery found_;
-  Generation beyond_damage_;  // damage may have hidden a vote in any generation before it
-  ByteCount refused_;         // the last append that found no room: checked again before standing
+  ByteCount refused_;  // the last append that found no room: checked again before standing
   // The newest generation in the hellos that it has awaited in doubt. Its lost tail may have had a
   // vote there, so it heeds no message before it has entered that generation. If the disk refuses
   // the entry, each message makes it try again.

@@ -129,60 +129,33 @@ TEST_CASE("node_elects: a leader that is deposed, tells its clients what it can'
   CHECK(seat.tells("steps down in generation 8: there is a newer generation"));
 }
 
-TEST_CASE("node_elects: damage that may hide votes, is answered by a generation beyond them all") {
-  Bytes file = file_with("a@1 g2 v2 g3 v2 b@3");
-  const std::size_t sound = file_with("a@1").size();
-  file[sound + 20] ^= 1;  // in the note of generation 2, with sound ones behind it
-  Seat seat;
-  seat.crash();
-  seat.start(file);
-  CHECK(seat.generation() > 4);
-  CHECK(seat.voted_for() == 0);
-}
-
-TEST_CASE("node_elects: damage that may hide votes and no room to go beyond them, stops the node") {
-  Bytes file = file_with("a@1 g2 v2 g3 v2 b@3");
-  file[file_with("a@1").size() + 20] ^= 1;
+TEST_CASE("node_elects: a log that breaks before a vote keeps that vote and its generation") {
   Seat seat;
   seat.crash();
   seat.disk_is_full = true;
-  seat.start(file);
-  CHECK(seat.halted());
-  seat.crash();
-  seat.disk_is_full = false;
-  seat.start(file);
+  seat.start_damaged(file_with("a@1 g2 v2 g3 v2 b@3"), file_with("a@1").size() + 20);
   CHECK_FALSE(seat.halted());
-  CHECK(seat.generation() > 4);
+  CHECK((seat.log() == "a" && seat.generation() == 3 && seat.voted_for() == 2));
 }
 
-TEST_CASE("node_elects: damage whose cut the disk refuses, lets no ack out that came with it") {
-  Bytes file = file_with("a@1 b@1 g2 v2 g3");
-  file[file_with("a@1 b@1").size() + 20] ^= 1;
+TEST_CASE("node_elects: a node that has lost only records acknowledges without all hellos") {
   Seat seat;
   seat.crash();
-  seat.start(file);
-  seat.sync();
+  seat.start_damaged(file_with("a@1 g2 b@2"), file_with("a@1").size() + 20);
   seat.hello(2, "0");
   seat.sent();
-  const std::uint64_t now = seat.generation();
-  const std::string third = "c@" + std::to_string(now);
-  seat.disk_is_full = true;
-  seat.shipped(2, now, "2@1", third);
-  CHECK(seat.sent() == "2<ack 3 no_space");
-  seat.disk_is_full = false;
-  seat.shipped(2, now, "2@1", third);
-  CHECK(seat.sent() == "");
-  seat.sync();
-  CHECK(seat.sent() == "2<ack 3 success");
+  seat.shipped(2, 1, "1@1", "x@1");
+  CHECK(seat.sync().sent() == "2<heartbeat 0");
+  seat.shipped(2, 2, "1@1", "b@2");
+  CHECK(seat.sync().sent().ends_with("2<ack 2 success"));
+  CHECK_FALSE(seat.node().doubt().lasts());
 }
 
 TEST_CASE(
     "node_elects: a node that has lost records, neither stands nor votes before it has them") {
-  Bytes file = file_with("a@1 b@1 c@1");
-  file[file_with("a@1").size() + 20] ^= 1;
   Seat seat;
   seat.crash();
-  seat.start(file);
+  seat.start_damaged(file_with("a@1 b@1 c@1"), file_with("a@1").size() + 20);
   seat.sync();
   seat.hello(2, "0");
   seat.hello(3, "0");
@@ -191,8 +164,10 @@ TEST_CASE(
   const std::uint64_t next = seat.generation() + 1;
   seat.would_you(2, next, "9@1");
   seat.asks(2, next, "9@1");
-  const std::string no = "2<no vote for " + std::to_string(next);
+  const std::string no = "2<abstains in " + std::to_string(next);
   CHECK(seat.sent() == no + ", " + no);
+  seat.would_you(3, next, "0");  // It may have the only copy of its first record.
+  CHECK(seat.sent() == "3<no vote for " + std::to_string(next));
   seat.shipped(2, next, "1@1", "b@1 c@1");
   seat.sync();
   CHECK(seat.sent() == "2<ack 3 success");

@@ -47,18 +47,30 @@ class Stage {
     if (file) {
       file_ = std::move(*file);
       dropped_ = 0;
+      stored = SyncMark::none();
     }
+    if (loss != Loss()) stored.loss = loss;
     WalRecovery found;
     const auto begin = file_.begin() + static_cast<std::ptrdiff_t>(dropped_);
-    Wal wal = Wal::recover(Bytes(begin, file_.end()), found, ByteCount(dropped_));
+    Wal wal = Wal::recover(Bytes(begin, file_.end()), found, ByteCount(dropped_), stored);
     file_.resize(wal.end().value());
+    dropped_ = std::min(dropped_, file_.size());
+    stored = wal.mark(found.loss);
     durable_ = file_.size();
-    node_.emplace(config_, *rules_, std::move(wal), found, loss);
+    node_.emplace(config_, *rules_, std::move(wal), found);
     effects_.clear();
     story_.clear();
     halted_ = false;
     node_->start(now_, effects_);
     return end_turn();
+  }
+  // Likewise from a file that was synced whole, and of which that byte has changed since.
+  Stage& start_damaged(Bytes file, std::size_t byte) {
+    WalRecovery found;
+    stored = Wal::recover(file, found).mark({});
+    file_ = std::move(file);
+    file_[byte] ^= 1;
+    return start();
   }
   // The process dies and the machine with it: what wasn't synced is lost, but for so many bytes.
   void crash(std::size_t kept_bytes = 0) {
@@ -76,8 +88,10 @@ class Stage {
   std::size_t dropped() const { return dropped_; }
   // The disk takes nothing from now on, or takes it again.
   bool disk_is_full = false;
-  // What the mark tells the next start.
-  TailLoss loss = TailLoss::none;
+  // As of the last sync.
+  SyncMark stored;
+  // If set, each start finds that in the mark.
+  Loss loss;
 
   // ---- what happens to it
 
@@ -142,6 +156,7 @@ class Stage {
   // What it has written so far is durable.
   Stage& sync() {
     durable_ = file_.size();
+    if (is_up()) stored = node_->log().wal().mark(node_->doubt().loss());
     return tell_it(Synced{ByteCount(durable_)});
   }
   bool has_unsynced() const { return durable_ < file_.size(); }
@@ -227,6 +242,7 @@ class Stage {
     do {
       node_->step(now_, TurnEnded{}, effects_);
     } while (perform(done));
+    if (!has_unsynced()) stored.loss = node_->doubt().loss();  // by a sync of its own
     for (const Fact& fact : effects_.facts) story_.push_back(narrate(fact));
     return *this;
   }

@@ -48,7 +48,6 @@ struct NodeState {
   Doubt doubt;
   // As far as this node knows. It goes back only where the disk refused what it was learned with.
   Lsn high_water_mark;
-  Lsn vouches_from;       // after damage: we vouch for nothing before this is durable again
   Time snapshot_put_off;  // until then none is taken: the disk had no room for the last one
   Time woken_last;        // when the step before this one was
   std::uint64_t election_draws = 0;  // deadlines drawn so far
@@ -78,16 +77,9 @@ struct NodeState {
   std::uint64_t binding_cluster() const {
     return has_origin() ? config.cluster : without_origin(config.cluster);
   }
-  // Whether it knows that it lacks records which it may have acknowledged.
-  bool has_lost_records() const {
-    return doubt.is_certain() || !log.wal().restore_until().is_none();
-  }
-  // Whether its durable records may be fewer than it has acknowledged: a repair has not made them
-  // durable again, or the log begins with a snapshot that is not durable yet.
-  bool awaits_durable_log() const {
-    return log.durable() < std::max(vouches_from, log.wal().base());
-  }
-  bool is_restoring() const { return awaits_durable_log() || has_lost_records(); }
+  // Whether its durable records may be fewer than it has acknowledged: it has lost some, or the log
+  // begins with a snapshot that is not durable yet.
+  bool is_restoring() const { return doubt.is_certain() || log.awaits_durable_snapshot(); }
   // Whether it may have forgotten a newer generation, and so must not back a leader.
   bool awaits_hellos() const {
     return doubt.awaits_hellos() && !planted(Bug::backs_leader_with_lost_tail);
@@ -102,10 +94,10 @@ struct NodeState {
     return false;
   }
   // Takes back all after `keep`, as ReplicatedLog::cut, and notes it.
-  void cut(Lsn keep, Lsn restore_until, Effects& out) {
+  void cut(Lsn keep, Effects& out) {
     QUORATE_INVARIANT(*this, keep >= high_water_mark, "nothing committed is truncated");
     const Lsn before = log.last();
-    const bool rebuilt = log.cut(keep, restore_until, !planted(Bug::keeps_state_after_cut));
+    const bool rebuilt = log.cut(keep, !planted(Bug::keeps_state_after_cut));
     out.note(FactKind::log_cut, NodeId(), keep, before.value());
     if (rebuilt) state_rebuilt(keep, out);
   }

@@ -142,7 +142,7 @@ TEST_CASE("once: a cut below what was applied, rebuilds the sessions with the st
   ReplicatedLog log(wal, StateMachine(sound_rules(), 8));
   log.apply_next();
   log.apply_next();
-  log.cut(Lsn(1), Lsn(), true);
+  log.cut(Lsn(1), true);
   REQUIRE(log.sessions().find(ClientId(7)) != nullptr);
   CHECK(log.sessions().find(ClientId(7))->sequence == 1);
   log.append(ClientId(7), 2, Op::set, "k", "c");

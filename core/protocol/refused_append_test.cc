@@ -17,8 +17,7 @@ PeerConnected hello_of(std::uint32_t peer, std::uint64_t generation) {
 struct Doubter : Seat {
   Doubter(const std::string& log, TailLoss found) {
     crash();
-    config().doubt_timeout = milliseconds(50);
-    loss = found;
+    loss = {found, found != TailLoss::none};
     start(file_with(log));
   }
   // Node 2 leads generation 2, and asks for a confirmation and an ack. Returns the answers.
@@ -51,16 +50,6 @@ TEST_CASE("refused append: a node in doubt backs no leader older than a hello th
   node.disk_is_full = false;
   CHECK(node.answers_old_leader() == "2<heartbeat 0, 2<heartbeat 0");
   CHECK(node.generation() == 3);
-}
-
-TEST_CASE("refused append: the generation of such a hello outlives the doubt's timeout") {
-  Doubter node("a@1 g2", TailLoss::possible);
-  node.disk_is_full = true;
-  node.tell_it(hello_of(3, 3)).gone(3);
-  node.pass(60);
-  REQUIRE_FALSE(node.node().doubt().lasts());
-  node.tell_it(hello_of(2, 2));
-  CHECK(node.answers_old_leader() == "2<heartbeat 0, 2<heartbeat 0");
 }
 
 TEST_CASE("refused append: a node without doubt has promised nothing, and stays with its leader") {

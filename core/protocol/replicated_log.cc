@@ -46,8 +46,8 @@ void ReplicatedLog::vote(NodeId candidate) {
   generation_end_ = wal_.end();
 }
 
-bool ReplicatedLog::cut(Lsn keep, Lsn restore_until, bool rebuilds) {
-  wal_.cut(keep, restore_until);
+bool ReplicatedLog::cut(Lsn keep, bool rebuilds) {
+  wal_.cut(keep);
   durable_ = std::min(durable_, keep);
   if (applied_ <= keep) return false;
   if (rebuilds)
@@ -174,7 +174,7 @@ bool ReplicatedLog::install_partial(const AfterInstall& after, bool at_once_dura
     return false;
   }
   // Of two that no sync has confirmed, the file may refuse one or both.
-  replaced_ = durable_ < wal_.base() ? std::min(replaced_, applied_) : applied_;
+  replaced_ = awaits_durable_snapshot() ? std::min(replaced_, applied_) : applied_;
   wal_.install_snapshot(after);
   applied_ = id.lsn;
   durable_ = at_once_durable ? id.lsn : Lsn();
@@ -185,7 +185,7 @@ bool ReplicatedLog::synced(ByteCount up_to) {
   synced_ = std::max(synced_, up_to);
   wal_.seal(up_to, segment_bytes());
   const Lsn before = durable_;
-  if (durable_ < wal_.base()) {
+  if (awaits_durable_snapshot()) {
     if (!is_durable(wal_.snapshot_end())) return false;
     durable_ = wal_.base();
   }

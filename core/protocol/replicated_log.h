@@ -33,8 +33,9 @@ class ReplicatedLog {
   const Wal& wal() const { return wal_; }
   const Kv& state() const { return machine_.kv(); }
   const Sessions& sessions() const { return machine_.sessions(); }
-  // Does it have records, or did it before damage?
-  bool has_begun() const { return !last().is_none() || !wal_.restore_until().is_none(); }
+  bool has_begun() const { return !last().is_none(); }
+  // Whether it begins with an installed snapshot that is not durable yet.
+  bool awaits_durable_snapshot() const { return durable_ < wal_.base(); }
   Lsn last() const { return wal_.last_lsn(); }
   Lsn durable() const { return durable_; }
   Lsn applied() const { return applied_; }
@@ -53,7 +54,7 @@ class ReplicatedLog {
   void vote(NodeId candidate);
   // Takes back all after `keep`. With `rebuild`, the state machine is built anew where it had
   // applied what is cut, as far as one step reaches. Returns whether that was so.
-  bool cut(Lsn keep, Lsn restore_until, bool rebuild);
+  bool cut(Lsn keep, bool rebuild);
   void forget_unwritten(ByteCount end);
 
   // ---- snapshots

@@ -26,7 +26,7 @@ class Log {
   }
   Log& enter(std::uint64_t generation) { return log_.enter(Generation(generation)), *this; }
   Log& cut(std::uint64_t keep, bool rebuild = true) {
-    rebuilt_ = log_.cut(Lsn(keep), Lsn(), rebuild);
+    rebuilt_ = log_.cut(Lsn(keep), rebuild);
     return *this;
   }
   Log& sync(std::uint64_t lsn) { return sync_to(log_.wal().end_of(Lsn(lsn))); }

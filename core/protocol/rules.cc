@@ -28,7 +28,7 @@ std::optional<VoteRefusal> Rules::judge_vote(const VoteCase& asked) const {
   }
   const bool is_older = std::tie(asked.request.last_generation, asked.request.last_lsn) <
                         std::tie(asked.last_generation, asked.last);
-  // A generation that has records has a leader, for which we may have voted in a lost tail.
+  // A generation that has records has a leader, for which we may have voted before a loss.
   const bool is_decided = asked.last_generation == asked.request.proposed;
   if (is_older && (asked.rule == ElectionRule::most_up_to_date || is_decided))
     return VoteRefusal::older_log;
@@ -40,11 +40,6 @@ OnceVerdict Rules::judge_once(const OnceCase& write) const {
     return write.write.client > write.dropped_up_to ? OnceVerdict::applies : OnceVerdict::unknown;
   if (write.write.sequence == write.last) return OnceVerdict::repeats;
   return write.write.sequence > write.last ? OnceVerdict::applies : OnceVerdict::older;
-}
-
-AfterInstall Rules::after_install(const InstallCase& log) const {
-  const bool is_restored = log.restore_until <= log.snapshot.lsn;
-  return {log.snapshot.generation, is_restored ? Lsn() : log.restore_until, log.vote};
 }
 
 const Rules& sound_rules() {

@@ -13,7 +13,7 @@
 #include "core/base/ids.h"
 #include "core/log/record_codec.h"
 #include "core/log/snapshot_format.h"
-#include "core/log/tail_loss.h"
+#include "core/log/sync_mark.h"
 #include "core/protocol/bug.h"
 #include "core/protocol/config.h"
 #include "core/protocol/effects.h"
@@ -62,7 +62,6 @@ struct VoteCase {
 struct InstallCase {
   SnapshotId snapshot;
   Generation own_generation;  // of its record at the snapshot's LSN; none: it has no record there
-  Lsn restore_until;
   NodeId vote;
 };
 
@@ -176,9 +175,15 @@ class Rules {
 
   // ---- start and recovery
 
-  // The log may have lost a tail that was synced: does the node act on that? Yes; only its peers
-  // can tell such damage from a torn write (doubt.h).
-  virtual TailLoss assumed_loss(TailLoss found) const { return found; }
+  // The log may have lost records that were synced: does the node act on that? Yes (doubt.h).
+  virtual Loss assumed_loss(const Loss& found, Lsn /*last*/) const { return found; }
+  // Does a fixed leader without a loss ask its followers for their logs? Yes (NodeConfig).
+  virtual bool asks_followers() const { return true; }
+  // For how many followers does a fixed leader in doubt wait? For a member of every quorum, and for
+  // as many more as can be in a corrupted minority with it, since they may not know of their loss.
+  virtual int awaited_in_doubt(int followers, int acks) const {
+    return followers - acks + 1 + std::max(followers / 2 - 1, 0);
+  }
   // Does the vote of a node in doubt count? Only if no member is missing from the election.
   virtual bool counts_conditional_votes(int answers, int members) const {
     return answers >= members;
@@ -260,9 +265,10 @@ class Rules {
     return !there || !same_generation;
   }
   // What does the log begin with once one is installed? The snapshot's generation (hashicorp/raft
-  // #704), the node's vote (CockroachDB #24854), and the duty to restore only those lost records
-  // that the snapshot does not cover (oxia #924).
-  virtual AfterInstall after_install(const InstallCase& log) const;
+  // #704) and the node's vote (CockroachDB #24854).
+  virtual AfterInstall after_install(const InstallCase& log) const {
+    return {log.snapshot.generation, log.vote};
+  }
 
   // ---- the disk
 

@@ -20,18 +20,12 @@ ByteCount grown(const ReplicatedLog& log) {
   return end > since ? end - since : ByteCount();
 }
 
-// A node that may not vouch for its log has no word on what it adds up to.
-bool vouches(const NodeState& node) {
-  const Wal& wal = node.log.wal();
-  return !node.awaits_durable_log() && wal.restore_until().is_none() && !wal.is_damaged();
-}
-
 bool is_due(const NodeState& node, bool one_moves) {
   const Wal& wal = node.log.wal();
   const std::uint64_t size = grown(node.log).value();
   const std::uint64_t due = std::max(node.config.snapshot_bytes.value(), wal.snapshot().size);
   if (size < due || (one_moves && size / kPutOff < due)) return false;
-  return vouches(node) && node.log.is_durable(wal.snapshot_end());
+  return node.log.is_durable(wal.snapshot_end());
 }
 
 // Up to there the log may go with a snapshot that reaches to `up_to`.
@@ -71,7 +65,7 @@ bool writer_may_continue(const NodeState& node, Time now) {
 
 void continue_snapshot(NodeState& node, Effects& out) {
   const Lsn up_to = node.log.writer()->id().lsn;
-  if (!vouches(node) || up_to > node.log.last()) return node.log.abandon_snapshot();
+  if (up_to > node.log.last()) return node.log.abandon_snapshot();
   if (!node.log.continue_snapshot(node.config.ship_bytes)) return;
   const Lsn base = low_water_mark(node, up_to);
   node.log.finish_snapshot(base);
@@ -84,10 +78,7 @@ void continue_snapshot(NodeState& node, Effects& out) {
 
 void tend_log(NodeState& node, Time now, Transfer transfer, Effects& out) {
   const Wal& wal = node.log.wal();
-  // During a repair only the snapshot's note and the head tell how much was lost, and the note may
-  // be damaged next.
-  if (node.log.can_drop_head() && (!wal.is_snapshot_of_repair() || vouches(node)))
-    drop_head(node, out);
+  if (node.log.can_drop_head()) drop_head(node, out);
   if (node.log.writer() != nullptr) {
     if (writer_may_continue(node, now)) node.has_long_work = true;
     return;
@@ -226,7 +217,7 @@ SnapshotIntake::Came SnapshotIntake::install(NodeState& node, Time now, NodeId g
   const Wal& wal = node.log.wal();
   const Lsn before = node.log.last();
   const Generation own = id_.lsn <= before ? wal.generation_at(id_.lsn) : Generation();
-  const InstallCase replaced{id_, own, node.vouches_from, wal.voted_for()};
+  const InstallCase replaced{id_, own, wal.voted_for()};
   const bool waits = !node.planted(Bug::acks_snapshot_before_sync);
   if (!node.log.install_partial(node.rules->after_install(replaced), !waits)) {
     if (id_ == node.log.unknown_snapshot()) {

@@ -2,8 +2,7 @@
 // what was cut?
 //
 // Each node takes its own, of what it has applied, when its log has grown enough; the log before
-// the low-water mark is dropped when the snapshot is durable, and not before. If it was
-// installed during a repair, that log stays until the repair ends.
+// the low-water mark is dropped when the snapshot is durable, and not before.
 //
 // A leader that is to ship what it has no more, offers its snapshot (a Chunk without a record), and
 // so does a node whose log an election's winner takes over. The other side asks (Want) for a window

@@ -6,12 +6,12 @@ namespace quorate::wrongly {
 
 void forget_record(NodeState& node, Lsn lsn, std::span<Progress> followers) {
   if (lsn > node.log.last()) return;
-  node.log.cut(lsn.prev(), Lsn(), true);
+  node.log.cut(lsn.prev(), true);
   for (Progress& follower : followers) follower.next = std::min(follower.next, lsn);
 }
 
 void cut_to_mark(NodeState& node, Effects& out) {
-  if (node.log.last() > node.high_water_mark) node.cut(node.high_water_mark, Lsn(), out);
+  if (node.log.last() > node.high_water_mark) node.cut(node.high_water_mark, out);
 }
 
 void apply_again(NodeState& node, const RecordView& record, Effects& out) {

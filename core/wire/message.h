@@ -14,7 +14,7 @@
 namespace quorate {
 
 // The first message each way on every connection: who I am, and what my log holds. With a fixed
-// leader, a node may send it again when it has restored its log.
+// leader, the leader sends it again when it has restored its log.
 struct Hello {
   std::uint64_t cluster = 0;   // members of another cluster are turned away
   Lsn last_lsn;                // of what is durable here

@@ -35,7 +35,7 @@ class DataFolder : public Shell {
   }
   void store() const {
     write("d/log", std::string(as_text(wal.bytes(ByteCount(), wal.end()))));
-    DurableMark(folder).open(wal.end());
+    DurableMark(folder).store(wal.mark({}));
   }
   void overwrite(int offset, std::string_view bytes) const {
     std::fstream(folder + "/log").seekp(offset) << bytes;
@@ -98,33 +98,27 @@ TEST_CASE_FIXTURE(DataFolder, "check folder: it says whose folder it is, and wha
 TEST_CASE_FIXTURE(DataFolder, "check folder: a broken end is torn only beyond the mark") {
   overwrite(499, "x");
   CHECK(check() == "1 lost_tail@450");
-  DurableMark(folder).open(ByteCount(450));
+  DurableMark(folder).store({ByteCount(450)});
   CHECK(check() == "0 torn_tail@450");
   fs::resize_file(folder + "/log", 400);
   CHECK(check() == "1 lost_tail@400");
 }
 
-TEST_CASE_FIXTURE(DataFolder, "check folder: damage counts until its records are recovered") {
+TEST_CASE_FIXTURE(DataFolder, "check folder: a log ends at its break, whatever follows") {
   overwrite(449, "x");
   CHECK(check() == "1 damaged_log@400");
-  CHECK((json["contents"]["last_lsn"] == 8 && json["contents"]["lost_up_to_lsn"] == 10));
+  CHECK(json["contents"]["last_lsn"] == 8);
   CHECK(json["gaps"] == Json::parse(R"([{"offset": 400, "bytes": 50, "kind": "broken"}])"));
-  wal.cut(Lsn(8), Lsn(10));
-  for (const std::string result : {"1 unfinished_repair", "1 unfinished_repair", "0"}) {
-    store();
-    overwrite(449, "x");
-    CHECK(check() == result);
-    add(Op::set, "k", "v");
-  }
+  DurableMark(folder).store({ByteCount(400)});
+  CHECK(check() == "0 torn_tail@400");
 }
 
 TEST_CASE_FIXTURE(DataFolder, "check folder: a loss that an earlier start has noted still counts") {
   DurableMark mark(folder);
-  mark.open(wal.end());
-  for (const auto& [loss, result] : {std::pair{TailLoss::possible, "0"},
+  for (const auto& [loss, result] : {std::pair{TailLoss::none, "0"},
                                      {TailLoss::unknown, "4 missing_mark"},
                                      {TailLoss::certain, "1 unfinished_repair"}}) {
-    mark.set_loss(loss);
+    mark.store(wal.mark({loss}));
     CHECK(check() == result);
   }
 }
@@ -238,7 +232,10 @@ void damage_by_seed(const std::string& folder, std::uint64_t seed) {
   if (seed % 3 == 0) overwrite(at, "?");
   if (seed % 3 == 1) overwrite(at / 512 * 512, std::string(512, 0));
   if (seed % 3 == 2) fs::resize_file(log, at);
-  if (seed % 2 == 0) DurableMark(folder).open(ByteCount(seed % 10 == 0 ? 0 : at - 800));
+  if (seed % 2 != 0) return;
+  SyncMark mark = DurableMark(folder).read(ByteCount(size)).mark;
+  mark.offset = ByteCount(seed % 10 == 0 ? 0 : at - 800);
+  DurableMark(folder).store(mark);
 }
 
 TEST_CASE_FIXTURE(Shell, "check folder: it judges a damaged log as the recovery of a member does") {
@@ -253,12 +250,10 @@ TEST_CASE_FIXTURE(Shell, "check folder: it judges a damaged log as the recovery 
                 " copy --sparse=" + (seed % 7 == 0 ? "never" : "always")) == 0);
     damage_by_seed(copy, seed);
     const cli::FolderCheck check = cli::check_folder(copy);
-    FileDisk disk({copy, true, {}, {}});
+    FileDisk disk({copy, true, {}, {}, [] { return SyncMark(); }});
     WalRecovery found;
-    const Wal wal = Wal::recover(disk.read().value(), found, disk.begin(), disk.known_durable());
-    const bool is_damaged =
-        wal.is_damaged() ||
-        disk.found_mark()->judge(found.intact_end, disk.size()) == TailLoss::certain;
+    const Wal wal = Wal::recover(disk.read().value(), found, disk.begin(), disk.found_mark().mark);
+    const bool is_damaged = found.is_corrupt;
     CHECK((check.verdict() == cli::FolderVerdict::damaged) == is_damaged);
     CHECK(check.findings.empty() == !(is_damaged || found.torn()));
     CHECK((check.contents->last == wal.last_lsn() && check.contents->snapshot == wal.snapshot()));

@@ -200,7 +200,7 @@ void add_node(Program& program) {
       "                         where it listens, if that differs: 0.0.0.0:7101\n"
       "Optional keys of the file:\n"
       "  cluster, quorum, write_timeout_ms, heartbeat_ms, peer_silence_ms, synced,\n"
-      "  max_clients, doubt_timeout_ms, and profile (ack_quorum or replicated_log)\n"
+      "  max_clients, and profile (ack_quorum or replicated_log)\n"
       "With the profile replicated_log:\n"
       "  election               most_up_to_date or adopt\n"
       "  election_timeout_ms\n"

@@ -378,7 +378,6 @@ TEST_CASE("node: a log of 80 MiB is written and recovered in less than 56 MiB" *
 
 TEST_CASE("node: a log that fails while a follower catches up ends it with exit code 3") {
   Site site(2);
-  site.cluster.doubt_timeout_ms = 0;  // so that it has written its generation before the damage
   site.write(text_of(site.cluster));
   const std::string log = site.data("leader") + "/log";
   Wal wal;

@@ -109,13 +109,12 @@ TEST_CASE("scenarios: without a system file, every verdict names the built-in st
   CHECK(has(shell.out, "(ack_quorum and replicated_log)"));
 }
 
-TEST_CASE("scenarios: only a sweep's details have the bound, and the notes on doubt_timeout_ms") {
+TEST_CASE("scenarios: only a sweep's details have the bound") {
   Shell shell;
   for (const bool has_details : {false, true}) {
     shell.has_details = has_details;
     CHECK(shell.run("$Q sweep leader_restarts_alone leader_loses_unsynced_tail --seeds 20") == 0);
     CHECK(has(shell.out, "confidence") == has_details);
-    CHECK(has(shell.out, "doubt_timeout_ms") == has_details);
   }
 }
 

@@ -86,7 +86,9 @@ std::string standing_of(const Node& node) {
          " in generation " + std::to_string(log.generation().value()) + ", log up to " +
          lsn_text(log.last()) + ", durable " + lsn_text(log.durable()) +
          (knows_mark ? ", committed " + lsn_text(node.high_water_mark()) : "") +
-         (node.doubt().awaits_hellos() ? "; in doubt, waits to hear from all members" : "");
+         (node.doubt().lasts() && node.doubt().wait().a != 0
+              ? "; " + narrate(node.doubt().wait(), node.config().profile)
+              : "");
 }
 
 }  // namespace
@@ -112,7 +114,8 @@ Checker& StoreCluster::begin(const RunContext& run) {
     SimDisk& disk = run.world->disk(node);
     disk.append(file);
     disk.durable = disk.size();
-    servers_.folder(node).sync_mark({disk.durable});
+    servers_.folder(node).store_mark(
+        {disk.durable, {}, checker_.evidence().logs[node].generation()});
   }
   return checker_;
 }
@@ -164,20 +167,25 @@ void StoreCluster::explain_exception(Violated& violated, bool is_assertion) {
     violated.detail = "an exception in " + node_name(node, settings_.node.profile);
 }
 
-// A zero that was drawn from a range is no oversight.
-std::string StoreCluster::skipped_wait() const {
-  return store_keys(*run_.scenario).doubt_timeout_ms.max == 0 ? servers_.skipped_waits().remark()
-                                                              : "";
+std::string StoreCluster::unfinished_start() const {
+  for (const NodeId id : checker_.evidence().nodes) {
+    const Node* const node = running_node(*run_.world, id);
+    if (node != nullptr && node->doubt().may_be_first_start() && node->doubt().wait().a != 0)
+      return node_name(id, settings_.node.profile) + " " +
+             narrate(node->doubt().wait(), settings_.node.profile);
+  }
+  return {};
 }
 
 void StoreCluster::add_coverage(Coverage& to) const {
   const std::span<const std::uint64_t> counts = checker_.probes().counts();
   to.probe_counts.assign(counts.begin(), counts.end());
-  if (std::string wait = skipped_wait(); !wait.empty())
-    to.observations[{.text = std::move(wait), .is_minor = true}] = 1;
+  const Scenario& scenario = *run_.scenario;
+  if (scenario.random_faults.faults.empty())
+    if (std::string wait = unfinished_start(); !wait.empty())
+      to.observations[{Observation::Kind::remark, std::move(wait)}] = 1;
   // Such a run passes if its requests are over before the cluster has to serve.
   const AnswerCounts& answers = checker_.evidence().answers;
-  const Scenario& scenario = *run_.scenario;
   if (answers.ok > 0 || !has_overdue_request(scenario, answers)) return;
   // A violation gets the same advice, and an expectation or a swarm may intend the failures.
   if (!checker_.verdict().sound()) return;

@@ -22,8 +22,8 @@ class StoreCluster final : public Cluster {
 
   const StoreSettings& settings() const { return settings_; }
   const StoreChecker& checker() const { return checker_; }
-  // Returns a sentence if a real node would have waited in this run (skipped_waits.h).
-  std::string skipped_wait() const;
+  // Returns a sentence if a node still waits for its cluster's first start.
+  std::string unfinished_start() const;
 
   Servers& prepare(const Scenario& scenario, WorldSettings& settings) override;
   Checker& begin(const RunContext& run) override;

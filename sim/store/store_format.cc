@@ -29,20 +29,11 @@ Field<ClusterSpec> own(std::string_view key, Member StoreKeys::*member, const Sh
       [](auto& cluster) -> auto& { return cluster.own.template get<StoreKeys>(); });
 }
 
-Field<ClusterSpec> doubt_timeout_key() {
-  return own(
-      "doubt_timeout_ms", &StoreKeys::doubt_timeout_ms, range(0, kLongestMs),
-      {"after a crash or at its first start, how long a node waits for the nodes beyond a quorum "
-       "before it trusts its log; 0: after a crash it asks nobody, unless it finds evidence of a "
-       "loss; the default of a real node is 5000",
-       kAnyLeader});
-}
-
 Field<ClusterSpec> hides_damage_key() {
   return own("hides_damage", &StoreKeys::hides_damage, of_kind(ShapeKind::flag),
-             {"whether a corrupted node has no evidence of its loss: its file `durable` is old, "
-              "and an empty folder starts without `--rejoin`; only a minority is then corrupted, "
-              "and a write can be lost if `doubt_timeout_ms` runs out",
+             {"whether a corrupted node has no evidence of its loss: its file `durable` is "
+              "destroyed, too, and an empty folder starts without `--rejoin`; only a minority is "
+              "then corrupted",
               kAnyLeader});
 }
 
@@ -92,7 +83,6 @@ Fields<ClusterSpec> cluster_keys() {
       own("peer_silence_ms", &StoreKeys::peer_silence_ms, range(1, kLongestMs),
           {"a connection that is silent for this time is closed; must exceed `heartbeat_ms`",
            kAnyLeader}),
-      doubt_timeout_key(),
       hides_damage_key(),
       own("ship_bytes", &StoreKeys::ship_bytes, range(1, kMostShipBytes),
           {"the most bytes of records in a frame, unless one record is larger; eight times as "

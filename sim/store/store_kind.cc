@@ -149,10 +149,7 @@ std::vector<ScenarioChange> StoreKind::simplifications() const {
           back_to_default(&StoreKeys::election_timeout_ms),
           back_to_default(&StoreKeys::peer_silence_ms),
           back_to_default(&StoreKeys::ship_bytes),
-          [](Scenario& of) {  // Hidden damage without the wait would be a failure of its own.
-            store_keys(of).hides_damage = false;
-            store_keys(of).doubt_timeout_ms = StoreKeys().doubt_timeout_ms;
-          },
+          back_to_default(&StoreKeys::hides_damage),
           [](Scenario& of) { of.cluster.write_timeout_ms = ClusterSpec().write_timeout_ms; },
           back_to_default(&StoreKeys::heartbeat_ms),
           [](Scenario& of) {
@@ -175,10 +172,9 @@ std::string StoreKind::advice_on(const Scenario& scenario, std::uint64_t seed,
       draw_plan(scenario, seed, plan), is_outage ? Delays::permanent : Delays::with_faults);
   if (advice.empty()) {
     if (is_outage) return {};
-    // The expectation may be right for a real node.
     StoreRunner runner;
     runner.run(scenario, seed, *rules_);
-    return runner.cluster().skipped_wait();
+    return runner.cluster().unfinished_start();
   }
   // The timeouts are not to blame if the sound store gets along with them.
   const RunResult sound = Runner(StoreKind()).run(scenario, seed);

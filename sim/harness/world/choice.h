@@ -68,7 +68,6 @@ enum class Purpose : std::uint64_t {
   fault_split,
   plan_step_bytes,
   plan_first_lsn,
-  plan_doubt_timeout,
   redraw = 97,
   priority,  // unused; the purposes after it keep their numbers
   churn = 100,

@@ -24,6 +24,8 @@ class Servers {
   virtual HeldServer make(const ServerSettings& settings) = 0;
   virtual Tap& tap() = 0;
 
+  // Called when a sync of the node's disk has succeeded, before anybody learns of that.
+  virtual void synced(const World& /*world*/, NodeId /*node*/) {}
   // Called when the node's process ends, for any reason.
   virtual void stops(NodeId /*node*/) {}
   // Applies a fault's effect. Servers that use only the world's disks, links and clocks ignore it.

@@ -327,7 +327,10 @@ Happening World::sync_done(const Event& event, Observer& observer) {
       node.disk.failed_at = time_.now;
       note({FaultKind::fail_sync, id.value()});
     }
-    if (succeeded) observer.durable(id, node.disk.durable);
+    if (succeeded) {
+      servers_->synced(*this, id);
+      observer.durable(id, node.disk.durable);
+    }
     if (succeeded && triggers_.has_moments()) {
       const ByteSpan durable = ByteSpan(node.disk.file).first(node.disk.durable.value());
       tap_->stored(*this, id, Moment::sync, durable.subspan(before));

@@ -20,14 +20,12 @@ struct AlwaysAckIsDurable : Guarantee {
     if (!said.acknowledges()) return;
     // An ack may have waited for room in its socket while the node truncated its log.
     if (elects && frame.generation < log(node).generation() && frame.lsn <= ever_durable) return;
-    if (log(node).is_broken())
-      violate("{} acknowledged {} before it had recovered its damaged log", node, frame.lsn);
     if (frame.lsn > log(node).left_by_crash())
       violate("{} acknowledged {}, but only {} is durable there", node, frame.lsn,
               log(node).durable_lsn());
     // The leader's log may have changed since, by a crash or in a later generation.
-    if (contains(evidence().restarted, leader) || log(leader).is_broken() ||
-        log(leader).has_lost_tail() || frame.generation != log(leader).generation())
+    if (contains(evidence().restarted, leader) || log(leader).has_lost_tail() ||
+        frame.generation != log(leader).generation())
       return;
     if (!log(node).agrees_with(log(leader), frame.lsn))
       violate("{} acknowledged {}, but up to there its log differs from the leader's", node,

@@ -3,8 +3,10 @@
 //
 // S22: A node stops only after an I/O error, or if it has no disk space for the generation that it
 // must enter at its start. It syncs only if something is not yet durable, and its start does not
-// disrupt an elected leader unless its log was damaged.
+// disrupt an elected leader.
 #pragma once
+
+#include <utility>
 
 #include "sim/store/check/store_check.h"
 
@@ -23,18 +25,19 @@ class AlwaysActsForCause : public Diagnostic {
     const SimDisk& disk = world().disk(down.node);
     if (!world().is_halted(down.node) || disk.failed_at >= life.began_at) return;
     if (evidence().servers->is_foreign(down.node)) return;  // It halts when foreign_folder ends.
-    const bool needs_generation = evidence().is(kFixedLeader)
-                                      ? down.node == kLeader
-                                      : contains(evidence().bit_flipped, down.node);
+    const bool needs_generation = evidence().is(kFixedLeader) && down.node == kLeader;
     // A fixed leader may need a further generation, to overtake one that damage left on a follower.
-    const bool has_it =
-        life.has_generation && (evidence().is(kElectedLeader) || evidence().bit_flipped == 0);
+    const bool has_it = life.has_generation && evidence().bit_flipped == 0;
     if (!needs_generation || has_it || disk.full_until < life.began_at)
       near_miss("{} has stopped, although its disk has not failed", down.node);
   }
 
-  void on(const event::Synced& sync) const {
-    if (sync.up_to <= log(sync.node).durable_bytes() && !contains(evidence().starting, sync.node))
+  void on(const event::Decided<FactKind::doubt_ended>& fact) {
+    lives_[fact.node].has_new_mark = true;
+  }
+  void on(const event::Synced& sync) {
+    if (sync.up_to <= log(sync.node).durable_bytes() && !contains(evidence().starting, sync.node) &&
+        !std::exchange(lives_[sync.node].has_new_mark, false))
       near_miss("{} has synced its log, although all of it was durable", sync.node);
   }
 
@@ -42,7 +45,7 @@ class AlwaysActsForCause : public Diagnostic {
     const auto& [node, added, writing] = appended;
     if (added.op == Op::generation) lives_[node].has_generation = true;
     if (added.op == Op::cut && added.record->lsn == added.cut_last &&
-        !contains(evidence().bit_flipped, node) && world().disk(node).full_until == Time())
+        world().disk(node).full_until == Time())
       near_miss("{} has written a cut that removes nothing from its intact log", node);
   }
 
@@ -52,8 +55,7 @@ class AlwaysActsForCause : public Diagnostic {
     const auto also = [&](FactKind kind) { return has_decided(fact.node, kind); };
     if (also(FactKind::stood))
       near_miss("{} stands for election at its start, before it could hear a leader", fact.node);
-    if (also(FactKind::generation_entered) && !also(FactKind::peer_connected) &&
-        !contains(evidence().bit_flipped, fact.node))
+    if (also(FactKind::generation_entered) && !also(FactKind::peer_connected))
       near_miss("{} enters a new generation at its start, although its log is intact", fact.node);
   }
 
@@ -61,6 +63,7 @@ class AlwaysActsForCause : public Diagnostic {
   struct Life {
     Time began_at;
     bool has_generation = false;  // the node has written a generation record since `began_at`
+    bool has_new_mark = false;    // the end of its doubt may need a sync of its own
   };
 
   PerPeer<Life> lives_{};

@@ -5,7 +5,8 @@
 //
 // S30: While a node lacks a record that it has helped to commit, it gives no full vote, and decides
 // no election from which another node is missing. A fixed leader that has lost a confirmed write
-// begins no generation before it has heard from an intact member of every quorum.
+// begins no generation before it has heard from an intact member of every quorum. A first start
+// waits for all nodes, or with a fixed leader for as many as a corrupted minority makes necessary.
 #pragma once
 
 #include <algorithm>
@@ -43,9 +44,20 @@ class AlwaysDoubtsLostTail : public Diagnostic {
   }
 
   // These steps may change how a node votes.
-  void on(const event::Decided<FactKind::started>& fact) { is_due_ |= bit(fact.node); }
-  void on(const event::Decided<FactKind::doubt_ended>& fact) { is_due_ |= bit(fact.node); }
-  void on(const event::Decided<FactKind::restored>& fact) { is_due_ |= bit(fact.node); }
+  void on(const event::Decided<FactKind::started>& fact) {
+    is_due_ |= bit(fact.node);
+    heard_by_[fact.node] = bit(fact.node);
+  }
+  void on(const event::Decided<FactKind::doubt_ended>& fact) {
+    is_due_ |= bit(fact.node);
+    if (static_cast<DoubtEnd>(fact.a) != DoubtEnd::new_cluster) return;
+    if (const NodeSet unheard = world().nodes() & ~heard_by_[fact.node]; unheard != 0)
+      near_miss("{} takes its cluster for new, although it has not heard from {}", fact.node,
+                first_of(unheard));
+  }
+  void on(const event::Decided<FactKind::peer_connected>& fact) {
+    heard_by_[fact.node] |= bit(fact.peer);
+  }
   void on(const event::TurnOver& turn) {
     if (contains(is_due_, turn.node)) [[unlikely]]
       ask_copy(turn.node);
@@ -57,12 +69,16 @@ class AlwaysDoubtsLostTail : public Diagnostic {
     if (!evidence().is(kFixedLeader) || started.node != kLeader) return;
     lacks_write_ = lacks_write(kLeader);
     greeted_intact_ = 0;
+    is_in_doubt_ = false;
+  }
+  void on(const event::Decided<FactKind::doubt_begun>& fact) {
+    is_in_doubt_ |= fact.node == kLeader;
   }
   void on(const event::Damaged& damage) { on(event::Started{damage.node}); }
   void on(const event::Decided<FactKind::generation_entered>& fact) {
-    if (fact.node != kLeader || !std::exchange(lacks_write_, false) ||
-        evidence().may_trust_hidden_loss(kLeader))
-      return;
+    if (fact.node != kLeader || !evidence().is(kFixedLeader)) return;
+    if (std::exchange(is_in_doubt_, false)) count_followers();
+    if (!std::exchange(lacks_write_, false)) return;
     const auto witnesses = std::ranges::count_if(evidence().nodes, [this](NodeId peer) {
       // A follower may be damaged, and even start again, while its hello or its records are on
       // their way.
@@ -84,14 +100,22 @@ class AlwaysDoubtsLostTail : public Diagnostic {
 
   // With elections: returns a committed record that the node has had and now lacks, or none.
   Lsn lost_by(NodeId node) const {
-    if (!contains(evidence().bit_flipped, node) || evidence().may_trust_hidden_loss(node))
-      return {};
+    if (!contains(evidence().bit_flipped, node)) return {};
     const Lsn held = ledger().last_committed_by(node);
     return held <= log(node).left_by_crash() && ledger().all_in(log(node), held) ? Lsn() : held;
   }
   // With a fixed leader: whether the node's log lacks the last write that was answered OK.
   bool lacks_write(NodeId node) const {
     return !evidence().ok_lsn.is_none() && !log(node).has(evidence().ok_lsn, evidence().ok_chain);
+  }
+
+  // The absent followers, and a corrupted minority of the nodes, must not make up a quorum.
+  void count_followers() const {
+    const int absent = std::popcount(world().nodes() & ~heard_by_[kLeader]);
+    const int minority = (static_cast<int>(world().node_count()) - 1) / 2;
+    if (absent > 0 && absent + minority >= evidence().quorum)
+      near_miss("the leader is in doubt, but begins a generation without {} of its followers",
+                absent);
   }
 
   [[gnu::noinline]] void count(NodeId voter, NodeId candidate, const TappedFrame& vote) {
@@ -118,7 +142,9 @@ class AlwaysDoubtsLostTail : public Diagnostic {
 
   PerPeer<Election> elections_{};
   NodeSet greeted_intact_ = 0;  // Those that had the write when they said hello to this leader.
+  PerPeer<NodeSet> heard_by_{};  // The node itself, and whose hellos its process has received.
   NodeSet is_due_ = 0;
+  bool is_in_doubt_ = false;  // The fixed leader is, and has begun no generation yet.
   bool lacks_write_ = false;  // The fixed leader did at its start, and has begun no generation yet.
 };
 

@@ -68,7 +68,6 @@ class AlwaysKeepsPromises : public Diagnostic {
   const Promise& promise_of(NodeId node) const { return evidence().promises.binding(node); }
 
   [[gnu::noinline]] void compare(const event::Said& said) const {
-    if (evidence().may_trust_hidden_loss(said.node)) return;
     const Promise& promise = promise_of(said.node);
     const Generation generation = said.frame.generation;
     const bool is_vote = said.stands() || (said.votes() && said.frame.is_full_vote);
@@ -88,9 +87,7 @@ class AlwaysKeepsPromises : public Diagnostic {
     if (!evidence().is(kElectedLeader)) return;
     const Generation promised = promise_of(node).generation;
     const Generation older = std::max(log(node).generation(), Generation(1));
-    if (older >= promised || running_on(node) == nullptr || driver_on(node)->halted() ||
-        evidence().may_trust_hidden_loss(node))
-      return;
+    if (older >= promised || running_on(node) == nullptr || driver_on(node)->halted()) return;
     const auto ask = [&](MockElection& mock, const char* condition) {
       if (mock.confirms_leader_of(older))
         near_miss("{}{} would back a leader of {}, but had backed {} before its disk was damaged",
@@ -109,8 +106,7 @@ class AlwaysKeepsPromises : public Diagnostic {
   [[gnu::noinline]] void begins_writing(const DiskRecord& record) {
     const Generation generation = record.generation;
     const std::uint64_t origin = origin_of(record.sequence);
-    if (generation <= wrote_in_ && origin == origin_ && world().node_count() > 1 &&
-        !evidence().may_trust_hidden_loss(kLeader))
+    if (generation <= wrote_in_ && origin == origin_ && world().node_count() > 1)
       near_miss("the leader writes in {}, but had written in {} before its restart", generation,
                 wrote_in_);
     wrote_in_ = generation;

@@ -25,13 +25,14 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
   }
   void on(const event::Decided<FactKind::started>& fact) { changed_ |= bit(fact.node); }
   void on(const event::Decided<FactKind::disk_refused>& fact) { changed_ |= bit(fact.node); }
-  void on(const event::Decided<FactKind::damage_found>& fact) {
-    known_[fact.node].is_rehearsal_due = true;
+  void on(const event::Decided<FactKind::doubt_begun>& fact) {
+    known_[fact.node].is_rehearsal_due = !fact.lsn.is_none();
   }
 
   void on(const event::Decided<FactKind::doubt_ended>& fact) { changed_ |= bit(fact.node); }
   void on(const event::Damaged& damage) {
-    if (log(damage.node).has_lost_tail()) known_[damage.node].voted_in = Generation();
+    if (evidence().servers->folder(damage.node).mark().loss.promises)
+      known_[damage.node].voted_in = Generation();
   }
 
   void on(const event::Said& said) {
@@ -101,11 +102,12 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
     rehearsal.tear(running.log().wal(),
                    world().choice().draw(Purpose::rehearsal, 0, rehearsed_bytes_));
     WalRecovery found;
-    const Wal wal = rehearsal.recover(running.rules(), found);
+    const Wal wal =
+        rehearsal.recover(running.rules(), evidence().servers->folder(node).mark(), found);
     compare(node, wal, "after a restart");
     if (wal.end() > disk.size())
       near_miss("after a power cut, {} would keep a record that was written only in part", node);
-    if (wal.end() < disk.size() || (found.corrupt() && !running.log().wal().is_damaged()))
+    if (wal.end() < disk.size() || found.is_corrupt)
       near_miss("after a restart, {} would take its intact log for damaged", node);
   }
 
@@ -116,8 +118,7 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
     if (wal.last_lsn() != disk.last() || wal.last_generation() != on_disk)
       near_miss("{}, the log of {} ends at {} of {}, but its file ends at {} of {}", where, node,
                 wal.last_lsn(), wal.last_generation(), disk.last(), on_disk);
-    if (wal.generation() < disk.generation() ||
-        (wal.generation() > disk.generation() && !disk.has_lost_framing()))
+    if (wal.generation() != disk.generation())
       near_miss("{}, {} is in {}, but its file is in {}", where, node, wal.generation(),
                 disk.generation());
     if (wal.generation() < known.voted_in ||
@@ -126,17 +127,12 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
       near_miss("{}, {} has lost its vote for {} in {}", where, node, known.voted_for,
                 known.voted_in);
     // A fixed leader does not rely on a follower to notice a loss that has left no evidence.
-    const bool may_lack =
-        health().doubts_tail(node) || (evidence().is(kFixedLeader) && node != kLeader &&
-                                       disk.has_lost_tail() && evidence().servers->hides_damage());
-    if (std::max(wal.last_lsn(), wal.restore_until()) < known.held && !may_lack)
+    const bool may_lack = running_on(node)->doubt().lasts() ||
+                          (evidence().is(kFixedLeader) && node != kLeader && disk.has_lost_tail() &&
+                           evidence().servers->hides_damage());
+    if (wal.last_lsn() < known.held && !may_lack)
       near_miss("{}, {} does not know that it has lost {}, which was committed", where, node,
                 known.held);
-    if (!wal.restore_until().is_none() && !contains(evidence().bit_flipped, node))
-      near_miss("{}, {} waits to get back {}, although its disk has lost nothing", where, node,
-                wal.restore_until());
-    if (!wal.restore_until().is_none() && wal.restore_until() <= disk.last() && !wal.is_damaged())
-      near_miss("{}, {} waits to get back {}, which it has", where, node, wal.restore_until());
   }
 
   NodeSet changed_ = 0;

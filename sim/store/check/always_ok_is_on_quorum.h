@@ -34,8 +34,7 @@ class AlwaysOkIsOnQuorum : public Guarantee {
     const Lsn lsn = evidence().ok_lsn;
     if (lsn.is_none()) return;
     const bool is_recovering =
-        log(kLeader).is_broken() ||
-        (log(kLeader).has_lost_tail() && contains(evidence().restarted, kLeader));
+        log(kLeader).has_lost_tail() && contains(evidence().restarted, kLeader);
     if (!log(kLeader).has(lsn, evidence().ok_chain) && !is_recovering)
       violate("the leader no longer has {}, which was answered OK", lsn);
     const int holders = evidence().followers_holding(lsn, evidence().ok_chain);

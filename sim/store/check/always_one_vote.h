@@ -26,10 +26,10 @@ class AlwaysOneVote : public Guarantee {
       violate("{} votes for {} in {}, but has already voted for {}", said.node, vote.candidate,
               vote.generation, before.candidate);
   }
-  // A node that has lost its tail may vote again in a generation in which its vote elected nobody.
+  // A node that has lost its mark may vote again in a generation in which its vote elected nobody.
   // AlwaysOneLeaderByVotes still counts the lost votes.
   void on(const event::Damaged& damage) {
-    if (!log(damage.node).has_lost_tail()) return;
+    if (!evidence().servers->folder(damage.node).mark().loss.promises) return;
     last_vote_[damage.node] = {};
     spoke_in_[damage.node] = {};
   }

@@ -38,7 +38,7 @@ class AlwaysTakesPart : public Diagnostic {
     if (!evidence().quorum_is_possible(ended.gone) || evidence().may_refuse_for_ever(ended.gone))
       return;
     for (const NodeId id : evidence().nodes) {
-      if (!health().is_idle(id) || !health().is_whole(id)) continue;
+      if (!health().is_idle(id) || health().doubts_tail(id)) continue;
       const Node& node = *running_on(id);
       if (node.hello().restoring) near_miss("{} does not vouch for its log, which is whole", id);
       if (evidence().is(kElectedLeader)) look_at_connections(id);
@@ -56,7 +56,7 @@ class AlwaysTakesPart : public Diagnostic {
   [[gnu::noinline]] void judge_refusal(const event::Decided<FactKind::vote_refused>& fact) const {
     // The refusal can be checked only if the rest of the turn has not changed the voter's disk.
     const Node* voter = running_on(fact.node);
-    if (voter == nullptr || !health().is_whole(fact.node) ||
+    if (voter == nullptr || health().doubts_tail(fact.node) ||
         !voter->log().is_durable(voter->log().wal().end()) ||
         has_decided(fact.node, FactKind::synced) || has_decided(fact.node, FactKind::disk_refused))
       return;

@@ -27,7 +27,7 @@ class AlwaysTimeoutKeepsRecord : public Guarantee {
     if (shrank.crashed)
       std::erase_if(timed_out_, [&](const Exchange& write) { return write.lsn > leader.last(); });
     for (const Exchange& write : timed_out_)
-      if (!leader.is_broken() && !leader.has(write.lsn, write.chain))
+      if (!leader.has(write.lsn, write.chain))
         violate(
             "the leader removed {} from its log, though it had answered that write with a timeout",
             write.lsn);

@@ -36,22 +36,19 @@ class AlwaysVoteIsEarned : public Diagnostic {
 
   void on(const event::Started& started) { stage_[started.node] = Stage::none; }
   void on(const event::TurnOver& turn) {
-    if (contains(evidence().damaged, turn.node)) [[unlikely]]
+    if (evidence().lacks_records(turn.node)) [[unlikely]]
       hold_election(turn.node);
   }
 
  private:
   using Position = std::pair<Generation, Lsn>;
-  enum class Stage : std::uint8_t { none, damaged, catching_up, syncing };
+  enum class Stage : std::uint8_t { none, idle, syncing };
 
   [[gnu::noinline]] void hold_election(NodeId id) {
     const Node* node = running_on(id);
-    if (node == nullptr || !log(id).is_broken() || world().node_count() == 1 ||
-        driver_on(id)->halted())
-      return;
+    if (node == nullptr || world().node_count() == 1 || driver_on(id)->halted()) return;
     const Wal& wal = node->log().wal();
-    Stage stage = wal.restore_until().is_none() ? Stage::syncing : Stage::catching_up;
-    if (wal.is_damaged()) stage = Stage::damaged;
+    const Stage stage = node->log().is_durable(wal.end()) ? Stage::idle : Stage::syncing;
     if (wal.end() != world().disk(id).size() || std::exchange(stage_[id], stage) == stage) return;
     MockElection mock(evidence(), id);
     if (mock.backs_candidate() || mock.stands())
@@ -67,7 +64,8 @@ class AlwaysVoteIsEarned : public Diagnostic {
   [[gnu::noinline]] void takes_part(NodeId node, NodeId peer, const TappedFrame& frame) {
     const DiskLog& own = log(node);
     const Position claimed{frame.log_generation, frame.log_end};
-    if (contains(evidence().damaged, node) && own.is_broken())
+    // The facts of a turn are told after its messages.
+    if (evidence().lacks_records(node) && !has_decided(node, FactKind::doubt_ended))
       near_miss("{} took part in an election before it had recovered its damaged log", node);
     if (frame.kind == TappedKind::vote_request) {
       best_offer_[node] = std::max(best_offer_[node], claimed);

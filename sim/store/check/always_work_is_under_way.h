@@ -90,7 +90,8 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
 
   bool is_in_office(NodeId leader) const {
     const DiskLog& own = log(leader);
-    if (evidence().is(kFixedLeader)) return health().is_whole(leader) && health().is_idle(leader);
+    if (evidence().is(kFixedLeader))
+      return !health().doubts_tail(leader) && health().is_idle(leader);
     return own.record(own.last()).generation == own.generation();
   }
   // Whether `peer` is idle, with nothing in flight to or from `node`. `node` itself may be syncing.
@@ -131,8 +132,7 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
     if (health().doubts_tail(leader) && 1 + std::popcount(resting) < nodes) return;
     // A voter that has restarted may have lost the log that it voted with.
     if (evidence().is(kFixedLeader)
-            ? !evidence().damages_overlap &&
-                  std::popcount(resting & ~evidence().bit_flipped) >= witnesses
+            ? std::popcount(resting & ~evidence().bit_flipped) >= witnesses
             : !source.is_none() && health().running_since(source) < entered_at_[leader])
       near_miss("{} waits for records from its followers, but none are on their way", leader);
   }

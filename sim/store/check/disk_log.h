@@ -2,10 +2,14 @@
 //
 // It reads the bytes that reach each node's file, by the published format alone, and never asks the
 // code under test what it believes. Per node it keeps the log that these bytes amount to, what of
-// it is durable, and up to where it is sound. A record is told by its chain: a number made of its
-// content and of the chain before it, so two nodes whose chains agree at an LSN agree in all before
-// it. Every append costs the same, however long the log is; only a crash makes it look at the whole
-// file.
+// it is durable, and which records a fault has broken. A record is told by its chain: a number made
+// of its content and of the chain before it, so two nodes whose chains agree at an LSN agree in all
+// before it. Every append costs the same, however long the log is; only a crash makes it look at
+// the whole file.
+//
+// It is no second recovery: a broken record stays in the log until the node truncates its file, and
+// always_recovery_is_honest judges where the node does so. *Durable* means that a whole sync has
+// covered the bytes, the mark's step included.
 #pragma once
 
 #include <algorithm>
@@ -70,33 +74,23 @@ class DiskLog {
   // What stands at the LSN of the snapshot that was installed just now. Makes the chains behind it
   // what they should be.
   [[gnu::noinline]] void installed(std::uint64_t chain);
-  void cut_file(ByteCount size);
+  // A starting node has read its file, and keeps this much of it.
+  void recovered(ByteSpan file);
   // What is before that place can't be read.
   void dropped(ByteCount before) { dropped_ = before; }
   ByteCount dropped() const { return dropped_; }
   void durable(ByteCount up_to);
-  void crashed(ByteSpan file, ByteCount durable);
-  // The file was changed behind the node's back.
-  void damaged(ByteSpan file);
-  // Whether damage has taken the last records of the file, or hides_late_vote(), since the last
-  // tail_recovered().
+  // A crash or a fault has changed the file. `promised` is the generation in the node's mark.
+  void changed(ByteSpan file, Generation promised);
+  // Whether durable records have been lost since the last tail_recovered().
   bool has_lost_tail() const { return lost_up_to_.has_value(); }
-  void tail_recovered() {
-    lost_up_to_.reset();
-    hidden_up_to_ = Lsn();
-  }
-  // Whether damage has ever hidden or falsified the length of a record. The node then has to search
-  // for the next one, and may find one in a client's value.
-  bool has_lost_framing() const { return has_lost_framing_; }
-  // Where the last record ends that is neither damaged nor dropped, nor lies behind the hole of a
-  // power loss.
-  ByteCount intact_end() const;
-  bool ends_with_damage() const { return !entries_.empty() && entries_.back().is_damaged; }
-  // Whether a damaged vote is more than one generation ahead of all intact records.
-  bool hides_late_vote() const;
-  // Whether a damaged record begins there, or bytes that belong to no record and precede one. With
-  // has_lost_framing(), any byte of a damaged record counts.
-  bool is_damaged_at(ByteCount offset) const;
+  void tail_recovered() { lost_up_to_.reset(); }
+  // Where the intact records end that begin at `start`.
+  ByteCount first_break(ByteCount start) const;
+  // Whether the range has a whole snapshot, and the records that it keeps.
+  bool has_snapshot_within(ByteCount begin, ByteCount end) const;
+  // The first broken record of the log that no snapshot stands for, or none.
+  Lsn first_broken_record() const;
 
   // A snapshot stands for the records up to there.
   Lsn base() const { return base_.lsn; }
@@ -125,35 +119,25 @@ class DiskLog {
   Lsn left_by_crash() const { return std::max(durable_lsn_, replaced_lsn_); }
   ByteCount durable_bytes() const { return durable_bytes_; }
   ByteCount whole_end() const { return entries_.empty() ? ByteCount() : entries_.back().end(); }
-  // Where the nth record from the end of the file lies; nowhere, if it is damaged or gone.
-  std::pair<ByteCount, ByteCount> place_from_end(std::size_t nth) const {
-    if (nth >= entries_.size()) return {};
-    const Entry& entry = entries_[entries_.size() - 1 - nth];
-    if (is_lost(entry)) return {};
-    return {entry.begin, entry.end()};
-  }
   Generation generation() const { return generation_; }
+  ByteCount generation_end() const { return generation_end_; }
   // Would it live in that after a crash, too? Its vote there may be younger.
   bool generation_is_durable() const { return generation_end_ <= durable_bytes_; }
   // Holds that record, durably; or held it before its disk was damaged at rest, and is to get it
   // back.
   bool holds(Lsn lsn, std::uint64_t chain) const {
     if (lsn <= durable_lsn_ && (lsn < base() || record(lsn).chain == chain)) return true;
-    return (is_broken() && lsn <= restore_until_) || lsn <= lost_up_to_ || lsn <= hidden_up_to_;
+    return lsn <= lost_up_to_;
   }
-  // Records were damaged at rest, and the log is not durable again up to where it was.
-  bool is_broken() const { return broken_ || !restore_until_.is_none(); }
   bool bytes_are_malformed() const { return malformed_; }
 
  private:
   struct Entry {  // everything in the file, in its order
     DiskRecord record;
-    Lsn restore_until;
     ByteCount begin;
     std::uint32_t content = 0;  // its CRC, as computed anew
     Op op = Op::set;
     bool is_damaged = false;
-    bool is_revived = false;  // see revive_remains()
     ByteCount end() const { return record.end; }
   };
 
@@ -162,19 +146,9 @@ class DiskLog {
     std::uint32_t index = 0;            // of its entry ...
     std::vector<std::uint32_t> chunks;  // ... and those of its chunks
     SnapshotId id;
-    DiskRecord base;    // the last record that went with it ...
-    DiskRecord last;    // ... and that it stands for
-    Lsn log_last;       // the log's when it was written ...
-    Lsn restore_until;  // ... and up to where it was to be given back
+    DiskRecord base;  // the last record that went with it
     ByteCount starts_at;
-    ByteCount follows_at;
-  };
-
-  // What followed the first entry that the last power loss has taken. Pages reach the disk in any
-  // order, so some of it may still be in the file.
-  struct Remains {
-    std::vector<Entry> entries;
-    std::vector<Note> notes;
+    bool is_void = false;  // it is broken, and its node has started without it
   };
 
   // Every record says in which generation its node lived.
@@ -195,27 +169,13 @@ class DiskLog {
     log_.push_back(index);
   }
   [[gnu::noinline]] void append_other(std::uint32_t index);
-  bool is_lost(const Entry& entry) const { return entry.is_damaged || entry.begin < dropped_; }
   void take(std::uint32_t index);
-  void drop_last();
-  void lose_last();
-  void revive_remains(ByteSpan file);
+  void shorten(ByteSpan file);
   void forget_chunks(std::uint64_t from);
   void read_partial(ByteSpan file);
-  void replace_lost_chunks(ByteSpan file);  // read_partial() must follow
-  void read_chunks(ByteSpan file, std::uint32_t first, std::size_t end);  // of these entries
   void read_chunk(std::uint32_t index);
   void read_note(std::uint32_t index);
-  bool is_usable(const Note& note) const;
   const Note& in_force() const { return notes_[in_force_ - 1]; }
-  // Begins with the newest snapshot that can be read. Returns the entry of its note; 0: there is
-  // none.
-  std::uint32_t begin_with_snapshot();
-  // Something is broken that the snapshot in force stands for: the log begins behind that. Returns
-  // the first entry that follows it.
-  std::uint32_t begin_behind_snapshot();
-  bool keeps_ours(const DiskRecord& cut) const;
-  bool cuts_below_snapshot(std::uint32_t index) const;
   void rebuild();
   void advance_durable();
 
@@ -229,7 +189,6 @@ class DiskLog {
   std::vector<std::uint32_t> partial_chunks_;
   Bytes partial_bytes_;
   Added added_;
-  Remains remains_;
   ByteCount size_;
   ByteCount durable_bytes_;
   ByteCount dropped_;
@@ -237,15 +196,10 @@ class DiskLog {
   Lsn replaced_lsn_;  // of the log before an installed snapshot, until that is durable
   Generation generation_;
   ByteCount generation_end_;  // of the first record that says it
-  Lsn restore_until_;
+  Generation promised_;
   std::optional<Lsn> lost_up_to_;       // how far the log reached with its lost tail
   std::vector<DiskRecord> lost_votes_;  // in all lost tails
-  // How far the log reached when damage hid the sizes of records, until it is durable that far
-  // again. The node can't count those records, so its repair may name a lower LSN.
-  Lsn hidden_up_to_;
-  bool broken_ = false;
   bool malformed_ = false;
-  bool has_lost_framing_ = false;
 };
 
 }  // namespace quorate::sim

@@ -29,18 +29,9 @@ Bytes record(std::uint64_t lsn, std::uint64_t generation, const std::string& val
   return bytes;
 }
 // What it keeps is of generation 1.
-Bytes cut_record(std::uint64_t keep, std::uint64_t restore_until = 0) {
-  Byte value[8];
-  store_le(value, restore_until);
+Bytes cut_record(std::uint64_t keep) {
   Bytes bytes;
-  encode_record({Generation(1),
-                 Lsn(keep),
-                 ClientId(),
-                 keep > 0 ? 1u : 0u,
-                 Op::cut,
-                 {},
-                 as_text({value, restore_until > keep ? 8u : 0u})},
-                bytes);
+  encode_record({Generation(1), Lsn(keep), ClientId(), keep > 0 ? 1u : 0u, Op::cut, {}, {}}, bytes);
   return bytes;
 }
 
@@ -61,7 +52,12 @@ struct Told : DiskLog {
   }
   Told& damage(std::size_t at) {
     file[at] ^= 1;
-    damaged(file);
+    changed(file, Generation());
+    return *this;
+  }
+  Told& truncate(std::size_t size) {
+    file.resize(size);
+    recovered(file);
     return *this;
   }
   Bytes file;
@@ -78,8 +74,7 @@ struct Life {
   std::uint64_t draw(std::uint64_t bound) {
     return choice.below(bound, Purpose::fault_by, 0, drawn++);
   }
-  // Returns whether it has started anew.
-  bool step() {
+  void step() {
     const std::uint64_t what = draw(100);
     if (what < 40)
       append();
@@ -101,12 +96,10 @@ struct Life {
       kill();
     else
       damage();
-    return what >= 88;
   }
   // What the log's mirror has grown by reaches the file.
   void write() {
     const ByteSpan grown = wal.bytes(disk.size(), wal.end());
-    append_bytes(clean, grown);
     disk.append(grown);
     tell(on_disk, grown);
   }
@@ -130,6 +123,7 @@ struct Life {
     disk.begin_sync();
     disk.end_sync();
     on_disk.durable(disk.durable);
+    mark = wal.mark({});
   }
   void enter() {
     wal.enter(wal.generation().next());
@@ -138,7 +132,7 @@ struct Life {
   void cut() {
     const std::uint64_t last = wal.last_lsn().value();
     const std::uint64_t most = std::min<std::uint64_t>(last - wal.snapshot().lsn.value(), 6);
-    wal.cut(Lsn(last - draw(most + 1)), Lsn());
+    wal.cut(Lsn(last - draw(most + 1)));
     enter();  // what follows is another leader's, or nothing would have been cut
   }
   // In chunks of some bytes; not all of them if `count` is less.
@@ -154,9 +148,10 @@ struct Life {
   // One's own, of what follows the one before.
   void snapshot() {
     const std::uint64_t before = wal.snapshot().lsn.value(), last = wal.last_lsn().value();
-    if (last == before || !wal.restore_until().is_none()) return;
+    if (last == before) return;
     const Lsn up_to(before + 1 + draw(last - before));
-    const Lsn base(wal.base().value() + draw(up_to.value() - wal.base().value() + 1));
+    base = std::max(base, wal.base());  // as with a node, the low-water mark never falls
+    base = Lsn(base.value() + draw(up_to.value() - base.value() + 1));
     const Bytes state = state_at(up_to.value());
     append_chunks({up_to, wal.generation_at(up_to), state.size(), crc32(state)}, state, ~0u);
     wal.finish_snapshot(base);
@@ -177,8 +172,7 @@ struct Life {
     if (given.generation > wal.generation()) wal.enter(given.generation);
     append_chunks(given, state_at(given.lsn.value()), 1 + draw(9));
     if (wal.partial_held() == given.size) {
-      wal.install_snapshot(
-          sound_rules().after_install({wal.partial(), {}, wal.restore_until(), wal.voted_for()}));
+      wal.install_snapshot(sound_rules().after_install({wal.partial(), {}, wal.voted_for()}));
       ++installed;
     }
     write();
@@ -195,61 +189,39 @@ struct Life {
     const std::uint64_t keep = draw(disk.unsynced().value() + 1);
     const std::uint64_t torn = draw(20);
     disk.crash(ByteCount(keep), torn, mix(draw(1'000'000)));
-    clean.resize(disk.file.size());
     on_disk.dropped(disk.dropped);
-    on_disk.crashed(disk.file, disk.durable);
+    on_disk.changed(disk.file, mark.generation);
     start();
   }
   void kill() {
     disk.kill();
-    on_disk.crashed(disk.file, disk.durable);
+    on_disk.changed(disk.file, mark.generation);
     start();
   }
-  // A bit of any durable record but the file's last one; or but what follows a torn one, which
-  // stays where nothing before it can be read.
+  // A bit of any durable record, and sometimes the mark.
   void damage() {
-    std::size_t last = 0;
-    for (ByteSpan rest(clean); scan_record(rest).status == RecordStatus::whole;) {
-      last = clean.size() - rest.size();
-      rest = rest.subspan(scan_record(rest).size);
-    }
-    last = std::min<std::size_t>(last, disk.durable.value());
-    if (last == 0) return kill();
-    ++damages;
-    const std::size_t at = draw(last);
-    disk.file[at] ^= static_cast<Byte>(1 << draw(8));
-    on_disk.damaged(disk.file);
+    if (disk.durable.is_none()) return kill();
+    disk.file[draw(disk.durable.value())] ^= static_cast<Byte>(1 << draw(8));
+    if (draw(3) == 0) mark = SyncMark::none(disk.size());
     kill();
   }
-  Wal read(WalRecovery& found) const { return Wal::recover(disk.read(), found, disk.begin()); }
+  Wal read(WalRecovery& found) const {
+    return Wal::recover(disk.read(), found, disk.begin(), mark);
+  }
   void start() {
     WalRecovery found;
     wal = read(found);
-    if (found.torn()) {
-      disk.cut(wal.end());
-      clean.resize(disk.file.size());
-      on_disk.cut_file(wal.end());
-    }
-    if (wal.is_damaged()) {  // as a follower does: it asks for the rest again
-      wal.cut(wal.last_lsn(), wal.restore_until());
-      if (draw(2) == 0)
-        enter();
-      else
-        write();
-    }
-  }
-  // What is on the disk, as somebody says who sees it for the first time.
-  DiskLog scratch() const {
-    DiskLog scratch;
-    for (ByteSpan rest(clean); !rest.empty();) {
-      const std::size_t size = scan_record(rest).size;
-      tell(scratch, rest.first(size));
-      rest = rest.subspan(size);
-    }
-    scratch.dropped(disk.dropped);
-    scratch.damaged(disk.file);
-    scratch.durable(disk.durable);
-    return scratch;
+    base = Lsn();
+    const ByteCount start = std::max(mark.start, disk.dropped);
+    const ByteCount intact_end = on_disk.first_break(start);
+    const bool has_beginning = start.is_none() || on_disk.has_snapshot_within(start, intact_end);
+    REQUIRE((wal.end() >= intact_end || !has_beginning));
+    losses += found.is_corrupt ? 1 : 0;
+    disk.cut(wal.end());
+    on_disk.recovered(disk.file);
+    REQUIRE(on_disk.first_broken_record().is_none());
+    sync();
+    enter();
   }
   static Bytes state_at(std::uint64_t lsn) {
     Bytes state(1 + mix(lsn) % 100);
@@ -261,26 +233,16 @@ struct Life {
   std::uint64_t drawn = 0;
   Wal wal;
   SimDisk disk;
-  Bytes clean;  // the file without the damage, and with what was dropped
+  SyncMark mark;
+  Lsn base;
   SnapshotId given;
   DiskLog on_disk;
-  int taken = 0, installed = 0, dropped = 0, damages = 0;
+  int taken = 0, installed = 0, dropped = 0, losses = 0;
 };
-
-void same(const DiskLog& a, const DiskLog& b) {
-  REQUIRE(a.last() == b.last());
-  REQUIRE(a.snapshot() == b.snapshot());
-  REQUIRE(a.needed_from() == b.needed_from());
-  REQUIRE(a.generation() == b.generation());
-  REQUIRE(a.is_broken() == b.is_broken());
-  REQUIRE(a.whole_end() == b.whole_end());
-  for (Lsn lsn = std::max({a.base(), b.base(), Lsn(1)}); lsn <= a.last(); lsn = lsn.next())
-    REQUIRE(a.record(lsn).chain == b.record(lsn).chain);
-}
 
 void same(const DiskLog& on_disk, const Wal& wal) {
   REQUIRE(on_disk.last() == wal.last_lsn());
-  REQUIRE(on_disk.snapshot() == wal.snapshot().lsn);
+  REQUIRE(on_disk.snapshot().value() == wal.snapshot().lsn.value());
   REQUIRE(on_disk.generation() == wal.generation());
   for (Lsn lsn = std::max(on_disk.base(), wal.base()).next(); lsn <= on_disk.last();
        lsn = lsn.next()) {
@@ -292,42 +254,29 @@ void same(const DiskLog& on_disk, const Wal& wal) {
 
 }  // namespace
 
-TEST_CASE("disk_log: whatever a file lives through, is what reading it from scratch says") {
-  std::size_t broken = 0, records = 0;
-  int taken = 0, installed = 0, dropped = 0;
+TEST_CASE("disk_log: whatever a file lives through, is what recovery reads from it") {
+  std::size_t records = 0;
+  int losses = 0, taken = 0, installed = 0, dropped = 0;
   for (std::uint64_t seed = 1; seed <= some_of(400u); ++seed) {
     CAPTURE(seed);
     Life life(seed);
     life.enter();
     for (int step = 0; step < 100; ++step) {
       CAPTURE(step);
-      const bool starts = life.step();
+      life.step();
       REQUIRE_FALSE(life.on_disk.bytes_are_malformed());
-      broken += life.on_disk.is_broken() ? 1 : 0;
       records = std::max<std::size_t>(records, life.on_disk.last().value());
       WalRecovery found;
       const Wal read = life.read(found);
       same(life.on_disk, life.wal);
       same(life.on_disk, read);
-      DiskLog again = life.on_disk;
-      again.damaged(life.disk.file);
-      same(again, read);
-      REQUIRE(again.base() == read.base());
-      REQUIRE(life.on_disk.base() <= read.base());  // who has seen what is before, knows it still
-      if (starts) REQUIRE(life.on_disk.base() == read.base());
-      // What a snapshot was taken of, behind damage, is known only to who saw it then.
-      const bool any = life.taken + life.installed > 0;
-      if (life.damages > 0 && any) continue;
-      const DiskLog scratch = life.scratch();
-      same(life.on_disk, scratch);
-      REQUIRE(scratch.base() == read.base());
-      if (starts) REQUIRE(life.on_disk.durable_lsn() == scratch.durable_lsn());
     }
+    losses += life.losses;
     taken += life.taken;
     installed += life.installed;
     dropped += life.dropped;
   }
-  CHECK(broken > some_of(100u));
+  CHECK(losses > some_of(100));
   CHECK(records > 50);
   CHECK((taken > some_of(100) && installed > some_of(50) && dropped > some_of(50)));
 }
@@ -336,7 +285,7 @@ TEST_CASE("disk_log: an append, tells what is in it") {
   DiskLog on_disk;
   Bytes bytes = record(1, 3, "value");
   append_bytes(bytes, record(2, 3, "", Op::del));
-  append_bytes(bytes, cut_record(1, 9));
+  append_bytes(bytes, cut_record(1));
   ByteSpan rest = bytes;
   const DiskLog::Added* added = on_disk.append_next(rest);
   REQUIRE(added != nullptr);
@@ -392,33 +341,18 @@ TEST_CASE("disk_log: a cut that a crash takes back, brings back what it had cut"
   Told on_disk("a b c");
   const Bytes before = on_disk.file;
   on_disk.add(cut_record(1));
-  on_disk.crashed(before, ByteCount(before.size()));
+  on_disk.changed(before, Generation());
   CHECK((on_disk.last() == Lsn(3) && on_disk.durable_lsn() == Lsn(3)));
 }
 
-TEST_CASE("disk_log: a torn record, is not there") {
+TEST_CASE("disk_log: what survives a crash is durable only after the next sync") {
   Told on_disk("a b");
-  on_disk.add(record(3, 1, "c")).add(record(4, 1, "d"));
-  on_disk.file.back() ^= 1;
-  on_disk.crashed(on_disk.file, ByteCount(on_disk.file.size()));
-  CHECK(on_disk.last() == Lsn(3));
-  on_disk.file.resize(on_disk.file.size() - 50);
-  on_disk.crashed(on_disk.file, ByteCount(on_disk.file.size()));
-  CHECK(on_disk.last() == Lsn(3));  // it is durable now: a crash can't take it
-}
-
-TEST_CASE(
-    "disk_log: a node whose log was damaged, is broken until it durably holds all of it again") {
-  Told on_disk("a b c");
-  on_disk.damage(60);  // in the second record
-  CHECK((on_disk.is_broken() && on_disk.last() == Lsn(1)));
-  on_disk.add(cut_record(1, 3));
-  CHECK(on_disk.is_broken());
-  on_disk.add(record(2, 1, "b")).sync();
-  CHECK(on_disk.is_broken());
-  on_disk.add(record(3, 1, "c"));
-  CHECK(on_disk.is_broken());  // not durable yet
-  CHECK_FALSE(on_disk.sync().is_broken());
+  on_disk.add(record(3, 1, "c")).add(record(4, 1, "d")).damage(on_disk.file.size() - 1);
+  CHECK(on_disk.first_broken_record() == Lsn(4));
+  on_disk.truncate(on_disk.first_break({}).value());
+  CHECK((on_disk.last() == Lsn(3) && on_disk.durable_lsn() == Lsn(2)));
+  CHECK_FALSE(on_disk.has_lost_tail());
+  CHECK(on_disk.sync().durable_lsn() == Lsn(3));
 }
 
 // No protocol can keep a byte from rotting: what was held counts until the node has it back.
@@ -430,22 +364,11 @@ TEST_CASE(
   CHECK(on_disk.holds(Lsn(3), chain));
   CHECK_FALSE(on_disk.holds(Lsn(3), chain + 1));
   CHECK_FALSE(on_disk.holds(Lsn(4), chain));
-  on_disk.damage(60);
+  on_disk.damage(60).truncate(on_disk.first_break({}).value());
   CHECK(on_disk.holds(Lsn(3), chain));
   CHECK_FALSE(on_disk.holds(Lsn(4), chain));
-  on_disk.add(cut_record(1)).add(record(2, 2, "x")).sync();
+  on_disk.add(record(2, 2, "x")).sync().tail_recovered();
   CHECK_FALSE(on_disk.holds(Lsn(3), chain));
-}
-
-TEST_CASE("disk_log: a damaged last record that stays in the file, is still damage") {
-  Told on_disk("a b c");
-  const ByteCount begin = on_disk.record(Lsn(2)).end;
-  on_disk.damage(begin.value() + 20);
-  CHECK_FALSE(on_disk.is_damaged_at(begin));
-  on_disk.add(cut_record(2, 3)).add(record(3, 1, "c"));
-  CHECK(on_disk.is_damaged_at(begin));
-  CHECK_FALSE(on_disk.is_damaged_at(begin - ByteCount(1)));
-  CHECK_FALSE(on_disk.is_damaged_at(on_disk.record(Lsn(1)).end));
 }
 
 TEST_CASE("disk_log: bytes that are no record or don't follow, are seen") {
@@ -473,37 +396,22 @@ TEST_CASE("disk_log: a record written although it is damaged, is told as such") 
   CHECK_FALSE(on_disk.append_next(rest)->sound);
 }
 
-TEST_CASE("disk_log: damage that leaves a wrong size hides the size, too") {
-  using record_format::kFixed;
-  // The length field keeps its low byte, and then fits a record with neither key nor value.
-  const Bytes second = record(2, 1, std::string(255, 'b'));
-  REQUIRE(second.size() == kFixed + 256);
-  Told on_disk("a");
-  const std::size_t begin = on_disk.file.size();
-  on_disk.add(second).add(record(3, 1, "c")).sync();
-  CHECK_FALSE(on_disk.damage(begin + kFixed + 1).has_lost_framing());
-  std::ranges::fill(std::span(on_disk.file).subspan(begin + 5, second.size() - 5), Byte{0});
-  REQUIRE(size_of_damaged(ByteSpan(on_disk.file).subspan(begin)) == kFixed);
-  on_disk.damaged(on_disk.file);
-  CHECK(on_disk.has_lost_framing());
-}
-
 TEST_CASE("disk_log: a file that is cut, has what is left") {
   Told on_disk("a b c");
   const std::size_t size = on_disk.file.size() / 3;
-  on_disk.cut_file(ByteCount(2 * size));
+  on_disk.truncate(2 * size);
   CHECK((on_disk.last() == Lsn(2) && on_disk.durable_lsn() == Lsn(2)));
-  on_disk.cut_file(ByteCount(2 * size - 1));
+  on_disk.truncate(2 * size - 1);
   CHECK((on_disk.last() == Lsn(1) && on_disk.whole_end() == ByteCount(size)));
 }
 
 TEST_CASE("disk_log: cleared, is as new") {
   Told on_disk("a b");
-  on_disk.damage(60);
+  on_disk.truncate(60);
   on_disk.clear();
   CHECK((on_disk.last().is_none() && on_disk.durable_lsn().is_none() &&
          on_disk.generation().is_none()));
-  CHECK((!on_disk.is_broken() && on_disk.whole_end().is_none()));
+  CHECK((!on_disk.has_lost_tail() && on_disk.whole_end().is_none()));
   on_disk.append(record(1, 1, "a"));
   CHECK(on_disk.last() == Lsn(1));
   CHECK_FALSE(on_disk.bytes_are_malformed());

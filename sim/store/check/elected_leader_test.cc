@@ -191,7 +191,7 @@ TEST_CASE("elected: a majority of what contradicts the committed, violates it to
   trial.hold(1, "a@1").hold(2, "a@1").hold(3, "a@1");
   trial.hold(4, "x@2").hold(5, "x@2");
   CHECK(trial.verdict() == "");
-  trial.hold(3, "b@1").crash(3).damage(3, 20).cut_log(3, 0).hold(3, "x@2");
+  trial.hold(3, "b@1").wipe(3).hold(3, "x@2");
   CHECK(trial.verdict() == "always_committed_stays");
 }
 
@@ -253,16 +253,18 @@ TEST_CASE("elected: a mark, is of what a majority holds, in every way it is said
   CHECK(Led().decide(1, FactKind::quorum_reached, 2).verdict() == "");
 }
 
-TEST_CASE("elected: records that a crash left though unsynced, make a majority like any other") {
-  const auto left = [](bool all) {
+TEST_CASE("elected: records that a crash left though unsynced, count from its next sync on") {
+  const auto left = [](bool all, bool syncs = true) {
     Trial trial(elected(2));
     trial.hold(1, "a@1 b@1").hold(2, "a@1");
     const std::size_t synced = trial.file_size(2);
     trial.write(2, "b@1");
     trial.crash_with(2, all ? trial.file_size(2) : synced);
+    if (syncs) trial.sync(2);
     return trial.decide(1, FactKind::quorum_reached, 2).verdict();
   };
   CHECK(left(true) == "");
+  CHECK(left(true, false) == "always_mark_is_backed");
   CHECK(left(false) == "always_mark_is_backed");
 }
 
@@ -483,7 +485,7 @@ TEST_CASE("elected: a compare-and-set, must be logged with what was asked of it"
 TEST_CASE("elected: damage on one of three, excuses nobody from answering") {
   Trial trial(elected());
   trial.all_enter(1).all_hold("+@1 a@1 b@1").damage(2, 60);
-  REQUIRE(trial.log(2).is_broken());
+  REQUIRE(trial.log(2).has_lost_tail());
   CHECK_FALSE(trial.evidence().may_refuse_for_ever(0));
   CHECK(trial.evidence().may_refuse_for_ever(1));
 }

@@ -17,8 +17,7 @@ class EventuallyConverges : public Diagnostic {
 
   void on(const event::Settling& settling) const {
     if (first_lag(settling.gone).what == nullptr) return;
-    if (now() <=
-        settling.since + settling.within + evidence().delay_by_doubt(settling.gone, settling.since))
+    if (now() <= settling.since + settling.within)
       settling.next = event::Settling::Next::wait;
     else if (!evidence().may_refuse_for_ever(settling.gone))
       violate("the cluster has not recovered within {} ms {}: it is waiting for {}",
@@ -33,7 +32,7 @@ class EventuallyConverges : public Diagnostic {
                      waits_for(ended.gone));
     if (!evidence().quorum_is_possible(ended.gone)) return;  // the runner reports that waiver
     NodeSet absent = ended.gone;
-    if (lags) absent |= evidence().still_damaged() | evidence().tailless() | evidence().shut_out();
+    if (lags) absent |= evidence().with_loss(TailLoss::certain) | evidence().shut_out();
     absent |= evidence().stuck_in_doubt(absent);
     if (!evidence().quorum_is_possible(absent) || (lags && first_lag(absent).what != nullptr))
       return verdict().waive(kRecovery, excuse);
@@ -100,7 +99,7 @@ class EventuallyConverges : public Diagnostic {
     const NodeId leader = evidence().leader();
     if (leader.is_none()) return {"a leader to be elected"};
     if (!has_quorum && health().doubts_tail(leader)) return {};
-    if (running_on(leader) == nullptr || !health().is_whole(leader))
+    if (running_on(leader) == nullptr || health().doubts_tail(leader))
       if (const Lag lag = lag_of(leader, leader, false); lag.what != nullptr) return lag;
     const NodeSet absent = gone | evidence().stuck_in_doubt(gone);
     for (const NodeId node : evidence().nodes) {
@@ -115,7 +114,7 @@ class EventuallyConverges : public Diagnostic {
     const DiskLog& own = log(node);
     const Lsn last = log(leader).last();
     if (running_on(node) == nullptr) return {"{} to start", node};
-    if (own.is_broken()) return {"{} to recover its damaged log", node};
+    if (evidence().lacks_records(node)) return {"{} to recover its damaged log", node};
     if (health().doubts_tail(node)) return {"{} to learn whether it has lost records", node};
     if (own.last() > last)
       return {"{} to truncate its log, which ends at {}, to the leader's end, {}", node, own.last(),

@@ -159,17 +159,23 @@ TEST_CASE("eventually_converges: what is possible without some, is by the rule's
   CHECK_FALSE(possible(4, QuorumRule::followers_majority, 0b00001));  // the leader
 }
 
-TEST_CASE(
-    "eventually_converges: a follower with more than its leader, is waited for until it has cut "
-    "it") {
-  Judged judged;
+// Only follower-1 of three gets a write. The leader loses it, and starts with the other two.
+Judged& lose_write_of_first_follower(Judged& judged) {
   judged.until(20);
+  for (const NodeId node : {NodeId(3), NodeId(4)}) judged.world.kill(node, judged.checker);
   judged.world.disk(kLeader).slow_until = Time::never();
   judged.world.disk(kLeader).slow_us = 50'000;
   judged.write("v").for_ms(10);
   judged.world.link(1, 2).blocked_until = Time() + milliseconds(300);
   judged.world.disk(kLeader).slow_us = 0;
-  judged.lose_power(kLeader).start(kLeader).for_ms(30);
+  return judged.lose_power(kLeader).start(kLeader).start(NodeId(3)).start(NodeId(4));
+}
+
+TEST_CASE(
+    "eventually_converges: a follower with more than its leader, is waited for until it has cut "
+    "it") {
+  Judged judged(3);
+  lose_write_of_first_follower(judged).for_ms(60);
   CHECK(judged.waits_for() ==
         "follower-1 to truncate its log, which ends at LSN=1, to the leader's end, LSN=0");
   CHECK(judged.for_ms(600).has_converged());
@@ -191,16 +197,17 @@ TEST_CASE("eventually_converges: damage within the budget, is no excuse") {
     Judged judged(4);
     judged.until(20).write("a").for_ms(5).write("b").for_ms(5);
     for (const NodeId node : damaged) judged.world.kill(node, judged.checker);
-    for (const NodeId node : damaged) judged.world.damage(node, 90, 1, judged.checker);
+    for (const NodeId node : damaged)
+      judged.servers.folder(node).store_mark({.loss = {TailLoss::certain}});
     return judged.checker.evidence().may_refuse_for_ever(down);
   };
   CHECK_FALSE(beyond({}, 0b11110));
   CHECK_FALSE(beyond({kFirst}, 0));
-  CHECK_FALSE(beyond({kFirst, kFirst}, 0));  // two records of one node
-  CHECK_FALSE(beyond({kLeader}, 0b00110));   // 4 followers, Q = 3: two can witness
-  CHECK(beyond({kLeader}, 0b01110));
-  CHECK(beyond({kFirst, NodeId(3)}, 0));
-  CHECK(beyond({kLeader, kFirst}, 0));
+  CHECK_FALSE(beyond({kFirst, NodeId(3)}, 0));
+  CHECK_FALSE(beyond({kLeader}, 0b00010));  // 4 followers, Q = 3: it waits for three
+  CHECK(beyond({kLeader}, 0b00110));
+  CHECK_FALSE(beyond({kLeader, kFirst, NodeId(3)}, 0));  // two can witness
+  CHECK(beyond({kLeader, kFirst, NodeId(3), NodeId(4)}, 0));
 }
 
 TEST_CASE("eventually_converges: two damaged one after the other, are within the budget") {
@@ -209,8 +216,6 @@ TEST_CASE("eventually_converges: two damaged one after the other, are within the
   for (const NodeId node : {kFirst, NodeId(3), kLeader}) {
     judged.world.kill(node, judged.checker);
     judged.world.damage(node, 90, 1, judged.checker);
-    CHECK(judged.checker.evidence().still_damaged() == bit(node));
-    CHECK_FALSE(judged.checker.evidence().damages_overlap);
     CHECK(judged.start(node).for_ms(900).has_converged());
   }
 }
@@ -229,13 +234,8 @@ TEST_CASE("eventually_converges: a state that keeps what its log has lost, is se
   };
   const KeepsState wrong;
   for (const Rules* rules : {&sound_rules(), static_cast<const Rules*>(&wrong)}) {
-    Judged judged(2, *rules);
-    judged.until(20);
-    judged.world.disk(kLeader).slow_until = Time::never();
-    judged.world.disk(kLeader).slow_us = 50'000;
-    judged.write("v").for_ms(10);
-    judged.world.disk(kLeader).slow_us = 0;
-    judged.lose_power(kLeader).start(kLeader).for_ms(600);
+    Judged judged(3, *rules);
+    lose_write_of_first_follower(judged).for_ms(900);
     CHECK(judged.has_converged());
     CHECK(judged.differing_state() ==
           (rules == &wrong

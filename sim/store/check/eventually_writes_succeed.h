@@ -14,7 +14,7 @@ struct EventuallyWritesSucceed : Guarantee {
     const Request& request = ended.request;
     if (ended.answer.outcome == Outcome::ok || request.began_at < evidence().must_succeed_from)
       return;
-    if (request.is_excused || is_delayed_by_doubt(request)) return;
+    if (request.is_excused || evidence().may_refuse_for_ever(evidence().down_for_good)) return;
     if (request.pinned.is_none() || world().is_up(request.pinned))
       violate("a request of client {} failed that was sent after the cluster had recovered",
               request.client + 1);
@@ -26,15 +26,6 @@ struct EventuallyWritesSucceed : Guarantee {
     if (settling.next == Next::end && evidence().is(kFixedLeader) && settling.had_faults &&
         settling.may_write && evidence().written_at < settling.faults_over_at && verdict().sound())
       settling.next = Next::write;
-  }
-
- private:
-  [[gnu::noinline]] bool is_delayed_by_doubt(const Request& request) const {
-    const NodeSet gone = evidence().down_for_good;
-    const Time from = evidence().must_succeed_from;
-    const Time faults_over_at(from.us() - evidence().recover_within.us());
-    return evidence().may_refuse_for_ever(gone) ||
-           request.began_at < from + evidence().delay_by_doubt(gone, faults_over_at);
   }
 };
 

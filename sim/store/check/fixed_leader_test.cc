@@ -99,8 +99,6 @@ TEST_CASE("checks: an OK'd write that rots on one disk, is not lost until that n
   trial.ask(2).all_hold(2).tell("+OK").end(Outcome::ok);
   trial.damage(kFirst, 10);
   CHECK(trial.verdict() == "");
-  trial.cut_log(kFirst, 0, 2);
-  CHECK(trial.verdict() == "");
   trial.ack(kFirst, 1);
   CHECK(trial.verdict() == "always_ack_is_durable");
 }
@@ -257,7 +255,7 @@ TEST_CASE("checks: a start past damage, violates always_recovery_is_honest") {
   CHECK(Trial()
             .all_hold(1)
             .all_hold(2)
-            .damage(kFirst, 10)
+            .flip(kFirst, 10)
             .decide(kFirst, FactKind::started, 2)
             .verdict() == "always_recovery_is_honest");
   CHECK(Trial()
@@ -270,10 +268,10 @@ TEST_CASE("checks: a start past damage, violates always_recovery_is_honest") {
 
 TEST_CASE("checks: a sound record cut from the file, violates always_recovery_is_honest") {
   Trial trial;
-  trial.all_hold(1);
-  trial.checker.cut(kFirst, ByteCount(trial.file_size(kFirst)));
+  trial.all_hold(1).servers.folder(kFirst).store_mark({});
+  trial.cut_file(kFirst, trial.file_size(kFirst));
   CHECK(trial.verdict() == "");
-  trial.checker.cut(kFirst, ByteCount(trial.file_size(kFirst) - 1));
+  trial.cut_file(kFirst, trial.file_size(kFirst) - 1);
   CHECK(trial.verdict() == "always_recovery_is_honest");
 }
 
@@ -348,7 +346,7 @@ TEST_CASE("checks: an ack of what has rotted away since, is no part of a quorum 
 TEST_CASE("checks: a record that timed out and then rotted away, is nobody's fault") {
   Trial trial;
   trial.ask(1).hold(kLeader, 1).at(Trial::kTimeout).tell("-TIMEOUT").end(Outcome::timeout);
-  trial.damage(kLeader, 10).cut_log(kLeader, 0);
+  trial.damage(kLeader, 10);
   CHECK(trial.verdict() == "");
 }
 
@@ -562,12 +560,12 @@ TEST_CASE("checks: answers are counted as clients saw them") {
   CHECK((trial.evidence().answers.ok == 3 && trial.evidence().answers.lost == 0));
 }
 
-TEST_CASE("checks: an ack of a damaged log, violates always_ack_is_durable even below the damage") {
+TEST_CASE("checks: an ack of a damaged log, violates always_ack_is_durable beyond the break") {
   Trial trial;
   trial.all_hold(1).all_hold(2).all_hold(3);
   trial.damage(kFirst, Trial::record(1, {}).size() + 10);
-  CHECK(trial.verdict() == "");
-  CHECK(trial.ack(kFirst, 1).verdict() == "always_ack_is_durable");
+  CHECK(trial.ack(kFirst, 1).verdict() == "");
+  CHECK(trial.ack(kFirst, 2).verdict() == "always_ack_is_durable");
 }
 
 TEST_CASE("checks: a record that timed out, must not be replaced in one write either") {

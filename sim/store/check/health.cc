@@ -30,7 +30,7 @@ Time Health::running_since(NodeId node) const {
 }
 
 Time Health::healthy_since(NodeId node) const {
-  if (!is_whole(node)) return Time::never();
+  if (doubts_tail(node)) return Time::never();
   const SimDisk& disk = world().disk(node);
   return std::max({running_since(node), nodes_[node].healed_at, disk.full_until, disk.late_until});
 }

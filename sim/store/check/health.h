@@ -6,6 +6,7 @@
 #pragma once
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/store/check/store_events.h"
 
@@ -33,12 +34,10 @@ class Health {
 
   // ---- nodes
   Time running_since(NodeId node) const;  // up, done reading its log, and not paused
-  Time healthy_since(NodeId node) const;  // running, is_whole(), and disk neither slow nor full
+  Time healthy_since(NodeId node) const;  // running, not in doubt, disk neither slow nor full
   Time leading_since(NodeId node) const;  // valid if the node leads or has just stepped down
-  // Whether the node has lost no records, and has found no damage that could hide some.
-  bool is_whole(NodeId node) const {
-    return !evidence_->logs[node].is_broken() && !nodes_[node].doubts && !doubts_tail(node);
-  }
+  // Whether the node is in doubt, or is a fixed leader that is still asking for its followers'
+  // logs.
   bool doubts_tail(NodeId node) const { return trusts_tail_since(node) == Time::never(); }
   Time trusts_tail_since(NodeId node) const { return nodes_[node].trusts_tail_since; }
   // Whether the node is running, and is not syncing, applying a backlog or writing a snapshot.
@@ -107,18 +106,18 @@ class Health {
     peers_[fact.node][fact.peer].connected_at = Time::never();
   }
   void on(const event::Decided<FactKind::started>& fact) {
-    nodes_[fact.node].started_at = nodes_[fact.node].trusts_tail_since = now();
-    nodes_[fact.node].doubts = false;
+    OfNode& of = nodes_[fact.node];
+    of.started_at = now();
+    of.asks = evidence_->is(kFixedLeader) && fact.node == kLeader;
+    of.trusts_tail_since = of.asks ? Time::never() : now();
   }
-  void on(const event::Decided<FactKind::damage_found>& fact) {
-    nodes_[fact.node].doubts = fact.b != 0;
-  }
-  void on(const event::Decided<FactKind::restored>& fact) {
-    nodes_[fact.node].healed_at = now();
-    nodes_[fact.node].doubts = false;
+  void on(const event::Decided<FactKind::generation_entered>& fact) {
+    OfNode& of = nodes_[fact.node];
+    if (std::exchange(of.asks, false)) of.trusts_tail_since = of.healed_at = now();
   }
   void on(const event::Decided<FactKind::doubt_begun>& fact) {
     nodes_[fact.node].trusts_tail_since = Time::never();
+    nodes_[fact.node].asks = false;
   }
   void on(const event::Decided<FactKind::doubt_ended>& fact) {
     nodes_[fact.node].trusts_tail_since = nodes_[fact.node].healed_at = now();
@@ -132,7 +131,7 @@ class Health {
   struct OfNode {
     Time started_at, healed_at, elected_at, trusts_tail_since;
     Generation elected_in;
-    bool doubts = false;
+    bool asks = false;  // a fixed leader without a loss has yet to begin its generation
     NodeId acked_to;  // none: its last ack was not a success, or it has campaigned since
     Generation acked_in;
     Lsn acked, most_acked;

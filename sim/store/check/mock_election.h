@@ -32,7 +32,8 @@ class MockElection {
     for (const NodeId peer : evidence.nodes) {
       if (peer == copy_.config().id) continue;
       const DiskLog& log = evidence.logs[peer];
-      const Hello hello{0, log.last(), log.record(log.last()).generation, log.is_broken()};
+      const Hello hello{0, log.last(), log.record(log.last()).generation,
+                        evidence.lacks_records(peer)};
       copy_.step(now_, PeerConnected{peer, log.generation(), hello}, out_);
       if (copy_.log().wal().end() > end) copy_.step(now_, AppendRefused{end}, out_);
     }

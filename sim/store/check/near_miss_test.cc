@@ -107,17 +107,6 @@ TEST_CASE("near misses: a node with a damaged log gives no pre-vote") {
         "always_vote_is_earned");
 }
 
-TEST_CASE("near misses: a fixed leader restores its log from a witness of every quorum") {
-  for (const bool is_second_gone : {false, true}) {
-    Trial trial({kFixedLeader, 4});
-    trial.decide(kLeader, FactKind::peer_connected, 0, kFirst);
-    trial.decide(kLeader, FactKind::peer_connected, 0, kSecond);
-    if (is_second_gone) trial.decide(kLeader, FactKind::peer_gone, 0, kSecond);
-    CHECK(trial.decide(kLeader, FactKind::restored).at_the_end() ==
-          (is_second_gone ? "always_recovery_is_honest" : ""));
-  }
-}
-
 TEST_CASE("near misses: a snapshot is begun anew only for a reason") {
   for (const bool is_offered : {false, true}) {
     Trial trial(elected());
@@ -163,7 +152,7 @@ TEST_CASE("near misses: a vote reports what was acknowledged, unless a snapshot 
       Bytes state;
       ledger.state_at(Lsn(1), trial.log(2)).encode(state);
       wal.append_chunk(ledger.snapshot_at(Lsn(1), trial.log(2)), 0, state);
-      wal.install_snapshot({Generation(2), Lsn(), kFirst});
+      wal.install_snapshot({Generation(2), kFirst});
       trial.checker.appended(kSecond, wal.bytes(ByteCount(trial.file_size(3)), wal.end()));
     }
     CHECK(trial.vote(3, 2, 3).at_the_end() == (installs ? "" : "always_vote_is_earned"));

@@ -34,7 +34,7 @@ TEST_CASE("premises: a promise ends with the last disk that could tell of it") {
 TEST_CASE("premises: a node with a new disk gives no second full vote in a generation") {
   for (const Ballot ballot : {Ballot::conditional, Ballot::granted}) {
     Trial trial(elected());
-    replace_leader(trial).wipe(3).enter(3, 2, 1).sync(3);
+    replace_leader(trial).wipe(3).decide(3, FactKind::doubt_ended).enter(3, 2, 1).sync(3);
     trial.say(3, 1, 2, Vote::of(ballot, Generation(2), false));
     CHECK(trial.at_the_end() == (ballot == Ballot::granted ? "always_keeps_promises" : ""));
   }
@@ -57,7 +57,7 @@ TEST_CASE("premises: a node gives no full vote while it lacks a record that it h
 
 TEST_CASE("premises: a record may be committed after one of its holders has lost it") {
   for (const Rules* rules : {&sound_rules(), find_mistake("empty_node_votes")->rules}) {
-    Trial trial(elected(), *rules);
+    Trial trial({.kind = kElectedLeader, .hides_damage = true}, *rules);
     trial.hold(3, "a@1").wipe(3).hold(1, "a@1");
     trial.world.start(kSecond, trial.checker);
     CHECK(trial.at_the_end() == (rules == &sound_rules() ? "" : "always_doubts_lost_tail"));
@@ -81,6 +81,35 @@ TEST_CASE("premises: a fixed leader with a new disk writes in no generation that
     trial.hold(kLeader, 1, {"k", "a", 2}).wipe(kLeader).hold(kLeader, 1, {"k", "b", generation});
     CHECK(trial.at_the_end() == (generation == 2 ? "always_keeps_promises" : ""));
   }
+}
+
+TEST_CASE("premises: a first start hears from as many nodes as safety needs") {
+  for (const std::uint32_t heard : {4U, 5U}) {
+    Trial fixed({kFixedLeader, 6}), elects(elected(5));
+    fixed.decide(kLeader, FactKind::started).decide(kLeader, FactKind::doubt_begun);
+    elects.decide(1, FactKind::started);
+    for (std::uint32_t peer = 2; peer <= heard; ++peer)
+      for (Trial* trial : {&fixed, &elects})
+        trial->decide(1, FactKind::peer_connected, 0, NodeId(peer));
+    fixed.decide(kLeader, FactKind::generation_entered);
+    const auto is_new = static_cast<std::uint64_t>(DoubtEnd::new_cluster);
+    elects.checker.decided(NodeId(1), {{FactKind::doubt_ended, NodeId(), Lsn(), is_new, 0}});
+    for (Trial* trial : {&fixed, &elects})
+      CHECK(trial->at_the_end() == (heard == 4 ? "always_doubts_lost_tail" : ""));
+  }
+}
+
+TEST_CASE("premises: the mark has what was synced, and each vote that is sent") {
+  const auto verdict = [](ByteCount missing, NodeId vote) {
+    Trial trial(elected());
+    const ByteCount size(trial.enter(3, 1, 2).file_size(3));
+    trial.servers.folder(NodeId(3)).store_mark({size - missing, {}, Generation(1), vote});
+    trial.checker.durable(NodeId(3), size);
+    return trial.vote(3, 2, 1).at_the_end();
+  };
+  CHECK(verdict(ByteCount(), NodeId(2)) == "");
+  CHECK(verdict(ByteCount(1), NodeId(2)) == "always_sync_is_recorded");
+  CHECK(verdict(ByteCount(), NodeId()) == "always_sync_is_recorded");
 }
 
 TEST_CASE("premises: a ship announces the leader's file, but may omit its newest records") {

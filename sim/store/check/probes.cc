@@ -98,11 +98,11 @@ void Probes::decided(NodeId node, const Fact& fact) {
       break;
     case FactKind::state_rebuilt: saw(sometimes("state_rebuilt")); break;
     case FactKind::torn_tail_cut: saw(sometimes("torn_tail_recovered")); break;
-    case FactKind::restored:
-      if (is_leader) saw(sometimes("leader_restored"));
-      break;
     case FactKind::doubt_ended:
-      if (static_cast<TailLoss>(fact.b) == TailLoss::certain) saw(sometimes("lost_tail_recovered"));
+      if (static_cast<TailLoss>(fact.b) != TailLoss::certain) break;
+      saw(sometimes("lost_tail_recovered"));
+      saw(is_leader && profile_ != Profile::replicated_log ? sometimes("leader_restored")
+                                                           : sometimes("follower_restored"));
       break;
     case FactKind::serving:
       if (!fact.lsn.is_none()) saw(sometimes("leader_restarted_and_served"));

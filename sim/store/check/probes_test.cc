@@ -68,7 +68,6 @@ TEST_CASE("probes: what a leader decides, counts for its probe") {
   CHECK(refused(AckRefusal::foreign) == "sometimes_ack_foreign_refused");
   CHECK(refused(AckRefusal::never_shipped) == "sometimes_ack_never_shipped_refused");
   CHECK(seen(kLeader, FactKind::frame_damaged) == "sometimes_ack_damaged");
-  CHECK(seen(kLeader, FactKind::restored) == "sometimes_leader_restored");
   CHECK(seen(kLeader, FactKind::peer_silent) == "sometimes_peer_silent");
   CHECK(seen(kLeader, FactKind::disk_refused) == "sometimes_leader_disk_full");
   CHECK(seen(kLeader, FactKind::sync_failed) == "sometimes_sync_failed");

@@ -4,8 +4,7 @@
 
 namespace quorate::sim {
 
-void Promises::damaged(NodeId victim, Time now, std::span<const NodeId> nodes,
-                       const PerPeer<DiskLog>& logs) {
+void Promises::damaged(NodeId victim, std::span<const NodeId> nodes, const PerPeer<DiskLog>& logs) {
   const auto durable_at = [&logs](NodeId node) {
     return logs[node].generation_is_durable() ? logs[node].generation() : Generation();
   };
@@ -15,7 +14,6 @@ void Promises::damaged(NodeId victim, Time now, std::span<const NodeId> nodes,
   release(victim, known);
 
   OfNode& own = nodes_[victim];
-  own.damaged_at = now;
   own.witnesses = 0;
   for (const NodeId node : nodes) {
     if (node == victim) continue;

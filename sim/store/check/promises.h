@@ -27,20 +27,17 @@ class Promises {
   }
   void went_down(NodeId node) { nodes_[node].binding = nodes_[node].newest; }
   // Call it when `logs` show the damage. Requires that the victim's process has sent nothing yet.
-  void damaged(NodeId victim, Time now, std::span<const NodeId> nodes,
-               const PerPeer<DiskLog>& logs);
+  void damaged(NodeId victim, std::span<const NodeId> nodes, const PerPeer<DiskLog>& logs);
 
   // Returns the newest promise of the node's earlier processes that still binds it. Those of its
   // present process are left out, since its messages to different peers may leave in any order.
   const Promise& binding(NodeId node) const { return nodes_[node].binding; }
-  Time damaged_at(NodeId node) const { return nodes_[node].damaged_at; }
 
  private:
   struct OfNode {
     Promise newest;
     Promise binding;
     NodeSet witnesses = 0;
-    Time damaged_at;
   };
 
   // Binds the node only to what `generation` shows, if that is less than it has promised.

@@ -1,6 +1,5 @@
 #include "sim/store/check/rehearsal.h"
 
-#include <array>
 #include <string>
 
 #include "core/base/check.h"
@@ -14,21 +13,9 @@ void Rehearsal::tear(const Wal& log, std::uint64_t drawn) {
   bytes_.resize(before + drawn % (bytes_.size() - before));
 }
 
-void Rehearsal::damage(ByteCount begin, ByteCount end, std::uint64_t drawn) {
-  using namespace record_format;
-  Byte* const record = bytes_.data() + (begin - begin_).value();
-  const std::array lengths{kLength, kKeyLength, kKey + load_le<std::uint16_t>(record + kKeyLength)};
-  const auto bit = static_cast<Byte>(1U << drawn % 8);
-  const bool hits_length = drawn / 8 % 2 == 0;
-  drawn /= 16;
-  record[hits_length ? lengths[drawn / 2 % lengths.size()] + drawn % 2
-                     : drawn % (end - begin).value()] ^= bit;
-}
-
-Wal Rehearsal::recover(const Rules& rules, WalRecovery& found) {
-  return Wal::recover_from(LogMirror(*this, begin_, begin_ + ByteCount(bytes_.size())), found,
-                           Wal::kAll, rules.covered_cuts(),
-                           !rules.planted(Bug::finds_records_in_values));
+Wal Rehearsal::recover(const Rules& rules, const SyncMark& mark, WalRecovery& found) {
+  return Wal::recover_from(LogMirror(*this, begin_, begin_ + ByteCount(bytes_.size())), found, mark,
+                           rules.covered_cuts());
 }
 
 void Rehearsal::cover(ByteCount /*begin*/, ByteCount end) { covered_to_ = end; }

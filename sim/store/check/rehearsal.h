@@ -1,5 +1,5 @@
 // A trial restart that does not affect the run: the core recovers a copy of a node's file, which
-// may be torn or damaged first. It reads the copy through a view, as a real node reads its mapped
+// may be torn first. It reads the copy through a view, as a real node reads its mapped
 // log.
 #pragma once
 
@@ -21,10 +21,8 @@ class Rehearsal final : private StoredLog {
   // Simulates a torn write: appends a prefix of a record that would come next in `log`. The random
   // number `drawn` determines its length.
   void tear(const Wal& log, std::uint64_t drawn);
-  // Flips one bit of the record in [begin, end); half of the time in one of its length fields.
-  void damage(ByteCount begin, ByteCount end, std::uint64_t drawn);
   // The returned log must not outlive this object.
-  Wal recover(const Rules& rules, WalRecovery& found);
+  Wal recover(const Rules& rules, const SyncMark& mark, WalRecovery& found);
 
  private:
   void cover(ByteCount begin, ByteCount end) override;

@@ -58,7 +58,6 @@ void StoreChecker::begin_with(ByteSpan file, Lsn base) {
     evidence_.logs[node].append(file);
     evidence_.logs[node].durable(ByteCount(file.size()));
     evidence_.ever_durable[node] = base;
-    evidence_.has_chunks |= bit(node);
   }
   evidence_.ledger.begin_after(evidence_.logs[kLeader].record(base));
 }
@@ -90,7 +89,6 @@ bool StoreChecker::can_recover(NodeSet gone) const {
     if (is_entry && is_fixed_leader) request_logged(*added);
     if (is_entry) continue;
     is_cut = is_cut || added->op == Op::cut;
-    if (added->op == Op::chunk) evidence_.has_chunks |= bit(node);
     if (added->op == Op::generation) evidence_.restarted &= ~bit(node);
     const Lsn lsn = added->snapshot.lsn;
     if (added->op == Op::snapshot && added->installs && !lsn.is_none() && lsn <= ledger.committed())
@@ -98,21 +96,16 @@ bool StoreChecker::can_recover(NodeSet gone) const {
   }
   if (log.bytes_are_malformed()) tell(event::Malformed{node});
   if (is_cut) tell(event::LogShrank{node, false});
-  count_if_repaired(node);
-}
-
-void StoreChecker::count_if_repaired(NodeId node) {
-  if (!contains(evidence_.damaged, node) || evidence_.logs[node].is_broken()) return;
-  evidence_.damaged &= ~bit(node);
-  if (!evidence_.is(kFixedLeader) || node != kLeader) probes_.saw(sometimes("follower_restored"));
 }
 
 void StoreChecker::cut(NodeId node, ByteCount size) {
   tell(event::Truncates{node, size});
   DiskLog& log = evidence_.logs[node];
-  const bool is_loss = log.is_damaged_at(size);
-  log.cut_file(size);
-  if (is_loss) damaged(node, ByteSpan(evidence_.world->disk(node).file).first(size.value()));
+  const Lsn before = log.durable_lsn();
+  const bool loses_durable = size < log.durable_bytes();
+  log.recovered(evidence_.world->disk(node).file);
+  if (loses_durable) lost_records(node);
+  file_changed(node, before);
 }
 
 void StoreChecker::dropped(NodeId node, ByteCount before) {
@@ -121,11 +114,13 @@ void StoreChecker::dropped(NodeId node, ByteCount before) {
 }
 
 [[gnu::flatten]] void StoreChecker::durable(NodeId node, ByteCount up_to) {
+  // A node that has found a broken snapshot may have had nothing to truncate.
+  if (contains(evidence_.starting & evidence_.bit_flipped, node)) [[unlikely]]
+    evidence_.logs[node].recovered(evidence_.world->disk(node).file);
   tell(event::Synced{node, up_to});
   const Lsn before = evidence_.logs[node].durable_lsn();
   evidence_.logs[node].durable(up_to);
   became_durable(node, before);
-  count_if_repaired(node);
 }
 
 void StoreChecker::became_durable(NodeId node, Lsn before, bool is_acknowledged) {
@@ -143,8 +138,7 @@ void StoreChecker::became_durable(NodeId node, Lsn before, bool is_acknowledged)
   if (running != nullptr && running->log().generation() > log.generation())
     return tell(event::BecameDurable{node, false});
   // Likewise if it has forgotten a later generation, unless it does acknowledge them.
-  if (log.generation() < evidence_.promises.binding(node).generation && !is_acknowledged &&
-      !evidence_.may_trust_hidden_loss(node)) {
+  if (log.generation() < evidence_.promises.binding(node).generation && !is_acknowledged) {
     evidence_.uncounted |= bit(node);
     return tell(event::BecameDurable{node, false});
   }
@@ -161,17 +155,18 @@ void StoreChecker::count_late(NodeId node) {
   became_durable(node, Lsn(), /*is_acknowledged=*/true);
 }
 
-void StoreChecker::crashed(NodeId node, ByteSpan file, ByteCount durable) {
+void StoreChecker::crashed(NodeId node, ByteSpan file, ByteCount /*durable*/) {
   DiskLog& log = evidence_.logs[node];
   const Lsn before = log.durable_lsn();
   if (file.size() > log.durable_bytes().value()) probes_.saw(sometimes("unsynced_bytes_survived"));
-  log.crashed(file, durable);
-  // Without the unsynced records that followed it, damage within the log is a lost tail.
-  if (log.ends_with_damage() || log.hides_late_vote()) damaged(node, file);
-  became_durable(node, before);  // what was not synced and is left, stays
-  // Damage that an unsynced snapshot made harmless counts once that snapshot is lost.
-  if (contains(evidence_.bit_flipped & ~evidence_.damaged, node)) count_if_broken(node);
+  log.changed(file, evidence_.servers->folder(node).mark().generation);
   halted(node);
+  file_changed(node, before);
+}
+
+// The loss of a cut or of a snapshot may have uncovered records.
+void StoreChecker::file_changed(NodeId node, Lsn durable_before) {
+  if (evidence_.logs[node].durable_lsn() > durable_before) became_durable(node, durable_before);
   tell(event::LogShrank{node, true});
 }
 
@@ -187,24 +182,15 @@ void StoreChecker::halted(NodeId node) {
 
 void StoreChecker::damaged(NodeId node, ByteSpan file) {
   const Lsn before = evidence_.logs[node].durable_lsn();
-  evidence_.logs[node].damaged(file);
+  evidence_.logs[node].changed(file, evidence_.servers->folder(node).mark().generation);
   evidence_.bit_flipped |= bit(node);
-  evidence_.promises.damaged(node, evidence_.now(), evidence_.nodes, evidence_.logs);
-  if (evidence_.is(kFixedLeader) && node == kLeader && evidence_.ok_lsn.is_none())
-    for (const NodeId follower : std::span(evidence_.nodes).subspan(1))
-      evidence_.has_rival_origins |= evidence_.differing_from(follower) != 0;
-  if (!evidence_.logs[node].is_broken()) evidence_.damaged &= ~bit(node);
-  count_if_broken(node);
-  // The damage may have uncovered a snapshot.
-  if (!evidence_.logs[node].is_broken() && evidence_.logs[node].durable_lsn() > before)
-    became_durable(node, before);
-  tell(event::Damaged{node});
+  lost_records(node);
+  file_changed(node, before);
 }
 
-void StoreChecker::count_if_broken(NodeId node) {
-  if (!evidence_.logs[node].is_broken()) return;
-  evidence_.damaged |= bit(node);
-  evidence_.damages_overlap = evidence_.still_damaged() != bit(node);
+void StoreChecker::lost_records(NodeId node) {
+  evidence_.promises.damaged(node, evidence_.nodes, evidence_.logs);
+  tell(event::Damaged{node});
 }
 
 void StoreChecker::started(NodeId node) {

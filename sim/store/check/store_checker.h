@@ -82,8 +82,9 @@ class StoreChecker final : public Checker, public StoreObserver {
   static void count_fact(StoreChecker& checker, NodeId node, const Fact& fact);
   void became_durable(NodeId node, Lsn before, bool is_acknowledged = false);
   [[gnu::cold, gnu::noinline]] void count_late(NodeId node);
-  void count_if_broken(NodeId node);
-  void count_if_repaired(NodeId node);
+  // The node's file was changed, or the node has read it at a start.
+  void file_changed(NodeId node, Lsn durable_before);
+  void lost_records(NodeId node);
   [[gnu::noinline]] bool is_refusal(NodeId node, NodeId peer, const TappedFrame& hello) const;
   void has_read_its_log(NodeId node);
   void request_logged(const DiskLog::Added& added);

@@ -29,7 +29,6 @@
 #include "sim/store/check/always_logs_agree.h"
 #include "sim/store/check/always_mark_is_backed.h"
 #include "sim/store/check/always_memory_matches_disk.h"
-#include "sim/store/check/always_notices_damage.h"
 #include "sim/store/check/always_ok_is_committed.h"
 #include "sim/store/check/always_ok_is_on_quorum.h"
 #include "sim/store/check/always_one_answer.h"
@@ -42,6 +41,7 @@
 #include "sim/store/check/always_refusal_has_cause.h"
 #include "sim/store/check/always_refuses_foreign_log.h"
 #include "sim/store/check/always_snapshot_is_true.h"
+#include "sim/store/check/always_sync_is_recorded.h"
 #include "sim/store/check/always_takes_its_share.h"
 #include "sim/store/check/always_takes_part.h"
 #include "sim/store/check/always_timeout_keeps_record.h"
@@ -69,7 +69,7 @@ using StoreChecks = std::tuple<
     AlwaysLeaderIsComplete,
     AlwaysRecoveryIsHonest,
     AlwaysMemoryMatchesDisk,
-    AlwaysNoticesDamage,
+    AlwaysSyncIsRecorded,
     AlwaysVoteIsEarned,
     AlwaysKeepsPromises,
     AlwaysDoubtsLostTail,

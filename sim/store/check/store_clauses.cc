@@ -37,6 +37,7 @@ constexpr Clause kClauses[] = {
     {"S31", "clusters stay apart"},
     {"S32", "a promise outlives the disk"},
     {"S33", "a leader announces the log that it has"},
+    {"S34", "a sync is recorded"},
     {"L1", "the cluster recovers"},
     {"L2", "requests succeed again"},
     {"L3", "a healthy majority commits"},

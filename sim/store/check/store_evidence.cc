@@ -4,7 +4,6 @@
 #include <bit>
 
 #include "core/protocol/cluster_number.h"
-#include "sim/store/check/health.h"
 
 namespace quorate::sim {
 
@@ -40,65 +39,48 @@ Lsn StoreEvidence::last_lsn() const {
   return leader().is_none() ? committed() : logs[leader()].last();
 }
 
-NodeSet StoreEvidence::still_damaged() const {
-  NodeSet broken = 0;
-  for (const NodeId node : nodes) broken |= logs[node].is_broken() ? bit(node) : 0;
-  return broken & damaged;
-}
-
-NodeSet StoreEvidence::tailless() const {
+NodeSet StoreEvidence::with_loss(TailLoss loss) const {
   NodeSet found = 0;
-  for (const NodeId node : EachOf{bit_flipped})
-    if (logs[node].has_lost_tail() || servers->folder(node).mark().loss > TailLoss::possible)
-      found |= bit(node);
+  for (const NodeId node : nodes)
+    if (servers->folder(node).mark().loss.records == loss) found |= bit(node);
   return found;
 }
 
 NodeSet StoreEvidence::stuck_in_doubt(NodeSet gone) const {
-  // No run sits out a longer timeout: the heartbeats would use up its events.
-  constexpr Duration kLongestAwaited = milliseconds(60'000);
-  if (gone == 0) return 0;
-  const bool has_records =
-      std::ranges::any_of(nodes, [this](NodeId node) { return !logs[node].last().is_none(); });
+  if (gone == 0 || !is(kElectedLeader)) return 0;
   NodeSet stuck = 0;
-  for (const NodeId node : EachOf{world->nodes() & ~gone}) {
-    const TailLoss loss = servers->folder(node).mark().loss;
-    const bool is_late = is(kElectedLeader) && loss == TailLoss::unknown && has_records;
-    if (is_late || (loss != TailLoss::none && config().doubt_timeout > kLongestAwaited))
-      stuck |= bit(node);
-  }
+  for (const NodeId node : EachOf{world->nodes() & ~gone})
+    if (servers->folder(node).mark().loss.promises) stuck |= bit(node);
   return stuck;
 }
 
-Duration StoreEvidence::delay_by_doubt(NodeSet gone, Time since) const {
-  if (gone == 0) return {};
-  Time ended = since;
-  for (const NodeId node : EachOf{world->nodes() & ~gone & ~stuck_in_doubt(gone)})
-    ended = std::max(ended, std::min(now(), health->trusts_tail_since(node)));
-  return std::min(ended - since, health->on_any_clock(config().doubt_timeout));
-}
-
-// A damaged node neither votes nor acknowledges. A fixed leader that is damaged needs a witness of
-// every quorum that there was. With elections, a node without its tail needs all its peers.
 std::string_view StoreEvidence::why_beyond_budget(NodeSet gone) const {
+  if (is(kFixedLeader)) {
+    if (shut_out() != 0) return "the leader has had to guess its origin (N4)";
+    if (!lacks_witnesses(gone)) return {};
+    return bit_flipped == 0 ? kStuckInDoubt : "the leader has too few intact followers (N3)";
+  }
   const NodeSet stuck = stuck_in_doubt(gone);
   if (stuck != 0 && !quorum_is_possible(gone | stuck)) return kStuckInDoubt;
-  if (bit_flipped == 0) return {};
-  if (shut_out() != 0) return "the leader has had to guess its origin (N4)";
-  if (tailless() != 0 && gone != 0 && is(kElectedLeader))
-    return "a corrupted node waits for a lost one (N3)";
-  const NodeSet broken = still_damaged() | tailless();
-  if (broken == 0) return {};
-  if (damages_overlap && still_damaged() != 0) return "several nodes were corrupted at once (N3)";
-  if (is(kElectedLeader))
-    return quorum_is_possible(gone | stuck | broken) ? ""
-                                                     : "no majority of intact nodes is left (N3)";
-  // Until its first start is over, the leader can't tell its empty folder from a lost disk.
-  const bool needs_witnesses =
-      contains(broken, kLeader) || servers->folder(kLeader).mark().loss == TailLoss::unknown;
-  return needs_witnesses && std::popcount(gone | broken | bit(kLeader)) >= quorum
-             ? "the leader has too few intact followers (N3)"
-             : "";
+  const NodeSet abstaining = with_loss(TailLoss::certain) & ~gone;
+  if (abstaining == 0 ||
+      quorum_is_possible(gone | abstaining | with_loss(TailLoss::unknown) | stuck))
+    return {};
+  return "no majority of intact nodes is left (N3)";
+}
+
+// B3 in sim/docs/store/guarantees.md.
+bool StoreEvidence::lacks_witnesses(NodeSet gone) const {
+  if (contains(with_loss(TailLoss::none) | gone, kLeader)) return false;
+  NodeSet unfit = gone | with_loss(TailLoss::certain) | bit(kLeader);
+  if (gone == 0 && unfit == bit(kLeader)) return quorum <= 1;
+  const int minority = std::max((static_cast<int>(nodes.size()) - 1) / 2, 1);
+  if (gone != 0 && std::popcount(gone) + minority >= quorum) return true;
+  for (const NodeId follower : EachOf{bit_flipped == 0 ? 0 : world->nodes() & ~unfit}) {
+    if (logs[follower].generation().is_none()) unfit |= bit(follower);
+    if (gone != 0 && (differing_from(follower) & ~gone) != 0) return true;
+  }
+  return std::popcount(unfit) >= quorum;
 }
 
 NodeSet StoreEvidence::differing_from(NodeId node) const {
@@ -112,7 +94,7 @@ NodeSet StoreEvidence::differing_from(NodeId node) const {
 }
 
 NodeSet StoreEvidence::shut_out() const {
-  if (!has_rival_origins) return 0;
+  if (!contains(bit_flipped, kLeader) || bit_flipped == bit(kLeader)) return 0;
   NodeSet bound = 0;
   for (const NodeId follower : EachOf{differing_from(kLeader)})
     if (!logs[follower].last().is_none()) bound |= bit(follower);
@@ -122,7 +104,7 @@ NodeSet StoreEvidence::shut_out() const {
 bool StoreEvidence::is_on_quorum(Lsn lsn) const {
   const DiskLog& log = logs[kLeader];
   if (lsn <= ledger.base()) return true;
-  if (lsn > log.durable_lsn()) return log.is_broken();
+  if (lsn > log.durable_lsn()) return false;
   return 1 + followers_holding(lsn, log.record(lsn).chain) >= quorum;
 }
 

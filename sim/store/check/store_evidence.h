@@ -40,12 +40,8 @@ struct RunTotals {
   PerPeer<std::optional<Lsn>> unaware_after{};
   NodeSet starting = 0;          // nodes that are down, or still reading their logs
   NodeSet restarted = 0;         // nodes that were down since they last entered a generation
-  NodeSet has_chunks = 0;        // nodes that wrote a chunk of a snapshot
   NodeSet bit_flipped = 0;       // nodes damaged at rest, whether or not they lost a record
-  NodeSet damaged = 0;           // nodes that lost records to damage at rest
   NodeSet uncounted = 0;         // nodes whose durable records the ledger counts at their next ack
-  bool damages_overlap = false;  // a node was damaged before another had recovered its log
-  bool has_rival_origins = false;  // followers differed in them when a fixed leader lost its log
 };
 
 struct StoreEvidence : Evidence, RunTotals {
@@ -72,11 +68,9 @@ struct StoreEvidence : Evidence, RunTotals {
   Lsn committed() const;
   Lsn last_lsn() const;  // the end of the leader's log, or committed() if there is no leader
 
-  // Whether damage has left no evidence on the node, which has since had time to give up its doubt.
-  // It then keeps no promise that it has lost ("What no node can tell apart" in guarantees.md).
-  bool may_trust_hidden_loss(NodeId node) const {
-    return servers->hides_damage() && contains(bit_flipped, node) &&
-           now() >= after(node, promises.damaged_at(node), config().doubt_timeout);
+  // Whether the node has lost durable records, its disk shows that, and they are not back yet.
+  bool lacks_records(NodeId node) const {
+    return logs[node].has_lost_tail() && !servers->hides_damage();
   }
 
   // Returns how damage or doubt exceeds the fault budget (B2b and B3 in
@@ -84,14 +78,10 @@ struct StoreEvidence : Evidence, RunTotals {
   // string if they are within the budget.
   std::string_view why_beyond_budget(NodeSet gone) const;
   bool may_refuse_for_ever(NodeSet gone) const { return !why_beyond_budget(gone).empty(); }
-  NodeSet still_damaged() const;
-  // Returns the damaged nodes that have yet to get the end of their logs back.
-  NodeSet tailless() const;
+  // Returns the nodes whose marks have that loss.
+  NodeSet with_loss(TailLoss loss) const;
   // Returns the nodes that count as down, because their doubt waits for one of `gone` (B2b).
   NodeSet stuck_in_doubt(NodeSet gone) const;
-  // Returns by how much nodes in doubt may delay a recovery that began at `since`, while they wait
-  // `doubt_timeout_ms` for the nodes of `gone` (L1).
-  Duration delay_by_doubt(NodeSet gone, Time since) const;
 
   // ---- where the leader is fixed
   int followers_holding(Lsn lsn, std::uint64_t chain) const {
@@ -100,9 +90,12 @@ struct StoreEvidence : Evidence, RunTotals {
       count += logs[node].holds(lsn, chain) ? 1 : 0;
     return count;
   }
+  // Whether the leader is in doubt, and can't hear from enough followers without those of `gone`.
+  bool lacks_witnesses(NodeSet gone) const;
   // Returns the followers whose folders have another origin than that of `node`.
   NodeSet differing_from(NodeId node) const;
-  // Returns the followers that the leader rejects, because it has had to guess its origin (N4).
+  // Returns the followers that the leader rejects, because all that knew its origin have lost it
+  // (N4).
   NodeSet shut_out() const;
   bool is_on_quorum(Lsn lsn) const;  // asks about the leader's record at `lsn`
 

@@ -25,6 +25,7 @@ struct TrialCluster {
   Features kind = kFixedLeader;
   std::uint32_t members = 3;
   QuorumRule rule = QuorumRule::followers_majority;
+  bool hides_damage = false;
 };
 inline TrialCluster elected(std::uint32_t members = 3) { return {kElectedLeader, members}; }
 
@@ -57,6 +58,7 @@ class Trial : public StoreWorld {
     LiveSettings settings = calm_settings(cluster.members - 1);
     settings.node.quorum = cluster.rule;
     settings.node.write_timeout = kTimeout;
+    settings.hides_damage = cluster.hides_damage;
     if (cluster.kind != kFixedLeader) settings.node.profile = Profile::replicated_log;
     reset(settings, rules, checker, 2);
     checker.begin(world, servers, 2, 8);
@@ -84,6 +86,7 @@ class Trial : public StoreWorld {
   }
   Trial& append(Who node, const Bytes& bytes) {
     append_bytes(files_[node], bytes);
+    world.disk(node).file = files_[node];
     checker.appended(node, bytes);
     return *this;
   }
@@ -97,7 +100,9 @@ class Trial : public StoreWorld {
     return *this;
   }
   Trial& sync(Who node) {
-    checker.durable(node, ByteCount(file_size(node)));
+    const ByteCount size(file_size(node));
+    servers.folder(node).store_mark({size, {}, log(node).generation(), votes_[node], size});
+    checker.durable(node, size);
     return *this;
   }
   Trial& hold(Who node, std::uint64_t lsn, const What& what = {}) {
@@ -114,6 +119,7 @@ class Trial : public StoreWorld {
   }
   // The node enters the generation and votes for node `vote` (0: for nobody), without a sync.
   Trial& enter(Who node, std::uint64_t generation, std::uint32_t vote = 0) {
+    votes_[node] = NodeId(vote);
     return append(node, encoded({Generation(generation),
                                  log(node).last(),
                                  ClientId(file_size(node)),
@@ -127,15 +133,13 @@ class Trial : public StoreWorld {
     return *this;
   }
   // The node appends a cut record, which removes all records after `keep`.
-  Trial& cut_log(Who node, std::uint64_t keep, std::uint64_t restore_until = 0) {
-    Byte value[8];
-    store_le(value, restore_until);
+  Trial& cut_log(Who node, std::uint64_t keep) {
     return append(node, encoded({log(node).generation(), Lsn(keep), ClientId(file_size(node)),
-                                 log(node).record(Lsn(keep)).generation.value(), Op::cut, "",
-                                 as_text({value, restore_until > keep ? 8u : 0u})}));
+                                 log(node).record(Lsn(keep)).generation.value(), Op::cut, "", ""}));
   }
   Trial& cut_file(Who node, std::size_t bytes) {
     files_[node].resize(bytes);
+    world.disk(node).file = files_[node];
     checker.cut(node, ByteCount(bytes));
     return *this;
   }
@@ -143,19 +147,36 @@ class Trial : public StoreWorld {
   Trial& crash(Who node) { return crash_with(node, log(node).durable_bytes().value()); }
   Trial& crash_with(Who node, std::size_t bytes_left) {
     files_[node].resize(bytes_left);
+    world.disk(node).file = files_[node];
     checker.crashed(node, files_[node], ByteCount(bytes_left));
     checker.started(node);
     return *this;
   }
-  Trial& damage(Who node, std::size_t byte) {
+  Trial& flip(Who node, std::size_t byte) {
     files_[node][byte] ^= 1;
+    world.disk(node).file = files_[node];
     checker.damaged(node, files_[node]);
+    return *this;
+  }
+  // Flips a bit, and the node truncates its file at the break.
+  Trial& damage(Who node, std::size_t byte) {
+    checker.halted(node);
+    SyncMark mark = servers.folder(node).mark();
+    mark.start = {};
+    mark.offset = flip(node, byte).log(node).first_break({});
+    mark.loss = {TailLoss::certain};
+    servers.folder(node).store_mark(mark);
+    cut_file(node, mark.offset.value());
+    checker.started(node);
+    checker.durable(node, mark.offset);
     return *this;
   }
   // The node comes back with an empty disk.
   Trial& wipe(Who node) {
     crash(node);
     files_[node].clear();
+    world.disk(node).file.clear();
+    servers.folder(node).wipe(/*rejoins=*/false);
     checker.damaged(node, files_[node]);
     return *this;
   }
@@ -324,6 +345,7 @@ class Trial : public StoreWorld {
   Violated violated() const { return checker.verdict().violated().value_or(Violated()); }
 
   PerPeer<Bytes> files_;
+  PerPeer<NodeId> votes_{};
   std::map<std::pair<std::uint32_t, std::uint64_t>, Request> requests_;  // by client and place
   std::uint32_t begun_ = 0;
 };

@@ -23,20 +23,6 @@ struct InstallForgetsVote final : Rules {
     return after;
   }
 };
-struct InstallForgetsDamage final : Rules {
-  AfterInstall after_install(const InstallCase& log) const override {
-    AfterInstall after = Rules::after_install(log);
-    after.restore_until = Lsn();
-    return after;
-  }
-};
-struct InstallStaysDamaged final : Rules {
-  AfterInstall after_install(const InstallCase& log) const override {
-    AfterInstall after = Rules::after_install(log);
-    after.restore_until = log.restore_until;
-    return after;
-  }
-};
 
 // ---- votes beside a snapshot
 
@@ -79,10 +65,6 @@ const Mistake kSnapshotMistakes[] = {
      "hashicorp/raft #704", wrong<InstallKeepsOwnGeneration>("after_install"), kElected},
     {"install_forgets_vote", "loses its vote when it installs a snapshot", "CockroachDB #24854",
      wrong<InstallForgetsVote>("after_install"), kElected},
-    {"install_forgets_damage", "forgets at an install that it has lost records beyond the snapshot",
-     "the family of CockroachDB #24854", wrong<InstallForgetsDamage>("after_install"), kElected},
-    {"install_stays_damaged", "still abstains after a snapshot has replaced all that it had lost",
-     "oxia #924", wrong<InstallStaysDamaged>("after_install"), kElected},
     {"votes_as_if_log_were_empty",
      "takes the generation of its log for 0 when a snapshot has replaced all records",
      "NuRaft #668, RedisLabs/raft #14", wrong<VotesAsIfLogWereEmpty>("judge_vote"), kElected},

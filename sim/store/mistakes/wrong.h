@@ -73,12 +73,16 @@ struct AppliesBeforeQuorum final : Rules {
 struct AcksUnverified final : Rules {
   Lsn may_ack(Lsn, Lsn durable, Lsn) const override { return durable; }
 };
-// Starts as if nothing were lost when it finds the loss `kIgnored`.
-template <TailLoss kIgnored>
+// Starts as if nothing were lost when it finds the loss `kIgnored`: with any log, or only with one
+// that is empty or one that is not.
+enum class Logs : std::uint8_t { any, empty, with_records };
+template <TailLoss kIgnored, Logs kLogs = Logs::any>
 struct IgnoresLoss final : Rules {
-  TailLoss assumed_loss(TailLoss found) const override {
-    return found == kIgnored ? TailLoss::none : found;
+  Loss assumed_loss(const Loss& found, Lsn last) const override {
+    const bool fits = kLogs == Logs::any || last.is_none() == (kLogs == Logs::empty);
+    return found.records == kIgnored && fits ? Loss() : found;
   }
+  bool asks_followers() const override { return false; }
 };
 
 struct SyncCoversLater final : Rules {

@@ -110,10 +110,8 @@ class Play : public StoreWorld {
     LiveSettings calm = calm_settings(followers);
     calm.seed = seed;
     reset(calm, sound_rules(), witness, wanted.clients);
-    // These tests are about a leader that serves at once, as in a folder that is claimed and
-    // trusted.
-    servers.folder(kLeader).update(servers.config().cluster, TailLoss::none, ByteCount());
     for (std::uint32_t n = 1; n <= followers + 1; ++n) world.start(NodeId(n), witness);
+    while (!driver_of(world, kLeader)->node()->is_serving()) world.step(witness);
     log.world = &world;
     log.most = static_cast<int>(wanted.pipeline);
     begin(wanted);

@@ -246,21 +246,6 @@ TEST_CASE("fault: an ack that nobody should count, is refused for what is wrong 
   CHECK(refusals(InjectedAck::stale, "ignored ack") == 0);  // there was no earlier generation
 }
 
-// The leader loses what its follower has acknowledged, and ships the same LSNs anew: now the old
-// ack would count for what nobody holds.
-TEST_CASE("fault: a stale ack, comes when the leader ships anew what it spoke of") {
-  int refused = 0;
-  for (std::int64_t us = 42'000; us < 46'000; us += 100) {  // its new generation has just begun
-    PlannedFault slow = Fault(FaultKind::slow_disk, kLeader).at(10).for_ms(20).by_us(20'000);
-    PlannedFault stale = Fault(FaultKind::inject_ack, kFirst).with(kLeader);
-    stale.at = Time(us);
-    stale.ack = InjectedAck::stale;
-    Drama drama({slow, Fault(FaultKind::crash, kLeader).at(20).back_after(2), stale});
-    refused += drama.until(60).heard.times("from an earlier generation");
-  }
-  CHECK(refused > 0);
-}
-
 // ---- nodes
 
 TEST_CASE("fault: crash, loses what was not durable, and the node is back when it should") {
@@ -538,14 +523,15 @@ TEST_CASE("fault: damage_disk, hits the record that is meant, and the last one o
     const Bytes before = drama.world().disk(kFirst).file;
     drama.until(drama.world().now().us() / 1000 + 5);
     Bytes after = drama.world().disk(kFirst).file;
-    after.resize(before.size());  // the node truncates a damaged last record
+    after.resize(before.size());  // the node truncates its log at the break
     std::string hit;
     for (std::size_t at = 0; at < before.size();) {
       const RecordScan scan = scan_record(ByteSpan(before).subspan(at));
       if (!std::equal(before.begin() + static_cast<std::ptrdiff_t>(at),
                       before.begin() + static_cast<std::ptrdiff_t>(at + scan.size),
-                      after.begin() + static_cast<std::ptrdiff_t>(at)))
-        hit += std::to_string(scan.record.lsn.value()) + " ";
+                      after.begin() + static_cast<std::ptrdiff_t>(at)) &&
+          hit.empty())
+        hit = std::to_string(scan.record.lsn.value()) + " ";
       at += scan.size;
     }
     if (lsn == 0) CHECK((hit == "0 " || hit == "1 " || hit == "2 "));  // 0: the generation's record

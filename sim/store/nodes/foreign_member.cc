@@ -18,8 +18,7 @@ Start after_clean_stop(const NodeConfig& config, ByteCount log_bytes) {
 }  // namespace
 
 ClusterIdentity durable_identity(const SimDisk& disk, const NodeConfig& config) {
-  WalRecovery found;
-  Wal wal = recover_durable(disk, found);
+  Wal wal = recover_durable(disk, SyncMark::none());
   if (!ReplicatedLog::can_read(wal, config.max_sessions)) return {};
   const Founding founding = find_founding(
       ReplicatedLog(std::move(wal), StateMachine(sound_rules(), config.max_sessions)));

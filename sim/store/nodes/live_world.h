@@ -70,7 +70,6 @@ inline LiveSettings calm_settings(std::uint32_t followers) {
   settings.node.snapshot_bytes = ByteCount();
   settings.node.write_timeout = milliseconds(300);
   settings.node.heartbeat = milliseconds(50);
-  settings.node.doubt_timeout = Duration();
   settings.node.peer_silence = milliseconds(200);
   settings.network = plain_network();
   settings.disk.sync.us = {100, 100};

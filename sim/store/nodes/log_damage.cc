@@ -17,14 +17,6 @@ std::size_t spared_bytes(const StoreServers& servers) {
   return base.is_none() || servers.config().elects() ? 0 : first_file(base).size();
 }
 
-// Returns where the last record ends that is durable and intact. The node's own mark, if it is up
-// to date, says no more than that.
-ByteCount intact_end(const SimDisk& disk) {
-  WalRecovery found;
-  recover_durable(disk, found);
-  return found.intact_end;
-}
-
 // Whether the node has stood in a generation before `newer`, and still leads or stands.
 bool is_deposed_unawares(const World& world, NodeId id, Generation newer) {
   const Node* node = running_node(world, id);
@@ -40,28 +32,28 @@ bool follows_deposed(const World& world, NodeId id, Generation newer) {
 
 }  // namespace
 
-Wal recover_durable(const SimDisk& disk, WalRecovery& found) {
+Wal recover_durable(const SimDisk& disk, const SyncMark& mark) {
   Bytes durable = disk.read();
   durable.resize((std::max(disk.durable, disk.begin()) - disk.begin()).value());
-  return Wal::recover(std::move(durable), found, disk.begin(), disk.known_durable);
+  WalRecovery found;
+  return Wal::recover(std::move(durable), found, disk.begin(), mark);
 }
 
-bool LogDamage::may_revive_deposed_leader(const World& world, NodeId victim) const {
-  if (!servers_.config().elects()) return false;
-  WalRecovery found;
-  const Generation known = recover_durable(world.disk(victim), found).generation();
-  const NodeSet others = world.nodes() & ~bit(victim);
+bool LogDamage::may_revive_deposed_leader(const World& world, const PlannedFault& fault) const {
+  const bool keeps_mark = fault.kind == FaultKind::damage_disk && !servers_.hides_damage();
+  if (!servers_.config().elects() || keeps_mark) return false;
+  const Generation known =
+      recover_durable(world.disk(fault.node), servers_.folder(fault.node).mark()).generation();
   bool has_deposed = false;
-  std::uint32_t tailless = 1;
-  for (const NodeId node : EachOf{others}) {
-    const SimDisk& disk = world.disk(node);
-    const bool is_tailless =
-        servers_.folder(node).mark().judge(intact_end(disk), disk.size()) == TailLoss::certain;
-    tailless += is_tailless ? 1 : 0;
+  std::uint32_t forgetful = 1;
+  for (const NodeId node : EachOf{world.nodes() & ~bit(fault.node)}) {
+    const Loss loss = servers_.folder(node).mark().loss;
+    const bool has_forgotten = loss.promises && loss.records == TailLoss::certain;
+    forgetful += has_forgotten ? 1 : 0;
     has_deposed |= is_deposed_unawares(world, node, known) ||
-                   (is_tailless && follows_deposed(world, node, known));
+                   (has_forgotten && follows_deposed(world, node, known));
   }
-  return has_deposed && tailless > world.node_count() / 2;
+  return has_deposed && forgetful > world.node_count() / 2;
 }
 
 bool LogDamage::inject(World& world, const PlannedFault& fault, std::uint32_t index,
@@ -74,18 +66,16 @@ bool LogDamage::inject(World& world, const PlannedFault& fault, std::uint32_t in
     if (disk.size().is_none())
       folder.wipe(/*rejoins=*/!is_hidden);
     else  // The spared bytes would not look like an empty folder.
-      folder.sync_mark({ByteCount(), is_hidden ? TailLoss::unknown : TailLoss::certain});
+      folder.store_mark({.loss = {is_hidden ? TailLoss::unknown : TailLoss::certain, true}});
   } else {
-    const ByteCount marked = is_hidden ? ByteCount() : intact_end(disk);
     if (!damage(disk, fault, index, world.choice())) return false;
-    folder.sync_mark(
-        {is_hidden ? marked : std::max(folder.mark().offset, marked), folder.mark().loss});
-    if (fault.how == Damage::zeros) disk.known_durable = std::max(disk.known_durable, marked);
+    if (is_hidden) folder.lose_mark();
   }
   // The node may truncate its file now, and a file system commits the earlier hole before that.
   if (fault.how != Damage::bit) disk.stays_dropped = disk.dropped;
   // The node will truncate a broken tail, and write other bytes there.
-  std::erase_if(changes_, [&, end = intact_end(disk)](const Change& change) {
+  const ByteCount end = recover_durable(disk, folder.mark()).end();
+  std::erase_if(changes_, [&](const Change& change) {
     return change.node == fault.node && change.byte >= end.value();
   });
   observer.damaged(fault.node, disk.file);

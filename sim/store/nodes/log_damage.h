@@ -9,7 +9,7 @@
 namespace quorate::sim {
 
 // Returns the log that recovery would find if the disk lost all that is not synced.
-Wal recover_durable(const SimDisk& disk, WalRecovery& found);
+Wal recover_durable(const SimDisk& disk, const SyncMark& mark);
 
 class LogDamage {
  public:
@@ -18,10 +18,10 @@ class LogDamage {
   // Begins a run.
   void reset() { changes_.clear(); }
 
-  // Whether damage to `victim` may leave a majority without their tails, while an earlier leader
-  // runs that has not heard of the victim's generation, or while one of that majority has already
-  // copied such a leader's log. That majority would go on from there (X10).
-  bool may_revive_deposed_leader(const World& world, NodeId victim) const;
+  // Whether the fault may leave a majority without their promises, while an earlier leader runs
+  // that has not heard of the victim's generation, or while one of that majority has already copied
+  // such a leader's log. That majority would go on from there (X10).
+  bool may_revive_deposed_leader(const World& world, const PlannedFault& fault) const;
   // Returns whether the log has changed. `index` is the fault's position in the plan.
   bool inject(World& world, const PlannedFault& fault, std::uint32_t index, Observer& observer);
 

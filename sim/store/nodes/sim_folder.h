@@ -1,13 +1,12 @@
 // The small files beside a simulated node's log: `member` and `durable`.
 //
-// They are written and synced at the same points as in core/posix. The kernel never writes a mark
-// back by itself here, so a power loss leaves the oldest mark that a real disk could have.
+// They are written and synced at the same points as in core/posix. The two steps of a sync take the
+// time of one, and the mark changes at its end. So a crash falls between the steps if it keeps all
+// bytes of the sync that is under way.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <utility>
 
 #include "core/env/start.h"
 
@@ -15,27 +14,29 @@ namespace quorate::sim {
 
 class SimFolder {
  public:
+  // While the file is missing, this is what the next start will assume.
   const SyncMark& mark() const { return mark_; }
   std::uint64_t cluster() const { return cluster_.value_or(0); }
 
   // Returns how a new process starts here, and stores what a real one would.
   Start open(const NodeConfig& config, ByteCount log_bytes, std::uint64_t random) {
-    const Start start = plan_start(
-        config, {log_bytes, mark_, cluster_, cluster_.has_value(), std::exchange(rejoins_, false)},
-        random);
-    sync_mark(start.mark);
+    FoundFolder found{.log_bytes = log_bytes, .cluster = cluster_, .rejoins = rejoins_};
+    if (has_mark_) found.mark = mark_;
+    const Start start = plan_start(config, found, random);
+    rejoins_ = false;
+    store_mark(start.mark);
     cluster_ = start.config.cluster;
     return start;
   }
-  // Call it after each turn. `synced` is the offset up to which the log has been synced.
-  void update(std::uint64_t cluster, TailLoss loss, ByteCount synced) {
-    cluster_ = cluster;
-    if (loss != mark_.loss || synced < mark_.offset)
-      sync_mark({std::min(synced, mark_.offset), loss});
-    mark_.offset = synced;
+  void store_cluster(std::uint64_t cluster) { cluster_ = cluster; }
+  void store_mark(const SyncMark& mark) {
+    mark_ = mark;
+    has_mark_ = true;
   }
-  void sync_mark(const SyncMark& mark) { durable_mark_ = mark_ = mark; }
-  void lose_power() { mark_ = durable_mark_; }
+  void lose_mark() {
+    mark_ = kLostMark;
+    has_mark_ = false;
+  }
   // Removes both files. `rejoins`: the next start has --rejoin.
   void wipe(bool rejoins) {
     *this = {};
@@ -43,9 +44,12 @@ class SimFolder {
   }
 
  private:
+  static constexpr SyncMark kLostMark{.loss = {TailLoss::unknown, true},
+                                      .search_below = SyncMark::none().search_below};
+
   std::optional<std::uint64_t> cluster_;
-  SyncMark mark_;
-  SyncMark durable_mark_;
+  SyncMark mark_ = kLostMark;
+  bool has_mark_ = false;
   bool rejoins_ = false;
 };
 

@@ -52,7 +52,7 @@ NoEffect StoreFaults::obstacle_to(const World& world, const PlannedFault& fault)
         durable_identity(world.disk(other), servers_.config()).is_none())
       return NoEffect::no_identity;
   }
-  if (row_of(fault.kind).destroys_data && damage_.may_revive_deposed_leader(world, fault.node))
+  if (row_of(fault.kind).destroys_data && damage_.may_revive_deposed_leader(world, fault))
     return NoEffect::over_budget;
   const bool is_alone = fault.kind == FaultKind::foreign_folder && world.node_count() == 1;
   return is_alone ? NoEffect::no_link : NoEffect::none;
@@ -63,16 +63,19 @@ NoEffect StoreFaults::obstacle_to(const World& world, const PlannedFault& fault)
 bool StoreFaults::stop_at_once(World& world, NodeId node, Observer& observer) {
   SimDisk& disk = world.disk(node);
   if (servers_.is_foreign(node) || disk.lost) return true;
-  if (!disk.unsynced().is_none()) {
+  const bool has_unsynced = !disk.unsynced().is_none();
+  if (has_unsynced) {
     disk.begin_sync();
     if (!disk.end_sync()) {
       world.note({FaultKind::fail_sync, node.value()});
       return true;
     }
-    observer.durable(node, disk.durable);
   }
-  SimFolder& folder = servers_.folder(node);
-  folder.sync_mark({disk.durable, folder.mark().loss});
+  // After a turn that was cut short, the node's log has more than its file.
+  const SyncMark mark = driver_of(world, node)->current_mark();
+  if (world.is_cut_short(node) || mark.offset != disk.size()) return true;
+  servers_.folder(node).store_mark(mark);
+  if (has_unsynced || running_node(world, node) == nullptr) observer.durable(node, disk.durable);
   return true;
 }
 

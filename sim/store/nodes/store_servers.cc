@@ -59,7 +59,9 @@ std::optional<Moment> moment_in(const Fact& fact) {
     case FactKind::snapshot_wanted: return Moment::transfer;
     case FactKind::snapshot_installed: return Moment::install;
     case FactKind::started: return Moment::start;
-    case FactKind::damage_found: return Moment::repair;
+    case FactKind::doubt_begun:
+      if (static_cast<TailLoss>(fact.a) == TailLoss::unknown && fact.lsn.is_none()) return {};
+      return Moment::repair;
     default: return {};
   }
 }
@@ -87,7 +89,6 @@ void StoreServers::reset(const StoreSettings& settings, const Rules& rules, Stor
   largest_file_ = ByteCount();
   base_ = settings.base;
   hides_damage_ = settings.hides_damage;
-  skipped_waits_ = {};
   foreign_ = 0;
   next_folders_.clear();
   nodes_.assign(world.nodes, {common_});
@@ -117,13 +118,14 @@ HeldServer StoreServers::make(const ServerSettings& settings) {
   }
   const Start start = member.folder.open(member.config, member.log_bytes, settings.seed);
   ++member.starts;
-  skipped_waits_.started(start);
   return std::make_unique<Driver>(start, *rules_);
 }
 
-void StoreServers::apply(const Effect& effect) {
-  if (const auto* const off = std::get_if<effects::PowerOff>(&effect))
-    folder(off->node).lose_power();
+// A failed sync has dropped bytes that a later one does not bring back. A real node reads past
+// them at its start, so its mark never covers them.
+void StoreServers::synced(const World& world, NodeId node) {
+  const Driver* const driver = driver_of(world, node);
+  if (driver != nullptr && !world.disk(node).lost) folder(node).store_mark(driver->sync_mark());
 }
 
 // ---- turns
@@ -173,12 +175,7 @@ Tap::TurnEnd StoreServers::end_turn(World& world, NodeId node, Server& server,
   for (const Fact& fact : facts)
     world.digest_decision((static_cast<std::uint64_t>(fact.kind) << 56) ^ (fact.lsn.value() << 24) ^
                           (std::uint64_t{fact.peer.value()} << 16) ^ fact.a);
-  if (SimFolder& files = folder(node); !is_cut_short) {
-    const bool has_synced = driver.node() != nullptr;  // the node starts after a sync of its log
-    files.update(driver.cluster(), driver.tail_loss(),
-                 has_synced ? world.disk(node).durable : files.mark().offset);
-  }
-  if (skipped_waits_.watches(node)) skipped_waits_.decided(world, config(node), facts);
+  if (!is_cut_short) folder(node).store_cluster(driver.cluster());
   observer_->decided(node, facts);
   if (world.triggers().has_moments()) fire_moments(world.triggers(), node, facts);
   return {driver.halted(), driver.next_deadline()};

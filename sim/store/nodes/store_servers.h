@@ -17,7 +17,6 @@
 #include "sim/harness/world/world.h"
 #include "sim/store/nodes/foreign_member.h"
 #include "sim/store/nodes/sim_folder.h"
-#include "sim/store/nodes/skipped_waits.h"
 #include "sim/store/nodes/store_settings.h"
 #include "sim/store/nodes/wire_tap.h"
 
@@ -89,7 +88,6 @@ class StoreServers final : public Servers, public Tap {
   const std::optional<FailedAssertion>& failed_assertion() const { return failed_assertion_; }
   // Takes over what the node has noted. The end of each turn does that.
   void collect_assertion(const World& world, NodeId node);
-  const SkippedWaits& skipped_waits() const { return skipped_waits_; }
   const Acks& acks(NodeId from, NodeId to) const {
     return nodes_[from.value() - 1].acks[to.value() - 1];
   }
@@ -103,7 +101,7 @@ class StoreServers final : public Servers, public Tap {
   bool is_foreign(NodeId node) const { return contains(foreign_, node); }
 
   void will_start(const World& world, NodeId node) override;
-  void apply(const Effect& effect) override;
+  void synced(const World& world, NodeId node) override;
   HeldServer make(const ServerSettings& settings) override;
   Tap& tap() override { return *this; }
   void will_call(const World& world, NodeId node) override;
@@ -159,7 +157,6 @@ class StoreServers final : public Servers, public Tap {
   bool defers_assertions_ = false;
   std::optional<FailedAssertion> failed_assertion_;
   ByteCount largest_file_;  // in this run so far
-  SkippedWaits skipped_waits_;
   NodeSet foreign_ = 0;
   std::map<NodeId, ForeignFolder> next_folders_;
   std::vector<Member> nodes_;

@@ -41,7 +41,6 @@ StoreSettings draw_store_settings(const Scenario& scenario, std::uint32_t nodes,
   node.write_timeout = milliseconds(scenario.cluster.write_timeout_ms);
   node.heartbeat = milliseconds(keys.heartbeat_ms);
   node.peer_silence = milliseconds(draw(keys.peer_silence_ms, Purpose::plan_peer_silence));
-  node.doubt_timeout = milliseconds(draw(keys.doubt_timeout_ms, Purpose::plan_doubt_timeout));
   drawn.hides_damage = keys.hides_damage;
   const auto bytes = [&draw](const Range& range, Purpose purpose) {
     return ByteCount(static_cast<std::uint64_t>(draw(range, purpose)));
@@ -74,7 +73,6 @@ void pin(const StoreSettings& drawn, Scenario& scenario) {
   const NodeConfig& node = drawn.node;
   StoreKeys& keys = store_keys(scenario);
   keys.peer_silence_ms = only(node.peer_silence.us() / 1000);
-  keys.doubt_timeout_ms = only(node.doubt_timeout.us() / 1000);
   keys.ship_bytes = only(node.ship_bytes);
   keys.first_lsn = only(static_cast<std::int64_t>(drawn.base.next().value()));
   keys.step_bytes = only(node.step_bytes);

@@ -27,7 +27,6 @@ struct StoreKeys {
   Range step_bytes{1 << 20, 1 << 20};
   Range max_waits{4096, 4096};
   Range first_lsn{1, 1};
-  Range doubt_timeout_ms{0, 0};
   bool hides_damage = false;
   friend bool operator==(const StoreKeys&, const StoreKeys&) = default;
 };

@@ -54,7 +54,6 @@ const Fields<ClusterFile>& cluster_keys() {
       field("write_timeout_ms", &ClusterFile::write_timeout_ms, whole(1, kLongestMs)),
       field("heartbeat_ms", &ClusterFile::heartbeat_ms, whole(1, kLongestMs)),
       field("peer_silence_ms", &ClusterFile::peer_silence_ms, whole(1, kLongestMs)),
-      field("doubt_timeout_ms", &ClusterFile::doubt_timeout_ms, whole(0, kLongestMs)),
       field("synced", &ClusterFile::synced, of_kind(ShapeKind::flag)),
       field("max_clients", &ClusterFile::max_clients, whole(1, kMostClients)),
       items("members", &ClusterFile::members, {1, kMaxMembers}, member_keys(), Need::required,
@@ -206,7 +205,6 @@ MemberConfig member_config(const ClusterFile& cluster, const std::string& name) 
   config.node.write_timeout = milliseconds(cluster.write_timeout_ms);
   config.node.heartbeat = milliseconds(cluster.heartbeat_ms);
   config.node.peer_silence = milliseconds(cluster.peer_silence_ms);
-  config.node.doubt_timeout = milliseconds(cluster.doubt_timeout_ms);
   config.synced = cluster.synced;
   config.max_clients = static_cast<std::size_t>(cluster.max_clients);
   return config;

@@ -45,7 +45,6 @@ struct ClusterFile {
   std::int64_t write_timeout_ms = 1000;
   std::int64_t heartbeat_ms = 100;
   std::int64_t peer_silence_ms = 500;
-  std::int64_t doubt_timeout_ms = NodeConfig().doubt_timeout.us() / 1000;
   std::int64_t election_timeout_ms = 300;
   std::int64_t snapshot_bytes = std::int64_t{4} << 20;  // NodeConfig, as the next
   std::int64_t log_kept_bytes = std::int64_t{1} << 20;

@@ -20,13 +20,13 @@ namespace {
 
 std::string at_byte(ByteCount offset) { return "at byte " + std::to_string(offset.value()); }
 
-// `wal` is the outline of the file from `begin` on. Its bytes can't be read afterwards.
-ClusterIdentity identity_in(const Wal& wal, LogReader& file, ByteCount begin) {
+// `wal` is the outline of the file. Its bytes can't be read afterwards.
+ClusterIdentity identity_in(const Wal& wal, LogReader& file) {
   if (const auto state = decoded_snapshot(wal, StateDecoder(kIdentityKey)))
     if (const std::string* const value = state->kv.find(kIdentityKey))
       return parse_identity(*value);
   ClusterIdentity identity;
-  walk_log(file.mirror(begin), [&](const LogPiece& piece) {
+  walk_log(file.mirror(wal.begin(), wal.end()), [&](const LogPiece& piece) {
     const RecordView& record = piece.record;
     if (piece.kind != LogPiece::Kind::record) return true;
     if (is_founding(record) && record.lsn <= wal.last_lsn() &&
@@ -92,10 +92,13 @@ class FolderReading {
 
   void read_mark() {
     require_readable("durable");
-    const DurableMark file(check_.folder);
-    check_.mark = file.read();
-    if (check_.mark) return;
-    if (file.exists())
+    std::error_code no_log;
+    const std::uintmax_t size = std::filesystem::file_size(path_of("log"), no_log);
+    const StoredMark stored = DurableMark(check_.folder).read(ByteCount(no_log ? 0 : size));
+    mark_ = stored.mark;
+    if (stored.is_intact())
+      check_.mark = mark_;
+    else if (stored.state == StoredMark::State::damaged)
       add("damaged_mark", FolderVerdict::damaged, "The file `durable` is corrupted.");
     else if (check_.owner && check_.owner->has_crc)
       add("missing_mark", FolderVerdict::undecided,
@@ -107,12 +110,12 @@ class FolderReading {
     require_readable("log");
     LogReader log(path_of("log"));
     log.drop_cached_pages();
-    const RecoveryBounds bounds = log.bounds(check_.mark);
-    check_.begin = bounds.begin;
+    check_.begin = log.hole_end();
     check_.size = log.size();
     WalRecovery found;
-    const Wal wal = Wal::outline(log.mirror(bounds.begin), found, bounds.known_durable);
-    if (!is_claimed_ && !log.size().is_none() && wal.generation().is_none())
+    const Wal wal = Wal::outline(log.mirror(check_.begin), found, mark_);
+    if (!is_claimed_ && !log.size().is_none() && !found.unknown_at && wal.end().is_none() &&
+        !has_record(LogReader(path_of("log")).mirror(check_.begin)))
       refuse("it has no file `member`, and its `log` has no record of the store");
     if (found.unknown_at)
       return add("newer_format", FolderVerdict::undecided,
@@ -120,52 +123,50 @@ class FolderReading {
                  found.unknown_at);
     if (!ReplicatedLog::can_read(wal, NodeConfig().max_sessions))
       return add("newer_format", FolderVerdict::undecided, "A newer release wrote the snapshot.");
-    check_.contents = {wal.base(),       wal.last_lsn(),  wal.last_generation(), wal.snapshot(),
-                       wal.generation(), wal.voted_for(), wal.restore_until()};
-    judge_log(found, wal);
+    check_.contents = {wal.base(),     wal.last_lsn(),   wal.last_generation(),
+                       wal.snapshot(), wal.generation(), wal.voted_for()};
     if (!check_.owner || rules_of(check_.owner->cluster).elects())
-      check_.contents->identity = identity_in(wal, log, bounds.begin);
-    if (found.corrupt()) find_gaps(log.mirror(bounds.begin), found.damaged_at);
+      check_.contents->identity = identity_in(wal, log);
+    // With a mark, what follows a break beyond it was never synced, intact or not.
+    const bool is_broken_within =
+        (found.is_corrupt || !check_.mark) && has_record(log.mirror(found.broken_at));
+    if (is_broken_within) find_gaps(log.mirror(found.broken_at));
+    judge_log(found, is_broken_within);
   }
 
-  void judge_log(const WalRecovery& found, const Wal& wal) {
-    const SyncMark mark = check_.mark.value_or(SyncMark());
-    const ByteCount tail = check_.size - found.torn_bytes;
-    const bool lacks_tail =
-        SyncMark{mark.offset}.judge(found.intact_end, check_.size) == TailLoss::certain;
-    if (found.corrupt())
+  void judge_log(const WalRecovery& found, bool is_broken_within) {
+    const std::string where = at_byte(found.broken_at);
+    if (is_broken_within)
       add("damaged_log", FolderVerdict::damaged,
-          "The log is corrupted: its usable part ends " + at_byte(found.damaged_at) + ".",
-          found.damaged_at);
-    else if (!wal.restore_until().is_none() || mark.loss == TailLoss::certain)
+          "The log is corrupted: its usable part ends " + where + ".", found.broken_at);
+    else if (found.is_corrupt)
+      add("lost_tail", FolderVerdict::damaged,
+          "The log was synced up to byte " + std::to_string(mark_.offset.value()) + ", but " +
+              (found.broken_at == check_.size ? "ends " : "breaks ") + where + ".",
+          found.broken_at);
+    else if (found.loss.records == TailLoss::certain)
       add("unfinished_repair", FolderVerdict::damaged,
           "The member has not yet recovered the records that it lost earlier.");
-    if (mark.loss == TailLoss::unknown && !wal.last_lsn().is_none())
+    if (mark_.loss.records == TailLoss::unknown && !check_.contents->last.is_none())
       add("missing_mark", FolderVerdict::undecided,
-          "The member has started without an intact file `durable`, and has not yet caught up.");
-    if (lacks_tail)
-      add("lost_tail", FolderVerdict::damaged,
-          "The log was synced up to byte " + std::to_string(mark.offset.value()) + ", but " +
-              (found.intact_end == check_.size ? "ends " : "breaks ") + at_byte(found.intact_end) +
-              ".",
-          found.intact_end);
-    else if (found.torn())
+          "The member has started without an exact file `durable`, and has not yet caught up.");
+    if (found.torn() && !found.is_corrupt && !is_broken_within)
       add("torn_tail", FolderVerdict::passed,
           "The log ends with an unfinished write of " +
-              reports::counted(found.torn_bytes.value(), "byte") + " " + at_byte(tail) +
+              reports::counted((check_.size - found.broken_at).value(), "byte") + " " + where +
               ", which a start removes. That is normal after a crash, and while the member runs.",
-          tail);
+          found.broken_at);
   }
 
-  void find_gaps(const LogMirror& file, ByteCount from) {
+  void find_gaps(const LogMirror& file) {
     walk_log(file, [&](const LogPiece& piece) {
-      if (piece.kind != LogPiece::Kind::record && piece.offset + piece.size > from)
-        check_.gaps.push_back(piece);
+      if (piece.kind != LogPiece::Kind::record) check_.gaps.push_back(piece);
       return check_.gaps.size() < FolderCheck::kMostGaps;
     });
   }
 
   FolderCheck check_;
+  SyncMark mark_;  // what recovery is given
   bool is_claimed_ = false;
 };
 

@@ -7,7 +7,7 @@
 
 #include "core/log/log_walk.h"
 #include "core/log/snapshot_format.h"
-#include "core/log/tail_loss.h"
+#include "core/log/sync_mark.h"
 #include "core/posix/member_file.h"
 #include "core/wire/message.h"
 
@@ -32,7 +32,6 @@ struct LogContents {
   SnapshotId snapshot;
   Generation generation;
   NodeId voted_for;
-  Lsn restore_until;  // The last LSN that was lost to damage, or none.
   // From the log's founding record, which may not be committed.
   ClusterIdentity identity = {};
 };

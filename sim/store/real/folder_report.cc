@@ -122,8 +122,7 @@ JsonValue contents_json(const LogContents& log) {
       {"snapshot", log.snapshot.is_none() ? JsonValue() : snapshot},
       {"generation", log.generation.value()},
       {"voted_for", unless_none(log.voted_for)},
-      {"identity", log.identity.is_none() ? JsonValue() : identity_text(log.identity)},
-      {"lost_up_to_lsn", unless_none(log.restore_until)}};
+      {"identity", log.identity.is_none() ? JsonValue() : identity_text(log.identity)}};
 }
 
 JsonObject summary_json(const FolderCheck& check) {
@@ -168,9 +167,6 @@ void add_contents(reports::Screen& screen, const LogContents& log) {
   if (!log.last.is_none())
     screen.verbatim("  ends with",
                     "generation " + digits(log.last_generation) + ", LSN " + digits(log.last));
-  if (log.restore_until > log.last)
-    screen.verbatim("  lost",
-                    "LSN " + digits(log.last.next()) + " to " + digits(log.restore_until));
 }
 
 void add_file(reports::Screen& screen, const FolderCheck& check) {

@@ -85,7 +85,6 @@ void LocalCluster::write_config(NodeId node) const {
   cluster.quorum = config.quorum;
   cluster.write_timeout_ms = config.write_timeout.us() / 1000;
   cluster.heartbeat_ms = config.heartbeat.us() / 1000;
-  cluster.doubt_timeout_ms = config.doubt_timeout.us() / 1000;
   cluster.peer_silence_ms = config.peer_silence.us() / 1000;
   cluster.synced = settings_.synced;
   for (const NodeId member : nodes_)

@@ -33,8 +33,6 @@ bool is_change_of_state(FactKind kind) {
     case FactKind::log_cut:
     case FactKind::state_rebuilt:
     case FactKind::sync_failed:
-    case FactKind::restore_begun:
-    case FactKind::restored:
     case FactKind::doubt_begun:
     case FactKind::doubt_lasts:
     case FactKind::doubt_ended:

@@ -65,8 +65,8 @@ std::string agrees_at_last(const sim::Scenario& scenario) {
 TEST_CASE("real replay: with a fixed leader, both worlds decide the same") {
   for (const std::string name :
        {"five_records", "slow_ack_500ms", "crc_failure_reship", "four_followers_one_down",
-        "four_followers_two_down", "rejoin_after_five_missed_records", "leader_restarts_alone",
-        "damaged_record_on_the_leader"}) {
+        "four_followers_two_down", "rejoin_after_five_missed_records",
+        "leader_damaged_after_a_restart", "damaged_record_on_the_leader"}) {
     CAPTURE(name);
     CHECK(outcome_of(scenario_of(name)) == "agrees");
   }

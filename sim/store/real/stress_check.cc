@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "core/base/check.h"
+#include "core/log/log_walk.h"
 #include "sim/store/real/errors.h"
 #include "sim/store/real/logs.h"
 
@@ -69,7 +70,7 @@ void StressCheck::read(const std::string& name, const LogFile& file) {
   QUORATE_CHECK(nodes_.size() < 32, "a bit for each node");
   WalRecovery found;
   Node node{name, file.recover(found), {}};
-  check_whole(node, found);
+  check_whole(node, found, file);
   for (const Node& other : nodes_)
     if (rules_.elects || &other == &nodes_.front()) compare(other, node);
   read_snapshot(node);
@@ -78,17 +79,14 @@ void StressCheck::read(const std::string& name, const LogFile& file) {
   nodes_.push_back(std::move(node));
 }
 
-void StressCheck::check_whole(const Node& node, const WalRecovery& found) {
-  if (found.corrupt())
-    fail("the log of " + node.name +
-         " is corrupted: " + std::to_string(found.damaged_bytes.value()) + " bytes at offset " +
-         std::to_string(found.damaged_at.value()));
+void StressCheck::check_whole(const Node& node, const WalRecovery& found, const LogFile& file) {
+  const ByteSpan rest = ByteSpan(file.bytes).subspan((found.broken_at - file.begin).value());
+  if (found.torn() && has_record(LogMirror(found.broken_at, Bytes(rest.begin(), rest.end()))))
+    fail("the log of " + node.name + " is corrupted: intact records follow a break at byte " +
+         std::to_string(found.broken_at.value()));
   if (found.torn() && rules_.logs == StressLogs::stopped)
-    fail("the log of " + node.name + " ends in " + std::to_string(found.torn_bytes.value()) +
-         " torn bytes, though its node was stopped and not killed");
-  if (!node.log.restore_until().is_none())
-    fail("the log of " + node.name + " lacks what its node had acknowledged, up to " +
-         lsn_text(node.log.restore_until()));
+    fail("the log of " + node.name + " breaks at byte " + std::to_string(found.broken_at.value()) +
+         ", though its node was stopped and not killed");
 }
 
 // ---- two logs

@@ -80,7 +80,7 @@ class StressCheck {
   };
 
   void check_answers();
-  void check_whole(const Node& node, const WalRecovery& found);
+  void check_whole(const Node& node, const WalRecovery& found, const LogFile& file);
   void compare(const Node& one, const Node& other);
   Lsn agreed(const Wal& one, const Wal& other) const;
   void read_snapshot(Node& node);

@@ -141,7 +141,7 @@ TEST_CASE("stress_check: a log with a flipped bit or half a record, is not whole
         }).starts_with("the log of follower-2 is corrupted: "));
   CHECK(verdict([](Bytes& file) {
           file.resize(file.size() - 5);
-        }).starts_with("the log of follower-2 ends in "));
+        }).starts_with("the log of follower-2 breaks at "));
 }
 
 TEST_CASE("stress_check: logs of nodes that were killed, may end torn and apart, and lack no OK") {

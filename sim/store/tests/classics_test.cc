@@ -53,7 +53,7 @@ const Caught kCaught[] = {
     {"incr_retried_after_a_failover", "remembers_only_success", kLinear},
     {"counters_and_appends", "increment_wraps", kConverges},
     {"same_value_twice", "skips_repeated_value", "always_ok_is_committed"},
-    {"record_inside_a_value", "finds_records_in_values", "always_recovery_is_honest"},
+    {"record_inside_a_value", "follower_takes_damage_for_the_end", kConverges},
     {"damage_on_a_full_disk", "votes_before_durable", kOneVote},
     {"deposed_leader_that_reads", "reads_unconfirmed", kLinear},
     {"etcd_single_node_early_answer", "counts_own_unsynced_copy", kBacked},
@@ -93,7 +93,7 @@ const Caught kCaught[] = {
     {"two_candidates_of_one_generation", "votes_twice", kOneVote},
     {"vote_asked_for_again", "votes_before_durable", kOneVote},
     {"vote_forgotten_over_a_restart", "votes_before_durable", kOneVote},
-    {"vote_of_a_node_that_has_lost_its_log", "votes_while_restoring", kComplete},
+    {"vote_of_a_node_that_has_lost_its_log", "votes_while_restoring", "always_vote_is_earned"},
     {"vote_of_a_node_that_has_lost_its_log", "follower_takes_damage_for_the_end", kComplete},
     {"last_record_damaged_on_a_voter", "votes_with_lost_tail", kComplete},
     {"voter_loses_its_tail_unnoticed", "votes_without_doubt", kComplete},
@@ -107,9 +107,9 @@ const Caught kCaught[] = {
     {"vote_request_that_leaves_late", "elected_by_half", "always_asks_first"},
     {"vote_over_an_own_snapshot", "votes_twice", kOneVote},
     {"vote_over_an_installed_snapshot", "votes_twice", kOneVote},
-    {"votes_beyond_hidden_damage", "votes_while_restoring", kComplete},
+    {"votes_beyond_hidden_damage", "votes_while_restoring", "always_vote_is_earned"},
     {"votes_while_records_come_back", "takes_damage_for_the_end", kComplete},
-    {"crashes_again_before_it_vouches", "votes_while_restoring", kComplete},
+    {"crashes_again_before_it_vouches", "votes_while_restoring", "always_vote_is_earned"},
     {"killed_before_its_first_sync", "acks_before_sync", kAckIsTrue},
     {"adopted_log_never_comes", "elected_by_half", "always_one_leader"},
     {"mark_learned_with_a_refused_cut", "keeps_conflicting", kAckIsTrue},
@@ -138,7 +138,7 @@ const Caught kCaught[] = {
     {"ack_and_vote_in_one_turn", "votes_before_durable", kOneVote},
     {"snapshot_over_a_longer_tail", "install_keeps_own_generation", "always_hears_sound_peers"},
     {"snapshot_over_a_longer_tail", "refuses_snapshot_within_its_log", "eventually_converges"},
-    {"leader_gone_right_after_a_snapshot", "install_stays_damaged", "eventually_converges"},
+    {"leader_gone_right_after_a_snapshot", "acks_snapshot_before_sync", kAckIsTrue},
     {"answer_for_an_earlier_life", "answers_an_earlier_life", "always_ok_is_committed"},
     {"killed_before_its_first_sync", "trusts_page_cache", "always_ack_is_durable"},
     {"late_confirmation", "counts_late_confirmation", "always_linearizable"},
@@ -149,8 +149,8 @@ const Caught kCaught[] = {
     {"read_behind_a_round", "reads_unconfirmed", kLinear},
     {"all_machines_lose_power", "acks_before_sync", kAckIsTrue},
     {"each_leader_is_cut_off", "acks_unverified", kAckIsTrue},
-    {"clean_stop_leaves_no_doubt", "votes_without_doubt", "expect_answers"},
-    {"member_misses_the_first_start", "empty_node_votes", "expect_answers"},
+    {"clean_stop_leaves_no_doubt", "mark_omits_vote", "always_sync_is_recorded"},
+    {"member_misses_the_first_start", "first_start_times_out", "always_doubts_lost_tail"},
     {"led_again", "believes_older_generation", "always_hears_sound_peers"},
 };
 
@@ -165,8 +165,7 @@ TEST_CASE("classics: each with its mistake, ends at the check that is there for 
     REQUIRE(mistake != nullptr);
     const Scenario scenario = read(std::string(row.scenario));
     const RunResult outcome = runner.run(scenario, scenario.seed, *mistake->rules);
-    REQUIRE(outcome.has_failed());
-    CHECK(outcome.violated()->check == row.by);
+    CHECK((outcome.has_failed() ? outcome.violated()->check : "") == row.by);
   }
 }
 

@@ -100,7 +100,7 @@ TEST_CASE("explore: a mistake, breaks with as few faults as it can, once written
 }
 
 TEST_CASE("explore: with many jobs, finds what one finds") {
-  const Rules& rules = *mistake("keeps_older_tail").rules;
+  const Rules& rules = *mistake("keeps_torn_tail").rules;
   ExploreOptions options = with(1);
   const auto alone = explore(StoreKind(rules), two_writes(), 1, options);
   options.jobs.count = 3;

@@ -62,6 +62,7 @@ TEST_CASE("liveness: a read that starves is seen although the cluster is never a
   scenario.workload.clients = {9, 9};
   scenario.workload.writes = {300, 300};
   scenario.workload.reads_percent = 10;
+  scenario.seed = 0;
   CHECK(broken_clause(scenario) == "");
   CHECK(broken_clause(scenario, "reads_wait_for_later_writes") == "L5");
 }

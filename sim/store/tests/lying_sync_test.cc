@@ -31,6 +31,7 @@ int copies_left(Profile profile) {
   pass(milliseconds(200));
   REQUIRE(world.who_leads() == leader);
   const ByteCount really_durable = world.disk(leader).durable;
+  const SyncMark really_marked = live.servers.folder(leader).mark();
   world.client_write(pipe, as_bytes("SET k v\r\n"));
   pass(milliseconds(200));
   Buffer answer;
@@ -39,15 +40,15 @@ int copies_left(Profile profile) {
   REQUIRE(copies() == 3);
 
   world.disk(leader).durable = really_durable;
-  live.servers.apply(effects::PowerOff{leader});
+  live.servers.folder(leader).store_mark(really_marked);
   world.lose_power(leader, ByteCount(), 0, 0, witness);
   world.start(leader, witness);
   pass(milliseconds(2000));
   return copies();
 }
 
-TEST_CASE("lying sync: a fixed leader loses the write, and takes it from its followers") {
-  CHECK(copies_left(Profile::ack_quorum) == 0);
+TEST_CASE("lying sync: a fixed leader gets the write back from its followers") {
+  CHECK(copies_left(Profile::ack_quorum) == 3);
 }
 
 TEST_CASE("lying sync: elected nodes keep the write, and give it back") {

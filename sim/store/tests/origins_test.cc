@@ -11,8 +11,8 @@ using namespace quorate::sim;
 
 // Only follower-1 learns the first origin. The others get a second one, in the same generation, and
 // only follower-3 gets a record with it. The emptied leader then meets them in that order.
-bool follower_3_rejoins(std::int64_t doubt_timeout_ms) {
-  Scenario scenario = read_scenario_text(R"({
+TEST_CASE("origins: a leader whose hints differ waits for the follower with records") {
+  const Scenario scenario = read_scenario_text(R"({
     "cluster": {"followers": 3}, "network": {"delay_ms": 1},
     "workload": {"operations": [{"at_ms": 710, "key": "k", "value": "v"}]},
     "faults": [
@@ -28,22 +28,13 @@ bool follower_3_rejoins(std::int64_t doubt_timeout_ms) {
       {"fault": "crash", "at_ms": 800, "node": "follower-3", "restart_after_ms": 1700},
       {"fault": "wipe_disk", "at_ms": 800, "node": "leader"},
       {"fault": "crash", "at_ms": 800, "node": "leader", "restart_after_ms": 5}]})",
-                                         "x.json");
-  store_keys(scenario).doubt_timeout_ms = {doubt_timeout_ms, doubt_timeout_ms};
+                                               "x.json");
   StoreRunner runner;
   const RunResult result = runner.run(scenario, 1, sound_rules());
   CHECK((result.violated() ? result.violated()->sentence : "") == "");
   CHECK(running_node(runner.world(), kLeader)->is_serving());
-  return is_one_cluster(driver_of(runner.world(), kLeader)->cluster(),
-                        driver_of(runner.world(), NodeId(4))->cluster());
-}
-
-TEST_CASE("origins: a leader whose hints differ waits for the follower with records") {
-  CHECK(follower_3_rejoins(5000));
-}
-
-TEST_CASE("origins: after its timeout it serves without that follower, as N4 allows") {
-  CHECK_FALSE(follower_3_rejoins(100));
+  CHECK(is_one_cluster(driver_of(runner.world(), kLeader)->cluster(),
+                       driver_of(runner.world(), NodeId(4))->cluster()));
 }
 
 }  // namespace origins_test

@@ -64,7 +64,6 @@ class PlainScenario {
   static constexpr int kPatience = 3'600;  // a client has given up by then
   static constexpr int kRejoin = 1'000;    // a node that is back has caught up by then
   static constexpr int kHandshake = 20;    // at most; `write_ms` need not include it
-  static constexpr int kRealDoubt = 5'000;
   static constexpr int kElected = -1;  // in place of a node: the leader of that moment
 
   // A time in which a node takes no part. With a fixed leader, node 0 is that leader.
@@ -80,26 +79,24 @@ class PlainScenario {
 
   // ---- the model
 
-  // Returns until when the outage may keep its node from serving (guarantees B2b and L1).
+  // Returns until when the outage may keep its node from serving (guarantees B2b and L1). A first
+  // start may wait for any node, and then for each that has gone down meanwhile.
   int end_of(const Outage& outage) const {
-    if (!has_real_doubt_ && !misses_first_start()) return outage.until + kRejoin;
     int end = outage.until;
-    for (const Outage& other : outages_)
-      if (other.until < kForever || (elects_ && misses_first_start()))
-        end = std::max(end, other.until);
-    return end + kRejoin + (has_real_doubt_ ? kRealDoubt : 0);
+    if (misses_first_start())
+      for (const Outage& other : outages_) end = std::max(end, other.until);
+    return end + kRejoin;
   }
 
   bool misses_first_start() const { return std::ranges::count(outages_, 0, &Outage::from) > 0; }
 
+  bool first_start_needs_all() const { return elects_ || (nodes_ - 1) / 2 + 1 >= quorum_; }
+
   bool quorum_is_up(int from, int until) const {
     int up = nodes_;
     for (const Outage& outage : outages_) {
-      // All nodes wait for one that misses the first start, once a quorum of them has met.
-      const int met = outage.until < kForever ? outage.until : 0;
-      if (has_real_doubt_ && misses_first_start() && from < met + kRealDoubt + 2 * kRejoin)
-        return false;
       if (outage.from > until || end_of(outage) <= from) continue;
+      if (outage.from == 0 && first_start_needs_all()) return false;
       if (!elects_ && outage.node == 0) return false;
       --up;
     }
@@ -165,8 +162,6 @@ class PlainScenario {
                  {"quorum", one_of({"followers_majority", "majority_of_all"})}};
       if (cluster["quorum"] == "followers_majority") quorum_ = 1 + (nodes_ - 1) / 2 + 1;
     }
-    has_real_doubt_ = one_of({true, false, false, false});
-    if (has_real_doubt_) cluster["doubt_timeout_ms"] = kRealDoubt;
     if (one_of({true, false, false})) file_["network"]["delay_ms"] = delay_ = one_of({1, 2, 5});
   }
 
@@ -242,7 +237,7 @@ class PlainScenario {
 
   std::uint64_t state_;
   Json file_;
-  bool elects_ = false, has_real_doubt_ = false;
+  bool elects_ = false;
   int nodes_ = 0, quorum_ = 0;
   int delay_ = 0;  // of a message, rounded down
   std::vector<Outage> outages_;

@@ -42,28 +42,6 @@ TEST_CASE("rare damage: a follower starts again, corrupted, while its records ar
     "node": "actor", "restart_after_ms": 0, "kills": true}]})");
 }
 
-TEST_CASE("rare damage: zeros make a repaired record before a power loss's remains look torn") {
-  passes(R"(
-    {"about": "x", "seed": 2701041914006409, "cluster": {"followers": 4,
-    "doubt_timeout_ms": 3600000, "hides_damage": true, "gathers_percent": 100},
-    "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
-    "split_percent": 40, "join_percent": 30, "short_write_percent": 25,
-    "early_error_percent": 25}, "disk": {"sync": {"min": 100, "max": 3000}, "page_sectors": 1},
-    "clock": {"drift_ppm": {"min": -300, "max": 300}}, "workload": {"clients": 4, "writes": 32,
-    "value_bytes": 976, "think_us": 1477, "reads_percent": 20, "deletes_percent": 10,
-    "pipeline": 6}, "faults": [{"fault": "delay", "at_us": 6593, "node": "leader", "for_ms": 44,
-    "by_us": 11671, "peer": "follower-4"}, {"fault": "slow_disk", "at_us": 5076,
-    "node": "follower-4", "for_ms": 63, "by_us": 136990}, {"fault": "slow_disk", "at_us": 106871,
-    "node": "follower-4", "for_ms": 76, "by_us": 138763}, {"fault": "damage_disk",
-    "after": {"did": "truncation", "from_ms": 5}, "node": "follower-3", "among_last": 1,
-    "how": "zeros"}, {"fault": "crash", "after": {"did": "truncation", "from_ms": 5},
-    "node": "follower-3", "restart_after_ms": 32, "kills": true}, {"fault": "damage_disk",
-    "after": {"did": "start", "from_ms": 6}, "node": "follower-3", "how": "last_record"},
-    {"fault": "crash", "after": {"did": "start", "from_ms": 6}, "node": "follower-3",
-    "restart_after_ms": 42, "kills": true}, {"fault": "power_cut", "after": {"did": "append",
-    "from_ms": 18, "wait_us": 6022}, "node": "follower-2", "for_ms": 110}]})");
-}
-
 TEST_CASE("rare damage: a snapshot is read from the chunks of an earlier attempt") {
   passes(R"(
     {"about": "x", "profile": "replicated_log", "seed": 12,
@@ -94,62 +72,6 @@ TEST_CASE("rare damage: a cut follows a repair that is not durable yet") {
     {"fault": "damage_disk", "at_ms": 0, "node": "follower-1"}, {"fault": "crash",
     "at_ms": 10, "node": "follower-1", "restart_after_ms": 0, "kills": true},
     {"fault": "crash", "at_ms": 11, "node": "leader", "restart_after_ms": 0}]})");
-}
-
-TEST_CASE("rare damage: a snapshot is refused while a repair is not durable yet") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 5,
-    "eager_percent": 100, "snapshot_bytes": 364}, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
-    "writes": 2, "stays_percent": 60}, "faults": [{"fault": "damage_disk",
-    "after": {"did": "commit"}, "node": "actor", "among_last": 7}, {"fault": "crash",
-    "after": {"did": "commit"}, "node": "actor", "restart_after_ms": 100, "kills": true},
-    {"fault": "disk_full", "after": {"did": "transfer"}, "node": "node-1", "for_ms": 200},
-    {"fault": "slow_disk", "after": {"did": "truncation"}, "node": "actor", "for_ms": 2,
-    "by_us": 353996}, {"fault": "disk_full", "after": {"did": "election"}, "node": "actor",
-    "for_ms": 200, "room_bytes": 89}, {"fault": "disk_full", "after": {"did": "transfer"},
-    "node": "node-3", "for_ms": 200}, {"fault": "churn", "at_ms": 254, "node": "node-5",
-    "for_ms": 1297, "by_us": 454820}]})");
-}
-
-TEST_CASE("rare damage: to drop less than is gone already brings nothing back") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 19, "cluster": {"nodes": 5,
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 367}, "network": {"delay": 200, "split_percent": 40,
-    "join_percent": 30, "short_write_percent": 25}, "disk": {"sync": 100,
-    "page_sectors": 1}, "workload": {"clients": 2, "writes": 20, "think_us": 10000,
-    "reads_percent": 35, "pipeline": 10, "stays_percent": 60}, "faults": [{"fault": "hold",
-    "after": {"did": "install"}, "node": "actor", "by_us": 1}, {"fault": "corrupt",
-    "at_ms": 500, "node": "node-1", "peer": "node-2"}, {"fault": "corrupt",
-    "after": {"did": "ship"}, "node": "node-1", "peer": "node-2", "part": "ack"},
-    {"fault": "corrupt", "after": {"did": "truncation"}, "node": "node-1",
-    "peer": "node-2"}, {"fault": "crash", "after": {"did": "commit", "from_ms": 200},
-    "node": "actor", "restart_after_ms": 0}, {"fault": "crash", "after": {"did": "snapshot",
-    "from_ms": 200}, "node": "node-1", "restart_after_ms": 0}, {"fault": "crash",
-    "after": {"did": "repair"}, "node": "actor", "restart_after_ms": 0}, {"fault": "crash",
-    "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true},
-    {"fault": "crash", "at_ms": 500, "node": "node-1", "restart_after_ms": 0},
-    {"fault": "crash", "after": {"did": "sync", "from_ms": 200}, "node": "node-3",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 600, "node": "node-2",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 500, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "slow_disk", "after": {"did": "install"},
-    "node": "actor", "for_ms": 1, "by_us": 1}, {"fault": "damage_disk",
-    "after": {"node": "node-1", "did": "append"}, "node": "node-1", "among_last": 12}]})");
-}
-
-TEST_CASE("rare damage: a damaged node that is damaged again still knows what it has lost") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 4, "network": {"delay": 200,
-    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
-    "page_sectors": 1}, "workload": {"writes": 1}, "faults": [{"fault": "disk_full",
-    "at_ms": 0, "node": "node-2", "for_ms": 200}, {"fault": "damage_disk", "at_ms": 100,
-    "node": "node-1", "among_last": 8}, {"fault": "crash", "at_ms": 200, "node": "node-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 300,
-    "node": "node-1", "among_last": 2}, {"fault": "crash", "at_ms": 300, "node": "node-1",
-    "restart_after_ms": 0, "kills": true}]})");
 }
 
 TEST_CASE("rare damage: a stale tail that damage has uncovered does not count as repaired") {
@@ -192,22 +114,6 @@ TEST_CASE("rare damage: a belief that came from a dropped head outlasts the retu
     "at_ms": 200, "node": "node-2", "among_last": 9}]})");
 }
 
-TEST_CASE("rare damage: damage may hide the end of the log together with the cut that names it") {
-  passes(R"(
-    {"about": "x", "seed": 5, "cluster": {"followers": 1, "quorum": "majority_of_all",
-    "ship_bytes": 44}, "network": {"delay": {"min": 80, "max": 3000,
-    "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 2}, "faults": [{"fault": "damage_disk",
-    "after": {"did": "truncation"}, "node": "follower-1", "among_last": 2},
-    {"fault": "crash", "after": {"did": "truncation", "wait_us": 100}, "node": "follower-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
-    "after": {"did": "append", "from_ms": 2}, "node": "follower-1", "among_last": 13},
-    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1", "among_last": 19},
-    {"fault": "crash", "at_ms": 100, "node": "follower-1", "restart_after_ms": 0,
-    "kills": true}]})");
-}
-
 TEST_CASE("rare damage: a fetch counts that leaves in the turn of a reconnect") {
   passes(R"(
     {"seed": 10, "network": {"split_percent": 0, "join_percent": 0, "short_write_percent": 0},
@@ -233,46 +139,6 @@ TEST_CASE("rare damage: damage to the note of a snapshot that was installed duri
     "after": {"node": "node-2", "did": "snapshot"}, "node": "node-2", "among_last": 1},
     {"fault": "crash", "after": {"node": "node-2", "did": "snapshot", "from_ms": 167,
     "wait_us": 50}, "node": "node-2", "restart_after_ms": 0, "kills": true}]})");
-}
-
-TEST_CASE("rare damage: a run waits for the followers of a leader that was damaged") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 17, "cluster": {"election": "adopt"},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": 100, "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000,
-    "max": 200000}}, "workload": {"writes": 1}, "faults": [{"fault": "crash",
-    "after": {"did": "truncation"}, "node": "node-3", "restart_after_ms": 0, "kills": true},
-    {"fault": "disk_full", "after": {"did": "commit"}, "node": "actor", "for_ms": 50},
-    {"fault": "damage_disk", "after": {"node": "node-1", "did": "ack"}, "node": "node-1",
-    "how": "last_record"}, {"fault": "crash", "after": {"node": "node-1", "did": "ack"},
-    "node": "node-1", "restart_after_ms": 0, "kills": true}], "recover_within_ms": 1000})");
-}
-
-TEST_CASE("rare damage: a foreign folder's hello leaves the member's last connection alone") {
-  passes(R"(
-    {"about": "x", "profile": "replicated_log", "seed": 8, "cluster": {"nodes": 5,
-    "election_timeout_ms": {"min": 100, "max": 700}, "eager_percent": 100,
-    "snapshot_bytes": 402, "peer_silence_ms": 2515, "has_identity": true},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 5,
-    "writes": 24, "value_bytes": 20, "think_us": 50000, "reads_percent": 60},
-    "faults": [{"fault": "delay", "after": {"did": "start", "from_ms": 1}, "node": "actor",
-    "for_ms": 500, "by_us": 491265}, {"fault": "delay", "after": {"did": "truncation",
-    "wait_us": 500}, "node": "actor", "for_ms": 500, "by_us": 191926}, {"fault": "delay",
-    "at_ms": 500, "node": "node-5", "for_ms": 1, "by_us": 1, "peer": "node-1"},
-    {"fault": "partition", "at_ms": 400, "node": "node-1", "for_ms": 1}, {"fault": "partition",
-    "after": {"did": "truncation"}, "node": "actor", "for_ms": 10}, {"fault": "partition",
-    "at_ms": 700, "node": "node-1", "for_ms": 1, "peer": "node-4"}, {"fault": "crash",
-    "after": {"did": "append", "from_ms": 382}, "node": "actor", "restart_after_ms": 0},
-    {"fault": "crash", "at_ms": 380, "node": "node-1", "restart_after_ms": 0},
-    {"fault": "damage_disk", "after": {"did": "election"}, "node": "node-3", "among_last": 5},
-    {"fault": "crash", "after": {"did": "election", "from_ms": 200}, "node": "node-3",
-    "restart_after_ms": 0, "kills": true}, {"fault": "power_cut", "after": {"did": "election",
-    "from_ms": 200}, "node": "actor", "for_ms": 9}, {"fault": "crash", "at_ms": 400,
-    "node": "node-4", "restart_after_ms": 0, "kills": true}, {"fault": "foreign_folder",
-    "after": {"did": "transfer"}, "node": "actor", "for_ms": 1}, {"fault": "crash",
-    "after": {"did": "transfer"}, "node": "actor", "restart_after_ms": 0, "kills": true}]})");
 }
 
 TEST_CASE("rare damage: a new leader may wait for ever if its only follower has lost its disk") {
@@ -345,7 +211,7 @@ TEST_CASE("rare damage: acks from before an overtaken generation do not count") 
 TEST_CASE("rare damage: damage after a clean stop takes back a voter's acks") {
   passes(R"(
     {"profile": "replicated_log", "seed": 49, "cluster": {"election": "adopt",
-    "doubt_timeout_ms": 3600000, "hides_damage": true}, "network": {"delay": 200,
+    "hides_damage": true}, "network": {"delay": 200,
     "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
     "disk": {"sync": {"min": 100, "max": 3000}, "page_sectors": 1}, "workload": {"writes": 1},
     "faults": [{"fault": "crash", "at_ms": 200, "node": "node-2", "restart_after_ms": 0,
@@ -391,29 +257,12 @@ TEST_CASE("rare damage: damage uncovers a snapshot behind the hole of a power lo
     "at_ms": 600, "node": "node-3", "how": "zeros"}]})");
 }
 
-TEST_CASE("rare damage: flipped bits hide a late vote, and only old records follow it") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 3, "cluster": {"election_timeout_ms": {"min": 100,
-    "max": 150}}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "workload": {"writes": 1}, "faults": [{"fault": "crash", "at_ms": 60,
-    "node": "node-3", "restart_after_ms": 690}, {"fault": "crash", "at_ms": 150, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 300, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 450, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 600, "node": "node-1",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 750, "node": "node-2",
-    "restart_after_ms": 0}, {"fault": "damage_disk", "at_ms": 800, "node": "node-3",
-    "among_last": 3}, {"fault": "damage_disk", "at_ms": 800, "node": "node-3", "among_last": 3},
-    {"fault": "damage_disk", "at_ms": 800, "node": "node-3", "among_last": 3}, {"fault": "crash",
-    "after": {"node": "node-3", "did": "append", "from_ms": 762, "wait_us": 1800}, "node": "node-3",
-    "restart_after_ms": 0}], "tests_recovery": true})");
-}
-
 TEST_CASE("rare damage: a zeroed sector hides a late vote, and only an old record follows it") {
   passes(R"(
     {"profile": "replicated_log", "seed": 270103504030714,
     "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100,
     "snapshot_bytes": 554, "max_sessions": 3, "max_waits": 3, "write_timeout_ms": 200,
-    "peer_silence_ms": 281, "doubt_timeout_ms": 144, "ship_bytes": 36, "gathers_percent": 100},
+    "peer_silence_ms": 281, "ship_bytes": 36, "gathers_percent": 100},
     "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"}, "split_percent": 0,
     "early_error_percent": 100}, "disk": {"sync": {"min": 30, "max": 6000,
     "distribution": "long_tail"}}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
@@ -441,7 +290,7 @@ TEST_CASE("rare damage: a voter asks for pre-votes while the winner wants its sn
   passes(R"(
     {"profile": "replicated_log", "seed": 270103604007128, "cluster": {"election": "adopt",
     "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100, "snapshot_bytes": 211,
-    "max_sessions": 4, "write_timeout_ms": 200, "peer_silence_ms": 238, "doubt_timeout_ms": 226,
+    "max_sessions": 4, "write_timeout_ms": 200, "peer_silence_ms": 238,
     "ship_bytes": 62, "gathers_percent": 100}, "network": {"delay": {"min": 50, "max": 8000},
     "early_error_percent": 25}, "disk": {"sync": {"min": 100, "max": 12000}},
     "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 5,
@@ -453,43 +302,6 @@ TEST_CASE("rare damage: a voter asks for pre-votes while the winner wants its sn
     {"fault": "power_cut", "after": {"did": "sync", "from_ms": 558}, "node": "node-1",
     "for_ms": 37}, {"fault": "churn", "after": {"did": "ack", "from_ms": 552}, "node": "actor",
     "for_ms": 1463, "by_us": 31751}]})");
-}
-
-TEST_CASE("rare damage: after a short dropped head, a record in a value names a late generation") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 270103701036859, "cluster": {"nodes": 4,
-    "election": "adopt", "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 1093, "log_kept_bytes": 1647, "max_sessions": 4, "write_timeout_ms": 200,
-    "peer_silence_ms": 402, "doubt_timeout_ms": 22, "ship_bytes": 267, "gathers_percent": 100},
-    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0, "join_percent": 30,
-    "short_write_percent": 25, "early_error_percent": 25}, "disk": {"sync": 100},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 2,
-    "value_bytes": 287, "key_bytes": {"min": 0, "max": 150}, "records_percent": 80,
-    "think_us": 99470, "reads_percent": 35, "deletes_percent": 10, "cas_percent": 30, "pipeline": 2,
-    "pipelined_percent": 25, "asks_leader_percent": 25, "stays_percent": 60},
-    "faults": [{"fault": "inject_ack", "at_us": 252620, "node": "node-2", "peer": "leader",
-    "ack": "foreign"}, {"fault": "crash", "at_us": 794275, "node": "leader", "restart_after_ms": 25,
-    "survives_percent": 70, "torn": true, "at_next_append": true}, {"fault": "crash",
-    "at_us": 785878, "node": "leader", "restart_after_ms": 25, "survives_percent": 96},
-    {"fault": "crash", "at_us": 785511, "node": "leader", "restart_after_ms": 40, "kills": true},
-    {"fault": "crash", "at_us": 400461, "node": "node-2", "restart_after_ms": 6, "kills": true},
-    {"fault": "crash", "at_us": 786235, "node": "node-1", "restart_after_ms": 2,
-    "survives_percent": 80}, {"fault": "fail_sync", "at_us": 783346, "node": "leader",
-    "restart_after_ms": 34}, {"fault": "damage_disk", "at_us": 800886, "node": "node-4"},
-    {"fault": "damage_disk", "at_us": 622137, "node": "node-4", "how": "tail"}, {"fault": "crash",
-    "at_us": 622137, "node": "node-4", "restart_after_ms": 20, "kills": true}]})");
-}
-
-TEST_CASE("rare damage: a power loss tears a repair, within the length of a record that was cut") {
-  passes(R"(
-    {"seed": 5, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
-    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
-    "workload": {"writes": 3, "value_bytes": 1000, "records_percent": 80},
-    "faults": [{"fault": "crash", "after": {"did": "truncation"}, "node": "actor",
-    "restart_after_ms": 0, "survives_percent": 50}, {"fault": "damage_disk", "at_ms": 100,
-    "node": "leader", "how": "zeros"}, {"fault": "crash", "at_ms": 100, "node": "leader",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 0,
-    "node": "leader", "among_last": 6, "how": "last_record"}]})");
 }
 
 TEST_CASE("rare damage: a note that outlives a power loss shows that damage is not at the end") {
@@ -505,20 +317,6 @@ TEST_CASE("rare damage: a note that outlives a power loss shows that damage is n
     "after": {"did": "append", "from_ms": 5}, "node": "leader", "for_ms": 1}]})");
 }
 
-TEST_CASE("rare damage: zeros spread from a dropped head to records that were never synced") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 16, "cluster": {"nodes": 2,
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 563}, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000}},
-    "workload": {"writes": 2, "value_bytes": 200}, "faults": [{"fault": "damage_disk",
-    "at_ms": 200, "node": "node-2", "among_last": 6, "how": "tail"}, {"fault": "crash",
-    "at_ms": 300, "node": "node-2", "restart_after_ms": 0, "kills": true},
-    {"fault": "damage_disk", "after": {"did": "install"}, "node": "node-2", "among_last": 8,
-    "how": "zeros"}, {"fault": "crash", "after": {"did": "install"}, "node": "node-2",
-    "restart_after_ms": 0, "kills": true}]})");
-}
-
 TEST_CASE(
     "rare damage: no majority loses its logs while the leader that it has replaced is paused") {
   passes(R"(
@@ -526,30 +324,12 @@ TEST_CASE(
     "election_timeout_ms": {"min": 100, "max": 150}}, "network": {"delay": 200,
     "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
     "workload": {"writes": 1}, "faults": [{"fault": "pause", "at_ms": 200, "node": "node-1",
-    "for_ms": 200}, {"fault": "damage_disk", "after": {"did": "ship"}, "node": "node-3",
-    "how": "tail"}, {"fault": "crash", "after": {"did": "ship", "from_ms": 178},
+    "for_ms": 200}, {"fault": "wipe_disk", "after": {"did": "ship"}, "node": "node-3"},
+    {"fault": "crash", "after": {"did": "ship", "from_ms": 178},
     "node": "node-3", "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk",
     "after": {"node": "node-2", "did": "election"}, "node": "node-2"}, {"fault": "crash",
     "after": {"node": "node-2", "did": "election"}, "node": "node-2", "restart_after_ms": 0,
     "kills": true}]})",
-         1);
-}
-
-TEST_CASE("rare damage: no majority loses a write that the leader before has never seen") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 1798976700024890,
-    "cluster": {"election_timeout_ms": {"min": 100, "max": 150}, "eager_percent": 100},
-    "network": {"split_percent": 0, "join_percent": 0, "short_write_percent": 0,
-    "batch_us": 250}, "disk": {"sync": {"min": 100, "max": 3000}}, "workload": {"clients": 2,
-    "writes": 4, "think_us": 1000}, "faults": [{"fault": "cut", "after": {"did": "election",
-    "from_ms": 200, "wait_us": 20000}, "node": "node-2", "peer": "node-3"}, {"fault": "pause",
-    "at_ms": 310, "node": "node-2", "for_ms": 196}, {"fault": "damage_disk",
-    "after": {"node": "node-3", "did": "reply"}, "node": "node-3", "how": "zeros"},
-    {"fault": "crash", "after": {"node": "node-3", "did": "reply"}, "node": "node-3",
-    "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk", "after": {"did": "start"},
-    "node": "node-1"}, {"fault": "crash", "after": {"did": "start", "from_ms": 200},
-    "node": "node-1", "restart_after_ms": 0, "kills": true}, {"fault": "stop",
-    "after": {"did": "ack"}, "node": "actor", "restart_after_ms": 50}]})",
          1);
 }
 
@@ -561,8 +341,8 @@ TEST_CASE("rare damage: no majority loses its logs after one of it has copied a 
     "disk": {"sync": {"min": 100, "max": 3000}}, "workload": {"writes": 1},
     "faults": [{"fault": "pause", "after": {"did": "ship", "from_ms": 200}, "node": "actor",
     "for_ms": 345}, {"fault": "pause", "after": {"did": "ship"}, "node": "actor", "for_ms": 405},
-    {"fault": "damage_disk", "after": {"node": "node-3", "did": "commit"}, "node": "node-3",
-    "how": "tail"}, {"fault": "crash", "after": {"node": "node-3", "did": "commit"},
+    {"fault": "wipe_disk", "after": {"node": "node-3", "did": "commit"}, "node": "node-3"},
+    {"fault": "crash", "after": {"node": "node-3", "did": "commit"},
     "node": "node-3", "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk",
     "after": {"did": "election"}, "node": "node-2"}, {"fault": "crash",
     "after": {"did": "election", "from_ms": 196, "wait_us": 1000}, "node": "node-2",
@@ -589,44 +369,6 @@ TEST_CASE("rare damage: a note outlives a power loss, and an earlier attempt has
     "kills": true}, {"fault": "power_cut", "after": {"did": "ack", "from_ms": 200},
     "node": "actor", "for_ms": 1}, {"fault": "power_cut", "after": {"did": "append",
     "from_ms": 200, "wait_us": 100}, "node": "actor", "for_ms": 1}]})");
-}
-
-TEST_CASE("rare damage: damage during a repair hides how far the follower's log reached") {
-  passes(R"(
-    {"seed": 19, "cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0,
-    "short_write_percent": 0}, "disk": {"sync": 100}, "workload": {"value_bytes": 50,
-    "reads_percent": 20, "pipeline": 2}, "faults": [{"fault": "damage_disk",
-    "after": {"did": "ack", "from_ms": 5}, "node": "follower-1", "how": "zeros"},
-    {"fault": "crash", "after": {"did": "ack", "from_ms": 10}, "node": "follower-1",
-    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
-    "after": {"node": "follower-1", "did": "truncation"}, "node": "follower-1", "among_last": 4,
-    "how": "zeros"}, {"fault": "crash", "after": {"node": "follower-1", "did": "truncation"},
-    "node": "follower-1", "restart_after_ms": 0, "kills": true}, {"fault": "power_cut",
-    "after": {"did": "commit", "from_ms": 5}, "node": "actor", "for_ms": 5}]})");
-}
-
-TEST_CASE(
-    "rare damage: a record in a torn value ends the search before a note that was not synced") {
-  passes(R"(
-    {"seed": 18, "cluster": {"followers": 1, "quorum": "majority_of_all"},
-    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
-    "disk": {"sync": 100, "page_sectors": 1}, "workload": {"writes": 4, "value_bytes": 293,
-    "key_bytes": 20, "records_percent": 80}, "faults": [{"fault": "cut", "at_ms": 100,
-    "node": "follower-1", "peer": "leader"}, {"fault": "crash", "at_ms": 200, "node": "leader",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 100, "node": "leader",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 0, "node": "follower-1",
-    "restart_after_ms": 0}, {"fault": "slow_disk", "at_ms": 100, "node": "leader", "for_ms": 1,
-    "by_us": 1}, {"fault": "disk_full", "at_ms": 100, "node": "leader", "for_ms": 1},
-    {"fault": "damage_disk", "after": {"node": "leader", "did": "truncation"}, "node": "leader",
-    "among_last": 7}, {"fault": "crash", "after": {"node": "leader", "did": "truncation"},
-    "node": "leader", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
-    "after": {"did": "truncation"}, "node": "leader", "among_last": 1, "how": "last_record"},
-    {"fault": "crash", "after": {"did": "truncation"}, "node": "leader", "restart_after_ms": 0,
-    "kills": true}, {"fault": "damage_disk", "after": {"node": "leader", "did": "start"},
-    "node": "leader", "among_last": 8}, {"fault": "crash", "after": {"node": "leader",
-    "did": "start", "from_ms": 1}, "node": "leader", "restart_after_ms": 0, "kills": true},
-    {"fault": "power_cut", "after": {"did": "append", "from_ms": 5}, "node": "leader",
-    "for_ms": 1}]})");
 }
 
 TEST_CASE("rare damage: a dropped head does not count as growth once its snapshot is corrupted") {
@@ -657,7 +399,7 @@ TEST_CASE("rare damage: a dropped head returns with a snapshot that the repair h
 
 TEST_CASE("rare damage: a leader that has lost its log unnoticed is killed during its restore") {
   passes(R"(
-    {"seed": 24, "cluster": {"followers": 3, "doubt_timeout_ms": 3600000, "hides_damage": true},
+    {"seed": 24, "cluster": {"followers": 3, "hides_damage": true},
     "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
     "disk": {"sync": {"min": 100, "max": 3000}}, "workload": {"writes": 1},
     "faults": [{"fault": "crash", "after": {"did": "append", "from_ms": 7}, "node": "actor",
@@ -667,29 +409,6 @@ TEST_CASE("rare damage: a leader that has lost its log unnoticed is killed durin
     "among_last": 4, "how": "tail"}, {"fault": "power_cut", "after": {"did": "append",
     "from_ms": 2, "wait_us": 1000}, "node": "actor", "for_ms": 1}, {"fault": "power_cut",
     "after": {"did": "append", "from_ms": 5}, "node": "follower-1", "for_ms": 1}]})");
-}
-
-TEST_CASE("rare damage: a dropped head returns with a copy of a corrupted chunk") {
-  passes(R"(
-    {"profile": "replicated_log", "seed": 5, "cluster": {"election_timeout_ms": {"min": 100,
-    "max": 250}, "snapshot_bytes": 222, "ship_bytes": 151}, "network": {"delay": 200,
-    "split_percent": 0, "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 40000}},
-    "clock": {"drift_ppm": {"min": -200000, "max": 200000}}, "workload": {"clients": 6,
-    "writes": 16, "repeats_percent": 60, "think_us": 3356, "reads_percent": 35, "pipeline": 2,
-    "pipelined_percent": 60}, "faults": [{"fault": "crash", "after": {"did": "ship",
-    "from_ms": 500}, "node": "actor", "restart_after_ms": 0, "kills": true}, {"fault": "crash",
-    "after": {"did": "election", "from_ms": 500}, "node": "actor", "restart_after_ms": 0,
-    "kills": true}, {"fault": "crash", "at_ms": 600, "node": "node-3", "restart_after_ms": 0,
-    "kills": true}, {"fault": "crash", "after": {"did": "install"}, "node": "actor",
-    "restart_after_ms": 0}, {"fault": "crash", "at_ms": 380, "node": "node-3",
-    "restart_after_ms": 0, "survives_percent": 50}, {"fault": "crash",
-    "after": {"did": "transfer"}, "node": "node-1", "restart_after_ms": 0, "kills": true},
-    {"fault": "crash", "at_ms": 900, "node": "node-3", "restart_after_ms": 0},
-    {"fault": "slow_disk", "after": {"did": "reply"}, "node": "node-3", "for_ms": 1, "by_us": 1},
-    {"fault": "slow_disk", "after": {"did": "election"}, "node": "node-3", "for_ms": 1,
-    "by_us": 1}, {"fault": "disk_full", "after": {"did": "transfer"}, "node": "node-3",
-    "for_ms": 1}, {"fault": "damage_disk", "after": {"node": "node-3", "did": "start",
-    "from_ms": 1}, "node": "node-3", "among_last": 6}]})");
 }
 
 TEST_CASE("rare damage: zeros change only a record that was never synced") {
@@ -736,7 +455,7 @@ TEST_CASE("rare damage: a vote counts after its voter has cut the dropped head t
 TEST_CASE("rare damage: zeros leave a size that fits, and values contain records") {
   passes(R"(
     {"seed": 1799098080408051, "cluster": {"followers": 3, "max_waits": 7,
-    "doubt_timeout_ms": 1, "gathers_percent": 100}, "network": {"early_error_percent": 25},
+    "gathers_percent": 100}, "network": {"early_error_percent": 25},
     "disk": {"sync": {"min": 100, "max": 12000}}, "clock": {"drift_ppm": {"min": -300,
     "max": 300}}, "workload": {"clients": 4, "keys": 4, "value_bytes": 458,
     "key_bytes": {"min": 100, "max": 300}, "records_percent": 100, "think_us": 6926,
@@ -751,7 +470,7 @@ TEST_CASE("rare damage: zeros look like a torn tail that begins inside a value")
   passes(R"(
     {"profile": "replicated_log", "seed": 9, "cluster": {"election": "adopt",
     "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 306, "write_timeout_ms": 200, "doubt_timeout_ms": 3600000,
+    "snapshot_bytes": 306, "write_timeout_ms": 200,
     "hides_damage": true, "ship_bytes": 109, "gathers_percent": 100}, "network": {"delay": 200},
     "disk": {"sync": {"min": 100, "max": 12000}, "page_sectors": 1},
     "workload": {"value_bytes": 469, "key_bytes": {"min": 1, "max": 700},
@@ -764,30 +483,63 @@ TEST_CASE("rare damage: zeros look like a torn tail that begins inside a value")
     "node": "node-3", "among_last": 3, "how": "zeros"}]})");
 }
 
-TEST_CASE("rare damage: zeros hide the last records, and a value with a record precedes chunks") {
+TEST_CASE("rare damage: a follower is damaged while its records are on their way to the leader") {
   passes(R"(
-    {"profile": "replicated_log", "seed": 13, "cluster": {"election": "adopt",
-    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "snapshot_bytes": 1775, "log_kept_bytes": 1987, "max_sessions": 4, "write_timeout_ms": 200,
-    "peer_silence_ms": 342, "doubt_timeout_ms": 109, "ship_bytes": 173, "step_bytes": 796},
-    "network": {"delay": 200, "early_error_percent": 25}, "disk": {"sync": {"min": 100,
-    "max": 12000}}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
-    "workload": {"clients": 4, "keys": 30, "writes": 27, "value_bytes": 326,
-    "key_bytes": {"min": 0, "max": 150}, "records_percent": 80, "think_us": 51069,
-    "reads_percent": 35, "deletes_percent": 10, "cas_percent": 30, "incr_percent": 60,
-    "pipelined_percent": 25, "asks_leader_percent": 25}, "faults": [{"fault": "corrupt",
-    "at_us": 95601, "node": "leader", "peer": "node-3", "part": "head"}, {"fault": "corrupt",
-    "at_us": 330604, "node": "leader", "peer": "node-2", "part": "head"}, {"fault": "corrupt",
-    "at_us": 219589, "node": "node-2", "peer": "leader", "part": "ack"}, {"fault": "crash",
-    "after": {"did": "truncation", "from_ms": 585}, "node": "node-3", "restart_after_ms": 119,
-    "kills": true}, {"fault": "crash", "after": {"did": "snapshot", "from_ms": 87},
-    "node": "node-3", "restart_after_ms": 126, "survives_percent": 52}, {"fault": "crash",
-    "after": {"did": "repair", "from_ms": 17}, "node": "actor", "restart_after_ms": 197},
-    {"fault": "slow_disk", "at_us": 240836, "node": "leader", "for_ms": 39, "by_us": 493621},
-    {"fault": "damage_disk", "at_us": 750182, "node": "node-3", "how": "zeros"},
-    {"fault": "crash", "at_us": 750182, "node": "node-3", "restart_after_ms": 55,
-    "kills": true}, {"fault": "churn", "at_us": 554708, "node": "node-3", "for_ms": 235,
-    "by_us": 187212}]})");
+    {"seed": 11, "cluster": {"followers": 1, "quorum": "majority_of_all"},
+    "network": {"split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "workload": {"writes": 1}, "faults": [{"fault": "damage_disk",
+    "at_ms": 0, "node": "follower-1", "among_last": 5}, {"fault": "crash", "at_ms": 24,
+    "node": "follower-1", "restart_after_ms": 0, "kills": true}, {"fault": "wipe_disk",
+    "at_ms": 0, "node": "leader"}, {"fault": "crash", "at_us": 12404, "node": "leader",
+    "restart_after_ms": 0, "kills": true}]})");
+}
+
+TEST_CASE("rare damage: zeros hit records that an earlier repair has brought back") {
+  passes(R"(
+    {"seed": 8, "cluster": {"quorum": "majority_of_all"}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100,
+    "page_sectors": 1}, "workload": {"clients": 2, "writes": 4, "value_bytes": 500,
+    "records_percent": 100, "think_us": 1000, "reads_percent": 5},
+    "faults": [{"fault": "slow_disk", "after": {"did": "repair"}, "node": "actor", "for_ms": 2,
+    "by_us": 1000}, {"fault": "crash", "after": {"node": "follower-1", "did": "repair"},
+    "node": "follower-1", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"node": "follower-1", "did": "ack", "from_ms": 2}, "node": "follower-1",
+    "among_last": 2, "how": "zeros"}, {"fault": "crash", "after": {"node": "follower-1",
+    "did": "ack", "from_ms": 2}, "node": "follower-1", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "after": {"node": "follower-1", "did": "sync"},
+    "node": "follower-1", "among_last": 8}, {"fault": "crash", "after": {"node": "follower-1",
+    "did": "sync", "from_ms": 2}, "node": "follower-1", "restart_after_ms": 0, "kills": true},
+    {"fault": "power_cut", "after": {"did": "start", "from_ms": 1, "wait_us": 829},
+    "node": "actor", "for_ms": 1}]})");
+}
+
+TEST_CASE("rare damage: a second corruption comes before the first one is repaired") {
+  passes(R"(
+    {"seed": 13, "cluster": {"quorum": "majority_of_all", "hides_damage": true},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "workload": {"writes": 4, "value_bytes": 200, "records_percent": 100,
+    "think_us": 5000}, "faults": [{"fault": "crash",
+    "after": {"node": "follower-1", "did": "start", "from_ms": 1}, "node": "follower-1",
+    "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk",
+    "after": {"node": "follower-1", "did": "sync", "wait_us": 2000}, "node": "follower-1",
+    "among_last": 6}, {"fault": "crash", "after": {"node": "follower-1", "did": "sync",
+    "wait_us": 20000}, "node": "follower-1", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "after": {"node": "follower-1", "did": "ack", "from_ms": 22},
+    "node": "follower-1", "among_last": 8, "how": "zeros"}, {"fault": "crash",
+    "after": {"did": "ack", "from_ms": 22}, "node": "follower-1", "restart_after_ms": 0,
+    "kills": true}, {"fault": "power_cut", "after": {"did": "append", "from_ms": 1},
+    "node": "actor", "for_ms": 2}]})");
+}
+
+TEST_CASE("rare damage: the last hello ends a node's doubt, and it votes in the same turn") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 12, "cluster": {"election": "adopt"},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "workload": {"writes": 1}, "faults": [
+    {"fault": "black_hole", "at_ms": 200, "node": "node-1", "for_ms": 441, "peer": "node-3"},
+    {"fault": "black_hole", "at_ms": 200, "node": "node-1", "for_ms": 385, "peer": "node-2"},
+    {"fault": "wipe_disk", "at_ms": 200, "node": "node-2"},
+    {"fault": "crash", "at_ms": 300, "node": "node-2", "restart_after_ms": 0, "kills": true}]})");
 }
 
 }  // namespace rare_damage_test

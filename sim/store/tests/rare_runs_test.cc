@@ -119,7 +119,7 @@ TEST_CASE("rare runs: a node leads again after a full disk has lowered its mark"
     "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100, "page_sectors": 1},
     "workload": {"writes": 1}, "faults": [{"fault": "disk_full",
     "after": {"did": "transfer"}, "node": "actor", "for_ms": 1}, {"fault": "churn",
-    "at_ms": 0, "node": "node-1", "for_ms": 1942, "by_us": 168091}]})");
+    "at_ms": 2, "node": "node-1", "for_ms": 1942, "by_us": 168091}]})");
 }
 
 TEST_CASE("rare runs: a node that is behind may cut what a later generation has committed") {
@@ -241,7 +241,7 @@ TEST_CASE("rare runs: a snapshot that was put off waits for the next step of its
     {"profile": "replicated_log", "seed": 2033921, "cluster": {"election": "adopt",
     "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
     "snapshot_bytes": 155, "max_sessions": 13, "write_timeout_ms": 200, "peer_silence_ms": 464,
-    "doubt_timeout_ms": 683, "ship_bytes": 194}, "network": {"delay": {"min": 80, "max": 3000,
+    "ship_bytes": 194}, "network": {"delay": {"min": 80, "max": 3000,
     "distribution": "long_tail"}, "split_percent": 0, "short_write_percent": 0},
     "disk": {"sync": 100, "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000,
     "max": 200000}}, "workload": {"writes": 7, "value_bytes": 13, "varied_lengths_percent": 50,
@@ -257,8 +257,8 @@ TEST_CASE("rare runs: a snapshot that was put off waits for the next step of its
 TEST_CASE("rare runs: a pre-vote omits a failed founding record, whose cut the disk refuses") {
   passes(R"(
     {"profile": "replicated_log", "seed": 270102320005670,
-    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
-    "doubt_timeout_ms": 750}, "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100},
+    "network": {"delay": {"min": 50, "max": 8000}, "split_percent": 0,
     "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 40000},
     "page_sectors": 1}, "clock": {"drift_ppm": {"min": -200000, "max": 200000}},
     "workload": {"writes": 1}, "faults": [{"fault": "disk_full", "after": {"did": "election"},
@@ -272,7 +272,7 @@ TEST_CASE("rare runs: a pre-vote omits a failed founding record, whose cut the d
 
 TEST_CASE("rare runs: a restarted leader fetches a write whose client is still waiting") {
   passes(R"(
-    {"seed": 1798994896052236, "cluster": {"doubt_timeout_ms": 3600000, "hides_damage": true},
+    {"seed": 1798994896052236, "cluster": {"hides_damage": true},
     "network": {"delay": {"min": 80, "max": 3000, "distribution": "long_tail"},
     "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "workload": {"clients": 2,
     "writes": 3}, "faults": [{"fault": "hold", "at_ms": 100, "node": "leader", "by_us": 1,

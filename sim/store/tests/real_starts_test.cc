@@ -2,7 +2,10 @@
 // ones.
 #include <doctest/doctest.h>
 
+#include <sstream>
+
 #include "core/protocol/cluster_number.h"
+#include "reports/text/text_report.h"
 #include "sim/store/tests/store_fixture.h"
 
 namespace real_starts_test {
@@ -11,24 +14,21 @@ namespace {
 using namespace quorate;
 using namespace quorate::sim;
 
-// Returns the outcomes of 20 seeds: each is the failed check, "passed", or "would wait".
+// Returns the outcomes of 20 seeds: each is the failed check, "passed", or "waits".
 std::string outcomes(const std::string& keys, const Rules& rules = sound_rules()) {
   const Scenario scenario = read_scenario_text('{' + keys + '}', "x");
   StoreRunner runner;
   std::string all;
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     const RunResult run = runner.run(scenario, seed, rules);
-    const bool would_wait = !runner.cluster().skipped_wait().empty();
-    const std::string one = run.has_failed() ? run.violated()->check
-                            : would_wait     ? "would wait"
-                                             : "passed";
+    const bool waits = !runner.cluster().unfinished_start().empty();
+    const std::string one = run.has_failed() ? run.violated()->check : waits ? "waits" : "passed";
     if (all.find(one) == std::string::npos) all += (all.empty() ? "" : ", ") + one;
   }
   return all;
 }
 
 const std::string kElected = R"("profile": "replicated_log", )";
-const std::string kRealDoubt = R"("cluster": {"doubt_timeout_ms": 5000}, )";
 const std::string kWriteThenRead = R"("workload": {"operations": [
     {"at_ms": 500, "key": "x", "value": "1", "expect": "ok"},
     {"at_ms": 3000, "op": "get", "key": "x", "returns": "1"}]}, )";
@@ -58,14 +58,10 @@ TEST_CASE("real starts: every cluster has an origin or an identity") {
   }
 }
 
-TEST_CASE("real starts: only a node whose mark is old waits for an absent member") {
-  const std::string power_loss = restart_with_one_down(R"("fault": "crash")");
-  CHECK(outcomes(power_loss) == "would wait");
-  CHECK(outcomes(kRealDoubt + power_loss) == "expect_answers");
-  for (const char* exact : {R"("fault": "stop")", R"("fault": "crash", "kills": true)"}) {
-    CHECK(outcomes(restart_with_one_down(exact)) == "passed");
-    CHECK(outcomes(kRealDoubt + restart_with_one_down(exact)) == "passed");
-  }
+TEST_CASE("real starts: after a stop, a kill or a power loss, a node is a full member at once") {
+  for (const char* fault :
+       {R"("fault": "stop")", R"("fault": "crash", "kills": true)", R"("fault": "crash")"})
+    CHECK(outcomes(restart_with_one_down(fault)) == "passed");
 }
 
 TEST_CASE("real starts: a restart among all members is no wait to speak of") {
@@ -73,23 +69,29 @@ TEST_CASE("real starts: a restart among all members is no wait to speak of") {
       "at_ms": 1000, "restart_after_ms": 100}])") == "passed");
 }
 
-TEST_CASE("real starts: a late member excuses an outage only if the majority needs it") {
-  struct NeedsFourVotes final : Rules {
-    int votes_needed(int) const override { return 4; }
+TEST_CASE("real starts: a first start waits for as many members as safety needs") {
+  const auto without = [](const std::string& keys, const std::string& node) {
+    return outcomes(keys + R"("faults": [{"fault": "crash", "node": ")" + node + R"("}])");
   };
-  const std::string late =
-      R"("faults": [{"fault": "crash", "node": "node-3", "restart_after_ms": 2000},
-                                         {"fault": "crash", "node": "leader", "at_ms": 1000}])";
-  CHECK(outcomes(kElected + kWriteThenRead + late) == "expect_answers");
-  const std::string of_five =
-      kElected + R"("cluster": {"nodes": 5, "hides_damage": true}, )" + late;
-  CHECK(outcomes(kWriteThenRead + of_five) == "would wait");
-  CHECK(outcomes(of_five, NeedsFourVotes()).find("would wait") == std::string::npos);
+  CHECK(without(kElected, "node-3") == "waits");
+  CHECK(without(kElected + R"("cluster": {"nodes": 5}, )", "node-5") == "waits");
+  for (const std::string followers : {"3", "4", "5"})
+    CHECK(without(R"("cluster": {"followers": )" + followers + "}, ", "follower-1") == "passed");
+  CHECK(without(R"("cluster": {"followers": 4, "quorum": "majority_of_all"}, )", "follower-1") ==
+        "waits");
+}
+
+TEST_CASE("real starts: the screen of a run says whom its first start awaits") {
+  const Scenario scenario = read_scenario_text(
+      '{' + kElected + R"("faults": [{"fault": "crash", "node": "node-3"}]})", "x");
+  std::ostringstream screen;
+  reports::write_text(screen, replay(StoreKind(), scenario, 1, {}), {});
+  CHECK(screen.str().find("node-1 waits for node-3") != std::string::npos);
 }
 
 TEST_CASE("real starts: a fixed leader logs nothing before it has met a quorum") {
   CHECK(outcomes(R"("faults": [{"fault": "crash", "node": "follower-1"}],
-                    "expect": {"timeout": 5, "last_lsn": 0})") == "passed");
+                    "expect": {"timeout": 5, "last_lsn": 0})") == "waits");
 }
 
 }  // namespace real_starts_test

@@ -404,7 +404,6 @@ TEST_CASE("run: nodes that gather, have one turn for all that comes at one time"
   Scenario scenario = five();
   scenario.network = {{{500, 500}, Distribution::uniform}, 0, 0, 0};
   scenario.disk.sync.us = {200, 200};
-  store_keys(scenario).doubt_timeout_ms = {5000, 5000};  // A timer of 0 has a turn of its own.
   for (const std::int64_t percent : {0, 100}) {
     store_keys(scenario).gathers_percent = percent;
     StoreRunner runner;

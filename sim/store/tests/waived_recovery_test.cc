@@ -26,8 +26,7 @@ Scenario scenario_with(const std::string& keys, const std::string& faults) {
 }
 
 std::string elected(int nodes) {
-  return R"("profile": "replicated_log", "cluster": {"doubt_timeout_ms": 5000, "nodes": )" +
-         std::to_string(nodes) + '}';
+  return R"("profile": "replicated_log", "cluster": {"nodes": )" + std::to_string(nodes) + '}';
 }
 
 std::string lose(const std::string& node) {
@@ -59,11 +58,11 @@ Waivers waivers_in(const Scenario& scenario) {
 TEST_CASE("waived recovery: a cluster that never serves again does not get a plain pass") {
   const Scenario dead = scenario_with(
       elected(3), corrupt("node-2", 2) + ',' + corrupt("node-3", 4) + ',' + restart("node-1"));
-  CHECK(waivers_in(dead) == Waivers{{"recovery", "several nodes were corrupted at once (N3)"}});
+  CHECK(waivers_in(dead) == Waivers{{"recovery", "no majority of intact nodes is left (N3)"}});
   std::ostringstream screen;
   reports::write_text(screen, replay(StoreKind(), dead, 1, {}), {});
   CHECK(screen.str().starts_with("passed"));
-  CHECK(screen.str().find("recovery was not required, because several") != std::string::npos);
+  CHECK(screen.str().find("recovery was not required, because no majority") != std::string::npos);
 }
 
 TEST_CASE("waived recovery: faults within the budget waive nothing") {

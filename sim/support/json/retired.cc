@@ -14,6 +14,11 @@ struct RetiredRow {
 };
 
 constexpr RetiredRow kRetired[] = {
+    {UsersFile::cluster, "doubt_timeout_ms"},
+    {UsersFile::scenario, "cluster.doubt_timeout_ms"},
+    {UsersFile::scenario, "cluster.doubt_timeout_us"},
+    {UsersFile::scenario, "variations.cluster.doubt_timeout_ms"},
+    {UsersFile::scenario, "variations.cluster.doubt_timeout_us"},
     {UsersFile::scenario, "cluster.has_identity"},
     {UsersFile::saved_failure, "former_place"},
     {UsersFile::saved_failure, "functions"},

@@ -1,0 +1,50 @@
+// The *mark*: what a node stores beside its log, after each sync of that log.
+//
+// A power loss and a bad disk can leave the same bytes in a log. The mark tells them apart, and it
+// keeps the node's promises when the log breaks. Nothing that rests on a sync leaves the node
+// before the mark of that sync is durable (sim/docs/store/recovery.md).
+#pragma once
+
+#include <cstdint>
+
+#include "core/base/ids.h"
+
+namespace quorate {
+
+// Whether the log has lost records that were synced. Ordered by severity. The numbers are stored on
+// disk.
+enum class TailLoss : std::uint8_t {
+  none = 0,
+  unknown = 2,  // The mark is corrupted or missing, or the folder is empty.
+  certain = 3,  // The log breaks before its mark, or the operator has replaced the disk.
+};
+
+// What a node has lost, and has not yet recovered from its peers.
+struct Loss {
+  TailLoss records = TailLoss::none;
+  bool promises = false;  // Its generation and its vote. They are never lost without `records`.
+
+  friend bool operator==(const Loss&, const Loss&) = default;
+};
+
+// Describes the log as a sync began.
+struct SyncMark {
+  ByteCount offset = {};  // The log's end.
+  Loss loss = {};
+  // The node's promises. They say nothing about the log, which may have lost their records. A mark
+  // that stands in for a missing or an older one has no generation.
+  Generation generation = {};
+  NodeId vote = {};
+  ByteCount start = {};  // The bytes before this offset are not needed, and may be a hole.
+  // The bytes below this offset were written without a mark of this format. Only there does
+  // recovery search behind a break (Wal::recover_from).
+  ByteCount search_below = {};
+
+  // Returns what stands in for the mark of a log of `size` bytes that has none.
+  static constexpr SyncMark none(ByteCount size = ByteCount(UINT64_MAX)) {
+    return {.search_below = size};
+  }
+  friend bool operator==(const SyncMark&, const SyncMark&) = default;
+};
+
+}  // namespace quorate
