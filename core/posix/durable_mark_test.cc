@@ -83,10 +83,11 @@ TEST_CASE("durable_mark: any changed bit is an unknown loss, and keeps a known o
 }
 
 TEST_CASE("durable_mark: a new head, as a downgraded member writes it, voids the rest") {
-  const TempFolder folder;
+  const TempFolder folder, old;
   DurableMark file(folder.path());
   REQUIRE(file.store({ByteCount(100), {}, Generation(7), NodeId(2), ByteCount(50)}) == 0);
-  file.open(ByteCount(900));
+  DurableMark(old.path()).open(ByteCount(900));
+  std::fstream(folder.path() + "/durable") << std::ifstream(old.path() + "/durable").rdbuf();
   const SyncMark found = file.read(ByteCount(1000)).trusted().value();
   CHECK(found == SyncMark{.offset = ByteCount(900),
                           .loss = {TailLoss::unknown, true},

@@ -162,12 +162,12 @@ TEST_CASE(
   seat.sent();
   CHECK(seat.stand() == "it doesn't stand");
   const std::uint64_t next = seat.generation() + 1;
+  seat.would_you(3, next, "0");  // It may have the only copy of its first record.
+  CHECK(seat.sent() == "3<no vote for " + std::to_string(next));
   seat.would_you(2, next, "9@1");
   seat.asks(2, next, "9@1");
   const std::string no = "2<abstains in " + std::to_string(next);
   CHECK(seat.sent() == no + ", " + no);
-  seat.would_you(3, next, "0");  // It may have the only copy of its first record.
-  CHECK(seat.sent() == "3<no vote for " + std::to_string(next));
   seat.shipped(2, next, "1@1", "b@1 c@1");
   seat.sync();
   CHECK(seat.sent() == "2<ack 3 success");

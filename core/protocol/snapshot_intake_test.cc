@@ -397,7 +397,7 @@ TEST_CASE("snapshot_intake: what a damaged log had beyond it and its leader neve
       take_over_damage(taker, std::string(kTwelve) + " m@1 n@1 o@1 p@1");
   CHECK(taker.sync().sent().ends_with("2<ack 12 success"));  // the leader may have more
   taker.asks(3, generation + 1, "99@9");
-  CHECK(taker.sync().sent().find("no vote") != std::string::npos);
+  CHECK(taker.sync().sent().find("abstains") != std::string::npos);
   taker.shipped(2, generation + 1, "12@1", "q@1", 12);  // the leader's log ends there
   CHECK(taker.sync().sent().ends_with("2<ack 13 success"));
   taker.asks(3, generation + 2, "99@9");

@@ -175,13 +175,16 @@ TEST_CASE_FIXTURE(DataFolder, "check folder: --details lists each record, and es
   CHECK(out.find(R"(cas key="3" from="ab" value="\x1b[2J")") != std::string::npos);
 }
 
-TEST_CASE_FIXTURE(DataFolder, "check folder: the folders of all releases pass") {
+TEST_CASE_FIXTURE(DataFolder, "check folder: the intact folders of all releases pass") {
   int folders = 0;
   for (const auto& file :
        fs::recursive_directory_iterator(QUORATE_SOURCE_ROOT "/core/posix/released")) {
     if (file.path().filename() != "log") continue;
     const fs::path released = file.path().parent_path();
-    CHECK_MESSAGE(check("'" + released.string() + "'") == "0", released);
+    const bool is_damaged =
+        released.filename() == "2" && released.string().find("_in_repair") != std::string::npos;
+    const std::string found = check("'" + released.string() + "'");
+    CHECK_MESSAGE((is_damaged ? found.starts_with("1 damaged_log") : found == "0"), released);
     CHECK(released.string().find(json["member"]["profile"].get<std::string>()) !=
           std::string::npos);
     CHECK(json["contents"]["last_lsn"] >= 10);

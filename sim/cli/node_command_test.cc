@@ -272,14 +272,13 @@ TEST_CASE("node: a log that nobody can read or write, is no reason to begin") {
 TEST_CASE("node: its disk fails it, and it says so and ends with exit code 3") {
   const Site site;
   const std::string out = site.path() + "/all";
-  // No file may grow: so there is no room for the generation that a leader must enter first.
+  // No file may grow: so there is no room for the mark that a member must store first.
   const std::string line = "{ (ulimit -f 0; '" QUORATE_BINARY "' node --id leader --config '" +
                            site.config() + "'); echo \"code $?\"; } 2>&1 | cat >'" + out + "'";
   REQUIRE(std::system(line.c_str()) == 0);
   const std::string said = bytes_of_file(out);
   CHECK(said.ends_with("code 3\n"));
-  CHECK(contains(said, "quorate: leader stops after a disk error: appending to " +
-                           site.data("leader") + "/log: File too large (EFBIG)"));
+  CHECK(contains(said, site.data("leader") + "/durable can't be written: File too large (EFBIG)"));
 }
 
 TEST_CASE("node: nobody takes its output, and it serves and stops all the same") {
@@ -384,7 +383,13 @@ TEST_CASE("node: a log that fails while a follower catches up ends it with exit 
   wal.append(Generation(1), {}, 0, Op::set, "k", std::string(1000, 'v'));
   std::ofstream(log) << as_text(wal.record_bytes(Lsn(1)));
   Run leader = site.run("leader");
-  REQUIRE(leader.says("starts with a log"));
+  {  // The leader must have written its generation before the damage.
+    const Run first = site.run("follower-1");
+    REQUIRE(leader.says("serves clients"));
+  }
+  fs::remove(site.data("follower-1") + "/log");
+  fs::remove(site.data("follower-1") + "/durable");
+  fs::remove(site.data("follower-1") + "/member");
   std::string message;
   SUBCASE("damaged") {
     std::fstream(log).seekp(500) << '!';

@@ -88,20 +88,22 @@ class AlwaysGivesBack : public Diagnostic {
       if (!pipe.in_use || pipe.ends[end] != node.value() || !pipe.open[end]) continue;
       const Stream& in = pipe.to[end];
       const Stream& out = pipe.to[1 - end];
-      const auto is_silent_for = [&](Duration limit) {
-        return now() > in.heard_at + limit &&
-               now() > evidence().after(
-                           node, std::clamp(health().running_since(node), in.heard_at, now()),
-                           limit + kInterval);
+      const auto has_passed = [&](Duration limit, Time since) {
+        return now() > since + limit &&
+               now() > evidence().after(node,
+                                        std::clamp(health().running_since(node), since, now()),
+                                        limit + kInterval);
       };
       // On an accepted connection, the silence timeout starts only with the exchange of hellos.
       if (!is_client(pipe.ends[0]) && (end == 0 || out.written > 0) &&
-          is_silent_for(cluster_config().peer_silence))
+          has_passed(cluster_config().peer_silence, in.heard_at))
         near_miss("{} keeps its connection to {}, which has been silent for {} ms", node,
                   NodeId(pipe.ends[1 - end]), (now() - in.heard_at).us() / 1000);
       // The node may first answer the requests that it has read, then those it had no room for.
+      // Each answer restarts the wait of a pipeline (S6).
       if (in.ends && in.ended && !out.writer_waits &&
-          is_silent_for(kWaitsInARow * cluster_config().write_timeout))
+          has_passed(kWaitsInARow * cluster_config().write_timeout,
+                     std::max(in.heard_at, is_client(pipe.ends[0]) ? out.heard_at : Time())))
         near_miss("{} keeps a socket whose other end was closed {} ms ago", node,
                   (now() - in.heard_at).us() / 1000);
     }

@@ -76,7 +76,10 @@ bool StoreEvidence::lacks_witnesses(NodeSet gone) const {
   if (gone == 0 && unfit == bit(kLeader)) return quorum <= 1;
   const int minority = std::max((static_cast<int>(nodes.size()) - 1) / 2, 1);
   if (gone != 0 && std::popcount(gone) + minority >= quorum) return true;
-  for (const NodeId follower : EachOf{bit_flipped == 0 ? 0 : world->nodes() & ~unfit}) {
+  const bool may_be_new = bit_flipped == 0 && std::ranges::all_of(nodes, [this](NodeId node) {
+                            return logs[node].last().is_none();
+                          });
+  for (const NodeId follower : EachOf{may_be_new ? 0 : world->nodes() & ~unfit}) {
     if (logs[follower].generation().is_none()) unfit |= bit(follower);
     if (gone != 0 && (differing_from(follower) & ~gone) != 0) return true;
   }

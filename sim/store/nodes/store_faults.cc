@@ -72,8 +72,11 @@ bool StoreFaults::stop_at_once(World& world, NodeId node, Observer& observer) {
     }
   }
   // After a turn that was cut short, the node's log has more than its file.
-  const SyncMark mark = driver_of(world, node)->current_mark();
+  const Driver& driver = *driver_of(world, node);
+  SyncMark mark = driver.current_mark();
   if (world.is_cut_short(node) || mark.offset != disk.size()) return true;
+  // The stop may fall within a gathered turn, whose decisions no check has seen.
+  if (mark.loss.records == TailLoss::none) mark.loss = driver.sync_mark().loss;
   servers_.folder(node).store_mark(mark);
   if (has_unsynced || running_node(world, node) == nullptr) observer.durable(node, disk.durable);
   return true;

@@ -542,4 +542,13 @@ TEST_CASE("rare damage: the last hello ends a node's doubt, and it votes in the 
     {"fault": "crash", "at_ms": 300, "node": "node-2", "restart_after_ms": 0, "kills": true}]})");
 }
 
+TEST_CASE("rare damage: a node is stopped in the turn in which its repair ends") {
+  passes(R"(
+    {"cluster": {"followers": 1, "gathers_percent": 100}, "network": {"delay": 200,
+    "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100},
+    "workload": {"writes": 1}, "faults": [{"fault": "wipe_disk", "at_ms": 0, "node": "leader"},
+    {"fault": "stop", "at_ms": 100, "node": "leader", "restart_after_ms": 0}, {"fault": "stop",
+    "after": {"did": "sync", "from_ms": 2}, "node": "actor", "restart_after_ms": 0}]})");
+}
+
 }  // namespace rare_damage_test
