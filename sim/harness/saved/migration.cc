@@ -19,18 +19,21 @@ struct Renaming {
   Signature& old;
   const Signature& seen;
   const OldName& name;
-  const std::string& sentence;  // of the failure
+  const Violated& failure;
   const Scenario& scenario;
 };
 
 // One name stood for every failure with that sentence, or with that line in its sentence.
 void was_named_by_sentence(const Renaming& its) {
+  // Today's name would accept every other failure of the check, too.
+  if (its.name.accepts_by_name && !its.seen.is_named()) return;
   Signature& old = its.old;
   const std::string cause = old.cause_of_loss.empty() ? "" : " (" + old.cause_of_loss + ')';
-  const std::optional<reports::SourceLine> source = reports::source_line_in(its.sentence);
+  const std::optional<reports::SourceLine> source = reports::source_line_in(its.failure.sentence);
   const bool is_that_line = source && its.name.grouping == 1 && old.line == source->line &&
                             without_folder(old.file) == without_folder(source->file);
-  if (!is_that_line && its.name.place != sentence_pattern(its.sentence, its.scenario) + cause)
+  if (!is_that_line &&
+      its.name.place != sentence_pattern(its.failure.sentence, its.scenario) + cause)
     return;
   const std::string cause_of_loss = old.cause_of_loss;
   old = its.seen;
@@ -60,17 +63,28 @@ void had_other_parts(const Renaming& its) {
 
 // With a cause, compare() takes a lost write and a stale read for one failure.
 void had_no_cause_of_loss(const Renaming& its) {
+  constexpr int kFirstWithCause = 3;  // A stale read got its cause later.
+  if (its.name.grouping >= kFirstWithCause && its.name.place == "a lost write") return;
   const bool was_wrong_read = its.old.kind == its.seen.kind || its.name.place == "a lost write";
   if (!was_wrong_read || !its.old.cause_of_loss.empty() || its.seen.cause_of_loss.empty()) return;
   its.old.cause_of_loss = its.seen.cause_of_loss;
 }
 
 void had_sentence_as_wording(const Renaming& its) {
-  if (its.old.wording == endings::wording_of(its.sentence)) its.old.wording = its.seen.wording;
+  if (its.old.wording == endings::wording_of(its.failure.sentence))
+    its.old.wording = its.seen.wording;
 }
 
+// At first no name had the stuck threads. Then only outages and commands that did not end had them.
 void had_no_waits(const Renaming& its) {
-  if (!its.old.waiting.empty()) return;
+  constexpr int kFirstWithWaits = 5;
+  const Violated& failure = its.failure;
+  const bool was_named_by_waits = !failure.is_overdue() || failure.check == "eventually_serves" ||
+                                  failure.check == "eventually_every_node_serves" ||
+                                  failure.check == "always_answers_in_time" ||
+                                  contains_any(failure.sentence, {"` does not end"});
+  if (!its.old.waiting.empty() || (its.name.grouping >= kFirstWithWaits && was_named_by_waits))
+    return;
   its.old.waiting = its.seen.waiting;
   its.old.waits_for_lock = its.seen.waits_for_lock;
 }
@@ -207,6 +221,7 @@ std::optional<OldName> old_name_of(const FailureFile& file) {
   OldName name{file.grouping, file.version,   file.check,
                file.place,    file.signature, file.signature ? "" : sentence_in(file)};
   reword(name.sentence, file.grouping);
+  name.accepts_by_name = file.is_known && file.effective_match().empty();
   return name;
 }
 
@@ -218,7 +233,7 @@ Signature renamed(const OldName& name, const Violated& failure, const Scenario& 
   const Signature seen = signature_of(failure, scenario);
   Signature old = name.signature ? *name.signature : fields_of_place(name, seen);
   for (const auto& [last_grouping, apply] : kRenames)
-    if (name.grouping <= last_grouping) apply({old, seen, name, failure.sentence, scenario});
+    if (name.grouping <= last_grouping) apply({old, seen, name, failure, scenario});
   return old;
 }
 

@@ -29,6 +29,7 @@ struct OldName {
   std::string place;
   std::optional<Signature> signature;
   std::string sentence;  // of its run, if it has no signature; may be empty
+  bool accepts_by_name = false;  // it is known, and has no `match`
 };
 
 // Makes the changes that need no run. Called for each file that is read.

@@ -86,7 +86,10 @@ TEST_CASE("migration: a name that was a sentence needs that sentence") {
     return Violated{"always_alive", "S12", sentence, Time()};
   };
   const std::string then = "* leads generation * twice";
-  for (const FailureFile& file : {old_file(1, then), old_file(5, then, {{.message = then}})}) {
+  for (FailureFile file : {old_file(1, then), old_file(5, then, {{.message = then}})}) {
+    // A known file would then accept the whole check.
+    CHECK_FALSE(migrates(file, check_says("node-1 leads term 2 twice")));
+    file.is_known = false;
     CHECK(migrates(file, check_says("node-1 leads term 2 twice")));
     CHECK_FALSE(migrates(file, check_says("node-1 has two votes")));
   }
@@ -106,6 +109,15 @@ TEST_CASE("migration: a lost write needs a loss, and keeps its cause") {
   }
   CHECK_FALSE(migrates(old_file(4, "a lost write (not synced)"), stale_read("truncated")));
   CHECK_FALSE(migrates(old_file(4, "a value that nobody wrote"), stale_read("not synced")));
+  CHECK_FALSE(migrates(old_file(4, "a lost write"), stale_read("not synced")));
+}
+
+TEST_CASE("migration: an outage without stuck threads does not become a deadlock") {
+  const Signature outage{.kind = "an outage"};
+  Signature deadlock = outage;
+  deadlock.waiting = {"recover"};
+  CHECK(migrates(old_file(5, "", outage), failure(outage)));
+  CHECK_FALSE(migrates(old_file(5, "", outage), failure(deadlock)));
 }
 
 TEST_CASE("migration: only a panic that was raised again loses its first functions") {

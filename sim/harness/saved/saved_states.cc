@@ -1,8 +1,11 @@
 #include "sim/harness/saved/saved_states.h"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
 #include "sim/harness/saved/links.h"
 #include "sim/harness/saved/resemblance.h"
-
-#include <vector>
 
 namespace quorate::sim {
 
@@ -23,6 +26,15 @@ std::string failing_file_beside(const KeptFailure& kept, const reports::SweepRes
   return {};
 }
 
+// A known failure keeps occurring, so its rate tells how many runs would all but surely meet it.
+std::uint64_t enough_runs_for(const KeptFailure& kept) {
+  std::optional<std::uint64_t> least;
+  for (const auto& [scenario, rate] : kept.rates)
+    if (kept.is_known && rate.failed > 0)
+      least = std::min(least.value_or(UINT64_MAX), 3 * rate.runs / rate.failed);
+  return std::clamp(least.value_or(0), kEnoughSimilarRuns, kMostSimilarRuns);
+}
+
 // REQUIRES: `kept.failing_file` is set.
 KeptState state_after(const KeptFailure& kept, const reports::SweepResult& result) {
   if (kept.outcome == KeptOutcome::just_saved) return KeptState::is_new;
@@ -34,7 +46,7 @@ KeptState state_after(const KeptFailure& kept, const reports::SweepResult& resul
   if (!kept.failing_file.empty()) return KeptState::changed;
   if (kept.was_mended) return KeptState::still_fixed;
   const bool is_doubtful =
-      kept.is_cut_short && kept.earlier_runs + kept.fresh_runs < kEnoughSimilarRuns;
+      kept.is_cut_short && kept.earlier_runs + kept.fresh_runs < enough_runs_for(kept);
   return kept.missing_parts > 0 || is_doubtful ? KeptState::changed : KeptState::fixed;
 }
 

@@ -8,7 +8,7 @@
 //   changed          another file of its group fails
 //   still fixed      it was marked as fixed
 //   changed          other shards have the rest of its search; or that was cut short, and
-//                      all sweeps together have had fewer than kEnoughSimilarRuns
+//                      all sweeps together have had too few similar runs
 //   fixed            otherwise
 #pragma once
 
@@ -21,6 +21,8 @@ namespace quorate::sim {
 
 // So many passing runs would all but surely have met a failure of one run in ten.
 inline constexpr std::uint64_t kEnoughSimilarRuns = 32;
+// A known failure that is rarer needs more, up to this.
+inline constexpr std::uint64_t kMostSimilarRuns = 1500;
 
 // An edit may move a failure into another group, as when its line shifts. A file whose run fails
 // notices that by itself. This gives the new group to the entries of the files that pass, which

@@ -60,6 +60,16 @@ TEST_CASE_FIXTURE(Group, "a short search shows a fix once all sweeps together ha
   }
 }
 
+TEST_CASE_FIXTURE(Group, "a rare known failure needs a longer search") {
+  first().is_cut_short = true;
+  first().is_known = true;
+  first().rates["crashes"] = {.failed = 1, .runs = 128};
+  first().fresh_runs = 100;
+  CHECK(state() == KeptState::changed);
+  first().earlier_runs = 300;
+  CHECK(state() == KeptState::fixed);
+}
+
 TEST_CASE_FIXTURE(Group, "a shard's part of a search does not show a fix") {
   first().missing_parts = 1;
   CHECK(state() == KeptState::changed);

@@ -126,7 +126,7 @@ NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, c
   for (const Sort& run : own) all.emplace_back(&run, run.scenario.seed);
   const std::uint64_t first_seed = kFirstNearbySeed +
                                    options.variant % kNearbyVariants * kSeedsPerVariant +
-                                   std::min(options.earlier_runs, kEnoughSimilarRuns);
+                                   std::min(options.earlier_runs, kMostSimilarRuns);
   for (std::uint64_t nth = 0; !sorts.empty() && nth + own.size() < kNearbyRuns / options.divisor;
        ++nth)
     if (const Sort& sort = sorts[(first_seed + nth) % sorts.size()];
@@ -162,7 +162,8 @@ NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, c
       search.fresh_runs += index_of(nth) >= own.size() ? 1 : 0;
     }
     if (made < part_of(own.size())) return true;
-    if (work.is_spent() || made == runs) return false;
+    const bool is_always_skipped = search.runs == 0 && made >= kEnoughSimilarRuns;
+    if (work.is_spent() || made == runs || is_always_skipped) return false;
     search.is_cut_short = options.deadline.has_passed();
     return !search.is_cut_short;
   });

@@ -82,7 +82,7 @@ class KeptRuns {
   }
 
   bool shares_time_with(const KeptRuns& other) const {
-    return can_run() && !has_failing_shrunk_ && !is_skipped_ && !is_group_failing() &&
+    return can_run() && !has_failing_shrunk_ && !is_group_failing() &&
            file_.is_mended == other.file_.is_mended;
   }
 
@@ -92,12 +92,11 @@ class KeptRuns {
   // A known failure in its run must not keep a fixed one failing, nor a known one hide a new one.
   // `files` share the time.
   void conclude(const KnownFailures& known, std::size_t files) {
-    if (!own_ && !new_failure(known) && can_run() && kept_.outcome != KeptOutcome::no_verdict &&
-        !is_skipped_) {
-      if (is_group_failing())
-        kept_.outcome = KeptOutcome::passes;
-      else
+    if (!own_ && !new_failure(known) && can_run() && kept_.outcome != KeptOutcome::no_verdict) {
+      if (!is_group_failing())
         search_near(known, files);
+      else if (!is_skipped_)
+        kept_.outcome = KeptOutcome::passes;
     }
     if (own_ && !file_.is_known)
       kept_.covered_by =
@@ -217,7 +216,9 @@ class KeptRuns {
       if (smaller && record().find_in(*smaller->result.violated(), smaller->scenario))
         search.found = smaller;
     }
-    if (!search.found && options_.jobs.is_interrupted()) return;
+    if (!search.found && (options_.jobs.is_interrupted() || (is_skipped_ && search.runs == 0)))
+      return;
+    kept_.reason.clear();  // A test may be skipped in some runs only.
     kept_.outcome = search.found ? KeptOutcome::fails_nearby : KeptOutcome::passes;
     kept_.nearby_runs = search.runs;
     kept_.fresh_runs = search.fresh_runs;

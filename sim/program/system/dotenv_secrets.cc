@@ -136,7 +136,7 @@ void add_secrets_of_file(const fs::path& file, NamedValues& to) {
   bytes.resize(std::ifstream(file, std::ios::binary).read(bytes.data(), kMostBytes).gcount());
   for (const auto& [name, variable] : parse_dotenv(bytes))
     for (const std::string& value : readings_of(variable))
-      if (is_secret(name, value)) to.emplace(name, value);
+      if (is_secret(name, value) || is_well_known(value)) to.emplace(name, value);
 }
 
 void add_secrets_within(const fs::path& folder, int levels, NamedValues& to) {
@@ -176,7 +176,10 @@ void add_dotenv_secrets(const std::string& folder, Secrets& to, std::string_view
   const auto [entry, is_new] = by_folder.try_emplace(host::stored_path(folder));
   if (is_new) entry->second = secrets_around(folder);
   for (const auto& [name, value] : entry->second)
-    if (published.find(value) == published.npos) to.add_found(name, value);
+    if (is_well_known(value))
+      to.add_ordinary(name, value);
+    else if (published.find(value) == published.npos)
+      to.add_found(name, value);
 }
 
 }  // namespace quorate::sim::program
