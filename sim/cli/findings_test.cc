@@ -282,6 +282,11 @@ TEST_CASE("a failure that 0.7.0 to 0.9.0 have saved still fails, and is known wi
     file["known"] = true;
     night.write(night.kept(), file.dump());
     CHECK(night.result(kSwarm + "--seeds 10 --failures kept", 0)["warnings"].empty());
+    if (release != "0.7.0") continue;
+    // Its name was one sentence of the check, and it accepts no other.
+    CHECK(night.result(kSwarm + "--seeds 10 --failures kept", 0)["warnings"].empty());
+    CHECK(night.run("$Q sweep kip_101_same_offset_another_message general_swarm --seeds 3 "
+                    "--mistake follower_keeps_its_own --failures kept") == 1);
   }
 }
 

@@ -17,12 +17,15 @@ auto rank_of_kept(const reports::KeptFailure& kept) {
 
 }  // namespace
 
+std::string place_of_match(const std::string& match, const std::string& role) {
+  return (role.empty() ? "" : role + ": ") + "match /" + match + '/';
+}
+
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file) {
   const std::string match = file.effective_match();
-  const std::string role = file.role.empty() ? "" : file.role + ": ";
   return {.file = path,
           .check = file.check,
-          .place = match.empty() ? file.place : role + "match /" + match + '/',
+          .place = match.empty() ? file.place : place_of_match(match, file.role),
           .commit = file.commit,
           .version = file.version,
           .was_mended = file.is_mended,

@@ -9,6 +9,9 @@
 
 namespace quorate::sim {
 
+// Returns the place under which a sweep counts the failures that a known file's `match` accepts.
+std::string place_of_match(const std::string& match, const std::string& role);
+
 // Return the entries as they are before the files are run.
 reports::KeptFailure kept_entry(const std::string& path, const FailureFile& file);
 std::vector<reports::KeptFailure> kept_entries(const FailureFiles& folder);

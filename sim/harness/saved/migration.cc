@@ -1,11 +1,13 @@
 #include "sim/harness/saved/migration.h"
 
 #include <algorithm>
+#include <sstream>
 #include <string_view>
 
 #include "reports/model/sweep_result.h"
 #include "sim/support/endings/groups.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim {
@@ -25,8 +27,6 @@ struct Renaming {
 
 // One name stood for every failure with that sentence, or with that line in its sentence.
 void was_named_by_sentence(const Renaming& its) {
-  // Today's name would accept every other failure of the check, too.
-  if (its.name.accepts_by_name && !its.seen.is_named()) return;
   Signature& old = its.old;
   const std::string cause = old.cause_of_loss.empty() ? "" : " (" + old.cause_of_loss + ')';
   const std::optional<reports::SourceLine> source = reports::source_line_in(its.failure.sentence);
@@ -113,11 +113,18 @@ struct Rename {
   void (*apply)(const Renaming&);
 };
 
+constexpr int kLastWithSentences = 5;
+
 // They are applied in this order.
 constexpr Rename kRenames[] = {
-    {5, was_named_by_sentence}, {4, was_named_by_ctest},      {2, had_no_role},
-    {3, had_other_parts},       {4, had_sentence_as_wording}, {4, had_no_cause_of_loss},
-    {5, had_no_waits},          {6, had_other_stack_of_go},
+    {kLastWithSentences, was_named_by_sentence},
+    {4, was_named_by_ctest},
+    {2, had_no_role},
+    {3, had_other_parts},
+    {4, had_sentence_as_wording},
+    {4, had_no_cause_of_loss},
+    {5, had_no_waits},
+    {6, had_other_stack_of_go},
 };
 
 struct Rewording {
@@ -221,7 +228,6 @@ std::optional<OldName> old_name_of(const FailureFile& file) {
   OldName name{file.grouping, file.version,   file.check,
                file.place,    file.signature, file.signature ? "" : sentence_in(file)};
   reword(name.sentence, file.grouping);
-  name.accepts_by_name = file.is_known && file.effective_match().empty();
   return name;
 }
 
@@ -235,6 +241,16 @@ Signature renamed(const OldName& name, const Violated& failure, const Scenario& 
   for (const auto& [last_grouping, apply] : kRenames)
     if (name.grouping <= last_grouping) apply({old, seen, name, failure, scenario});
   return old;
+}
+
+std::string match_to_keep(const OldName& name, const Signature& today) {
+  if (today.is_named() || name.grouping > kLastWithSentences || name.place == name.check) return {};
+  // sentence_pattern() has dropped punctuation and the plural after a count.
+  std::string pattern;
+  std::istringstream words(name.place);
+  for (std::string word; words >> word;)
+    if (word != "*") pattern += (pattern.empty() ? "" : ".*") + LinePattern::literal(word);
+  return pattern;
 }
 
 }  // namespace quorate::sim

@@ -29,7 +29,6 @@ struct OldName {
   std::string place;
   std::optional<Signature> signature;
   std::string sentence;  // of its run, if it has no signature; may be empty
-  bool accepts_by_name = false;  // it is known, and has no `match`
 };
 
 // Makes the changes that need no run. Called for each file that is read.
@@ -43,5 +42,9 @@ Signature as_signature(const OldName& name);
 
 // Returns the signature that the old name has today, in case that it names `failure`.
 Signature renamed(const OldName& name, const Violated& failure, const Scenario& scenario);
+
+// Returns the `match` that a known file needs after its migration to `today`, or "" if it needs
+// none. An old name may have been one sentence of a check that is now a single group.
+std::string match_to_keep(const OldName& name, const Signature& today);
 
 }  // namespace quorate::sim

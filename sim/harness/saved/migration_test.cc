@@ -86,10 +86,9 @@ TEST_CASE("migration: a name that was a sentence needs that sentence") {
     return Violated{"always_alive", "S12", sentence, Time()};
   };
   const std::string then = "* leads generation * twice";
-  for (FailureFile file : {old_file(1, then), old_file(5, then, {{.message = then}})}) {
-    // A known file would then accept the whole check.
-    CHECK_FALSE(migrates(file, check_says("node-1 leads term 2 twice")));
-    file.is_known = false;
+  for (const FailureFile& file : {old_file(1, then), old_file(5, then, {{.message = then}})}) {
+    CHECK(match_to_keep(old_name_of(file).value(), {}) == "leads.*term.*twice");
+    CHECK(match_to_keep(old_name_of(file).value(), {.message = then}).empty());
     CHECK(migrates(file, check_says("node-1 leads term 2 twice")));
     CHECK_FALSE(migrates(file, check_says("node-1 has two votes")));
   }

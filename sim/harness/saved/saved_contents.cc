@@ -149,6 +149,7 @@ std::optional<FailureFile> file_of_similar_run(const FailureFile& searched,
 FailureFile updated(FailureFile file, const reports::KeptFailure& kept,
                     const reports::SweepResult& result) {
   const reports::Failure* const failure = failure_of(kept, result);
+  if (!kept.migrated_from.empty() && !kept.match.empty()) file.match = kept.match;
   if (kept.shows_another) {
     if (!kept.migrated_from.empty()) set_identity(file, kept, result);
     if (failure != nullptr) file.is_mended = false;

@@ -6,6 +6,7 @@
 
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/saved/failure_signature.h"
+#include "sim/harness/saved/kept_entries.h"
 #include "sim/harness/saved/links.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/scenario/scenario_json.h"
@@ -159,8 +160,9 @@ class KeptRuns {
         (!record.old_name || record.likeness_of(failure, scenario) > Likeness::moved))
       return;
     if (record.old_name) kept_.migrated_from = record.values.hidden_in(file_.place);
-    record.old_name.reset();
     Signature signature = signature_of(failure, scenario);
+    if (record.old_name && file_.is_known && !record.match) keep_narrow(signature);
+    record.old_name.reset();
     // A known file keeps its wording, so that a sweep can tell if another message replaces it.
     if (file_.is_known && record.signature && signature.line == 0) {
       if (is_same_group(compare(*record.signature, signature))) return;
@@ -170,6 +172,15 @@ class KeptRuns {
     if (record.match) return;
     kept_.place = place_text(signature);
     kept_.role = signature.role;
+  }
+
+  // A known file must accept no more after its migration than before.
+  void keep_narrow(const Signature& today) {
+    RecordedFailure& record = sought_.record;
+    kept_.match = match_to_keep(record.old_name.value(), today);
+    if (kept_.match.empty()) return;
+    record.match.emplace(kept_.match, kept_.role, record.values);
+    kept_.place = place_of_match(kept_.match, kept_.role);
   }
 
   void add(FailingRun run) {
