@@ -132,7 +132,8 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
     if (health().doubts_tail(leader) && 1 + std::popcount(resting) < nodes) return;
     // A voter that has restarted may have lost the log that it voted with.
     if (evidence().is(kFixedLeader)
-            ? std::popcount(resting & ~evidence().bit_flipped) >= witnesses
+            ? std::popcount(resting & ~evidence().bit_flipped) >= witnesses &&
+                  !evidence().lacks_witnesses(0)
             : !source.is_none() && health().running_since(source) < entered_at_[leader])
       near_miss("{} waits for records from its followers, but none are on their way", leader);
   }

@@ -551,4 +551,32 @@ TEST_CASE("rare damage: a node is stopped in the turn in which its repair ends")
     "after": {"did": "sync", "from_ms": 2}, "node": "actor", "restart_after_ms": 0}]})");
 }
 
+TEST_CASE("rare damage: a break before a cut brings back as many older records") {
+  passes(R"(
+    {"cluster": {"followers": 1}, "network": {"delay": 200, "split_percent": 0, "join_percent":
+    0, "short_write_percent": 0}, "disk": {"sync": 100}, "workload": {"clients": 2, "writes":
+    4, "pipeline": 2}, "faults": [{"fault": "crash", "after": {"did": "ship", "from_ms": 2},
+    "node": "actor", "restart_after_ms": 0}, {"fault": "crash", "at_ms": 10, "node": "leader",
+    "restart_after_ms": 0}, {"fault": "crash", "after": {"did": "sync", "from_ms": 2}, "node":
+    "follower-1", "restart_after_ms": 0}, {"fault": "slow_disk", "at_ms": 1, "node": "leader",
+    "for_ms": 5, "by_us": 5000}, {"fault": "crash", "after": {"node": "leader", "did": "start",
+    "wait_us": 5000}, "node": "leader", "restart_after_ms": 0, "kills": true}, {"fault":
+    "damage_disk", "after": {"did": "reply"}, "node": "follower-1"}, {"fault": "crash",
+    "after": {"did": "reply"}, "node": "follower-1", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "at_ms": 0, "node": "follower-1", "among_last": 1}]})");
+}
+
+TEST_CASE("rare damage: a leader waits while only a corrupted follower has more records") {
+  passes(R"(
+    {"seed": 4, "cluster": {"followers": 3}, "network": {"delay": 200, "split_percent": 0,
+    "join_percent": 0, "short_write_percent": 0}, "disk": {"sync": 100}, "workload": {"writes":
+    4, "value_bytes": 50, "pipeline": 4}, "faults": [{"fault": "crash", "at_ms": 0, "node":
+    "follower-1", "restart_after_ms": 10}, {"fault": "disk_full", "at_ms": 0, "node":
+    "follower-3", "for_ms": 2, "room_bytes": 363}, {"fault": "crash", "at_ms": 10, "node":
+    "leader", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 0,
+    "node": "follower-2", "among_last": 3}, {"fault": "crash", "at_ms": 10, "node":
+    "follower-2", "restart_after_ms": 0, "kills": true}, {"fault": "damage_disk", "at_ms": 0,
+    "node": "leader", "among_last": 8}]})");
+}
+
 }  // namespace rare_damage_test
