@@ -141,7 +141,7 @@ class AlwaysDoubtsLostTail : public Diagnostic {
   }
 
   PerPeer<Election> elections_{};
-  NodeSet greeted_intact_ = 0;  // Those that had the write when they said hello to this leader.
+  NodeSet greeted_intact_ = 0;   // Those that had the write when they said hello to this leader.
   PerPeer<NodeSet> heard_by_{};  // The node itself, and whose hellos its process has received.
   NodeSet is_due_ = 0;
   bool is_in_doubt_ = false;  // The fixed leader is, and has begun no generation yet.

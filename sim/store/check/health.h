@@ -132,7 +132,7 @@ class Health {
     Time started_at, healed_at, elected_at, trusts_tail_since;
     Generation elected_in;
     bool asks = false;  // a fixed leader without a loss has yet to begin its generation
-    NodeId acked_to;  // none: its last ack was not a success, or it has campaigned since
+    NodeId acked_to;    // none: its last ack was not a success, or it has campaigned since
     Generation acked_in;
     Lsn acked, most_acked;
   };

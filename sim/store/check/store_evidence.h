@@ -38,10 +38,10 @@ struct RunTotals {
   PerPeer<Lsn> ever_durable{};
   // Set while a node has yet to learn of a sync: its durable LSN before that sync.
   PerPeer<std::optional<Lsn>> unaware_after{};
-  NodeSet starting = 0;          // nodes that are down, or still reading their logs
-  NodeSet restarted = 0;         // nodes that were down since they last entered a generation
-  NodeSet bit_flipped = 0;       // nodes damaged at rest, whether or not they lost a record
-  NodeSet uncounted = 0;         // nodes whose durable records the ledger counts at their next ack
+  NodeSet starting = 0;     // nodes that are down, or still reading their logs
+  NodeSet restarted = 0;    // nodes that were down since they last entered a generation
+  NodeSet bit_flipped = 0;  // nodes damaged at rest, whether or not they lost a record
+  NodeSet uncounted = 0;    // nodes whose durable records the ledger counts at their next ack
 };
 
 struct StoreEvidence : Evidence, RunTotals {

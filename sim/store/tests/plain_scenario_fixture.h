@@ -64,7 +64,7 @@ class PlainScenario {
   static constexpr int kPatience = 3'600;  // a client has given up by then
   static constexpr int kRejoin = 1'000;    // a node that is back has caught up by then
   static constexpr int kHandshake = 20;    // at most; `write_ms` need not include it
-  static constexpr int kElected = -1;  // in place of a node: the leader of that moment
+  static constexpr int kElected = -1;      // in place of a node: the leader of that moment
 
   // A time in which a node takes no part. With a fixed leader, node 0 is that leader.
   struct Outage {
