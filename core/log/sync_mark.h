@@ -32,7 +32,7 @@ struct SyncMark {
   ByteCount offset = {};  // The log's end.
   Loss loss = {};
   // The node's promises. They say nothing about the log, which may have lost their records. A mark
-  // that stands in for a missing or an older one has no generation.
+  // that replaces a missing or an older one has no generation.
   Generation generation = {};
   NodeId vote = {};
   ByteCount start = {};  // The bytes before this offset are not needed, and may be a hole.
@@ -40,7 +40,7 @@ struct SyncMark {
   // recovery search behind a break (Wal::recover_from).
   ByteCount search_below = {};
 
-  // Returns what stands in for the mark of a log of `size` bytes that has none.
+  // Returns the mark to assume for a log of `size` bytes that has none.
   static constexpr SyncMark none(ByteCount size = ByteCount(UINT64_MAX)) {
     return {.search_below = size};
   }

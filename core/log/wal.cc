@@ -148,7 +148,7 @@ bool Wal::pass_break(Reading& reading) {
   if (reading.at >= found_mark_.search_below) return false;
   last_break_ = std::max(last_break_.value_or(ByteCount()), reading.at);
   if (!reading.gap && reading.at < note_.follows_at && !snapshot().is_none()) {
-    index_.begin_behind(snapshot().lsn);  // The snapshot stands for what is broken.
+    index_.begin_behind(snapshot().lsn);  // The snapshot covers the broken records.
     base_generation_ = snapshot().generation;
     reading.at = note_.follows_at;
     return true;

@@ -169,7 +169,7 @@ char take_escape(std::string_view& text) {
   return known == text.npos ? letter : "\n\r\t\b\a"[known];
 }
 
-// Removes a quoted part from the front of `text`, and appends what it stands for. Returns false if
+// Removes a quoted part from the front of `text`, and appends its unescaped text. Returns false if
 // its closing quote is missing.
 bool take_quoted(std::string_view& text, Bytes& to) {
   const char quote = text[0];
