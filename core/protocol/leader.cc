@@ -109,7 +109,7 @@ void Leader::greet(NodeState& node, Time now, Progress& follower, Effects& out) 
                                                   std::min(follower.hello_last, wal.last_lsn()));
   follower.next = node.rules->ship_after(agreed, follower, wal.last_lsn()).next();
   // A break before a cut brings older records back, so the log's length alone says too little.
-  const Lsn kept = follower.restoring ? Lsn() : std::min(follower.hello_last, agreed);
+  const Lsn kept = std::min(follower.hello_last, agreed);
   if (follower.has_said_hello) follower.match = node.rules->match_after_hello(follower.match, kept);
   follower.state = Progress::State::probing;
   follower.asked = false;
