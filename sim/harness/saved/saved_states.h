@@ -21,7 +21,8 @@ namespace quorate::sim {
 
 // So many passing runs would all but surely have met a failure of one run in ten.
 inline constexpr std::uint64_t kEnoughSimilarRuns = 32;
-// A known failure that is rarer needs more, up to this.
+// A known failure that is rarer needs more, up to this. A search tries as many, unless runs are
+// long.
 inline constexpr std::uint64_t kMostSimilarRuns = 1500;
 
 // An edit may move a failure into another group, as when its line shifts. A file whose run fails

@@ -14,6 +14,7 @@
 #include "sim/harness/run/brancher.h"
 #include "sim/harness/run/run_again.h"
 #include "sim/harness/run/scripted_fixture.h"
+#include "sim/harness/saved/saved_states.h"
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/nearby.h"
 #include "sim/harness/search/result_file.h"
@@ -525,7 +526,7 @@ TEST_CASE("costly runs: the work within runs counts towards the end of a shrink"
 TEST_CASE("costly runs: the longer they are, the fewer are searched near a failure") {
   ScriptedKind kind;
   std::uint64_t expected_runs = 32;
-  SUBCASE("short ones") { expected_runs = kNearbyRuns; }
+  SUBCASE("short ones") { expected_runs = kMostSimilarRuns; }
   SUBCASE("long ones") { kind.work = kLongRun; }
   SUBCASE("ones that meet a limit") {
     kind.on_start = [](const Start& /*start*/) { throw CannotRun("too many calls"); };

@@ -127,8 +127,8 @@ NearbySearch search_nearby(const NodeKind& kind, const SoughtFailure& failure, c
   const std::uint64_t first_seed = kFirstNearbySeed +
                                    options.variant % kNearbyVariants * kSeedsPerVariant +
                                    std::min(options.earlier_runs, kMostSimilarRuns);
-  for (std::uint64_t nth = 0; !sorts.empty() && nth + own.size() < kNearbyRuns / options.divisor;
-       ++nth)
+  for (std::uint64_t nth = 0;
+       !sorts.empty() && nth + own.size() < kMostSimilarRuns / options.divisor; ++nth)
     if (const Sort& sort = sorts[(first_seed + nth) % sorts.size()];
         sort.is_shrunk || !options.is_only_of_shrunk)
       all.emplace_back(&sort, first_seed + nth);

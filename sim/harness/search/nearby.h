@@ -30,9 +30,6 @@
 
 namespace quorate::sim {
 
-// The number of similar runs that a search tries, unless they are long.
-inline constexpr std::uint64_t kNearbyRuns = 1500;
-
 // A progress callback, called often with a short description of the current work.
 using Doing = std::function<void(const std::string& what)>;
 
