@@ -6,8 +6,10 @@
 
 #include "reports/model/result.h"
 #include "sim/harness/saved/failure_file.h"
+#include "sim/support/json/input_file.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::cli {
@@ -35,7 +37,7 @@ FileType type_of_file(const std::string& path) {
   if (sim::is_pack(path)) return FileType::pack;
   std::string bytes;
   try {
-    bytes = sim::reading::bytes_of_json_file(path);
+    bytes = sim::reading::InputFile(path).read(sim::reading::kLargestText + 1);
     if (sim::starts_with_any(bytes, {"\177ELF", "#!"})) return FileType::executable;
     if (const auto kept = sim::read_if_failure_file(path)) {
       if (kept->check == reports::kTestCheck) return FileType::failure_of_test;
@@ -54,7 +56,7 @@ FileType type_of_file(const std::string& path) {
 
 bool looks_like_yaml(const std::string& path, const std::string& bytes) {
   if (path.ends_with(".yaml") || path.ends_with(".yml")) return true;
-  std::istringstream lines(bytes);
+  std::istringstream lines(sim::reading::with_plain_lines(bytes));
   for (std::string line; std::getline(lines, line);)
     if (const std::size_t at = line.find_first_of("#:{[/\""); at != line.npos && line[at] != '#')
       return line[at] == ':';

@@ -12,8 +12,10 @@
 #include "sim/linux/host/host_files.h"
 #include "sim/program/system/compose.h"
 #include "sim/program/system/compose_secrets.h"
+#include "sim/support/json/input_file.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/shell_command.h"
@@ -73,8 +75,9 @@ void refuse_unchosen_profiles(const std::string& file, std::vector<std::string> 
 ComposeProject read_compose(const std::string& file) {
   using Command = std::vector<std::string>;
   using sim::reading::parse_json;
-  const std::string bytes = sim::reading::bytes_of_json_file(file);
-  if (sim::ascii_lower(file).ends_with(".json")) return {parse_json(bytes, file)};
+  if (sim::ascii_lower(file).ends_with(".json"))
+    return {parse_json(sim::reading::read_text_file(file), file)};
+  sim::reading::InputFile(file).read(1);  // says why, if it can't be read
   const std::string second = override_for(file);
   for (Command words : {Command{"docker", "compose"}, Command{"docker-compose"}}) {
     Command probe = words;
@@ -116,7 +119,7 @@ int init_from_compose(const std::string& compose_file, const std::string& out,
   ComposeProject project = read_compose(compose_file);
   const fs::path folder = fs::absolute(out).lexically_normal().parent_path();
   const fs::path dotenv = fs::path(compose_file).replace_filename(".env");
-  const Dotenv variables = parse_dotenv(host::contents_of(dotenv));
+  const Dotenv variables = parse_dotenv(with_plain_lines(host::contents_of(dotenv)));
   SecretValues values(
       take_secrets(project.resolved,
                    project.written ? *project.written : guess_written(project.resolved, variables)),

@@ -7,9 +7,9 @@
 #include "core/base/bad_input.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/program/system/dotenv.h"
-#include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/json/parse_number.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
@@ -59,14 +59,16 @@ GivenNodes nodes_of_procfile(const std::string& file) {
   constexpr std::size_t kFirstPort = 5000, kPortsApart = 100;  // as in foreman
   static const sim::LinePattern process("^[A-Za-z0-9_.-]+:");
   GivenNodes nodes{{}, std::filesystem::absolute(file).parent_path()};
-  nodes.variables = sim::program::environment_from(
-      sim::program::parse_dotenv(sim::program::host::contents_of(nodes.folder / ".env")));
-  nodes.has_env_file = sim::program::host::is_file(nodes.folder / ".env");
+  const std::filesystem::path dotenv = nodes.folder / ".env";
+  nodes.has_env_file = sim::program::host::is_file(dotenv);
+  if (nodes.has_env_file)
+    nodes.variables = sim::program::environment_from(
+        sim::program::parse_dotenv(sim::reading::read_text_file(dotenv)));
   const std::size_t port =
       sim::parse_number<std::size_t>(nodes.variables["PORT"]).value_or(kFirstPort);
   nodes.variables.erase("PORT");
   int number = 0;
-  for (const std::string& whole : sim::split_lines(sim::reading::bytes_of_json_file(file))) {
+  for (const std::string& whole : sim::split_lines(sim::reading::read_text_file(file))) {
     const std::string line(sim::trimmed(whole)),
         place = file + ", line " + std::to_string(++number);
     if (line.empty() || line.starts_with('#')) continue;

@@ -13,6 +13,7 @@
 #include "sim/program/system/date.h"
 #include "sim/program/system/weaker_promises.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/shell_command.h"
@@ -223,7 +224,7 @@ int init_from_nodes(const GivenNodes& nodes, const std::string& file,
 
 int measure_system(const std::string& file) {
   const sim::reading::JsonValue keys =
-      sim::reading::parse_json(sim::reading::bytes_of_json_file(file), file);
+      sim::reading::parse_json(sim::reading::read_text_file(file), file);
   if (keys.object() == nullptr) throw BadInput(file + ": a system file is a JSON object");
   SystemDraft draft(file);
   draft.keys = *keys.object();

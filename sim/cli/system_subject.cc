@@ -14,6 +14,7 @@
 #include "sim/program/system/role_files.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
@@ -47,7 +48,7 @@ std::string fingerprint_of_system(sim::reading::JsonValue keys,
 
 sim::reading::JsonValue read_system_file(const std::string& file) {
   using namespace sim::reading;
-  const std::string bytes = bytes_of_json_file(file);
+  const std::string bytes = read_text_file(file);
   try {
     return parse_json(bytes, file);
   } catch (const sim::ScenarioError&) {

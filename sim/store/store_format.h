@@ -7,6 +7,7 @@
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/store/nodes/store_settings.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 
 namespace quorate::sim {
 
@@ -17,7 +18,7 @@ inline Scenario read_scenario_text(std::string_view text, const std::string& nam
   return read_scenario(store_format(), text, name);
 }
 inline Scenario read_scenario_file(const std::string& path) {
-  return read_scenario_text(reading::bytes_of_json_file(path), path);
+  return read_scenario_text(reading::read_text_file(path), path);
 }
 
 inline std::string write_scenario(const Scenario& scenario) {

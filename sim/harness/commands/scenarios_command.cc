@@ -7,6 +7,7 @@
 #include "sim/harness/commands/print_result.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
@@ -45,8 +46,7 @@ int run_scenarios(const sim::NodeKind& kind, const ScenariosRequest& request) {
       return exit_code(kFine, print(std::string(text)));
     known.emplace_back(name);
     const sim::Scenario scenario = sim::read_scenario(
-        kind.format(), file.empty() ? std::string(text) : sim::reading::bytes_of_json_file(file),
-        name);
+        kind.format(), file.empty() ? std::string(text) : sim::reading::read_text_file(file), name);
     const std::string profile = kind.profile_name(scenario);
     const std::string told = name + '\n' + profile + '\n' + scenario.about;
     if (std::all_of(request.words.begin(), request.words.end(), [&](const std::string& word) {

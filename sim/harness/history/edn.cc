@@ -190,7 +190,7 @@ class EdnParser {
   }
 
   std::string readable(std::string text) const {
-    if (const auto fault = unreadable_bytes(text)) complain(fault->cause);
+    if (const auto fault = unreadable_bytes(text, kLongestLine)) complain(fault->cause);
     return text;
   }
 

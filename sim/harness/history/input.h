@@ -10,6 +10,7 @@
 
 #include "sim/support/json/json_value.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/json/text_file.h"
 
 namespace quorate::cli {
 
@@ -34,7 +35,8 @@ class Input {
 
   // Skips a byte order mark.
   Input(Read read, std::string name) : read_(std::move(read)), name_(std::move(name)) {
-    if (ahead().starts_with("\xEF\xBB\xBF")) at_ = 3;
+    const std::string_view start = ahead();
+    at_ = start.size() - sim::reading::without_byte_order_mark(start).size();
   }
   // Reads only `text`, which is line number `line` of the file `name`.
   Input(std::string text, std::string name, std::size_t line)

@@ -8,11 +8,13 @@
 #include "reports/formats/json_parts.h"
 #include "sim/harness/explain/repository_path.h"
 #include "sim/harness/saved/migration.h"
+#include "sim/support/json/input_file.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/json/retired.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::sim {
@@ -122,7 +124,7 @@ reports::Rates rates_in(const FailureFile& file) {
 }
 
 FailureFile read_failure_file(const std::string& path) {
-  const reading::JsonValue whole = reading::parse_json(reading::bytes_of_json_file(path), path);
+  const reading::JsonValue whole = reading::parse_json(reading::read_text_file(path), path);
   const JsonMapping json(whole, reading::Place(path));
   json.require(is_failure_file(json),
                "this is not a saved failure; give --failures a folder of its own");
@@ -170,11 +172,12 @@ std::optional<FailureFile> read_if_failure_file(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error)) return {};  // a pipe can be read only once
   const std::optional<std::string> packed = failure_text_in_pack(path);
-  const std::string text = packed ? *packed : reading::bytes_of_json_file(path);
+  const std::string text =
+      packed ? *packed : reading::InputFile(path).read(reading::kLargestText + 1);
   if (text.find("\"check\"") == std::string::npos) return {};  // spares scenarios a second parse
   // A test may have the name of its program.
   if (text.starts_with("\177ELF") || text.starts_with("#!")) return {};
-  const reading::JsonValue whole = reading::parse_json(text, path);
+  const reading::JsonValue whole = reading::parse_json(reading::text_from_bytes(text, path), path);
   const JsonMapping json(whole, reading::Place(path));
   if (!is_failure_file(json)) return {};
   return failure_file_of(whole, json);

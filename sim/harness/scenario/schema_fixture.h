@@ -13,19 +13,20 @@
 #include "sim/harness/scenario/scenario_keys.h"
 #include "sim/harness/scenario/time_units.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 
 namespace quorate::sim::reading {
 
 inline void check_generated(const std::string& file, const std::string& fresh) {
   const std::string path = QUORATE_SOURCE_ROOT "/" + file;
   if (std::getenv("QUORATE_WRITE_PAGES") != nullptr) std::ofstream(path, std::ios::binary) << fresh;
-  const bool is_fresh = bytes_of_json_file(path) == fresh;
+  const bool is_fresh = read_text_file(path) == fresh;
   CHECK_MESSAGE(is_fresh, file, " is stale: run this test with QUORATE_WRITE_PAGES=1");
 }
 
 // Checks that the table that begins with `head` in `file` consists of `rows`.
 inline void check_table(const std::string& file, const std::string& head, const std::string& rows) {
-  std::string page = bytes_of_json_file(QUORATE_SOURCE_ROOT "/" + file);
+  std::string page = read_text_file(QUORATE_SOURCE_ROOT "/" + file);
   REQUIRE(page.find(head) != std::string::npos);
   const std::size_t begin = page.find(head) + head.size();
   check_generated(file, page.replace(begin, page.find("\n\n", begin - 1) + 1 - begin, rows));

@@ -9,6 +9,7 @@
 #include "sim/harness/saved/links.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 
 namespace quorate::sim {
 
@@ -68,8 +69,8 @@ bool is_finished_result(const std::string& file) {
   std::error_code none;
   if (!std::filesystem::is_regular_file(file, none)) return false;
   try {
-    const reading::JsonValue whole = reading::parse_json(
-        reading::bytes_of_json_file(file, kLargestResult), file, kLargestResult);
+    const reading::JsonValue whole =
+        reading::parse_json(reading::read_text_file(file, kLargestResult), file, kLargestResult);
     bool is_interrupted = false;
     JsonMapping(whole, reading::Place(file))["interrupted"].flag(is_interrupted);
     return !is_interrupted;
@@ -82,7 +83,7 @@ std::vector<ShardResult> read_results(const NodeKind& kind, const std::vector<st
   std::vector<ShardResult> results;
   for (const std::string& path : paths) {
     for (const std::string& file : result_files_at(path)) {
-      const std::string text = reading::bytes_of_json_file(file, kLargestResult);
+      const std::string text = reading::read_text_file(file, kLargestResult);
       if (!text.empty()) results.push_back({file, parse_result(kind, text, file)});
     }
   }

@@ -9,6 +9,7 @@
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/shrink_steps.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/wording.h"
 
@@ -52,7 +53,7 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
   if (const std::optional<NamedScenario> known = named(kind, word)) {
     if (known->file.empty()) return read_scenario(kind.format(), known->text, word);
     Scenario scenario =
-        read_scenario(kind.format(), reading::bytes_of_json_file(known->file), known->file);
+        read_scenario(kind.format(), reading::read_text_file(known->file), known->file);
     scenario.file = word;
     return scenario;
   }
@@ -65,7 +66,7 @@ Scenario scenario_called(const NodeKind& kind, const std::string& word, int dept
     return retrace(kind, original, *shrunk);
   }
   const std::optional<FailureFile> kept = read_if_failure_file(word);
-  if (!kept) return read_users_scenario(kind.format(), reading::bytes_of_json_file(word), word);
+  if (!kept) return read_users_scenario(kind.format(), reading::read_text_file(word), word);
   if (!kept->shrunk.empty()) return read_scenario(kind.format(), kept->shrunk, word);
   if (depth == kDeepest) throw ScenarioError(word + ": saved failures name each other in a circle");
   try {

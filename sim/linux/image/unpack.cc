@@ -11,6 +11,7 @@
 #include "sim/linux/image/layer_tree.h"
 #include "sim/linux/image/manifest.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -55,7 +56,7 @@ ContainerImage image_in_cache(const fs::path& entry) {
   ContainerImage image;
   image.root = fs::canonical(entry / kRootInCache);
   const std::string file = entry / kConfigurationInCache;
-  image.configure(reading::parse_json(reading::bytes_of_json_file(file), file));
+  image.configure(reading::parse_json(reading::read_text_file(file), file));
   std::ifstream in(entry / kAttributesInCache, std::ios::binary);
   ContainerImage::Attributes one;
   for (std::string path;

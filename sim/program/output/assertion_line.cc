@@ -5,6 +5,7 @@
 #include "core/base/bad_input.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::sim::program {
@@ -97,8 +98,7 @@ Assertion assertion_of(RawMembers members) {
 }  // namespace
 
 std::vector<Assertion> assertions_in(std::string_view line) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  if (line.starts_with(kByteOrderMark)) line.remove_prefix(kByteOrderMark.size());
+  line = reading::without_byte_order_mark(line);
   std::vector<Assertion> all;
   while (line.find_first_not_of(kJsonBlanks) != line.npos)
     for (auto [key, value] : take_object(line))

@@ -7,6 +7,7 @@
 #include "sim/linux/image/unpack.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::sim::program {
@@ -132,7 +133,7 @@ JsonValue open_pack(const std::string& file) {
     throw BadInput(file + ": " + problem.what());
   }
   const JsonValue whole = reading::parse_json(
-      reading::bytes_of_json_file(root + '/' + kIndexInLayer, kLargestIndex), file, kLargestIndex);
+      reading::read_text_file(root + '/' + kIndexInLayer, kLargestIndex), file, kLargestIndex);
   PackIndex index;
   map_pack_index(JsonMapping(whole, reading::Place(file)), index);
   SeenFiles seen{{}, index.search_path, index.home_folder};

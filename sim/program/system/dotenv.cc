@@ -18,14 +18,6 @@ bool is_in_shell_name(char one) {
 
 bool is_in_dotenv_name(char one) { return is_in_shell_name(one) || one == '.' || one == '-'; }
 
-std::string with_line_feeds(std::string_view text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  std::string result;
-  for (std::size_t at = 0; at < text.size(); ++at)
-    if (!text.substr(at).starts_with("\r\n")) result += text[at] == '\r' ? '\n' : text[at];
-  return result;
-}
-
 std::string_view first_line_of(std::string_view text) { return text.substr(0, text.find('\n')); }
 
 // Returns what a line has before its `=`, if that is a name.
@@ -90,10 +82,9 @@ std::string with_earlier_values(std::string_view text, const Dotenv& earlier) {
 }  // namespace
 
 Dotenv parse_dotenv(std::string_view text) {
-  const std::string whole = with_line_feeds(text);
   Dotenv all;
   std::size_t number = 1;
-  for (std::string_view rest = whole; !rest.empty(); ++number) {
+  for (std::string_view rest = text; !rest.empty(); ++number) {
     const std::string_view line = first_line_of(rest);
     if (const std::optional<std::string_view> name = name_in(line)) {
       DotenvVariable variable{.value = between(line, "=", " #"), .expanded = {}, .line = number};

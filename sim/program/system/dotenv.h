@@ -22,6 +22,7 @@ struct DotenvVariable {
 // By name; of several lines with one name, the last counts. A name may also have `.` and `-`.
 using Dotenv = std::map<std::string, DotenvVariable, std::less<>>;
 
+// REQUIRES: `text` has plain lines, as text_file.h returns them.
 Dotenv parse_dotenv(std::string_view text);
 
 // Returns the values of those variables whose names have only letters, digits and `_`.

@@ -11,6 +11,7 @@
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/project.h"
 #include "sim/program/system/dotenv.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
@@ -134,7 +135,7 @@ void add_secrets_of_file(const fs::path& file, NamedValues& to) {
   constexpr std::size_t kMostBytes = 1 << 20;
   std::string bytes(kMostBytes, '\0');
   bytes.resize(std::ifstream(file, std::ios::binary).read(bytes.data(), kMostBytes).gcount());
-  for (const auto& [name, variable] : parse_dotenv(bytes))
+  for (const auto& [name, variable] : parse_dotenv(reading::with_plain_lines(bytes)))
     for (const std::string& value : readings_of(variable))
       if (is_secret(name, value) || is_well_known(value)) to.emplace(name, value);
 }

@@ -9,7 +9,7 @@ namespace quorate::sim::program::dotenv_test {
 TextsByName variables_of(std::string_view text) { return environment_from(parse_dotenv(text)); }
 
 TEST_CASE("dotenv: a line may have `export`, blanks, quotes and a comment") {
-  CHECK(variables_of("\xEF\xBB\xBF# a=b\r\n export A = 1 # one\r\nB=\"x\\n\\\"y\" z\rC='\\n #'\n"
+  CHECK(variables_of("# a=b\n export A = 1 # one\nB=\"x\\n\\\"y\" z\nC='\\n #'\n"
                      "D=it's#1\nE=\nnot a variable\nf.g=2\nexport=3\nH=1\nH=\"\"") ==
         TextsByName{{"A", "1"},
                     {"B", "x\n\"y"},
@@ -21,7 +21,7 @@ TEST_CASE("dotenv: a line may have `export`, blanks, quotes and a comment") {
 }
 
 TEST_CASE("dotenv: a quoted value of several lines is read whole") {
-  const Dotenv all = parse_dotenv("A=\"one\r\nB=two\r\n\" # end\r\nC='x\n\ny'\nD=4");
+  const Dotenv all = parse_dotenv("A=\"one\nB=two\n\" # end\nC='x\n\ny'\nD=4");
   CHECK(environment_from(all) == TextsByName{{"A", "one\nB=two\n"}, {"C", "x\n\ny"}, {"D", "4"}});
   CHECK(all.at("D").line == 7);
 }

@@ -4,6 +4,7 @@
 #include "sim/program/system/shipped_roles.h"
 #include "sim/program/system/system_keys.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -29,7 +30,7 @@ JsonValue role_from(const std::string& name, const Place& at, const std::filesys
   if (!std::filesystem::exists(folder / name, none))
     at.complain(in_quotes(name) + " is neither a file in " + folder.string() +
                 " nor a role of quorate's (" + joined(shipped) + ')' + did_you_mean(name, shipped));
-  JsonValue role = parse_json(bytes_of_json_file(folder / name), name);
+  JsonValue role = parse_json(read_text_file(folder / name), name);
   check_structure(role, Place(name), role_shape());
   if (find(*role.object(), "from") != nullptr)
     Place(name).key("from").complain("a role's file can't take its keys from another");

@@ -3,19 +3,17 @@
 #include "sim/linux/host/host_files.h"
 #include "sim/program/system/dotenv.h"
 #include "sim/program/system/dotenv_secrets.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
 
 namespace {
 
-// Returns nothing if the file is missing. `key` names the file.
-std::optional<Dotenv> read_dotenv(const std::filesystem::path& file, const Given& key) {
+// Returns nothing if the file is missing.
+std::optional<Dotenv> read_dotenv(const std::filesystem::path& file) {
   if (!host::is_file(file)) return {};
-  const std::string bytes = host::contents_of(file);
-  if (bytes.find('\0') != bytes.npos)
-    key.at.complain("this file is not in UTF-8; is it in UTF-16?");
-  return parse_dotenv(bytes);
+  return parse_dotenv(reading::text_from_bytes(host::contents_of(file), file));
 }
 
 // `value` is what the programs get.
@@ -30,9 +28,9 @@ void warn_of_reference(const std::string& file, const DotenvVariable& variable,
 
 // As with Compose, a variable that is missing is empty.
 Secret read_variable(const std::filesystem::path& folder, const std::string& path,
-                     const std::string& name, const Given& key, System& to) {
+                     const std::string& name, System& to) {
   const std::filesystem::path file = host::resolved(folder / path);
-  const std::optional<Dotenv> dotenv = read_dotenv(file, key);
+  const std::optional<Dotenv> dotenv = read_dotenv(file);
   if (!dotenv || !dotenv->contains(name)) {
     to.missing_variables.insert(dotenv
                                     ? "`secrets`: " + reading::in_quotes(path) + " does not set " +
@@ -53,8 +51,9 @@ Secret read_whole_file(const std::filesystem::path& folder, const std::string& p
     key.at.complain(
         "there is no file " + reading::in_quotes(path) +
         "; write the secret's value into it, or run `quorate init` again with another --out");
-  std::string value = host::contents_of(file);
-  if (value.starts_with("\xEF\xBB\xBF")) value.erase(0, 3);
+  const std::string bytes = host::contents_of(file);
+  reading::text_from_bytes(bytes, file);  // refuses another encoding
+  std::string value(reading::without_byte_order_mark(bytes));
   if (value.ends_with('\n')) value.pop_back();
   // A value of several lines, such as a key in PEM, keeps its own line ends.
   if (const std::size_t end = value.find_first_of("\r\n");
@@ -71,7 +70,7 @@ TextsByName read_env_file(const Given& keys, const std::filesystem::path& folder
   if (!key) return {};
   const std::string& path = *key.value->text();
   const std::filesystem::path file = host::resolved(folder / path);
-  const std::optional<Dotenv> dotenv = read_dotenv(file, key);
+  const std::optional<Dotenv> dotenv = read_dotenv(file);
   if (!dotenv) {
     to.missing_variables.insert("`env_file`: there is no file " + reading::in_quotes(path) +
                                 ", so its variables are not set");
@@ -94,9 +93,9 @@ void read_secrets(const Given& keys, const std::filesystem::path& folder, System
     const std::size_t mark = path.rfind('#');
     const bool is_variable =
         mark != path.npos && path.find('/', mark) == path.npos && !host::is_file(folder / path);
-    to.secrets[name] = is_variable ? read_variable(folder, path.substr(0, mark),
-                                                   path.substr(mark + 1), all[name], to)
-                                   : read_whole_file(folder, path, all[name]);
+    to.secrets[name] = is_variable
+                           ? read_variable(folder, path.substr(0, mark), path.substr(mark + 1), to)
+                           : read_whole_file(folder, path, all[name]);
   }
 }
 

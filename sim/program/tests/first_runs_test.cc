@@ -177,6 +177,18 @@ TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile becomes one command, with its
   CHECK(says("2:n1+n3 {others:a}"));
 }
 
+TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile and its .env are read as all text files are") {
+  write("Procfile", "\xEF\xBB\xBF# two\ra: ./primary 1 $PORT\rb: ./primary 1 $PORT\r");
+  REQUIRE_MESSAGE(run("$Q init Procfile") == 0, err);
+  CHECK(Json::parse(text_of("system.json")).at("nodes") == 2);
+  write(".env", "NAME=Caf\xE9\n");
+  CHECK(run("$Q init Procfile --out bad.json") == 2);
+  CHECK(says(".env: line 1, column 9: the byte 0xE9 is not UTF-8"));
+  CHECK(run("rm .env; echo 'a: ./primary' | iconv -t UTF-16 >Procfile; "
+            "$Q init Procfile --out bad.json") == 2);
+  CHECK(says("Procfile: line 1, column 1: this is UTF-16"));
+}
+
 TEST_CASE_FIXTURE(OneHost, "first runs: a Procfile gets .env, and its worker hides no server") {
   write(".env",
         "\xEF\xBB\xBFPORT=7101\r\n# a comment\r\n\r\nexport WORD=\"hush \\\"hush\"\r\nID=1 # "

@@ -17,6 +17,7 @@
 #include "sim/support/json/fields.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/retired.h"
+#include "sim/support/json/text_file.h"
 
 namespace quorate::cli {
 
@@ -173,7 +174,7 @@ ClusterFile read_cluster_text(std::string_view text, const std::string& name) {
 }
 
 ClusterFile read_cluster_file(const std::string& path) {
-  return read_cluster_text(bytes_of_json_file(path), path);
+  return read_cluster_text(read_text_file(path), path);
 }
 
 std::string text_of(const ClusterFile& cluster) {

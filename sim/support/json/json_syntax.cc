@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/support/text/rune.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
@@ -64,39 +63,18 @@ std::string about_word(char before, std::string_view word, const ParserStop& sto
                        : "this is not a JSON word; did you mean " + meant + '?';
 }
 
-std::string byte_in_hex(char c) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  const auto byte = static_cast<unsigned char>(c);
-  return std::string("0x") + kDigits[byte / 16] + kDigits[byte % 16];
-}
-
-// With its byte order mark, or without: then every other byte of plain JSON is zero.
-bool is_utf16(std::string_view text) {
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) return true;
-  return text.size() > 1 && (text[0] == '\0') != (text[1] == '\0');
-}
-
 }  // namespace
 
-std::optional<SyntaxFault> unreadable_bytes(std::string_view text) {
-  if (text.find_first_not_of(kBlanks) == text.npos) return SyntaxFault{0, "the text is empty"};
-  if (is_utf16(text))
-    return SyntaxFault{0,
-                       "this is UTF-16, which some programs call Unicode, and not UTF-8; save the "
-                       "file as UTF-8"};
-  for (std::size_t at = 0; at < text.size();) {
-    const Rune rune = first_rune(text.substr(at));
-    if (!rune.sound)
-      return SyntaxFault{
-          at, "the byte " + byte_in_hex(text[at]) + " is not UTF-8 here; save the file as UTF-8"};
+std::optional<TextFault> unreadable_bytes(std::string_view text, std::size_t largest) {
+  if (auto fault = find_text_fault(text, largest)) return fault;
+  if (text.find_first_not_of(kBlanks) == text.npos) return TextFault{0, "the text is empty"};
+  for (std::size_t at = 0; at < text.size(); ++at)
     if (static_cast<unsigned char>(text[at]) < 0x20 && !is_one_of(text[at], kBlanks))
-      return SyntaxFault{at, "a control character, the byte " + byte_in_hex(text[at])};
-    at += rune.bytes;
-  }
+      return control_character_at(text, at);
   return std::nullopt;
 }
 
-SyntaxFault explain_syntax(std::string_view text, const ParserStop& stop) {
+TextFault explain_syntax(std::string_view text, const ParserStop& stop) {
   // About strings the parser's own words are good: "missing closing quote".
   if (const std::size_t from = stop.message.find("invalid string: "); from != text.npos) {
     const std::size_t last = std::min(stop.consumed - 1, text.size());

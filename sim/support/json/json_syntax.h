@@ -9,15 +9,12 @@
 #include <string>
 #include <string_view>
 
+#include "sim/support/json/text_file.h"
+
 namespace quorate::sim::reading {
 
-struct SyntaxFault {
-  std::size_t offset = 0;  // in bytes; the text's size when something is missing at its end
-  std::string cause;
-};
-
-// Finds an empty text, an encoding other than UTF-8, or a control character that is not a blank.
-std::optional<SyntaxFault> unreadable_bytes(std::string_view text);
+// Finds what find_text_fault() does, an empty text, or a control character that is not a blank.
+std::optional<TextFault> unreadable_bytes(std::string_view text, std::size_t largest);
 
 // The state of the parser when it gave up.
 struct ParserStop {
@@ -29,6 +26,6 @@ struct ParserStop {
 };
 
 // Requires that unreadable_bytes() finds nothing in `text`.
-SyntaxFault explain_syntax(std::string_view text, const ParserStop& stop);
+TextFault explain_syntax(std::string_view text, const ParserStop& stop);
 
 }  // namespace quorate::sim::reading

@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "sim/support/json/input_file.h"
 #include "sim/support/json/json_syntax.h"
 #include "sim/support/json/place.h"
 
@@ -22,15 +21,11 @@ class Builder {
   // `line` is 0 if the text is a whole file.
   Builder(std::string_view text, const std::string& name, std::size_t line,
           ErrorList* errors = nullptr)
-      : text_(text), name_(name), line_(line), errors_(errors) {
-    // On each line too: several files may have been concatenated.
-    if (text_.starts_with("\xEF\xBB\xBF")) text_.remove_prefix(3);
-  }
+      // Each line may have a mark, since several files may have been concatenated.
+      : text_(without_byte_order_mark(text)), name_(name), line_(line), errors_(errors) {}
 
   JsonValue parse(std::size_t largest) {
-    if (text_.size() > largest)
-      complain({0, "the text is larger than " + std::to_string(largest) + " bytes, the limit"});
-    if (const auto fault = unreadable_bytes(text_)) complain(*fault);
+    if (const auto fault = unreadable_bytes(text_, largest)) complain(*fault);
     nlohmann::json::sax_parse(text_.begin(), text_.end(), this);  // throws, or has read all of it
     return std::move(whole_);
   }
@@ -67,15 +62,8 @@ class Builder {
     std::set<std::string> keys;
   };
 
-  // A column is a character, not a byte.
-  [[noreturn]] void complain(const SyntaxFault& fault) const {
-    std::size_t line = std::max<std::size_t>(line_, 1), column = 1;
-    for (const char c : text_.substr(0, fault.offset)) {
-      if (c == '\n') ++line;
-      column = c == '\n' ? 1 : column + ((c & 0xC0) != 0x80 ? 1 : 0);
-    }
-    throw ScenarioError(name_ + ": line " + std::to_string(line) + ", column " +
-                        std::to_string(column) + ": " + fault.cause);
+  [[noreturn]] void complain(const TextFault& fault) const {
+    refuse_text(text_, name_, fault, std::max<std::size_t>(line_, 1));
   }
 
   Place place_of_last() const {
@@ -182,10 +170,6 @@ JsonValue parse_json(std::string_view text, const std::string& name, ErrorList& 
 
 JsonValue parse_json_line(std::string_view text, const std::string& name, std::size_t line) {
   return Builder(text, name, line).parse(kLargestText);
-}
-
-std::string bytes_of_json_file(const std::string& path, std::size_t largest) {
-  return InputFile(path).read(largest + 1);
 }
 
 }  // namespace quorate::sim::reading

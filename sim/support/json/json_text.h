@@ -9,12 +9,12 @@
 #include <string_view>
 
 #include "sim/support/json/json_value.h"
+#include "sim/support/json/text_file.h"
 
 namespace quorate::sim::reading {
 
 class ErrorList;
 
-inline constexpr std::size_t kLargestText = std::size_t{4} << 20;  // bytes
 inline constexpr std::size_t kDeepestNesting = 16;  // levels, including the outermost
 
 // Throws ScenarioError "name: place: cause". The place is a line and a column for a syntax error,
@@ -28,9 +28,6 @@ JsonValue parse_json(std::string_view text, const std::string& name, ErrorList& 
 // The same for one line of a JSON Lines file: the place is "line 7, column 3", or "line 7: " and a
 // pointer. Requires line > 0.
 JsonValue parse_json_line(std::string_view text, const std::string& name, std::size_t line);
-
-// The file's bytes, at most largest + 1 of them. Throws ScenarioError "path: cause".
-std::string bytes_of_json_file(const std::string& path, std::size_t largest = kLargestText);
 
 enum class JsonLayout {
   compact,   // {"a":[1,2]}

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/support/json/place.h"
+#include "sim/support/json/text_file.h"
 
 namespace quorate::sim::reading {
 
@@ -11,7 +12,7 @@ namespace {
 // Walks the tree and its text side by side: each key and each value begins with one token.
 class LineFinder {
  public:
-  explicit LineFinder(std::string_view text) : rest_(text) {}
+  explicit LineFinder(std::string_view text) : rest_(without_byte_order_mark(text)) {}
 
   void visit(const JsonValue& value, const Place& at) {
     lines[at.pointer()] = next_token();
@@ -30,7 +31,7 @@ class LineFinder {
  private:
   // Skips the token, and returns its line.
   std::size_t next_token() {
-    constexpr std::string_view kBetween = " \t\r\n,:]}\xEF\xBB\xBF";  // with the byte order mark
+    constexpr std::string_view kBetween = " \t\r\n,:]}";
     for (; kBetween.find(rest_.front()) != kBetween.npos; rest_.remove_prefix(1))
       if (rest_.front() == '\n') ++line_;
     std::size_t size = 1;
