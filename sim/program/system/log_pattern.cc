@@ -54,6 +54,7 @@ std::vector<std::string> words_in_pattern(std::string_view pattern) {
 
 LogPattern::LogPattern(LogKind kind, std::string_view pattern)
     : kind_(kind), words_(words_in_pattern(pattern)) {
+  const std::string written(pattern);
   std::string expression;
   for (std::size_t length = 0; !pattern.empty(); pattern.remove_prefix(length)) {
     length = length_of_placeholder(pattern);
@@ -65,7 +66,7 @@ LogPattern::LogPattern(LogKind kind, std::string_view pattern)
     }
     if (!problem_.empty()) return;
   }
-  if (const std::string why = compiled_.emplace(expression).problem(); !why.empty())
+  if (const std::string why = compiled_.emplace(expression, written).problem(); !why.empty())
     problem_ = "this is not a valid regular expression: " + why;
   else if (number_.empty())
     problem_ = std::string("this needs the placeholder {") + name_of_number() + '}';

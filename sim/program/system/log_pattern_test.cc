@@ -27,6 +27,11 @@ TEST_CASE("log pattern: placeholders pick their fields, whatever groups stand ar
   CHECK(fields(applied, R"({entry:(\w){2}}\w* at {index})", "abcd at 5 in 3 ms") == "5|ab|");
 }
 
+TEST_CASE("log pattern: endless backtracking is an error that quotes the user's pattern") {
+  CHECK_THROWS_WITH_AS(fields(leads, "(a+)+ {term}$", std::string(60, 'a') + " 1 !"),
+                       doctest::Contains(R"("(a+)+ {term}$" backtracks too much)"), CostlyPattern);
+}
+
 TEST_CASE("log pattern: a repetition before a number takes none of its digits") {
   CHECK(fields(leads, "leader.*{term}", "leader in term 123") == "123||");
   CHECK(fields(leads, "leader.+{term} now", "leader in 0x12 now") == "18||");

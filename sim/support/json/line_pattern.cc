@@ -59,14 +59,14 @@ struct LinePattern::Compiled {
   std::unique_ptr<pcre2_code, decltype(&pcre2_code_free)> code;
 };
 
-LinePattern::LinePattern(const std::string& pattern) {
+LinePattern::LinePattern(const std::string& pattern, const std::string& written) {
   if (pattern.find('\b') != pattern.npos)
     problem_ = R"(it has a backspace; in JSON the end of a word is "\\b")";
   if (pattern.empty() || !problem_.empty()) return;
   int error = 0;
   auto code = owned_by<pcre2_code_free>(compile_pattern(in_plain_pcre2(pattern), error));
   if (code) {
-    compiled_ = std::make_shared<Compiled>(Compiled{pattern, std::move(code)});
+    compiled_ = std::make_shared<Compiled>(Compiled{written, std::move(code)});
     return;
   }
   std::array<PCRE2_UCHAR, 256> words{};

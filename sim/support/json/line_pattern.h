@@ -23,7 +23,9 @@ struct CostlyPattern : BadInput {
 class LinePattern {
  public:
   // An empty pattern matches no line.
-  explicit LinePattern(const std::string& pattern);
+  explicit LinePattern(const std::string& pattern) : LinePattern(pattern, pattern) {}
+  // For a pattern that was made from what the user has `written`, which errors then quote.
+  LinePattern(const std::string& pattern, const std::string& written);
 
   // Empty if the pattern is valid.
   std::string problem() const { return problem_; }
