@@ -517,6 +517,14 @@ class SystemReader {
     return line;
   }
 
+  static void refuse_tls(const std::string& url, const Place& at) {
+    if (starts_with_any(ascii_lower(url), {"https://", "rediss://"}))
+      at.complain(
+          R"(the built-in clients have no TLS. Use a port without TLS, or make "client" the )"
+          R"(command of a program of your own: see "Your own client" in the manual's )"
+          "reference/programs.md");
+  }
+
   HttpRequest http_request_of(const JsonValue& client, const std::string& verb, int id) {
     const Place at = at_.key("client").key(verb);
     std::istringstream line(filled(*find(*client.object(), verb)->text(), id, at));
@@ -524,6 +532,8 @@ class SystemReader {
     request.server.ip = address_of(id);
     std::string url;
     std::getline(line >> request.method >> url >> std::ws, request.body, '\0');
+    refuse_tls(request.method, at);
+    refuse_tls(url, at);
     if (!std::ranges::all_of(request.method, [](char one) { return one >= 'A' && one <= 'Z'; }) ||
         !url.starts_with("http://") || !request.go_to(url, system_.client_hosts))
       at.complain("write METHOD http://{address}:PORT/PATH, and then the body if there is one");
@@ -601,6 +611,7 @@ class SystemReader {
       at_.complain(R"(the key "client" is missing; or add a "test" or "finally" of your own)");
     if (given("client")->object() != nullptr) return read_http_client(*given("client"), at);
     const std::string client = text("client");
+    refuse_tls(client, at);
     if (!client.starts_with("resp://")) {
       if (client.substr(0, client.find(' ')).find("://") != client.npos)
         at.complain(R"(built in are resp:// and, for HTTP, {"write": "PUT URL {value}", "read": )"
