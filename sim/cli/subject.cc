@@ -1,6 +1,7 @@
 #include "sim/cli/subject.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/config/config.h"
 #include "sim/cli/file_type.h"
@@ -9,6 +10,8 @@
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/store/store_kind.h"
+#include "sim/support/json/json_text.h"
+#include "sim/support/json/text_file.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
@@ -79,11 +82,21 @@ struct SortedWords {
   CommandWords arguments, after_dashes;
 };
 
+// A system file is told by its contents, so one that can't be read looks like a further argument.
+void require_readable(const std::string& word) {
+  std::error_code none;
+  if (!std::filesystem::is_regular_file(word, none) || type_of_file(word) != FileType::other)
+    return;
+  const std::string text = sim::reading::read_text_file(word);
+  if (word.ends_with(".json")) sim::reading::parse_json(text, word);
+}
+
 void check_at_most(std::size_t count, const CommandWords& arguments) {
-  if (arguments.size() > count)
-    throw UsageError("the argument " + sim::reading::in_quotes(arguments[count]) +
-                     " is not expected, and is not a system file" +
-                     (count == 0 ? "" : std::string(". ") + kUseSweep));
+  if (arguments.size() <= count) return;
+  std::ranges::for_each(arguments, require_readable);
+  throw UsageError("the argument " + sim::reading::in_quotes(arguments[count]) +
+                   " is not expected, and is not a system file" +
+                   (count == 0 ? "" : std::string(". ") + kUseSweep));
 }
 
 Subject subject_without_tests(const SubjectOptions& options, const SortedWords& words) {
