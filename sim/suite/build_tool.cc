@@ -12,6 +12,7 @@
 #include "sim/suite/frameworks/recognisers.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/argv.h"
+#include "sim/support/system/deferred_interrupts.h"
 #include "sim/support/system/temp_folder.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/strings.h"
@@ -116,6 +117,7 @@ std::string failed_doctest_in(const std::string& output) {
 bool is_build_tool(const Arguments& words) { return tool_words(words).options > 0; }
 
 Built build_tests(const Invocation& tool) {
+  const DeferredInterrupts interrupts;
   const TempFolder notes("quorate");  // private, as the notes have the values of variables
   const Arguments words = with_runner(tool.words, notes.path());
   // The user sees the compilers' messages, but not the output, which would call the tests "ok".

@@ -12,6 +12,7 @@
 #include <sys/prctl.h>
 #include "core/base/fd.h"
 #include "sim/support/system/argv.h"
+#include "sim/support/system/deferred_interrupts.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
@@ -78,7 +79,9 @@ ToolResult run_tool(std::vector<std::string> words, const ToolOptions& options) 
   if (error != 0) return {.start_error = error};
 
   int status = -1;
-  TEMP_FAILURE_RETRY(::waitpid(pid, &status, 0));
+  do {
+    if (const int signal = DeferredInterrupts::arrived(); signal != 0) ::kill(pid, signal);
+  } while (::waitpid(pid, &status, 0) < 0 && errno == EINTR);
   return {.has_succeeded = status == 0,
           .output = text_in_memory_file(output),
           .errors = text_in_memory_file(errors)};

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/support/system/deferred_interrupts.h"
 #include "sim/support/workers/kept_memory.h"
 #include "sim/support/workers/process_image.h"
 #include "sim/support/workers/supervisor.h"
@@ -42,7 +43,7 @@ class Pool {
 
   void run(const std::function<bool(JobResult&&)>& take) {
     while ((settings_.interrupted == nullptr || !*settings_.interrupted) &&
-           !Supervisor::calls_off()) {
+           !Supervisor::calls_off() && DeferredInterrupts::arrived() == 0) {
       restart_dead();
       for (JobResult& result : wait()) {
         if (result.killed_by != 0 && is_run_again(result)) continue;
