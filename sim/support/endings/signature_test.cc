@@ -68,7 +68,7 @@ Likeness saved_and_seen(const char* saved, const char* seen, const Secrets& valu
   return compare({.message = saved}, {.message = seen}, &values);
 }
 
-TEST_CASE("signature: a placeholder without a value stands for one word") {
+TEST_CASE("signature: a placeholder without a value matches any one word") {
   CHECK(saved_and_seen("$PGUSER is locked", "postgres is locked") == moved);
   CHECK(saved_and_seen("$PGUSER is locked", "postgres is gone") == related);
   CHECK(saved_and_seen("no user [$PGUSER]", "no user []") == related);
@@ -84,7 +84,7 @@ TEST_CASE("signature: such a word may be a number, a folder, or a part of a word
   CHECK(saved_and_seen("{secret:USER}:{secret:PW}", "ann:{secret:PW}") == moved);
 }
 
-TEST_CASE("signature: a placeholder with a value stands for that value alone") {
+TEST_CASE("signature: a placeholder with a value matches only that value") {
   Secrets values;
   values.add_variable("APP", "customers");
   values.add_variable("USER", "ann");  // too short to be hidden
