@@ -72,6 +72,7 @@ int run_history_check(const std::string& path, const CheckArguments& options) {
   std::optional<std::string> initial;
   if (options.initial != kNoInitial) initial = typed_value(options.initial, "--initial");
   std::optional<OutFile> page = page_file(options.page, {path});
+  const Report form = report_as(options.json, takes_standard_output(options.page));
   const HistoryFile file = read_history_file(path, initial);
   if (initial && file.workload != "registers")
     throw BadInput("--initial: only registers have one; lists and logs begin empty");
@@ -82,7 +83,7 @@ int run_history_check(const std::string& path, const CheckArguments& options) {
                      .promises = options.promises});
   end_progress();
   const bool has_page = !page || write_page(*page, page_of(file, result));
-  const bool is_written = print_result(result, options.json) && has_page;
+  const bool is_written = print_result(result, form) && has_page;
   if (result.is_violated()) return kViolated;
   return exit_code(result.is_decided() ? kFine : kUndecided, is_written);
 }

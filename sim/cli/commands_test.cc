@@ -569,11 +569,12 @@ TEST_CASE("commands: a file that is read, is not written over by what was asked 
 
 TEST_CASE("commands: a file that was to be written, keeps what it holds when that is refused") {
   Scenarios shell;
-  REQUIRE(shell.run("echo before >seen.jsonl") == 0);
+  REQUIRE(shell.run("$Q replay five.json --seed 77 --history seen.jsonl") == 0);
+  const std::string before = shell.text_of("seen.jsonl");
   shell.refuses("$Q replay five.json --history seen.jsonl --picture seen.jsonl", "is named twice");
   shell.refuses("$Q replay five.json --history seen.jsonl --picture no/x.svg", "can't write no/x");
   shell.refuses("$Q sweep five.json --junit seen.jsonl --history five.json", "five.json");
-  CHECK(shell.text_of("seen.jsonl") == "before\n");
+  CHECK(shell.text_of("seen.jsonl") == before);
 }
 
 TEST_CASE("commands: a mistake of elected leaders, is not looked for where there are none") {

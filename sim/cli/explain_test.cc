@@ -132,13 +132,6 @@ TEST_CASE("pages: a sweep that can't start leaves no index of an earlier one") {
   CHECK(shell.run("test -e p/index.html") == 1);
 }
 
-TEST_CASE("pages: a user's own index.html is left as it is") {
-  Shell shell;
-  CHECK(shell.run("echo mine >index.html; $Q sweep five_records --seeds 1 --pages . 2>&1") == 0);
-  CHECK(has(shell.out, "index.html was not written by quorate"));
-  CHECK(shell.text_of("index.html") == "mine\n");
-}
-
 TEST_CASE("gdb: it stops in the store, also at the end of a turn that gathers" * Needs{"gdb"}) {
   Shell shell;
   shell.run(

@@ -84,7 +84,7 @@ TEST_CASE("whatever signal ends a sweep, the failure that it has named is in all
 
 TEST_CASE("a killed sweep leaves no report that looks like a pass") {
   Night night;
-  night.write("junit", "of the night before");
+  night.write("junit", R"(<testsuites name="of the night before"/>)");
   night.stop("$Q sweep five.json --for 10m --jobs 1 --junit junit", "KILL", "grep -q xml junit");
   CHECK(has(night.text_of("junit"), "<error message=\"the sweep was interrupted\"/>"));
 }
@@ -260,7 +260,7 @@ TEST_CASE("results, kept failures, JUnit and SARIF carry the version") {
   CHECK(has(night.err, "the version of quorate is 9.0.0 in one"));
 }
 
-TEST_CASE("a kept failure of commit e8e1cd2 still fails, and is mended by a fix") {
+TEST_CASE("a kept failure of commit e8e1cd2 still fails, and passes after a fix") {
   Night night;
   night.has_details = true;
   const std::string released = "'" QUORATE_SOURCE_ROOT "/sim/cli/released/failure.json'";

@@ -34,7 +34,7 @@ using sim::reading::JsonObject;
 // A system file in the making.
 class SystemDraft : public Survey {
  public:
-  explicit SystemDraft(const std::string& path) : out_("--out", path) {
+  explicit SystemDraft(const std::string& path) : out_(output::kSystemFile, path) {
     constexpr std::size_t kMostErrors = 12, kLongestLine = 200;
     file = path;
     folder = fs::weakly_canonical(fs::absolute(file).parent_path());

@@ -153,17 +153,18 @@ TEST_CASE("manners: a picture under the name of another format is refused with t
 
 TEST_CASE("manners: a file that can't be written whole leaves what was there and nothing else") {
   Folder folder;
-  folder.write("seen.jsonl", "before\n");
+  REQUIRE(folder.run("$Q replay five.json --history seen.jsonl") == 0);
+  const std::string before = folder.text_of("seen.jsonl");
   CHECK(folder.run("ulimit -f 8; trap '' XFSZ; $Q replay many.json --history seen.jsonl") == 2);
   CHECK(folder.said("seen.jsonl could not be written whole: File too large"));
-  CHECK(folder.text_of("seen.jsonl") == "before\n");
+  CHECK(folder.text_of("seen.jsonl") == before);
   CHECK(folder.run("ls") == 0);
   CHECK(folder.out == "err\nfive.json\nmany.json\nout\nseen.jsonl\n");
 }
 
 TEST_CASE("manners: a file that is written anew keeps its rights, and a link stays one") {
   Folder folder;
-  CHECK(folder.run("echo before >seen.jsonl; chmod 600 seen.jsonl; ln -s seen.jsonl link; "
+  CHECK(folder.run("touch seen.jsonl; chmod 600 seen.jsonl; ln -s seen.jsonl link; "
                    "$Q replay five.json --history link >report; test -L link && stat -c %a "
                    "seen.jsonl") == 0);
   CHECK(folder.out == "600\n");
@@ -190,7 +191,8 @@ TEST_CASE("manners: a file in UTF-16 is refused with that cause") {
   Folder folder;
   folder.write("wide.json", utf16("{\"about\": \"x\"}\r\n"));
   for (const std::string command :
-       {"replay wide.json", "check wide.json", "node --config wide.json --id leader"}) {
+       {"replay wide.json", "replay calm wide.json", "replay wide.json calm", "check wide.json",
+        "node --config wide.json --id leader"}) {
     CHECK(folder.run("$Q " + command) == 2);
     CHECK_MESSAGE(folder.said("wide.json: line 1, column 1: this is UTF-16"), folder.err);
   }

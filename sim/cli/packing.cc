@@ -18,6 +18,7 @@
 #include "sim/program/reproduce/pack.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/cache.h"
+#include "sim/support/system/deferred_interrupts.h"
 #include "sim/support/system/private_files.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/system/temp_folder.h"
@@ -40,11 +41,9 @@ namespace host = sim::program::host;
 // Also says early whether the file can be written.
 void check_pack_arguments(const PackArguments& given) {
   sim::program::require_image_writer();
-  if (OutFile("--pack", given.file).is_stream())
+  if (OutFile(output::kPack, given.file, given.also).is_stream())
     throw BadInput("--pack: a pack must be a file, since quorate replays it before it is saved");
   std::error_code none;
-  if (fs::exists(given.file, none) && !fs::is_empty(given.file, none) && !sim::is_pack(given.file))
-    throw BadInput("--pack: " + reports::printable(given.file) + " is there, and is not a pack");
   for (const std::string& word : given.also)
     if (std::getenv(word.c_str()) == nullptr && !fs::exists(word, none))
       throw BadInput("--pack-also: " + sim::reading::in_quotes(word) +
@@ -204,6 +203,7 @@ void require_same_run(const std::string& pack, std::uint64_t digest) {
 
 void write_checked_pack(const std::string& file, const sim::FailureFile& failure,
                         const PackSubject& subject, const host::SeenFiles& seen) {
+  const sim::DeferredInterrupts interrupts;
   const std::string draft = fs::absolute(file + ".part" + std::to_string(::getpid()));
   std::error_code error;
   try {
@@ -229,6 +229,7 @@ reports::ShellCommand packing_command(const PackArguments& given, const sim::Nod
 // This process has read the programs' files without taking notes, so a new one must pack them.
 void pack_in_new_process(const PackArguments& given, const sim::NodeKind& kind,
                          const sim::FailureFile& failure) try {
+  const sim::DeferredInterrupts interrupts;
   const sim::TempFolder scratch("pack", sim::make_cache("scratch"));
   const std::string kept = scratch.path_of("failure.json");
   if (!write_file("--pack", kept, failure_file_text(failure))) return;
@@ -273,7 +274,7 @@ int make_pack(const PackArguments& given, const std::string& folder, const RunAr
 
 void prepare_pack(const PackArguments& given) {
   if (given.file.empty()) return;
-  remove_old_file("--pack", given.file, sim::kFailureInPack);
+  remove_old_output(output::kPack, given.file, given.also);
   check_pack_arguments(given);
 }
 

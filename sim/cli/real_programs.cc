@@ -53,12 +53,11 @@ std::string contents_of_report(const reports::BugReport& report, const sim::Secr
 class ReportFiles {
  public:
   ReportFiles(const std::string& path, const std::vector<std::string>& inputs)
-      : report_("--report", path, inputs) {
+      : report_(output::kBugReport, path, inputs) {
     if (report_.is_stream()) return;
     script_ = std::filesystem::path(path).replace_extension(".repro.sh");
-    remove_old_file("--report", script_, reports::kScriptMark);
-    if (std::error_code none; std::filesystem::exists(script_, none))
-      throw BadInput("--report: its script would replace " + script_ + ", which is another file");
+    check_output(output::kScript, script_, inputs);
+    remove_old_output(output::kScript, script_);
   }
 
   bool is_standard_output() const { return report_.is_standard_output(); }
@@ -69,7 +68,8 @@ class ReportFiles {
     if (has_file) report.script.file = std::filesystem::path(script_).filename();
     report_.text() << hidden.hidden_in(bug_report_text(report));
     std::cerr << contents_of_report(report, hidden);
-    return report_.close() && (!has_file || write_file("--report", script_, report.script.text));
+    return report_.close() &&
+           (!has_file || write_output(output::kScript, script_, report.script.text));
   }
 
  private:

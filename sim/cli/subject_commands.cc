@@ -141,7 +141,7 @@ int explore_subject(WithSubject<ExploreRequest>& given) {
 }
 
 int merge_subject(WithSubject<MergeRequest>& given) {
-  remove_old_reports(given.request.report);
+  remove_old_reports(given.request.report, given.request.results);
   const Subject subject = identify_subject(given.subject, given.request.results);
   if (given.request.results.empty()) throw UsageError("RESULTS is required");
   return run_merge(*load_subject(subject), given.request);

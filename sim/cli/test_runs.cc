@@ -9,6 +9,7 @@
 #include "sim/cli/packing.h"
 #include "sim/cli/test_subject.h"
 #include "sim/harness/commands/debugger.h"
+#include "sim/harness/commands/folder_in_progress.h"
 #include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/explain/stack_lines.h"
@@ -36,7 +37,7 @@ bool write_coverage(const sim::program::TestProgram& program) {
   const std::string coverage(run.file("coverage")), &profile = *program.cover_profile();
   if (coverage.empty()) complain("the run of all tests together has written no coverage");
   return !coverage.empty() &&
-         (profile.empty() || write_file("-test.coverprofile", profile, coverage));
+         (profile.empty() || write_output(output::kCoverage, profile, coverage));
 }
 
 void print_to(int descriptor, std::string_view bytes) {
@@ -70,7 +71,9 @@ bool write_files_of_tests(TestKind& kind, const std::string& folder) {
     const std::uint64_t seed = kind.telling_seed(test.file);
     kind.options.files_to = folder + '/' + name + '-' + std::to_string(seed);
     if (interrupted()) return false;
+    const FolderInProgress copy(kind.options.files_to);
     const std::string why = run_in_new_process(kind, test, seed).cannot_run();
+    if (sim::DeferredInterrupts::arrived() != 0) return false;
     if (!why.empty()) complain(reports::printable(test.file + ": " + why));
     is_written = is_written && why.empty();
   }
@@ -134,7 +137,10 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
     sim::send_part(static_cast<char>(descriptor) + std::string(bytes));
   };
   kind.options.files_to = files;
+  std::optional<FolderInProgress> copy;
+  if (!files.empty()) copy.emplace(files);
   const sim::RunResult run = run_in_new_process(kind, scenario, seed);
+  copy.reset();
   if (const auto& reason = run.coverage.skip_reason) {
     complain(reports::printable("the test is skipped" + (reason->empty() ? "" : ": " + *reason)));
     return kUndecided;

@@ -61,7 +61,7 @@ int sweep_afresh(const sim::NodeKind& kind, const SweepRequest& request) {
 }
 
 int merge_afresh(const sim::NodeKind& kind, const MergeRequest& request) {
-  remove_old_reports(request.report);
+  remove_old_reports(request.report, request.results);
   return run_merge(kind, request);
 }
 

@@ -10,8 +10,6 @@ namespace quorate::cli {
 
 namespace {
 
-constexpr const char* kOption = "--history";
-
 std::string stem_of(const std::string& file) { return std::filesystem::path(file).stem().string(); }
 
 // "elected_swarm"; where another scenario of the sweep is called so, too, with its folders.
@@ -29,7 +27,7 @@ std::string name_of(const reports::SweepResult& result, const std::string& file)
 }  // namespace
 
 HistoryFolder::HistoryFolder(const std::string& path) : path_(path) {
-  if (!path_.empty()) make_folder(kOption, path_);
+  if (!path_.empty()) make_folder(output::kHistory.option, path_);
 }
 
 bool HistoryFolder::write(reports::SweepResult& result) const {
@@ -40,7 +38,7 @@ bool HistoryFolder::write(reports::SweepResult& result) const {
     const std::string name =
         name_of(result, run->scenario) + "-" + std::to_string(run->seed) + ".jsonl";
     const std::string path = (std::filesystem::path(path_) / name).string();
-    if (write_file(kOption, path, run->history_lines))
+    if (write_output(output::kHistory, path, run->history_lines))
       run->history = path;
     else
       is_whole = false;

@@ -1,6 +1,7 @@
 #include "sim/harness/commands/inside_views.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 #include <map>
 
@@ -54,10 +55,16 @@ class NodeLogs {
   }
 
   bool write_to(const std::string& folder) const {
-    return std::ranges::all_of(logs_, [&](const auto& entry) {
-      std::string name = sim::name_of(entry.first, run_.scenario);
+    std::map<std::string, const std::string*> by_path;
+    for (const auto& [party, log] : logs_) {
+      std::string name = sim::name_of(party, run_.scenario);
       std::ranges::replace(name, '/', '_');
-      return write_file("--logs", folder + '/' + name + ".log", entry.second);
+      const std::string path = std::filesystem::path(folder) / (name + ".log");
+      if (!may_replace(output::kLog, path)) return false;
+      by_path[path] = &log;
+    }
+    return std::ranges::all_of(by_path, [](const auto& entry) {
+      return write_output(output::kLog, entry.first, *entry.second);
     });
   }
 

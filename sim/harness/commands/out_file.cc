@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -12,8 +13,12 @@
 #include <utility>
 
 #include "sim/harness/commands/cli.h"
+#include "sim/support/json/line_pattern.h"
+#include "sim/support/json/text_file.h"
+#include "sim/support/system/deferred_interrupts.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/text/strings.h"
+#include "sim/support/text/utf8.h"
 
 namespace quorate::cli {
 
@@ -38,17 +43,35 @@ int write_all(int fd, const std::string& text, bool syncs = false) {
 }
 
 // In place: a device, a pipe, or a file in a folder that takes no new ones.
-int write_into(const std::string& path, const std::string& text) {
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+int write_into(const std::string& path, const std::string& text, int mode = O_TRUNC) {
+  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | mode | O_CLOEXEC, 0666);
   return fd < 0 ? errno : write_all(fd, text);
+}
+
+bool is_file_of(int descriptor, const std::string& path) {
+  struct stat named {
+  }, opened{};
+  return ::stat(path.c_str(), &named) == 0 && ::fstat(descriptor, &opened) == 0 &&
+         S_ISREG(named.st_mode) && named.st_dev == opened.st_dev && named.st_ino == opened.st_ino;
+}
+
+// A stream may lead to a regular file, such as the log of a job. An output is added to that.
+bool names_stream(const std::string& path) {
+  std::error_code none;
+  return takes_standard_output(path) || path.starts_with("/dev/std") ||
+         path.starts_with("/dev/fd/") || path.starts_with("/proc/") || fs::is_other(path, none);
 }
 
 // Returns errno; 0: the file at that path has this text and no other.
 int replace(const std::string& path, const std::string& text) {
+  if (is_file_of(STDERR_FILENO, path)) return write_all(::dup(STDERR_FILENO), text);
+  if (names_stream(path)) return write_into(path, text, O_APPEND);
+  const sim::DeferredInterrupts interrupts;
   struct stat before {};
   const bool is_there = ::stat(path.c_str(), &before) == 0;
-  if (is_there && !S_ISREG(before.st_mode)) return write_into(path, text);
   std::error_code none;
+  if (is_there ? !S_ISREG(before.st_mode) : fs::is_symlink(path, none))
+    return write_into(path, text);
   const std::string target = is_there ? fs::canonical(path, none).string() : path;
   const std::string beside = target + "." + std::to_string(::getpid()) + ".partial";
   ::unlink(beside.c_str());  // left by a killed process: containers use the same ids again
@@ -73,34 +96,74 @@ int can_write(const std::string& path) {
   return ::access(folder.empty() ? "." : folder.c_str(), W_OK | X_OK) == 0 ? 0 : errno;
 }
 
-bool names_stream(const std::string& path) {
+std::string reason(int error) { return std::generic_category().message(error); }
+
+bool is_among(const std::string& path, const std::vector<std::string>& others) {
   std::error_code none;
-  return path == "-" || path.starts_with("/dev/std") || path.starts_with("/dev/fd/") ||
-         path.starts_with("/proc/") || fs::is_other(path, none);
+  const fs::path resolved = fs::weakly_canonical(fs::absolute(path, none), none);
+  return std::ranges::any_of(others, [&](const std::string& other) {
+    if (path == other || fs::equivalent(path, other, none)) return true;
+    return !resolved.empty() && resolved == fs::weakly_canonical(fs::absolute(other, none), none);
+  });
 }
 
-std::string reason(int error) { return std::generic_category().message(error); }
+// Returns whether a write to `path` would replace any bytes.
+bool has_contents(const std::string& path) {
+  std::error_code none;
+  return !names_stream(path) && fs::is_regular_file(path, none) && !fs::is_empty(path, none);
+}
+
+bool is_of_kind(const OutputKind& kind, const std::string& path) {
+  constexpr std::size_t kHeadBytes = 1 << 20;
+  std::string head(kHeadBytes, '\0');
+  head.resize(static_cast<std::size_t>(
+      std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head)).gcount()));
+  return sim::LinePattern(kind.beginning).is_in(sim::reading::with_plain_lines(head));
+}
+
+// Empty if nothing of the user's would be lost.
+std::string objection_to_replacing(const OutputKind& kind, const std::string& path) {
+  if (!has_contents(path) || is_of_kind(kind, path)) return {};
+  return kind.option + (": " + reports::printable(path)) + " is there, and is not " + kind.noun +
+         ", so it is left as it is; name another place for the output";
+}
 
 }  // namespace
 
-OutFile::OutFile(const std::string& option, const std::string& path,
-                 const std::vector<std::string>& others)
-    : option_(option), path_(path) {
-  for (const std::string& other : others) {
-    std::error_code none_there;
-    if (path == other || fs::equivalent(path, other, none_there))
-      throw BadInput(option + ": " + path + " is named twice: what it holds would be lost");
-  }
-  if (is_standard_output()) return;
+bool takes_standard_output(const std::string& path) {
+  return path == "-" || is_file_of(STDOUT_FILENO, path);
+}
+
+void check_output(const OutputKind& kind, const std::string& path,
+                  const std::vector<std::string>& others) {
+  const std::string option = kind.option;
+  if (is_among(path, others))
+    throw BadInput(option + ": " + path + " is named twice: what it holds would be lost");
+  if (takes_standard_output(path)) return;
   if (const int error = can_write(path); error != 0)
     throw BadInput(option + ": can't write " + path + ": " + reason(error));
+  if (const std::string objection = objection_to_replacing(kind, path); !objection.empty())
+    throw BadInput(objection);
+}
+
+OutFile::OutFile(const OutputKind& kind, std::string path, const std::vector<std::string>& others)
+    : kind_(kind), path_(std::move(path)) {
+  check_output(kind_, path_, others);
 }
 
 bool OutFile::is_stream() const { return names_stream(path_); }
 
-bool OutFile::close() {
-  const std::string text = std::exchange(text_, {}).str();
-  return is_standard_output() ? print(text) : write_file(option_, path_, text);
+bool OutFile::close() { return write_output(kind_, path_, std::exchange(text_, {}).str()); }
+
+bool may_replace(const OutputKind& kind, const std::string& path) {
+  const std::string objection = objection_to_replacing(kind, path);
+  if (!objection.empty()) complain(objection);
+  return objection.empty();
+}
+
+bool write_output(const OutputKind& kind, const std::string& path, const std::string& text) {
+  if (takes_standard_output(path)) return print(text);
+  return may_replace(kind, path) && write_file(kind.option, path, text);
 }
 
 bool write_file(const std::string& option, const std::string& path, const std::string& text) {
@@ -109,17 +172,14 @@ bool write_file(const std::string& option, const std::string& path, const std::s
   return error == 0;
 }
 
-void remove_old_file(const std::string& option, const std::string& path, std::string_view mark) {
-  constexpr std::size_t kHeadBytes = 200;
+void remove_old_output(const OutputKind& kind, const std::string& path,
+                       const std::vector<std::string>& inputs) {
+  if (!has_contents(path) || !is_of_kind(kind, path) || is_among(path, inputs)) return;
   std::error_code none;
-  if (names_stream(path) || !fs::is_regular_file(path, none)) return;
-  std::string head(kHeadBytes, '\0');
-  std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
-  if (head.find(mark) == head.npos) return;
   // A link stays, and so does a file in a folder that can't be changed: these are emptied.
   if (!fs::is_symlink(path, none) && ::unlink(path.c_str()) == 0) return;
   if (const int error = write_into(path, ""); error != 0)
-    throw BadInput(option + ": can't replace " + path + ": " + reason(error));
+    throw BadInput(kind.option + (": can't replace " + path) + ": " + reason(error));
 }
 
 void check_is_svg(const std::string& path) {

@@ -16,16 +16,26 @@
 
 namespace quorate::cli {
 
+namespace {
+
+std::string html_of(reports::Page page) {
+  page.command = reports::shown_command(page.command);
+  page.debugger = reports::shown_command(page.debugger);
+  std::ostringstream html;
+  reports::write_html(html, page);
+  return std::move(html).str();
+}
+
+}  // namespace
+
 std::optional<OutFile> page_file(const std::string& path, const std::vector<std::string>& others) {
   if (path.empty()) return {};
   if (path == "-") throw BadInput("--page: a browser needs a file; name one, like run.html");
-  return OutFile("--page", path, others);
+  return OutFile(output::kPage, path, others);
 }
 
 bool write_page(OutFile& file, reports::Page page) {
-  page.command = reports::shown_command(page.command);
-  page.debugger = reports::shown_command(page.debugger);
-  reports::write_html(file.text(), page);
+  file.text() << html_of(std::move(page));
   return file.close();
 }
 
@@ -92,8 +102,7 @@ bool write_pages(const std::string& folder, const sim::NodeKind& kind, reports::
     const std::string path = (std::filesystem::path(folder) / (name + ".html")).string();
     if (is_written.emplace(path, false).second) {
       if (auto page = page_of_reported(kind, *run, shrunk, is_reticent, deadline)) {
-        OutFile file("--pages", path);
-        is_written[path] = write_page(file, std::move(*page));
+        is_written[path] = write_output(output::kPages, path, html_of(std::move(*page)));
         is_whole = is_whole && is_written[path];
       } else {
         const bool is_named = run->short_story && !run->short_story->scenario.empty();

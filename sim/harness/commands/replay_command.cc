@@ -6,6 +6,7 @@
 #include "reports/page/run_diagram.h"
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/commands/debugger.h"
+#include "sim/harness/commands/folder_in_progress.h"
 #include "sim/harness/commands/inside_views.h"
 #include "sim/harness/commands/kept_replay.h"
 #include "sim/harness/commands/page_file.h"
@@ -108,8 +109,10 @@ int run_exec(const sim::NodeKind& sound, const ReplayRequest& request) {
 // which its files could be copied.
 bool write_folders(const sim::InspectedRun& run, const ReplayRequest& request,
                    const sim::TimeWindow& window, const reports::ReplayResult& result) {
-  if (!request.files.empty() && (!result.is_given_up() || window.to.us() < result.virtual_us))
+  if (!request.files.empty() && (!result.is_given_up() || window.to.us() < result.virtual_us)) {
+    const FolderInProgress copy(request.files);
     sim::copy_files_of(run, request.files, window.to);
+  }
   return request.logs.empty() || write_logs(run, window, request.logs);
 }
 
@@ -138,11 +141,11 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
       page_file(request.page, {run.file, request.history, request.picture});
   std::optional<OutFile> history, picture;
   if (!request.history.empty())
-    history.emplace("--history", request.history, std::vector{run.file});
+    history.emplace(output::kHistory, request.history, std::vector{run.file});
   if (!request.picture.empty())
-    picture.emplace("--picture", request.picture, std::vector{run.file, request.history});
-  const bool is_taken =
-      (history && history->is_standard_output()) || (picture && picture->is_standard_output());
+    picture.emplace(output::kPicture, request.picture, std::vector{run.file, request.history});
+  const bool is_taken = std::ranges::any_of(
+      std::array{request.page, request.history, request.picture}, takes_standard_output);
   TracePrinter printer(report_as(request.json, is_taken), request.details);
   sim::ReplayOptions how{.goes_on = request.goes_on,
                          .history = history.has_value(),

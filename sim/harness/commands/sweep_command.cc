@@ -430,6 +430,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   SweepOutputs outputs(request.report, sound, request.scenarios,
                        /*is_shard=*/!request.shard.empty());
   std::string result_file = result_file_of(request, options.plan.shard);
+  if (!result_file.empty()) check_output(output::kResult, result_file, request.scenarios);
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
   std::int64_t start_us = 0;
   options.on_prepared = [&](const sim::Prepared& prepared) {
@@ -490,10 +491,10 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
 
 // An interrupted result stays, to be continued. A merge never takes that for a pass.
 void remove_old_outputs(const SweepRequest& request) {
-  remove_old_reports(request.report);
+  remove_old_reports(request.report, request.scenarios);
   if (request.results.empty()) return;
   const std::string file = result_file_of(request, shard_of(request));
-  if (sim::is_finished_result(file)) remove_old_file("--results", file, "{");
+  if (sim::is_finished_result(file)) remove_old_output(output::kResult, file, request.scenarios);
 }
 
 SweepOutcome run_sweep(const sim::NodeKind& sound, SweepRequest request,

@@ -52,8 +52,6 @@ void add_demands(const ReportArguments& arguments, reports::SweepResult& result)
   result.needs_drills = result.needs_drills || arguments.needs_drills;
 }
 
-constexpr std::string_view kIndexMark = R"("generator" content="quorate")";
-
 std::string index_in(const std::string& folder) {
   return (std::filesystem::path(folder) / "index.html").string();
 }
@@ -83,29 +81,26 @@ void name_saved_file(const sim::NodeKind& kind, const std::string& file,
 
 }  // namespace
 
-void remove_old_reports(const ReportArguments& arguments) {
-  remove_old_file("--junit", arguments.junit, "<testsuites");
-  remove_old_file("--sarif", arguments.sarif, "/sarif-");
-  if (!arguments.pages.empty()) remove_old_file("--pages", index_in(arguments.pages), kIndexMark);
+void remove_old_reports(const ReportArguments& arguments, const std::vector<std::string>& inputs) {
+  remove_old_output(output::kJunit, arguments.junit, inputs);
+  remove_old_output(output::kSarif, arguments.sarif, inputs);
+  if (!arguments.pages.empty())
+    remove_old_output(output::kPages, index_in(arguments.pages), inputs);
 }
 
 SweepOutputs::SweepOutputs(ReportArguments arguments, const sim::NodeKind& kind,
                            std::vector<std::string> inputs, bool is_shard)
     : arguments_(std::move(arguments)),
       kind_(kind),
-      report_(report_as(arguments_.json, arguments_.junit == "-" || arguments_.sarif == "-")) {
-  if (!arguments_.junit.empty()) junit_.emplace("--junit", arguments_.junit, inputs);
+      report_(report_as(arguments_.json, takes_standard_output(arguments_.junit) ||
+                                             takes_standard_output(arguments_.sarif))) {
+  if (!arguments_.junit.empty()) junit_.emplace(output::kJunit, arguments_.junit, inputs);
   inputs.push_back(arguments_.junit);
-  if (!arguments_.sarif.empty()) sarif_.emplace("--sarif", arguments_.sarif, inputs);
+  if (!arguments_.sarif.empty()) sarif_.emplace(output::kSarif, arguments_.sarif, inputs);
   if (!arguments_.pages.empty()) {
     inputs.push_back(arguments_.sarif);
     make_folder("--pages", arguments_.pages);
-    const std::string index = index_in(arguments_.pages);
-    remove_old_file("--pages", index, kIndexMark);
-    if (std::error_code absent; std::filesystem::file_size(index, absent) > 0 && !absent)
-      complain("--pages: " + index + " was not written by quorate, so it is left as it is");
-    else
-      index_.emplace("--pages", index, inputs);
+    index_.emplace(output::kPages, index_in(arguments_.pages), inputs);
   }
   if (arguments_.failures.empty()) return;
   failures_.emplace(arguments_.failures);
@@ -168,7 +163,7 @@ bool SweepOutputs::write_files(reports::SweepResult& result, const std::string& 
   if (result_file.empty()) return is_recorded;
   std::ostringstream json;
   reports::write_json(json, result);
-  return write_file("--results", result_file, json.str()) && is_recorded;
+  return write_output(output::kResult, result_file, json.str()) && is_recorded;
 }
 
 bool SweepOutputs::write_reports(const reports::SweepResult& result, bool to_streams) {

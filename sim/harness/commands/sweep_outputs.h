@@ -31,7 +31,7 @@ struct ReportArguments {
 };
 
 // Call it before anything can fail, so that no earlier sweep's report is mistaken for this one's.
-void remove_old_reports(const ReportArguments& arguments);
+void remove_old_reports(const ReportArguments& arguments, const std::vector<std::string>& inputs);
 
 class SweepOutputs {
  public:

@@ -36,6 +36,7 @@ int run_why(const sim::NodeKind& sound, const WhyRequest& request) {
   const sim::Scenario& scenario = kept.scenario;
   const std::uint64_t seed = kept.seed;
   std::optional<OutFile> page = page_file(request.page, {run.file});
+  const Report form = report_as(request.json, takes_standard_output(request.page));
   reports::ReplayResult result = sim::replay(tested.kind, scenario, seed);
   if (result.is_given_up() && !result.reason.empty()) throw sim::CannotRun(result.reason);
   if (result.violations.empty())
@@ -46,14 +47,12 @@ int run_why(const sim::NodeKind& sound, const WhyRequest& request) {
   catch_interrupts();
   sim::WhyOptions how{
       .runs = request.runs, .jobs = {jobs_for(sound, request.jobs)}, .lasts_us = lasts_us};
-  if (!request.json && !sound.is_trusted()) how.on_faults = print_needed_faults;
+  if (form == Report::text && !sound.is_trusted()) how.on_faults = print_needed_faults;
   add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json, how);
   result.explain.clear();
   const bool has_page = page && write_page(*page, sim::page_of(tested.kind, scenario, result));
   if (has_page) result.page = request.page;
-  const bool is_written =
-      print_result(result, request.json ? Report::json : Report::text, request.details) &&
-      (has_page || !page);
+  const bool is_written = print_result(result, form, request.details) && (has_page || !page);
   return exit_code(verdict_of(false, interrupted()), is_written);
 }
 

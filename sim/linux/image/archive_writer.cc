@@ -10,11 +10,16 @@
 #include "sim/linux/image/container_image.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/cache.h"
+#include "sim/support/system/deferred_interrupts.h"
 #include "sim/support/system/temp_folder.h"
 
 namespace quorate::sim::program {
 
 namespace {
+
+void stop_if_interrupted() {
+  if (DeferredInterrupts::arrived() != 0) throw BadInput("interrupted");
+}
 
 class TarWriter {
  public:
@@ -52,6 +57,7 @@ class TarWriter {
 
  private:
   void put(std::string_view bytes) {
+    stop_if_interrupted();
     if (::archive_write_data(archive_.get(), bytes.data(), bytes.size()) < 0) check(ARCHIVE_FATAL);
   }
   void check(int result) const {
@@ -75,7 +81,11 @@ void write_tar(const std::string& file, const std::vector<ArchiveMember>& member
 std::string sha256_of_layer(const std::string& file) {
   ArchiveReader reader(std::filesystem::path(file), ArchiveReader::Format::raw);
   reader.next();
-  return DigestedChunks([&reader] { return reader.read(); }).sha256();
+  const auto read = [&reader] {
+    stop_if_interrupted();
+    return reader.read();
+  };
+  return DigestedChunks(read).sha256();
 }
 
 }  // namespace

@@ -138,12 +138,51 @@ TEST_CASE_FIXTURE(Packs, "packs: a machine's image needs neither its folder nor 
   CHECK((elsewhere("replay p") == 1 && says(digest) && says("uid=70(app)")));
 }
 
+// Returns a command line that sends SIGTERM to `command` as soon as `file` exists. On a busy
+// machine the command may have finished by then.
+std::string interrupted_at(const std::string& file, const std::string& command) {
+  return "{ " + command + " & } && until ls " + file +
+         " || ! kill -0 $!; do :; done >/dev/null 2>&1; kill $!; wait $!";
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: an interrupt leaves no part of the pack, here or in the cache") {
+  if (!can_pack()) return;
+  REQUIRE(run("mkdir project; cd project; head -c 9000000 /dev/urandom >input; "
+              "printf '#!/bin/sh\\ncat input >/dev/null; exit 1' >t; chmod +x t") == 0);
+  // While the layer is compressed, and while the draft is replayed.
+  for (const auto& [command, file] : {std::pair{"$Q run --test t", "../cache/scratch/*/layer*"},
+                                      {"$Q run --test t", "p.*"},
+                                      {"$Q test --seeds 1 --jobs 1", "p.*"}}) {
+    CAPTURE(std::string(file));
+    const int code = in_project(interrupted_at(file, command + std::string(" --pack p -- ./t")));
+    CHECK_MESSAGE((code == 1 || code == 128 + SIGTERM), err);
+    in_project("rm -f p; find . ../cache/scratch -mindepth 1 | sort");
+    CHECK(out == "./input\n./t\n");
+  }
+}
+
+TEST_CASE_FIXTURE(Packs, "packs: an interrupt leaves all of a copy of --files, or nothing") {
+  write("t", "#!/bin/sh\nfor i in $(seq 2000); do echo >f$i; done; sleep 1");
+  write("system.json", R"({"nodes": 1, "run": "sh -c '{here}/t; sleep 99'", "test": "true"})");
+  for (const std::string command :
+       {"$Q run --test t --files copy -- ./t", "$Q replay calm system.json --files copy"}) {
+    CAPTURE(command);
+    const int code = run("chmod +x t; " + interrupted_at("copy/*", command));
+    CHECK_MESSAGE((code == 0 || code == 128 + SIGTERM), err);
+    run("find copy -name 'f[1-9]*' | wc -l; rm -rf copy");
+    CHECK_MESSAGE((out == "0\n" || out == "2000\n"), out);
+  }
+}
+
 TEST_CASE_FIXTURE(Packs, "packs: bad input is named, and costs no file") {
   if (!can_pack()) return;
   make_race();
   write("notes", "mine");
   CHECK(in_project("$Q replay calm system.json --pack ../notes") == 2);
   CHECK((says("is not a pack") && text_of("notes") == "mine"));
+  write("about", "A pack begins with quorate-failure.json.");
+  CHECK(in_project("$Q sweep calm system.json --seeds 1 --pack ../about") == 2);
+  CHECK(!text_of("about").empty());
   CHECK(in_project("$Q replay calm system.json --pack ../p") == 2);
   CHECK(says("nothing to pack"));
   CHECK(in_project("$Q replay calm system.json --pack ../p --pack-also NO_SUCH_NAME") == 2);
