@@ -26,7 +26,7 @@ struct RosterAddress {
   Host host = Host::wildcard;
   std::uint16_t host_hash = 0;
 
-  // Only hosts that are written in the same way can be told apart: a name may stand for any number.
+  // Only hosts that are written in the same way can be told apart: a name may mean any number.
   bool may_be(const RosterAddress& other) const;
 };
 

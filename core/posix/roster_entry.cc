@@ -14,7 +14,7 @@ namespace {
 
 struct Condensed {
   RosterAddress address;
-  bool is_local = false;  // it stands for whichever machine reads it
+  bool is_local = false;  // it means whichever machine reads it
 };
 
 std::uint16_t host_hash(const std::string& host) {

@@ -12,7 +12,7 @@ namespace quorate::sim {
 
 class FailureMatch {
  public:
-  // An empty `role` stands for any. A {secret:NAME} in the pattern also matches its value
+  // An empty `role` matches any role. A {secret:NAME} in the pattern also matches its value
   // among `values`, or any one word if it has none.
   FailureMatch(const std::string& pattern, std::string role, Secrets values);
 

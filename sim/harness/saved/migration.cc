@@ -25,7 +25,7 @@ struct Renaming {
   const Scenario& scenario;
 };
 
-// One name stood for every failure with that sentence, or with that line in its sentence.
+// One name covered every failure with that sentence, or with that line in its sentence.
 void was_named_by_sentence(const Renaming& its) {
   Signature& old = its.old;
   const std::string cause = old.cause_of_loss.empty() ? "" : " (" + old.cause_of_loss + ')';
@@ -40,7 +40,7 @@ void was_named_by_sentence(const Renaming& its) {
   old.cause_of_loss = cause_of_loss;
 }
 
-// One name stood for every failure of a test under CTest.
+// One name covered every failure of a test under CTest.
 void was_named_by_ctest(const Renaming& its) {
   if (its.old.role == its.seen.role && its.name.place.ends_with("Errors while running CTest"))
     its.old = its.seen;

@@ -89,7 +89,7 @@ class DiskLog {
   ByteCount first_break(ByteCount start) const;
   // Whether the range has a whole snapshot, and the records that it keeps.
   bool has_snapshot_within(ByteCount begin, ByteCount end) const;
-  // The first broken record of the log that no snapshot stands for, or none.
+  // The first broken record of the log that no snapshot covers, or none.
   Lsn first_broken_record() const;
 
   // A snapshot stands for the records up to there.

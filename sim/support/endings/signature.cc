@@ -84,7 +84,7 @@ Likeness compare_patterns(const std::string& saved, const std::string& seen,
   if (saved == seen) return Likeness::identical;
   if (values == nullptr) return Likeness::related;
   for (const bool has_stars : {false, true}) {
-    // A value that is still hidden would show as a placeholder, so no * stands for it.
+    // A value that is still hidden would show as a placeholder, so no * replaces it.
     const auto saved_value = [&](const std::string& placeholder) {
       const std::string value = values->value_of(placeholder);
       if (value.empty()) return std::string(1, kAnyValue);

@@ -5,9 +5,8 @@
 // - Its line has shifted, and its `wording` is the same.
 // - A caller has left the stack or come back, as happens with tail calls.
 // - Its functions have moved out of a file that no longer exists.
-// - A value is hidden in only one of the two messages. A placeholder then stands for the present
-//   value of its secret or variable. Only if that is unset, as in CI, does it stand for any one
-//   word.
+// - A value is hidden in only one of the two messages. A placeholder then matches the present
+//   value of its secret or variable. Only if that is unset, as in CI, does it match any one word.
 //
 // A known segfault stays known if a sanitizer catches it, unless the sanitizer reports an earlier
 // error, such as a use after free.
