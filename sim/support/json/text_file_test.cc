@@ -2,10 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include <fstream>
-
 #include "sim/support/json/scenario_error.h"
-#include "sim/support/system/temp_folder.h"
 
 namespace quorate::sim::reading::text_file_test {
 
@@ -13,13 +10,11 @@ using namespace std::string_literals;
 
 // Returns the text of a file with these bytes, or the message after the file's name.
 std::string read(const std::string& bytes, std::size_t largest = kLargestText) {
-  const TempFolder folder("text");
-  const std::string path = folder.path_of("file");
-  std::ofstream(path, std::ios::binary) << bytes;
+  const std::string name = "file";
   try {
-    return read_text_file(path, largest);
+    return text_from_bytes(bytes, name, largest);
   } catch (const ScenarioError& error) {
-    return std::string(error.what()).substr(path.size());
+    return std::string(error.what()).substr(name.size());
   }
 }
 
