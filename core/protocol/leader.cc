@@ -108,8 +108,9 @@ void Leader::greet(NodeState& node, Time now, Progress& follower, Effects& out) 
                          : wal.last_of_generation(follower.hello_generation,
                                                   std::min(follower.hello_last, wal.last_lsn()));
   follower.next = node.rules->ship_after(agreed, follower, wal.last_lsn()).next();
-  // A break before a cut brings older records back, so the log's length alone says too little.
-  const Lsn kept = std::min(follower.hello_last, agreed);
+  // A break before a cut brings older records back, so the log's length alone says too little. The
+  // logs surely agree up to `agreed` only if that record is of the follower's last generation.
+  const Lsn kept = wal.generation_at(agreed) == follower.hello_generation ? agreed : Lsn();
   if (follower.has_said_hello) follower.match = node.rules->match_after_hello(follower.match, kept);
   follower.state = Progress::State::probing;
   follower.asked = false;

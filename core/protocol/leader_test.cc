@@ -327,6 +327,25 @@ TEST_CASE("leader: a follower that comes back with less, counts only for what it
   CHECK(leader.ack(2, 1).answers() == "1:ok");
 }
 
+TEST_CASE("leader: a corrupted follower still counts for the records that it has left") {
+  Stage leader = serving(2);
+  leader.request("set x 1").request("set y 2").sync().ack(2, 2).gone(2);
+  leader.hello(2, "1@1", 1, /*restoring=*/true).gone(2).ack(3, 2);
+  CHECK(leader.answers() == "1:ok");
+}
+
+TEST_CASE("leader: a follower that is back in a generation that we lack is shipped all the rest") {
+  NodeConfig config = config_of(1, 1);
+  config.ship_bytes = ByteCount(1);
+  Stage leader(config);
+  leader.start(file_with("a b c")).sync().kill();
+  leader.start().sync().hello(2, "3@1").ack(2, 3).gone(2);
+  // A break before its cut has brought back two records of generation 2.
+  leader.hello(2, "3@2", 3, /*restoring=*/true).sent();
+  CHECK(leader.ack(2, 1, AckStatus::mismatch).sent() == "2<ship 2 after 1@1");
+  CHECK(leader.ack(2, 2).sent() == "2<ship 3 after 2@1");
+}
+
 TEST_CASE("leader: the high-water mark, never goes back") {
   Stage leader = serving(1);
   leader.request("set x 1").sync().ack(2, 1).gone(2).hello(2, "0", 1).ack(2, 0);
