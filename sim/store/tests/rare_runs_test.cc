@@ -315,4 +315,21 @@ TEST_CASE("rare runs: a deposed leader's disk refuses a snapshot that is shorter
   passes((scenario + large + ',' + large + "]}}").c_str());
 }
 
+TEST_CASE("rare runs: a half-closed pipeline is answered for longer than a few timeouts") {
+  passes(R"(
+    {"seed": 2, "cluster": {"followers": 1, "max_waits": 3, "write_timeout_ms": 60}, "network":
+    {"delay": {"min": 200, "max": 6000}, "split_percent": 0}, "disk": {"sync": {"min": 100, "max":
+    12000}}, "workload": {"writes": 27, "pipeline": 27, "half_close_percent": 25}})");
+}
+
+TEST_CASE("rare runs: a restarted leader of a new cluster waits while a follower is blank") {
+  passes(R"(
+    {"seed": 880006016, "cluster": {"followers": 3, "quorum": "majority_of_all"}, "network":
+    {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk":
+    {"sync": {"min": 100, "max": 12000}}, "workload": {"writes": 1}, "faults": [{"fault": "crash",
+    "at_ms": 20, "node": "follower-2"}, {"fault": "crash", "at_ms": 0, "node": "follower-3",
+    "restart_after_ms": 20}, {"fault": "crash", "at_ms": 14, "node": "leader", "restart_after_ms":
+    0, "kills": true}]})");
+}
+
 }  // namespace rare_runs_test
