@@ -80,6 +80,7 @@ SyncMark Driver::current_mark() const {
                         : found_->first.mark(found_->second.loss);
   if (rules_->planted(Bug::mark_lags_behind)) mark.offset = durable_;
   if (rules_->planted(Bug::mark_omits_vote)) mark.vote = NodeId();
+  if (rules_->planted(Bug::mark_omits_snapshot)) mark.covered_below = ByteCount();
   return mark;
 }
 

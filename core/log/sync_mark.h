@@ -39,6 +39,9 @@ struct SyncMark {
   // The bytes below this offset were written without a mark of this format. Only there does
   // recovery search behind a break (Wal::recover_from).
   ByteCount search_below = {};
+  // The newest snapshot, and all records after its LSN, lie at or after this offset. So a break
+  // between `start` and here loses nothing. 0 if there is no snapshot.
+  ByteCount covered_below = {};
 
   // Returns the mark to assume for a log of `size` bytes that has none.
   static constexpr SyncMark none(ByteCount size = ByteCount(UINT64_MAX)) {

@@ -45,17 +45,31 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, 
   found = {.broken_at = file_end, .torn_bytes = {}};
   file.release(std::min(mark.start, file_end));
   Wal wal;
-  Reading reading;
+  wal.mirror_ = std::move(file);
+  const auto replay_from = [&](ByteCount begin) {
+    Wal fresh;
+    fresh.begin_ = begin;
+    fresh.mirror_ = std::move(wal.mirror_);
+    fresh.index_ = index;
+    fresh.found_mark_ = mark;
+    wal = std::move(fresh);
+    return wal.replay_file(cuts, found);
+  };
+  Reading reading = replay_from(wal.mirror_.begin());
+  // The break may lie in records that the snapshot covers, and which the log can do without.
+  if (const ByteCount covered = mark.covered_below;
+      !found.unknown_at && std::max(wal.begin_, reading.end()) < covered && covered < file_end) {
+    found.broken_at = file_end;
+    reading = replay_from(covered);
+    if (found.unknown_at || (!wal.snapshot().is_none() && reading.end() >= wal.snapshot_end()))
+      wal.mirror_.release(covered);
+    else
+      reading = replay_from(wal.mirror_.begin());
+  }
   // A pass that has read beyond the log's end has seen too much, so it is repeated without that.
-  for (;; file = std::move(wal.mirror_)) {
-    wal = Wal();
-    wal.begin_ = file.begin();
-    wal.mirror_ = std::move(file);
-    wal.index_ = index;
-    wal.found_mark_ = mark;
-    reading = wal.replay_file(cuts, found);
+  for (;; reading = replay_from(wal.mirror_.begin())) {
     if (found.unknown_at) return wal;
-    const ByteCount end = reading.gap.value_or(reading.at);
+    const ByteCount end = reading.end();
     if (end < wal.begin_)
       wal.mirror_.clear();
     else
@@ -64,6 +78,8 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, 
   }
   wal.found_mark_.search_below = std::min(mark.search_below, wal.end());
   wal.found_mark_.start = ByteCount();
+  // A running node must not skip a break, since it may be using those records.
+  wal.found_mark_.covered_below = std::min(mark.covered_below, wal.begin_);
   wal.live_in(mark.generation, mark.vote);
   wal.plain_from_ = wal.end();
   found.torn_bytes = file_end - wal.end();
@@ -268,8 +284,10 @@ bool Wal::begin_with(const RecordView& record, ByteCount end, Reading& reading) 
   if (!id || !note || partial_.id != *id || !partial_.is_whole()) return false;
   if (note->starts_at > note->follows_at || note->follows_at > reading.at || note->base > id->lsn)
     return false;
-  const bool lacks_head = note->starts_at < begin_;  // It was dropped for a newer snapshot.
-  if (lacks_head && reading.at >= found_mark_.search_below) return false;
+  // The records that it keeps were dropped: for a newer snapshot, or since one of them is broken.
+  const bool lacks_head = note->starts_at < begin_;
+  const bool needs_no_head = begin_ == found_mark_.covered_below && note->follows_at >= begin_;
+  if (lacks_head && !needs_no_head && reading.at >= found_mark_.search_below) return false;
   std::uint32_t crc = 0;
   for (const StoredSnapshot::Chunk& chunk : partial_.chunks) crc = crc32(bytes_of(chunk), crc);
   if (crc != id->crc) return false;

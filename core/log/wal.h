@@ -15,6 +15,7 @@
 // dropped.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -52,7 +53,8 @@ class Wal {
 
   // Reads a whole file, of which all before `begin` was dropped. The log ends at the first break,
   // and what follows is dropped from the mirror. If the snapshot for which a head was dropped can't
-  // be read, the log is empty and begins at offset 0 again.
+  // be read, the log is empty and begins at offset 0 again. After a break below mark.covered_below
+  // the log begins at that offset, if its snapshot is intact.
   //
   // Behind a break below mark.search_below, it searches for a record that names its own offset. The
   // log continues if it finds a whole snapshot, or a cut that keeps only records from before the
@@ -75,8 +77,13 @@ class Wal {
   SyncMark mark(const Loss& loss) const {
     const ByteCount start = needed_from();
     const bool has_break = last_break_ && *last_break_ >= start;
-    return {end(),      loss,  generation_,
-            voted_for_, start, has_break ? found_mark_.search_below : ByteCount()};
+    return {.offset = end(),
+            .loss = loss,
+            .generation = generation_,
+            .vote = voted_for_,
+            .start = start,
+            .search_below = has_break ? found_mark_.search_below : ByteCount(),
+            .covered_below = covered_below()};
   }
 
   // The low-water mark: of the records up to there only the snapshot is left. 0: all are here.
@@ -183,7 +190,14 @@ class Wal {
     // Where the log ends, unless a later snapshot or cut lets it continue.
     std::optional<ByteCount> gap = {};
     Lsn restore_until = {};  // from the last cut or snapshot, see record_format.h
+
+    ByteCount end() const { return gap.value_or(at); }
   };
+  // See SyncMark::covered_below.
+  ByteCount covered_below() const {
+    if (snapshot_.id.is_none()) return {};
+    return std::min(note_.follows_at, snapshot_.chunks.front().offset);
+  }
   // Stops at the first break that it does not pass, or at the end of the file.
   Reading replay_file(CoveredCuts cuts, WalRecovery& found);
   // Takes the intact record at `reading.at`, and moves on. False: it doesn't follow the one before.

@@ -200,10 +200,55 @@ TEST_CASE("wal snapshot: a damaged cut that the snapshot covers brings no record
   CHECK(tell(Wal::recover(file, found)) == "3 | d e | 3");
 }
 
-TEST_CASE("wal snapshot: a break before its note loses the whole log, which then begins at 0") {
+TEST_CASE("wal snapshot: a break in the records that it covers loses nothing") {
+  for (const auto& [words, told] : {std::pair{"a b c d s4/2 drop e", "4 | e | 4"},
+                                    {"a b c d e s4/2 drop f", "4 | e f | 4"},
+                                    {"a b c d e s4/0 f", "4 | e f | 4"},
+                                    {"a b x g2 <2 c d s2/1 s3/1 drop v3 e", "3 | d e | 3"}}) {
+    const Wal wal = log_of(words);
+    const SyncMark mark = wal.mark({});
+    REQUIRE(mark.covered_below > wal.begin());
+    for (std::size_t at = 0; at < (mark.covered_below - wal.begin()).value(); ++at) {
+      CAPTURE(at);
+      Bytes file = bytes_of(wal);
+      file[at] ^= 0x20;
+      WalRecovery found;
+      Wal read = Wal::recover(file, found, wal.begin(), mark);
+      REQUIRE(tell(read) == told);
+      REQUIRE((!found.torn() && found.loss == Loss() && found.broken_at == wal.end()));
+      REQUIRE(read.mark({}).start == mark.covered_below);
+      REQUIRE(tell(Wal::recover(file, found, wal.begin(), read.mark({}))) == told);
+      write(read, "<" + std::to_string(read.snapshot().lsn.value())).forget_unwritten(wal.end());
+      REQUIRE(tell(read) == told);
+    }
+  }
+}
+
+TEST_CASE("wal snapshot: after a break that it covers, a newer one need not be in the mark") {
+  Wal wal = log_of("a b c d s4/1 drop e");
+  const SyncMark mark = wal.mark({});
+  Bytes file = bytes_of(write(wal, "f s5/2 g"));
+  file[0] ^= 1;
+  WalRecovery found;
+  const Wal read = Wal::recover(file, found, wal.begin(), mark);
+  CHECK(tell(read) == "5 | f g | 5");
+  CHECK(tell(Wal::recover(file, found, wal.begin(), read.mark({}))) == "5 | f g | 5");
+}
+
+TEST_CASE("wal snapshot: if it is broken as well, the log ends at its first break") {
+  const Wal wal = log_of("a b c d s4/0 e");
+  Bytes file = bytes_of(wal);
+  file[wal.begin_of(Lsn(3)).value()] ^= 1;
+  file[wal.snapshot_end().value() - 1] ^= 1;
+  WalRecovery found;
+  CHECK(tell(Wal::recover(file, found, {}, wal.mark({}))) == "0 | a b");
+  CHECK((found.is_corrupt && found.broken_at == wal.begin_of(Lsn(3))));
+}
+
+TEST_CASE("wal snapshot: a break within it loses the whole log, which then begins at 0") {
   const Wal wal = log_of("a b c d s4/3 drop e");
   const Bytes file = bytes_of(wal);
-  for (std::size_t at = 0; at < file.size(); ++at) {
+  for (std::size_t at = (wal.end_of(Lsn(4)) - wal.begin()).value(); at < file.size(); ++at) {
     CAPTURE(at);
     Bytes damaged = file;
     damaged[at] ^= 0x20;

@@ -203,6 +203,29 @@ TEST_CASE("damaged folder: a loss lasts until the operator accepts it") {
   cluster.write_keys();
 }
 
+TEST_CASE("damaged folder: a lone member loses nothing to a break that its snapshot covers") {
+  MemberCluster cluster(1);
+  NodeConfig& node = cluster.config().node;
+  node.profile = Profile::replicated_log;
+  node.snapshot_bytes = ByteCount(4000);
+  node.log_kept_bytes = ByteCount(1000);
+  cluster.start(1);
+  for (int key = 0; key < kKeys; ++key)
+    REQUIRE(RawClient(cluster.port(1))
+                .ask_until_served({"SET", std::to_string(key), std::string(500, 'v')}) == "+OK");
+  REQUIRE(cluster.decides(1, FactKind::log_dropped));
+  cluster.stop(1);
+  const SyncMark mark = DurableMark(cluster.config(1).folder).read({}).mark;
+  std::fstream(cluster.log(1)).seekp(static_cast<std::streamoff>(mark.start.value()) + 100) << '!';
+  for (int start = 0; start < 2; ++start) {
+    cluster.start(1);
+    REQUIRE(cluster.decides(1, FactKind::serving));
+    for (int key = 0; key < kKeys; ++key)
+      CHECK(RawClient(cluster.port(1)).ask_until_served({"GET", std::to_string(key)}) == "$500");
+    cluster.stop(1);
+  }
+}
+
 TEST_CASE("clean stop: the mark covers a write that was not synced yet, unless its sync fails") {
   for (const int error : {0, EIO}) {
     MemberCluster cluster(1);

@@ -24,8 +24,9 @@ enum : std::uint8_t {
   kLostPromises = 24,
   kLogStart = 28,
   kSearchBelow = 36,
-  kMarkCrc = 44,
-  kMarkSize = 48,
+  kCoveredBelow = 44,
+  kMarkCrc = 52,
+  kMarkSize = 56,
 };
 constexpr int kLossAt = 62;
 constexpr TailLoss kPossibleLoss{1};  // A head alone may have it: its node was unsure of its tail.
@@ -41,6 +42,7 @@ MarkBytes encode_mark(const SyncMark& mark) {
   store_le(at + kLostPromises, std::uint32_t{mark.loss.promises});
   store_le(at + kLogStart, mark.start.value());
   store_le(at + kSearchBelow, mark.search_below.value());
+  store_le(at + kCoveredBelow, mark.covered_below.value());
   // The head's CRC comes last: any bytes followed by their own CRC have one and the same CRC.
   store_le(at + kMarkCrc, crc32({at, kMarkCrc}));
   store_le(at + kHeadCrc, crc32({at, kHeadCrc}));
@@ -55,7 +57,8 @@ SyncMark decode_mark(const MarkBytes& bytes) {
           Generation(load_le<std::uint64_t>(at + kPromisedGeneration)),
           NodeId(load_le<std::uint32_t>(at + kPromisedVote)),
           ByteCount(load_le<std::uint64_t>(at + kLogStart)),
-          ByteCount(load_le<std::uint64_t>(at + kSearchBelow))};
+          ByteCount(load_le<std::uint64_t>(at + kSearchBelow)),
+          ByteCount(load_le<std::uint64_t>(at + kCoveredBelow))};
 }
 
 }  // namespace

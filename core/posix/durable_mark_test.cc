@@ -47,7 +47,7 @@ TEST_CASE("durable_mark: zeros in what was synced are a loss, and what follows t
   FactKind says = FactKind::doubt_begun;
   SUBCASE("by the mark") { says = FactKind::damage_found; }
   SUBCASE("without one") { std::filesystem::remove(folder + "/durable"); }
-  SUBCASE("with a damaged one") { std::ofstream(folder + "/durable") << std::string(48, '\0'); }
+  SUBCASE("with a damaged one") { std::ofstream(folder + "/durable") << std::string(56, '\0'); }
   SUBCASE("on a full disk") {
     std::filesystem::create_symlink("/dev/full", folder + "/discarded.new");
   }
@@ -67,10 +67,11 @@ TEST_CASE("durable_mark: any changed bit is an unknown loss, and keeps a known o
   const TempFolder folder;
   const SyncMark mark{ByteCount(900), {TailLoss::certain, false},
                       Generation(7),  NodeId(2),
-                      ByteCount(300), ByteCount(500)};
+                      ByteCount(300), ByteCount(500),
+                      ByteCount(600)};
   DurableMark file(folder.path());
   constexpr int kHeadBits = 12 * 8;
-  for (int bit = 0; bit < 48 * 8; bit += 5) {
+  for (int bit = 0; bit < 56 * 8; bit += 5) {
     REQUIRE(file.store(mark) == 0);
     REQUIRE(file.read(ByteCount(1000)).trusted() == mark);
     std::fstream bytes(folder.path() + "/durable");

@@ -52,6 +52,7 @@ enum class Bug : std::uint8_t {
   takes_lost_page_for_damage,           // Unsynced pages reach the disk in any order, on all nodes.
   mark_lags_behind,                     // An ack would rest on bytes that look like a torn tail.
   mark_omits_vote,                      // A break in the log would take the node's vote.
+  mark_omits_snapshot,                  // A break in records that it covers would take the log.
   trusts_promised_generation,           // The mark's generation says nothing about the log.
   first_start_times_out,                // The absent member may have the only copy of the data.
   backs_leader_with_lost_tail,          // The node may have forgotten its vote for a successor.

@@ -38,9 +38,12 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
     const DiskLog& own = log(cut.node);
     const SyncMark& mark = evidence().servers->folder(cut.node).mark();
     const ByteCount start = std::max(mark.start, own.dropped());
-    const ByteCount intact_end = own.first_break(start);
+    // A break in the records that an intact snapshot covers does not end the log.
+    const bool has_snapshot = own.has_intact_snapshot_at(mark.covered_below);
+    const ByteCount intact_end = own.first_break(has_snapshot ? mark.covered_below : start);
     // Without its snapshot, nothing is left of a log whose head is gone.
-    if (cut.size.is_none() && !start.is_none() && !own.has_snapshot_within(start, intact_end))
+    if (cut.size.is_none() && !start.is_none() && !has_snapshot &&
+        !own.has_snapshot_within(start, intact_end))
       return;
     if (cut.size < intact_end)
       violate("{} truncated its file to {} bytes, but intact records reach to byte {}", cut.node,

@@ -25,7 +25,7 @@ struct AlwaysSnapshotIsTrue : Guarantee {
   }
 
   void on(const event::DropsHead& drop) const {
-    const ByteCount needed = log(drop.node).needed_from();
+    const ByteCount needed = log(drop.node).expendable_below();
     if (drop.before > log(drop.node).dropped() && drop.before > needed)
       violate(
           "{} dropped the first {} bytes of its log, but everything from byte {} on is still "

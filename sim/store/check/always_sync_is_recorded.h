@@ -1,9 +1,9 @@
 // Compares a node's mark with its log, its votes and the head that it drops. A mark that says too
 // little does harm only if the disk is corrupted before the next sync, so each sync is checked.
 //
-// S34: When a node learns of a sync, its mark covers all that was synced, and has the generation.
-// The mark has each vote before that is sent, and each new start of the log before the bytes below
-// it are dropped.
+// S34: When a node learns of a sync, its mark covers all that was synced, and has the generation
+// and the offset of the newest snapshot. The mark has each vote before that is sent, and each new
+// start of the log before the bytes below it are dropped.
 #pragma once
 
 #include "sim/store/check/store_check.h"
@@ -24,6 +24,9 @@ struct AlwaysSyncIsRecorded : Guarantee {
     if (own.generation_end() <= sync.up_to && mark.generation < own.generation())
       near_miss("{} has synced {}, but its mark has {}", sync.node, own.generation(),
                 mark.generation);
+    if (const ByteCount covered = own.covered_below(sync.up_to); mark.covered_below != covered)
+      near_miss("{} has synced a snapshot that covers {} bytes of its log, but its mark says {}",
+                sync.node, covered.value(), mark.covered_below.value());
   }
 
   void on(const event::Said& said) const {

@@ -171,6 +171,13 @@ bool DiskLog::has_snapshot_within(ByteCount begin, ByteCount end) const {
   });
 }
 
+bool DiskLog::has_intact_snapshot_at(ByteCount offset) const {
+  return offset >= dropped_ && std::ranges::any_of(notes_, [&](const Note& note) {
+           return !note.chunks.empty() && covered_below(note) == offset &&
+                  entries_[note.index].end() <= first_break(offset);
+         });
+}
+
 Lsn DiskLog::first_broken_record() const {
   for (const std::uint32_t index : log_)
     if (entries_[index].is_damaged && entries_[index].record.lsn > snapshot())
@@ -274,6 +281,7 @@ void DiskLog::read_note(std::uint32_t index) {
   noted.chunks = std::move(partial_chunks_);
   noted.id = *id;
   noted.starts_at = note->starts_at;
+  noted.follows_at = note->follows_at;
   partial_chunks_.clear();
   partial_bytes_.clear();
   partial_ = {};
@@ -294,13 +302,27 @@ void DiskLog::read_note(std::uint32_t index) {
   durable_lsn_ = Lsn();
 }
 
-ByteCount DiskLog::needed_from() const {
+const DiskLog::Note* DiskLog::newest_note(ByteCount end) const {
   for (std::size_t n = in_force_; n > 0; --n) {
     const Note& note = notes_[n - 1];
-    if (entries_[note.index].end() <= durable_bytes_ && !note.chunks.empty() && !note.is_void)
-      return std::min(note.starts_at, entries_[note.chunks.front()].begin);
+    if (entries_[note.index].end() <= end && !note.chunks.empty() && !note.is_void) return &note;
   }
-  return ByteCount();
+  return nullptr;
+}
+
+ByteCount DiskLog::needed_from() const {
+  const Note* const note = newest_note(durable_bytes_);
+  return note == nullptr ? ByteCount() : std::min(note->starts_at, covered_below(*note));
+}
+
+ByteCount DiskLog::covered_below(ByteCount end) const {
+  const Note* const note = newest_note(end);
+  return note == nullptr ? ByteCount() : covered_below(*note);
+}
+
+ByteCount DiskLog::expendable_below() const {
+  const ByteCount covered = covered_below(durable_bytes_);
+  return first_break({}) < covered ? covered : needed_from();
 }
 
 }  // namespace quorate::sim

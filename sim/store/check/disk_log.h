@@ -89,6 +89,8 @@ class DiskLog {
   ByteCount first_break(ByteCount start) const;
   // Whether the range has a whole snapshot, and the records that it keeps.
   bool has_snapshot_within(ByteCount begin, ByteCount end) const;
+  // Whether a snapshot needs the file just from `offset` on, and is intact from there to its note.
+  bool has_intact_snapshot_at(ByteCount offset) const;
   // The first broken record of the log that no snapshot covers, or none.
   Lsn first_broken_record() const;
 
@@ -113,6 +115,12 @@ class DiskLog {
   Lsn snapshot() const { return in_force_ == 0 ? Lsn() : in_force().id.lsn; }
   // From there on the file is needed, by whoever will read what is durable of it.
   ByteCount needed_from() const;
+  // Of the newest snapshot that is whole before `end`: the offset below which the file has only
+  // records that this snapshot covers. 0 if there is no such snapshot.
+  ByteCount covered_below(ByteCount end) const;
+  // The bytes before this offset may be dropped. That is needed_from(); but after a break among
+  // them, also the records that are kept before a durable snapshot.
+  ByteCount expendable_below() const;
   Lsn durable_lsn() const { return durable_lsn_; }
   // The same; or, while an installed snapshot is not durable, that of the log before it, which is
   // what a crash would leave.
@@ -148,6 +156,7 @@ class DiskLog {
     SnapshotId id;
     DiskRecord base;  // the last record that went with it
     ByteCount starts_at;
+    ByteCount follows_at;
     bool is_void = false;  // it is broken, and its node has started without it
   };
 
@@ -176,6 +185,12 @@ class DiskLog {
   void read_chunk(std::uint32_t index);
   void read_note(std::uint32_t index);
   const Note& in_force() const { return notes_[in_force_ - 1]; }
+  // Returns the newest snapshot that is whole before `end`, or null.
+  const Note* newest_note(ByteCount end) const;
+  // Requires that the note has chunks.
+  ByteCount covered_below(const Note& note) const {
+    return std::min(note.follows_at, entries_[note.chunks.front()].begin);
+  }
   void rebuild();
   void advance_durable();
 

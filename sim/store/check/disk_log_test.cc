@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "core/base/crc32.h"
-#include "core/base/thorough_fixture.h"
 #include "core/base/mix.h"
+#include "core/base/thorough_fixture.h"
 #include "core/log/wal.h"
 #include "core/protocol/fixture_words.h"
 #include "core/protocol/rules.h"
@@ -216,6 +216,8 @@ struct Life {
     const ByteCount intact_end = on_disk.first_break(start);
     const bool has_beginning = start.is_none() || on_disk.has_snapshot_within(start, intact_end);
     REQUIRE((wal.end() >= intact_end || !has_beginning));
+    if (on_disk.has_intact_snapshot_at(mark.covered_below))
+      REQUIRE(wal.end() >= on_disk.first_break(mark.covered_below));
     losses += found.is_corrupt ? 1 : 0;
     disk.cut(wal.end());
     on_disk.recovered(disk.file);

@@ -101,7 +101,8 @@ class Trial : public StoreWorld {
   }
   Trial& sync(Who node) {
     const ByteCount size(file_size(node));
-    servers.folder(node).store_mark({size, {}, log(node).generation(), votes_[node], size});
+    servers.folder(node).store_mark(
+        {size, {}, log(node).generation(), votes_[node], size, {}, log(node).covered_below(size)});
     checker.durable(node, size);
     return *this;
   }
@@ -165,6 +166,7 @@ class Trial : public StoreWorld {
     mark.start = {};
     mark.offset = flip(node, byte).log(node).first_break({});
     mark.loss = {TailLoss::certain};
+    mark.covered_below = log(node).covered_below(mark.offset);
     servers.folder(node).store_mark(mark);
     cut_file(node, mark.offset.value());
     checker.started(node);

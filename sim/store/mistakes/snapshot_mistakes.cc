@@ -60,6 +60,8 @@ const Mistake kSnapshotMistakes[] = {
     {"skips_cuts_under_snapshot",
      "ignores truncations below its snapshot at a start, so that the truncated tail is back",
      "etcd #22442", QUORATE_WRONG(covered_cuts, (), CoveredCuts::skip), kElected},
+    {"mark_omits_snapshot", "loses its whole log to a break in records that a snapshot covers",
+     "quorate at commit fd3b019", plant<Bug::mark_omits_snapshot>("records_snapshot"), kElected},
     {"install_keeps_own_generation",
      "keeps the generation of its own, conflicting record at the end of an installed snapshot",
      "hashicorp/raft #704", wrong<InstallKeepsOwnGeneration>("after_install"), kElected},

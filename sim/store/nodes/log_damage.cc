@@ -87,10 +87,12 @@ std::vector<LogDamage::Place> LogDamage::targets(const SimDisk& disk,
                                                  const PlannedFault& fault) const {
   const std::int64_t among_last = fault.how == Damage::last_record ? 1 : fault.among_last;
   Bytes file = disk.file;
-  // The last ones lie after any earlier damage, at which the walk would end.
+  // The walk would end at earlier damage. But the last records lie after that, as does the whole
+  // log if the node has dropped the broken ones.
+  const std::size_t passed =
+      (among_last > 0 ? disk.size() : std::min(disk.dropped, disk.size())).value();
   for (const Change& change : changes_)
-    if (among_last > 0 && change.node == fault.node && change.byte < file.size())
-      file[change.byte] ^= change.bits;
+    if (change.node == fault.node && change.byte < passed) file[change.byte] ^= change.bits;
   std::vector<Place> places;
   std::size_t at = spared_bytes(servers_);
   for (;;) {

@@ -150,6 +150,7 @@ const Caught kCaught[] = {
     {"all_machines_lose_power", "acks_before_sync", kAckIsTrue},
     {"each_leader_is_cut_off", "acks_unverified", kAckIsTrue},
     {"clean_stop_leaves_no_doubt", "mark_omits_vote", "always_sync_is_recorded"},
+    {"snapshot_catches_up", "mark_omits_snapshot", "always_sync_is_recorded"},
     {"member_misses_the_first_start", "first_start_times_out", "always_doubts_lost_tail"},
     {"led_again", "believes_older_generation", "always_hears_sound_peers"},
 };
