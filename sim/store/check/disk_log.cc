@@ -26,7 +26,7 @@ void DiskLog::clear() {
   notes_.clear();
   in_force_ = 0;
   partial_ = {};
-  size_ = durable_bytes_ = dropped_ = ByteCount();
+  size_ = durable_bytes_ = dropped_ = once_dropped_ = ByteCount();
   durable_lsn_ = replaced_lsn_ = Lsn();
   generation_ = promised_ = Generation();
   generation_end_ = ByteCount();
@@ -139,6 +139,7 @@ void DiskLog::shorten(ByteSpan file) {
   }
   std::erase_if(notes_, [this](const Note& note) { return note.index >= entries_.size(); });
   dropped_ = std::min(dropped_, size_);
+  once_dropped_ = std::min(once_dropped_, size_);
   durable_bytes_ = std::min(durable_bytes_, size_);
   rebuild();
   read_partial(file);
@@ -153,8 +154,11 @@ void DiskLog::changed(ByteSpan file, Generation promised) {
 
 void DiskLog::recovered(ByteSpan file) {
   const auto is_damaged = [this](std::uint32_t index) { return entries_[index].is_damaged; };
-  for (Note& note : notes_)
+  for (Note& note : notes_) {
+    for (std::uint32_t& chunk : note.chunks)
+      if (is_damaged(chunk)) chunk = intact_copy_of(chunk);
     note.is_void = is_damaged(note.index) || std::ranges::any_of(note.chunks, is_damaged);
+  }
   shorten(file);
 }
 
@@ -209,6 +213,18 @@ void DiskLog::forget_chunks(std::uint64_t from) {
     partial_chunks_.pop_back();
   }
   if (partial_chunks_.empty()) partial_bytes_.clear();
+}
+
+std::uint32_t DiskLog::intact_copy_of(std::uint32_t chunk) const {
+  const Entry& broken = entries_[chunk];
+  for (std::uint32_t index = chunk; index-- > 0 && entries_[index].op != Op::snapshot;) {
+    const Entry& entry = entries_[index];
+    if (entry.op == Op::chunk && !entry.is_damaged && entry.record.lsn == broken.record.lsn &&
+        entry.record.sequence == broken.record.sequence &&
+        entry.end() - entry.begin == broken.end() - broken.begin)
+      return index;
+  }
+  return chunk;
 }
 
 // The chunks that are left behind the newest note that is: whoever reads the file goes on with
@@ -322,7 +338,7 @@ ByteCount DiskLog::covered_below(ByteCount end) const {
 
 ByteCount DiskLog::expendable_below() const {
   const ByteCount covered = covered_below(durable_bytes_);
-  return first_break({}) < covered ? covered : needed_from();
+  return first_break({}) < covered ? covered : std::clamp(once_dropped_, needed_from(), covered);
 }
 
 }  // namespace quorate::sim

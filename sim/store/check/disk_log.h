@@ -77,7 +77,10 @@ class DiskLog {
   // A starting node has read its file, and keeps this much of it.
   void recovered(ByteSpan file);
   // What is before that place can't be read.
-  void dropped(ByteCount before) { dropped_ = before; }
+  void dropped(ByteCount before) {
+    dropped_ = before;
+    once_dropped_ = std::max(once_dropped_, before);
+  }
   ByteCount dropped() const { return dropped_; }
   void durable(ByteCount up_to);
   // A crash or a fault has changed the file. `promised` is the generation in the node's mark.
@@ -118,8 +121,8 @@ class DiskLog {
   // Of the newest snapshot that is whole before `end`: the offset below which the file has only
   // records that this snapshot covers. 0 if there is no such snapshot.
   ByteCount covered_below(ByteCount end) const;
-  // The bytes before this offset may be dropped. That is needed_from(); but after a break among
-  // them, also the records that are kept before a durable snapshot.
+  // The bytes before this offset may be dropped. That is needed_from(), plus the records kept
+  // before a durable snapshot if they follow a break, or were already dropped for a lost snapshot.
   ByteCount expendable_below() const;
   Lsn durable_lsn() const { return durable_lsn_; }
   // The same; or, while an installed snapshot is not durable, that of the log before it, which is
@@ -181,6 +184,8 @@ class DiskLog {
   void take(std::uint32_t index);
   void shorten(ByteSpan file);
   void forget_chunks(std::uint64_t from);
+  // Returns the intact copy of a chunk that an interrupted snapshot has left, or else `chunk`.
+  std::uint32_t intact_copy_of(std::uint32_t chunk) const;
   void read_partial(ByteSpan file);
   void read_chunk(std::uint32_t index);
   void read_note(std::uint32_t index);
@@ -207,6 +212,7 @@ class DiskLog {
   ByteCount size_;
   ByteCount durable_bytes_;
   ByteCount dropped_;
+  ByteCount once_dropped_;  // A power loss may have brought these bytes back.
   Lsn durable_lsn_;
   Lsn replaced_lsn_;  // of the log before an installed snapshot, until that is durable
   Generation generation_;

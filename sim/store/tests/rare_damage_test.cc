@@ -579,4 +579,28 @@ TEST_CASE("rare damage: a leader waits while only a corrupted follower has more 
     "node": "leader", "among_last": 8}]})");
 }
 
+TEST_CASE("rare damage: a head that was dropped for a lost snapshot is dropped again") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 59, "cluster": {"election_timeout_ms": 100,
+    "snapshot_bytes": 217, "log_kept_bytes": 1116, "hides_damage": true}, "network": {"delay":
+    200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0}, "disk": {"sync":
+    100}, "workload": {"writes": 10}, "faults": [{"fault": "damage_disk", "at_ms": 100, "node":
+    "node-3", "among_last": 9}, {"fault": "crash", "at_ms": 170, "node": "node-3",
+    "restart_after_ms": 0, "kills": true}, {"fault": "power_cut", "at_ms": 200, "node":
+    "node-1", "for_ms": 1}]})");
+}
+
+TEST_CASE("rare damage: an interrupted snapshot has left a copy of a broken chunk") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 11, "cluster": {"election_timeout_ms": 100,
+    "snapshot_bytes": 172, "log_kept_bytes": 2016, "hides_damage": true, "ship_bytes": 171},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": 100}, "workload": {"writes": 3, "value_bytes": 36, "records_percent": 30},
+    "faults": [{"fault": "damage_disk", "at_ms": 200, "node": "node-2", "among_last": 1},
+    {"fault": "crash", "at_ms": 200, "node": "node-2", "restart_after_ms": 0, "kills": true},
+    {"fault": "damage_disk", "at_ms": 210, "node": "node-2", "among_last": 17}, {"fault":
+    "crash", "at_ms": 210, "node": "node-2", "restart_after_ms": 0, "kills": true}, {"fault":
+    "damage_disk", "at_ms": 210, "node": "node-2", "among_last": 10}]})");
+}
+
 }  // namespace rare_damage_test
