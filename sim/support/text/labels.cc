@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -72,14 +73,37 @@ std::string resp_label(std::string_view bytes) {
   };
   if (bytes.starts_with("$-1\r\n")) return "nil";
   if (!is_length(bytes.substr(0, bytes.find("\r\n")))) return {};
-  std::string label;
+  std::string label, command;
+  bool is_login = false;
   while (!bytes.empty()) {
     const std::string_view line = bytes.substr(0, bytes.find("\r\n"));
-    if (is_length(line) && line[0] == '*' && !label.empty()) label += ';';
-    if (!is_length(line)) add_word(label, line);
+    if (is_length(line) && line[0] == '*') {
+      if (!label.empty()) label += ';';
+      command.clear(), is_login = false;
+    } else if (!is_length(line) && !is_login) {
+      add_word(label, line);
+      if (command.empty()) command = sim::ascii_lower(line);
+      is_login = is_among(command, {"auth", "hello", "migrate"}) &&
+                 is_among(sim::ascii_lower(line), {"auth", "auth2"});
+    }
     bytes.remove_prefix(std::min(line.size() + 2, bytes.size()));
   }
   return label;
+}
+
+// Redis also takes a command as a plain line, and so do SMTP and others.
+std::string without_inline_logins(std::string text) {
+  for (std::size_t begin = 0, end = 0; begin < text.size(); begin = end + 1) {
+    end = std::min(text.find_first_of("\r\n", begin), text.size());
+    const std::string line = sim::ascii_lower(std::string_view(text).substr(begin, end - begin));
+    constexpr std::string_view kLogin = "auth ";
+    const std::size_t at = line.find(kLogin);
+    if (at == line.npos || (at > 0 && !line.starts_with("hello "))) continue;
+    const std::size_t cut = begin + at + kLogin.size() - 1;
+    text.erase(cut, end - cut);
+    end = cut;
+  }
+  return text;
 }
 
 std::string body_label(std::string_view bytes, std::size_t size) {
@@ -116,7 +140,7 @@ std::string message_label(std::string_view bytes) {
   const std::string_view line = bytes.substr(0, bytes.find("\r\n"));
   const std::size_t version = line.find(kVersion);
   if (version == line.npos || !std::ranges::all_of(line, is_printable))
-    return body_label(bytes, size);
+    return body_label(without_inline_logins(std::string(bytes)), size);
   std::string label(version == 0 ? line.substr(line.find(' ') + 1) : line.substr(0, version - 1));
   const std::size_t head = std::min(bytes.find(kHeadEnd), bytes.size()) + kHeadEnd.size();
   return head < bytes.size() ? label + ": " + body_label(bytes.substr(head), size - head) : label;

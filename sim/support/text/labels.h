@@ -11,7 +11,8 @@ namespace quorate::reports {
 // - HTTP: the method and path, or the status, and then the body.
 // - JSON: the value of a key such as "type" or "msg", and then `key=value` for the others.
 // - Binary data: only its size.
-// Other text stays as it is. The bytes may be only a part of a message.
+// Other text stays as it is. The bytes may be only a part of a message. A label omits what may be
+// a password: the headers of HTTP, and the arguments of AUTH.
 std::string message_label(std::string_view bytes);
 
 // Returns a label for a log line. A line of JSON is labelled as in message_label(), without its

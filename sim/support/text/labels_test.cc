@@ -22,6 +22,16 @@ TEST_CASE("labels: HTTP has its first line and its body") {
   CHECK(message_label("HTTP/1.0 200 OK\r\nA: b\r\n\r\n{\"v\": 1}\n") == "200 OK: v=1");
 }
 
+TEST_CASE("labels: the arguments of AUTH are omitted") {
+  CHECK(message_label(
+            "*3\r\n$4\r\nAUTH\r\n$3\r\nann\r\n$2\r\npw\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n") ==
+        "AUTH; GET k");
+  CHECK(message_label("*5\r\n$5\r\nhello\r\n$1\r\n3\r\n$4\r\nauth\r\n$1\r\na\r\n$2\r\npw\r\n") ==
+        "hello 3 auth");
+  CHECK(message_label("PING\r\nAUTH ann pw\r\nGET auth x\r\n") == "PING\r\nAUTH\r\nGET auth x");
+  CHECK(message_label("*3\r\n$3\r\nSET\r\n$4\r\nauth\r\n$1\r\nv\r\n") == "SET auth v");
+}
+
 TEST_CASE("labels: RESP has its words, and other text stays") {
   CHECK(message_label("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n*1\r\n$4\r\nPING\r\n") ==
         "SET k v; PING");
