@@ -32,7 +32,6 @@ enum class WarningName : std::uint8_t {
   stuck_node,
   idle_node,
   leftover_data,
-  missing_env_file,
   failing_action,
   endless_elections,
   long_values,
@@ -50,17 +49,34 @@ enum class WarningName : std::uint8_t {
 };
 
 // In the order of WarningName.
-inline constexpr std::string_view kWarningNames[] = {
-    "other",           "no_effect",         "missed_drill",
-    "known_drill",     "known_covers_more", "known_gone",
-    "known_again",     "unobserved_role",   "tolerated_abort",
-    "printed_failure", "unfinished_agree",  "stuck_node",
-    "idle_node",       "leftover_data",     "missing_env_file",
-    "failing_action",  "endless_elections", "long_values",
-    "refused_bind",    "wrong_address",     "unreadable_answer",
-    "wrong_failover",  "unmet_assertion",   "unmatched_pattern",
-    "unchecked_run",   "depends_on_speed",  "few_seeds",
-    "unchecked_leaks", "unmerged_shard"};
+inline constexpr std::string_view kWarningNames[] = {"other",
+                                                     "no_effect",
+                                                     "missed_drill",
+                                                     "known_drill",
+                                                     "known_covers_more",
+                                                     "known_gone",
+                                                     "known_again",
+                                                     "unobserved_role",
+                                                     "tolerated_abort",
+                                                     "printed_failure",
+                                                     "unfinished_agree",
+                                                     "stuck_node",
+                                                     "idle_node",
+                                                     "leftover_data",
+                                                     "failing_action",
+                                                     "endless_elections",
+                                                     "long_values",
+                                                     "refused_bind",
+                                                     "wrong_address",
+                                                     "unreadable_answer",
+                                                     "wrong_failover",
+                                                     "unmet_assertion",
+                                                     "unmatched_pattern",
+                                                     "unchecked_run",
+                                                     "depends_on_speed",
+                                                     "few_seeds",
+                                                     "unchecked_leaks",
+                                                     "unmerged_shard"};
 
 constexpr std::string_view to_text(WarningName name) {
   return kWarningNames[static_cast<std::size_t>(name)];

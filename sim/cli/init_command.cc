@@ -34,22 +34,21 @@ int init(const InitArguments& given) {
   if (given.file == "-") throw BadInput("init: --out must name a file");
   if (is_taken(given.file))
     throw BadInput("init: " + given.file + " is there already; --out names another file");
+  const std::set<std::string> not_secret(given.not_secret.begin(), given.not_secret.end());
   if (words.size() == 1 && is_compose_file(words.front())) {
     if (given.nodes != 0)
       throw BadInput("init: a compose file says itself how many nodes there are");
-    return init_from_compose(words.front(), given.file, given.not_secret);
+    return init_from_compose(words.front(), given.file, not_secret);
   }
   const bool is_procfile = words.size() == 1 && sim::contains_ignoring_case(
                                                     sim::without_folder(words.front()), "procfile");
-  if (!given.not_secret.empty() && !is_procfile)
-    throw BadInput("init: --not-secret needs a compose file or a Procfile");
   if (given.nodes != 0 && is_procfile)
     throw BadInput("init: a Procfile says itself how many nodes there are");
   return init_from_nodes(is_procfile ? nodes_of_procfile(words.front())
                          : words.empty()
                              ? pasted_nodes(given.node_commands)
                              : nodes_of_command(words, static_cast<std::size_t>(given.nodes)),
-                         given.file, given.not_secret);
+                         given.file, not_secret);
 }
 
 #endif

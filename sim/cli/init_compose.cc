@@ -1,26 +1,28 @@
 #include "sim/cli/init_compose.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdlib>
 #include <sstream>
 
 #include "core/base/config/config.h"
-#include "sim/cli/secret_values.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/program/system/compose.h"
-#include "sim/program/system/compose_secrets.h"
+#include "sim/program/system/compose_values.h"
 #include "sim/support/json/input_file.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/json/text_file.h"
+#include "sim/support/system/private_files.h"
 #include "sim/support/system/result_mark.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
+#include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::cli {
@@ -36,11 +38,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct ComposeProject {
-  sim::reading::JsonValue resolved;
-  std::optional<sim::reading::JsonValue> written = {};  // without the values of variables
-  std::string override_file = {};
-};
+using sim::program::ComposeProject;
+
+constexpr const char* kSecretsFolder = ".quorate-secrets";
+
+bool is_ignored(const std::string& file) {
+  const fs::path path =
+      fs::weakly_canonical(fs::absolute(file).parent_path()) / fs::path(file).filename();
+  return !sim::ignored_files_among({path}, path.parent_path()).empty();
+}
 
 // Returns the file that `docker compose up` would merge with this one, or an empty string.
 std::string override_for(const fs::path& file) {
@@ -84,6 +90,7 @@ ComposeProject read_compose(const std::string& file) {
     probe.emplace_back("version");
     if (!sim::run_tool(probe).has_succeeded) continue;
     words.insert(words.end(), {"--file", file});
+    Command alone = words;
     if (!second.empty()) words.insert(words.end(), {"--file", second});
     words.emplace_back("config");
     const Command config = words;
@@ -95,12 +102,18 @@ ComposeProject read_compose(const std::string& file) {
     // Such as that a variable is not set.
     std::istringstream warnings(result.errors);
     for (std::string line; std::getline(warnings, line);) complain(reports::printable(line));
-    ComposeProject project{.resolved = parse_json(result.output, file), .override_file = second};
+    ComposeProject project{parse_json(result.output, file)};
     if (sim::reading::members_of(sim::reading::member_of(&project.resolved, "services")).empty())
       refuse_unchosen_profiles(file, config);
     words.emplace_back("--no-interpolate");
     if (const auto raw = sim::run_tool(words); raw.has_succeeded)
       project.written = parse_json(raw.output, file);
+    if (!second.empty() && is_ignored(second)) {
+      alone.insert(alone.end(), {"config", "--format", "json", "--no-interpolate"});
+      const auto raw = sim::run_tool(alone);
+      project.tracked =
+          raw.has_succeeded ? parse_json(raw.output, file) : sim::reading::JsonValue();
+    }
     return project;
   }
   throw BadInput(
@@ -110,25 +123,41 @@ ComposeProject read_compose(const std::string& file) {
       "and name that file");
 }
 
+// Only this user can read the folder, and git ignores it. Returns false after a complaint.
+bool write_copies(const fs::path& file, const std::string& text) {
+  ::mkdir(file.parent_path().c_str(), 0700);  // if that fails, so does the next line
+  return write_file("init", file.parent_path() / ".gitignore", "*\n") &&
+         write_file("init", file, text);
+}
+
 }  // namespace
 
 int init_from_compose(const std::string& compose_file, const std::string& out,
-                      const std::vector<std::string>& not_secret) {
+                      const std::set<std::string>& not_secret) {
   using namespace sim::reading;
   using namespace sim::program;
   ComposeProject project = read_compose(compose_file);
   const fs::path folder = fs::absolute(out).lexically_normal().parent_path();
   const fs::path dotenv = fs::path(compose_file).replace_filename(".env");
-  const Dotenv variables = parse_dotenv(with_plain_lines(host::contents_of(dotenv)));
-  SecretValues values(
-      take_secrets(project.resolved,
-                   project.written ? *project.written : guess_written(project.resolved, variables)),
-      not_secret);
-  values.refer_to(variables, fs::relative(fs::absolute(dotenv).parent_path(), folder) / ".env");
-  for (const auto& [name, value] : values.open) put_back_value(project.resolved, name, value);
+  if (is_ignored(compose_file)) project.tracked = JsonValue();
+  const std::string copies =
+      fs::path(kSecretsFolder) / fs::path(out).filename().replace_extension(".env");
+  const OutsideValues values =
+      take_outside_values(project, {folder, fs::absolute(dotenv), copies}, not_secret);
+  for (const std::string& name : not_secret)
+    if (!values.written.contains(name))
+      complain("warning: --not-secret: no value from your shell or .env has the name " +
+               reports::printable(in_quotes(name)));
+  JsonObject sources;
+  Words followed;
+  for (const auto& [name, source] : values.sources) {
+    sources.push_back({name, source});
+    if (!values.copied.contains(name)) followed.push_back(name);
+  }
   const Translation made =
-      translate_compose(project.resolved, Place(compose_file), folder, values.sources());
-  if (!values.write_into(folder) || !write_file("--out", out, json_text(made.system)))
+      translate_compose(project.resolved, Place(compose_file), folder, sources);
+  if ((!values.copied.empty() && !write_copies(folder / copies, values.copies)) ||
+      !write_file("--out", out, json_text(made.system)))
     return kNotWritten;
   sim::unmark_as_result(out);
 
@@ -136,12 +165,20 @@ int init_from_compose(const std::string& compose_file, const std::string& out,
   const auto say = [&](const std::string& sentence, std::size_t indent = 0) {
     text += reports::wrapped(reports::printable(sentence), indent, text_columns(STDOUT_FILENO));
   };
-  say("Wrote " + out + ", from " + compose_file +
-      (project.override_file.empty() ? "" : " and " + project.override_file) + '.');
+  const std::string second = project.written ? override_for(compose_file) : "";
+  say("Wrote " + out + ", from " + compose_file + (second.empty() ? "" : " and " + second) + '.');
   if (project.written && has_list_of_files(dotenv))
     say("COMPOSE_FILE is set, but was ignored. To use its files, run `docker compose config "
         "--format json >compose.json`, and name that file.");
-  for (const std::string& notice : values.notices()) say(notice);
+  if (!followed.empty())
+    say("Each command will look these up again, as Compose does: " + joined(followed) +
+        ". After you add a variable, run init again. Reports hide secrets, but a pack has them.");
+  if (!values.copied.empty())
+    say("These values are in a file that git ignores, or can't be looked up again, so they are "
+        "copied to " +
+        copies +
+        ", which git ignores: " + joined(Words(values.copied.begin(), values.copied.end())) +
+        ". To write one into " + out + ", such as a port, give --not-secret NAME.");
   if (!project.written)
     say("Compose has not said where each value came from, so look for secrets in " + out +
         " before you commit it.");

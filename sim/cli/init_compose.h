@@ -1,8 +1,8 @@
 // `quorate init COMPOSE-FILE`: writes a system file for the services of a compose file.
 #pragma once
 
+#include <set>
 #include <string>
-#include <vector>
 
 namespace quorate::cli {
 
@@ -14,6 +14,6 @@ bool is_compose_file(const std::string& word);
 // outside the compose file count as secrets; those that `not_secret` names are written into `out`
 // all the same. Defined only in builds that can run programs.
 int init_from_compose(const std::string& compose_file, const std::string& out,
-                      const std::vector<std::string>& not_secret);
+                      const std::set<std::string>& not_secret);
 
 }  // namespace quorate::cli

@@ -3,13 +3,18 @@
 #include <iterator>
 #include <set>
 #include <sstream>
+#include <utility>
 
 #include "core/base/bad_input.h"
 #include "sim/linux/host/host_files.h"
+#include "sim/linux/interface/project.h"
 #include "sim/program/system/dotenv.h"
+#include "sim/program/system/dotenv_secrets.h"
+#include "sim/program/system/hidden_arguments.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/json/parse_number.h"
 #include "sim/support/json/text_file.h"
+#include "sim/support/system/private_files.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
@@ -62,8 +67,10 @@ GivenNodes nodes_of_procfile(const std::string& file) {
   const std::filesystem::path dotenv = nodes.folder / ".env";
   nodes.has_env_file = sim::program::host::is_file(dotenv);
   if (nodes.has_env_file)
-    nodes.variables = sim::program::environment_from(
-        sim::program::parse_dotenv(sim::reading::read_text_file(dotenv)));
+    nodes.variables = sim::program::parse_dotenv(sim::reading::read_text_file(dotenv),
+                                                 sim::program::DotenvDialect::foreman,
+                                                 sim::program::host::variable)
+                          .environment();
   const std::size_t port =
       sim::parse_number<std::size_t>(nodes.variables["PORT"]).value_or(kFirstPort);
   nodes.variables.erase("PORT");
@@ -79,6 +86,41 @@ GivenNodes nodes_of_procfile(const std::string& file) {
   if (nodes.all.empty()) throw BadInput(file + ": it has no process");
   if (nodes.all.size() > 1) nodes.orders.push_back(true);
   return nodes;
+}
+
+std::map<std::string, std::string> take_ignored_values(GivenNodes& nodes,
+                                                       const std::filesystem::path& folder,
+                                                       const std::set<std::string>& not_secret) {
+  using namespace sim::program;
+  const std::string start = host::resolved(nodes.folder);
+  std::set<std::string> files;
+  for (const FoundValue& found : values_around(start)) files.insert(found.file);
+  if (files.empty()) return {};
+  sim::Secrets ignored;
+  TextsByName sources, used;
+  for (const std::string& file : sim::ignored_files_among({files.begin(), files.end()},
+                                                          project_of(start, host::home_folder())))
+    for (const auto& [name, value] :
+         parse_dotenv(sim::reading::with_plain_lines(host::contents_of(file)),
+                      DotenvDialect::compose, host::variable)
+             .environment()) {
+      if (not_secret.contains(name) || !is_hidden_value(name, value)) continue;
+      std::string free = name;
+      while (!sources.emplace(free, std::filesystem::relative(file, folder).string() + '#' + name)
+                  .second)
+        free += '_';
+      ignored.add_found(free, value);
+    }
+  for (GivenNodes::Node& node : nodes.all)
+    for (const auto& [text, name] : parts_of_argument(std::exchange(node.run, {}), ignored))
+      if (!name.empty() && !sources.contains(name))
+        throw BadInput("init: the command has the password of " + name.substr(0, name.find('.')) +
+                       ", from a file that git ignores; give that password a variable of its own "
+                       "there, or give --not-secret");
+      else
+        node.run +=
+            name.empty() ? text : "{secret:" + used.insert(*sources.find(name)).first->first + '}';
+  return used;
 }
 
 }  // namespace quorate::cli

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,5 +28,11 @@ struct GivenNodes {
 GivenNodes nodes_of_command(const std::vector<std::string>& words, std::size_t count);
 GivenNodes pasted_nodes(const std::vector<std::string>& lines);
 GivenNodes nodes_of_procfile(const std::string& file);
+
+// Replaces each value of a file .env that git ignores by {secret:NAME} in the nodes' commands,
+// unless `not_secret` names it. Returns the key `secrets` for a system file in `folder`.
+std::map<std::string, std::string> take_ignored_values(GivenNodes& nodes,
+                                                       const std::filesystem::path& folder,
+                                                       const std::set<std::string>& not_secret);
 
 }  // namespace quorate::cli

@@ -5,12 +5,12 @@
 #include <iostream>
 
 #include "sim/cli/client_skeleton.h"
-#include "sim/cli/secret_values.h"
 #include "sim/harness/commands/cli.h"
 #include "sim/harness/commands/out_file.h"
 #include "sim/program/preflight/node_keys.h"
 #include "sim/program/preflight/survey.h"
 #include "sim/program/system/date.h"
+#include "sim/program/system/dotenv_secrets.h"
 #include "sim/program/system/weaker_promises.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/text_file.h"
@@ -183,22 +183,37 @@ bool is_taken(const fs::path& path) {
   return fs::exists(fs::symlink_status(path, none));
 }
 
-int init_from_nodes(const GivenNodes& nodes, const std::string& file,
-                    const std::vector<std::string>& not_secret) {
+int init_from_nodes(GivenNodes nodes, const std::string& file,
+                    const std::set<std::string>& not_secret) {
   if (nodes.all.size() > sim::kMaxNodes)
     throw BadInput("init: a system has at most " + std::to_string(sim::kMaxNodes) + " nodes");
   SystemDraft draft(file);
-  const SecretValues values(nodes.variables, not_secret);
   JsonObject common{{"project", fs::relative(nodes.folder, draft.folder).string()}};
   common.push_back({"date", sim::program::date_after_files_in(nodes.folder, std::time(nullptr))});
   if (nodes.has_env_file)
     common.push_back(
         {"env_file",
          (fs::relative(nodes.folder, draft.folder) / ".env").lexically_normal().string()});
-  for (const auto& [name, value] : values.open) object_for(common, "env").push_back({name, value});
+  for (const std::string& name : not_secret)
+    if (nodes.variables.contains(name))
+      object_for(common, "env").push_back({name, nodes.variables.extract(name).mapped()});
+    else if (std::ranges::count(
+                 sim::program::values_around(fs::weakly_canonical(fs::absolute(nodes.folder))),
+                 name, &sim::program::FoundValue::name) == 0)
+      complain("warning: --not-secret: no value of .env has the name " +
+               reports::printable(sim::reading::in_quotes(name)));
+  // A Procfile has its own reference for such a value, and is committed.
+  if (!nodes.has_env_file)
+    for (const auto& [name, source] : take_ignored_values(nodes, draft.folder, not_secret)) {
+      object_for(common, "secrets").push_back({name, source});
+      draft.say(
+          "The command has the value of " + name +
+          ", from a file that git ignores, so each command will read it there. To write it into " +
+          file + ", give --not-secret " + name + '.');
+    }
   draft.keys = with_nodes(common, nodes);
   if (!draft.save()) return kNotWritten;
-  if (!values.secret.empty())
+  if (!nodes.variables.empty())
     draft.say(
         "Each command will read .env again. Reports hide its secrets, but a pack has the whole "
         "file.");

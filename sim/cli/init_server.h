@@ -10,8 +10,8 @@ namespace quorate::cli {
 bool is_taken(const std::filesystem::path& path);
 
 // Writes `file` at once, and again with what the nodes have shown.
-int init_from_nodes(const GivenNodes& nodes, const std::string& file,
-                    const std::vector<std::string>& not_secret);
+int init_from_nodes(GivenNodes nodes, const std::string& file,
+                    const std::set<std::string>& not_secret);
 // Updates the measured keys of an existing file, and looks for a client if it has none.
 int measure_system(const std::string& file);
 

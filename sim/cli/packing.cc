@@ -110,7 +110,7 @@ void warn_of_private_contents(const sim::NodeKind& kind, const host::SeenFiles& 
                           {"/node_modules/", "/lib/python", ".pyc/", ".class/", ".jar/"}))
       continue;
     read.push_back(path);
-    if (sim::contains_any(path, {"/.env", "/.git/config"})) files.insert(path);
+    if (sim::contains_any(path, {".env", "/.git/config"})) files.insert(path);
   }
   files.merge(sim::private_files_among(read, project));
   if (!files.empty())

@@ -79,7 +79,8 @@ void add_test_program_options(Command& command, ProgramArguments& to) {
 
 void add_surroundings_options(Command& command, TestArguments& to) {
   command.add("--variables HASH", &to.variables,
-              "warn if your environment variables differ from those of the reported run");
+              "warn if your environment variables differ from those of the reported run; names "
+              "after a comma are variables that the command needs");
   command.add("--in FOLDER", &to.folder, "change to this folder first");
 }
 

@@ -9,9 +9,13 @@
 #include "sim/cli/file_type.h"
 #include "sim/cli/packing.h"
 #include "sim/harness/commands/cli.h"
+#include "sim/linux/host/host_files.h"
 #include "sim/linux/image/open_image.h"
 #include "sim/program/reproduce/pack.h"
+#include "sim/program/system/dotenv_secrets.h"
+#include "sim/program/system/hidden_arguments.h"
 #include "sim/program/system/role_files.h"
+#include "sim/suite/invocation.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/text_file.h"
@@ -118,6 +122,30 @@ std::vector<std::string> arguments_of(const SystemFile& subject) {
   return words;
 }
 
+// Unlike a system file, --run and --client publish nothing: the shell may have put secrets there.
+reports::ShellVariables hide_typed_secrets(const SystemArguments& given, const std::string& folder,
+                                           sim::program::System& system) {
+  using namespace sim::program;
+  sim::Secrets known, typed;
+  for (const FoundValue& found : values_around(host::resolved(folder)))
+    add_dotenv_value(found.name, found.value, {}, known);
+  for (const auto& [name, value] : Invocation::here({"quorate"}).variables)
+    known.add_variable(name, value);
+  for (const std::string& argument : {given.run, given.client})
+    for (const auto& [text, name] : parts_of_argument(argument, known))
+      if (!name.empty() && is_hidden_value(name, text)) typed.add_found(name, text);
+  const auto with_typed = [typed](System one) {
+    for (const auto& [value, name] : typed.names_by_value())
+      one.all_secrets.values.add_found(name, value);
+    return one;
+  };
+  system = with_typed(std::move(system));
+  system.read_again = [with_typed, read = system.read_again](const auto&... arguments) {
+    return with_typed(read(arguments...));
+  };
+  return variables_in({given.run, given.client}, typed);
+}
+
 std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject,
                                                        const SystemSource& source) {
   using namespace sim::reading;
@@ -127,7 +155,7 @@ std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject
       sim::mark_as_result(stream);
   // gdb sees one process, and can't unwind a patched call.
   const bool is_debugged = subject.programs.is_debugged;
-  sim::program::ProgramOptions options{.arguments = arguments_of(subject),
+  sim::program::ProgramOptions options{.arguments = {arguments_of(subject)},
                                        .file = subject.system.file,
                                        .traces_calls = subject.system.calls,
                                        .patches_calls = !subject.system.no_patch && !is_debugged,
@@ -135,6 +163,10 @@ std::unique_ptr<sim::program::ProgramKind> load_source(const SystemFile& subject
   options.warn = [](const std::string& sentence) { complain("warning: " + sentence); };
   const JsonValue keys = parse_json(source.keys, source.name);
   sim::program::System system = sim::program::read_system(keys, source.name, source.folder);
+  if (subject.system.file.empty())
+    options.arguments.variables = hide_typed_secrets(subject.system, source.folder, system);
+  if (!options.arguments.variables.names.empty())
+    complain(sim::program::notice_of(options.arguments.variables));
   options.id.fingerprint = fingerprint_of_system(keys, source.folder);
   leave_out(source.without, Place("the command line").key("without"), system);
   const std::set<std::string_view> without(source.without.begin(), source.without.end());

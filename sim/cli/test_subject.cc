@@ -1,5 +1,7 @@
 #include "sim/cli/test_subject.h"
 
+#include <sstream>
+
 #include "sim/cli/file_type.h"
 #include "sim/cli/packing.h"
 #include "sim/harness/search/scenario_source.h"
@@ -134,7 +136,14 @@ std::unique_ptr<TestKind> load_chosen_test(const TestCommand& subject) {
   std::unique_ptr<TestKind> kind = load_tests(subject, {kept ? kept->scenario : subject.chosen});
   if (!kind->covers(subject.chosen) && type_of_file(subject.chosen) != FileType::failure_of_test)
     throw BadInput("the command has no test " + sim::reading::in_quotes(subject.chosen));
-  std::string variables = subject.test.variables;
+  std::istringstream given(subject.test.variables);
+  std::string variables;
+  std::getline(given, variables, ',');
+  for (std::string name; std::getline(given, name, ',');)
+    if (!kind->shell_variables().names.contains(name) &&
+        !kind->invocation().variables.contains(name))
+      throw BadInput("this command needs the variable " + reports::printable(name) +
+                     ", which is not set; export it");
   if (variables.empty())
     variables = sim::find_scenario(*kind, subject.chosen)
                     .cluster.own.get<sim::program::TestKeys>()

@@ -56,7 +56,6 @@ void ProgramKind::load(System system, ProgramOptions options) {
   mutable_traits().secrets = system_.all_secrets.values;
   installed_files_ = InstalledFile::share();
   for (const std::string& warning : std::exchange(system_.warnings, {})) options_.warn(warning);
-  for (const std::string& warning : system_.missing_variables) options_.warn(warning);
   format_ = std::make_unique<ProgramFormat>(system_, options_.warn);
   scenarios_ = scaled_swarms(system_, *format_);
   checks_ = checks_with(workload::entry_named(system_.workload));
@@ -141,8 +140,6 @@ std::vector<Scenario> ProgramKind::with_each_choice(const Scenario& scenario) co
 Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
   const Scenario without_faults = calm();
   Prepared prepared{.drills = drills_, .allowed_warnings = system_.allowed_warnings};
-  for (const std::string& text : system_.missing_variables)
-    warn(prepared.warnings, reports::WarningName::missing_env_file, text);
   for (const Scenario& scenario : with_each_choice(without_faults))
     prepared.warnings.merge(make_trial_run(*this, system_, scenario));
   for (const Role& role : system_.roles)

@@ -16,8 +16,8 @@
 namespace quorate::sim::program {
 
 struct ProgramOptions {
-  std::vector<std::string> arguments;  // see NodeKind::arguments()
-  std::string file;                    // the system file; empty: there is none
+  reports::ShellCommand arguments;  // see NodeKind::arguments()
+  std::string file;                 // the system file; empty: there is none
   bool traces_calls = false;
   bool patches_calls = true;
   bool shares_process = true;
@@ -50,7 +50,7 @@ class ProgramKind final : public NodeKind {
   // aim at call sites gets the list of sites.
   void fit(Scenario& scenario) const override;
 
-  reports::ShellCommand arguments() const override { return {options_.arguments}; }
+  reports::ShellCommand arguments() const override { return options_.arguments; }
   std::string subject(std::span<const Scenario> /*scenarios*/) const override {
     return options_.file.empty() ? "the program of --run" : options_.file;
   }

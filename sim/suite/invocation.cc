@@ -105,20 +105,19 @@ std::string Invocation::fingerprint() const {
   return reports::hex16(mix(reports::fingerprint_of(all))).substr(0, 4);
 }
 
-void Invocation::add_secrets_of_project(Secrets& to) const {
-  add_dotenv_secrets(folder, to);
-  if (declared && !declared->project.empty()) add_dotenv_secrets(declared->project, to);
-}
-
-void Invocation::add_hidden_values(Secrets& to) const {
+void Invocation::add_secrets(Secrets& to) const {
   for (const auto& [name, value] : variables)
     if (!starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"})) to.add_variable(name, value);
-  add_secrets_of_project(to);
+  for (const std::string& place : {folder, declared ? declared->project : ""})
+    if (!place.empty())
+      for (const FoundValue& found : values_around(place))
+        add_dotenv_value(found.name, found.value, {}, to);
 }
 
 std::string Invocation::without_values(std::string_view text) const {
+  if (text.empty()) return {};
   Secrets secrets;
-  add_hidden_values(secrets);
+  add_secrets(secrets);
   return secrets.hidden_in(text);
 }
 

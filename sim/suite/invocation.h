@@ -33,12 +33,11 @@ struct Invocation {
   std::vector<std::string> hide_variables(const std::vector<std::string>& also);
   // Returns a short hash of the variables, which shows a change without revealing their values.
   std::string fingerprint() const;
-  // Adds the secrets of the project's .env, which the command may read by itself.
-  void add_secrets_of_project(Secrets& to) const;
-  // Adds all that without_values() hides.
-  void add_hidden_values(Secrets& to) const;
-  // Returns `text` with $NAME for each variable's value that is long enough to be recognised,
-  // except for Cargo's variables about the package. Also hides the secrets of the project's .env.
+  // Adds the variables, except Cargo's about the package, and the values of the project's files
+  // .env, which the command may read by itself.
+  void add_secrets(Secrets& to) const;
+  // Returns `text` without those values. sanitized() can't recognise one after a text was cut or
+  // made a pattern, so call this before.
   std::string without_values(std::string_view text) const;
 
   Arguments words;

@@ -7,11 +7,13 @@
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/program/system/date.h"
+#include "sim/program/system/hidden_arguments.h"
 #include "sim/suite/build_tool.h"
 #include "sim/suite/declared_tests.h"
 #include "sim/suite/diagnosis.h"
 #include "sim/suite/project_disk.h"
 #include "sim/suite/test_cluster.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -51,6 +53,7 @@ std::vector<std::string> TestKind::load(const Arguments& words,
   else
     programs_.front().list_tests(/*may_select_none=*/false);
   take_tests();
+  if (!shell_variables_.names.empty()) notices.push_back(notice_of(shell_variables_));
   return notices;
 }
 
@@ -67,7 +70,9 @@ void TestKind::load_program(Invocation program, std::string prefix) {
 void TestKind::take_tests() {
   tests_.clear();
   for (const TestProgram& program : programs_)
-    program.invocation().add_secrets_of_project(mutable_traits().secrets);
+    program.invocation().add_secrets(mutable_traits().secrets);
+  shell_variables_ =
+      variables_in({typed_words().begin() + 1, typed_words().end()}, traits().secrets);
   for (const TestProgram& program : programs_)
     for (const Test& test : program.tests()) tests_[test.name] = &test;
   const bool has_jit =
@@ -159,8 +164,10 @@ const Arguments& TestKind::typed_words() const {
 
 reports::ShellCommand TestKind::arguments() const {
   if (!options.pack.empty()) return {{"--system", options.pack}};
-  reports::ShellCommand command{{"--variables", invocation_->fingerprint(), "--date", options.date},
-                                typed_words()};
+  std::string variables = invocation_->fingerprint();
+  for (const std::string& name : shell_variables_.names) variables += ',' + name;
+  reports::ShellCommand command{
+      {"--variables", variables, "--date", options.date}, typed_words(), shell_variables_};
   if (invocation_->has_moved) command = command.with({"--in", invocation_->folder});
   return command.with(run_options());
 }
@@ -172,20 +179,15 @@ std::string TestKind::repro(const std::string& file, std::uint64_t seed) const {
 }
 
 std::string TestKind::subject(std::span<const Scenario> /*scenarios*/) const {
-  return reports::ShellCommand{typed_words()}.line();
+  return reports::ShellCommand{typed_words(), {}, shell_variables_}.line();
 }
 
 // Shards may have the project in different folders, and from different days.
-Secrets TestKind::hidden_values() const {
-  Secrets all;
-  for (const TestProgram& program : programs_) program.invocation().add_hidden_values(all);
-  return all;
-}
-
 reports::SystemId TestKind::system_id() const {
-  reports::ShellCommand command{{"test"}, typed_words()};
+  reports::ShellCommand command{{"test"}, typed_words(), shell_variables_};
   for (std::string& word : command.after_dashes)
-    if (word.starts_with('/') || word.starts_with('.')) word = plain_path(word);
+    if (starts_with_any(word, {"/", "."}) && !shell_variables_.printed.contains(word))
+      word = plain_path(word);
   if (options.demands.any_speed) command.words.emplace_back("--any-speed");
   return {{}, {}, command.with(run_options()).line()};
 }

@@ -420,7 +420,7 @@ bool TestMachine::examine_hang(FailureDetails& to) {
   const endings::ThreadDump dump = endings::thread_dump_in(endings::Output(printed[Runtime::java]));
   if (!dump.threads.empty() && is_only_java) to.waits.clear();
   for (const endings::DumpedThread& thread : dump.threads)
-    to.waits.push_back({invocation_.without_values(thread.words), 0, thread.frames, thread.kind});
+    to.waits.push_back({thread.words, 0, thread.frames, thread.kind});
   add_goroutines(printed[Runtime::go], to);
   to.is_deadlock = is_deadlocked || dump.has_cycle ||
                    (dump.waits_forever && is_only_java && of_java.size() == 1);
@@ -428,14 +428,9 @@ bool TestMachine::examine_hang(FailureDetails& to) {
 }
 
 reports::Differences TestMachine::differences() const {
-  reports::Differences all = differences_of(gaps(), {.has_printed = [this](std::string_view text) {
-                                              return contains_any(output_, {text});
-                                            }});
-  for (reports::Difference& one : all) {
-    one.subject = invocation_.without_values(one.subject);
-    one.text = invocation_.without_values(one.text);
-  }
-  return all;
+  return differences_of(gaps(), {.has_printed = [this](std::string_view text) {
+                          return contains_any(output_, {text});
+                        }});
 }
 
 bool TestMachine::has_skipped_leak_check() {

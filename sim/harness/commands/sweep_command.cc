@@ -438,7 +438,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
     announce_idle_nodes(request.report, prepared);
   };
   std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
-  options.known = sim::KnownFailures(kept, tested.kind.hidden_values());
+  options.known = sim::KnownFailures(kept, tested.kind.traits().secrets);
   const sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
   check_has_needed_drills(request.report, start.prepared);
@@ -463,7 +463,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
     kept = so_far;
     options.checkpoint(sweeper.so_far());
   });
-  options.known = sim::KnownFailures(kept, tested.kind.hidden_values());
+  options.known = sim::KnownFailures(kept, tested.kind.traits().secrets);
   tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result =
       sweep_and_drill(sweeper, shrinker, start.prepared.drills, kept, reserve_us);

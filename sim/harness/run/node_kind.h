@@ -119,9 +119,6 @@ class NodeKind {
   // Identifies the system, to tell shards of different systems apart. Empty for compiled-in nodes.
   virtual reports::SystemId system_id() const { return {}; }
 
-  // Returns the values for which failures have placeholders: the secrets, and any variables.
-  virtual Secrets hidden_values() const { return traits_.secrets; }
-
   // ---- preparation
 
   // Tries out the nodes before a search of `scenarios`. May be called before fit(). Throws BadInput

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/support/text/rune.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim {
 
@@ -25,8 +26,8 @@ class Sanitizer {
  public:
   explicit Sanitizer(const Secrets& secrets) : secrets_(secrets) {}
 
-  void clean(std::string& text) const {
-    if (!secrets_.empty()) text = secrets_.hidden_in(text);
+  void clean(std::string& text, const std::vector<std::string>& public_names = {}) const {
+    if (!secrets_.empty()) text = secrets_.hidden_in(text, public_names);
     make_utf8(text);
   }
 
@@ -83,8 +84,13 @@ class Sanitizer {
  private:
   void clean_failure(std::string& sentence, endings::Finding& finding) const {
     endings::Signature& signature = finding.signature;
-    for (std::string* const text : {&sentence, &signature.subtest, &signature.kind,
-                                    &signature.message, &signature.origin, &signature.ending})
+    std::vector<std::string> names = signature.functions;
+    names.insert(names.end(), {signature.program, signature.role});
+    for (const std::string& file : {signature.file, finding.source ? finding.source->file : ""})
+      if (!is_address(file)) names.insert(names.end(), {file, without_folder(file)});
+    clean(sentence, names);
+    for (std::string* const text : {&signature.subtest, &signature.kind, &signature.message,
+                                    &signature.origin, &signature.ending})
       clean(*text);
     if (is_address(signature.file)) clean(signature.file);
     make_utf8(signature.file);
@@ -124,7 +130,7 @@ RunEvent sanitized(RunEvent event, const Secrets& secrets) {
   for (std::string* const text :
        {&event.text, &event.caption, &event.detail, &event.printed, &event.value}) {
     if (!secrets.empty())
-      *text = is_message ? secrets.hidden_in_fragment(*text)
+      *text = is_message ? secrets.hidden_in_fragment(*text, event.is_damaged)
               : is_own   ? secrets.hidden_in_own_words(*text)
                          : secrets.hidden_in(*text);
     make_utf8(*text);

@@ -22,7 +22,7 @@ class KnownFailures {
  public:
   KnownFailures() = default;  // none
   // Takes the failures of `kept` that are marked as known. After run_kept() their places are up to
-  // date. `values`: see NodeKind::hidden_values().
+  // date. `values`: see KindTraits::secrets.
   explicit KnownFailures(const std::vector<reports::KeptFailure>& kept, const Secrets& values = {});
 
   void add(const std::string& check, const std::string& place);

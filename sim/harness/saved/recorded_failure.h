@@ -35,7 +35,7 @@ struct RecordedFailure {
   bool is_twin_of(const RecordedFailure& other) const;
 };
 
-// `values`: see NodeKind::hidden_values().
+// `values`: see KindTraits::secrets.
 RecordedFailure record_of(const reports::KeptFailure& kept, const Secrets& values);
 
 }  // namespace quorate::sim

@@ -295,7 +295,7 @@ class KeptRuns {
 }  // namespace
 
 SoughtFailure sought_by(const NodeKind& kind, const std::string& path, const FailureFile& file) {
-  SoughtFailure sought{record_of(kept_entry(path, file), kind.hidden_values()), {}, {}};
+  SoughtFailure sought{record_of(kept_entry(path, file), kind.traits().secrets), {}, {}};
   sought.record.old_name = old_name_of(file);
   if (sought.record.old_name) sought.record.old_name->signature = sought.record.signature;
   if (!kind.covers(file.scenario)) return sought;
@@ -348,7 +348,7 @@ std::vector<reports::KeptFailure> run_kept(
   // Whether a run has a new failure depends on the places of all files, so these are settled first.
   std::multimap<int, std::size_t> by_turn;
   for (std::size_t i = 0; i < files.size(); ++i) by_turn.emplace(files[i].turn(), i);
-  const Secrets values = kind.hidden_values();
+  const Secrets& values = kind.traits().secrets;
   KnownFailures known(kept, values);
   for (const auto& [turn, i] : by_turn) {
     const std::string place = kept[i].place;

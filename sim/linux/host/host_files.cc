@@ -27,7 +27,8 @@ struct View {
   std::string hidden;
   std::vector<std::string> shown;
   std::optional<SeenFiles> packed;
-  std::string root;  // of the pack's contents
+  std::string root;                                   // of the pack's contents
+  std::map<std::string, std::string> variables = {};  // those that were asked for
 };
 
 View& view() {
@@ -183,6 +184,17 @@ std::string search_path() {
   return view().packed ? view().packed->search_path : variable == nullptr ? "" : variable;
 }
 
+std::optional<std::string> variable(const std::string& name) {
+  if (view().packed) {
+    const auto found = view().packed->variables.find(name);
+    if (found == view().packed->variables.end()) return {};
+    return found->second;
+  }
+  const char* const value = std::getenv(name.c_str());
+  if (value == nullptr) return {};
+  return view().variables[name] = value;
+}
+
 std::string home_folder() {
   if (view().packed) return view().packed->home_folder;
   const char* const variable = std::getenv("HOME");
@@ -195,6 +207,7 @@ void take_notes(const std::string& hidden, const std::vector<std::string>& shown
 
 SeenFiles seen_files() {
   SeenFiles seen;
+  seen.variables = view().variables;
   const auto add = [&seen](std::string path) {
     for (; !seen.files.contains(path); path.erase(path.empty() ? 0 : path.rfind('/'))) {
       const std::optional<Status> status = real_status_of(path);
@@ -228,6 +241,8 @@ std::set<std::string> missed_files() {
 }
 
 bool is_for_pack() { return view().notes || view().packed; }
+
+bool is_from_pack() { return view().packed.has_value(); }
 
 void replace_by(SeenFiles seen, const std::string& root) {
   view() = {{}, {}, {}, std::move(seen), root};

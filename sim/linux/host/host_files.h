@@ -50,6 +50,8 @@ std::string contents_of(const std::filesystem::path& path, std::size_t most_byte
 std::string search_path();
 // The caller's HOME; empty unless that is an absolute path.
 std::string home_folder();
+// One of the caller's variables, unless it is unset. A pack has those that were asked for.
+std::optional<std::string> variable(const std::string& name);
 
 // ---- packs
 
@@ -61,9 +63,10 @@ struct SeenFiles {
     Contents contents = Contents::unread;
   };
 
-  std::map<std::string, File> files;  // by path
-  std::string search_path;            // the folders of PATH that are among `files`
-  std::string home_folder = {};       // empty unless it is among `files`
+  std::map<std::string, File> files;                  // by path
+  std::string search_path;                            // the folders of PATH that are among `files`
+  std::string home_folder = {};                       // empty unless it is among `files`
+  std::map<std::string, std::string> variables = {};  // those that variable() has returned
 };
 
 // From now on, this process and its forks record the files that they access. Within the folder
@@ -78,5 +81,7 @@ void replace_by(SeenFiles seen, const std::string& root);
 
 // Whether take_notes() or replace_by() has been called.
 bool is_for_pack();
+// Whether replace_by() has been called.
+bool is_from_pack();
 
 }  // namespace quorate::sim::program::host

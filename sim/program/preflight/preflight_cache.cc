@@ -77,7 +77,7 @@ void add_resolved(Digest& digest, const System& system) {
   if (system.has_client_program()) add({system.client_program().command});
   add_container(system.client_container);
   add_packed(digest, system.folders);
-  for (const auto& [name, secret] : system.secrets) add_packed(digest, secret.value);
+  for (const auto& [name, value] : system.secrets) add_packed(digest, value);
 }
 
 }  // namespace

@@ -44,6 +44,7 @@ struct PackIndex {
   std::vector<PackedImage> images;
   std::vector<PackedFile> files;
   std::string home_folder = {};
+  std::vector<std::string> variables = {};  // NAME=VALUE
 };
 
 void map_packed_file(const JsonMapping& json, PackedFile& packed) {
@@ -92,13 +93,14 @@ void map_pack_index(const JsonMapping& json, PackIndex& index) {
   json["subject"].nested_json(index.subject, "the subject");
   json["search_path"].text(index.search_path);
   if (json.has("home", !index.home_folder.empty())) json["home"].text(index.home_folder);
+  if (json.has("variables", !index.variables.empty())) json["variables"].texts(index.variables);
   json["images"].list(index.images, map_packed_image);
   json["files"].list(index.files, map_packed_file);
 }
 
 PackIndex index_of(const JsonValue& subject, const SeenFiles& seen) {
-  PackIndex index{kPackFormat,     reading::json_line(subject), seen.search_path, {}, {},
-                  seen.home_folder};
+  PackIndex index{kPackFormat,      reading::json_line(subject),   seen.search_path, {}, {},
+                  seen.home_folder, environment_of(seen.variables)};
   for (const auto& [path, file] : seen.files) index.files.push_back({path, file});
   for (const auto& [source, image] : opened_images()) {
     if (!image) continue;
@@ -137,6 +139,8 @@ JsonValue open_pack(const std::string& file) {
   PackIndex index;
   map_pack_index(JsonMapping(whole, reading::Place(file)), index);
   SeenFiles seen{{}, index.search_path, index.home_folder};
+  for (const std::string& both : index.variables)
+    seen.variables[both.substr(0, both.find('='))] = both.substr(both.find('=') + 1);
   for (PackedFile& one : index.files) seen.files[one.path] = std::move(one.file);
   host::replace_by(std::move(seen), root + '/' + kHostInLayer);
   for (PackedImage& packed : index.images) {

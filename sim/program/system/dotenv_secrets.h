@@ -3,21 +3,30 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/support/text/secrets.h"
 
 namespace quorate::sim::program {
 
-// Returns whether a variable of a file .env is a secret. It is one if its name says so, or if its
-// value does not look like a setting: a word, a number, a host name, a path, or a URL of those. A
-// well-known default, such as the password "postgres", is never one.
-bool is_secret(std::string_view name, std::string_view value);
+// Returns whether a value of a file .env is hidden. Each long one is, except the names of the
+// loopback address. A short one is if its name or its form suggests a password.
+bool is_hidden_value(const std::string& name, const std::string& value);
 
-// Adds the secrets of each .env, .env.local and the like. It looks in `folder`, in the folders
-// above it up to the top of its project, and two levels below that top. A value that is a part of
-// `published`, such as the text of a system file, is not a secret.
+// Adds a value of a file .env. One that is a part of `published`, such as the text of a system
+// file, is not hidden.
+void add_dotenv_value(const std::string& name, const std::string& value, std::string_view published,
+                      Secrets& to);
+
+struct FoundValue {
+  std::string file, name, value;
+};
+
+// Returns all that a program may read from each .env, .env.*, *.env and .envrc, except samples. It
+// looks in `folder`, in the folders above it up to the top of its project, and two levels below
+// that top. No file is refused.
 //
 // A process reads these files once. That does not put them into a pack.
-void add_dotenv_secrets(const std::string& folder, Secrets& to, std::string_view published = {});
+const std::vector<FoundValue>& values_around(const std::string& folder);
 
 }  // namespace quorate::sim::program

@@ -1,10 +1,11 @@
 # sim/program/system: the system file, and the scenarios that suit it.
 system_sources = files(
-  'choices.cc', 'compose.cc', 'compose_secrets.cc', 'compose_services.cc', 'container_reader.cc',
-  'date.cc', 'dotenv.cc', 'dotenv_secrets.cc', 'drill_scenarios.cc', 'first_data.cc', 'http.cc',
-  'left_out_faults.cc', 'log_pattern.cc', 'placeholders.cc', 'program_format.cc', 'role_files.cc',
-  'role_reader.cc', 'scaled_swarms.cc', 'secrets_reader.cc', 'shell_line.cc', 'system.cc',
-  'system_keys.cc', 'system_reader.cc', 'system_secrets.cc')
+  'choices.cc', 'compose.cc', 'compose_services.cc', 'compose_values.cc', 'container_reader.cc',
+  'date.cc', 'dotenv.cc', 'dotenv_secrets.cc', 'drill_scenarios.cc', 'first_data.cc',
+  'hidden_arguments.cc', 'http.cc', 'interpolation.cc', 'left_out_faults.cc', 'log_pattern.cc',
+  'placeholders.cc', 'program_format.cc', 'role_files.cc', 'role_reader.cc', 'scaled_swarms.cc',
+  'secrets_reader.cc', 'shell_line.cc', 'system.cc', 'system_keys.cc', 'system_reader.cc',
+  'system_secrets.cc')
 
 configure_file(input: 'shipped_roles.h.in', output: 'shipped_roles.h',
   configuration: {'postgresql': fs.read('roles/postgresql.json'),

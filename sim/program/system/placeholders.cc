@@ -5,6 +5,7 @@
 
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/system/role_reader.h"
+#include "sim/support/json/scenario_error.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
@@ -59,7 +60,10 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
         (can_be_escaped(name.substr(1)) || system_.choices.contains(name.substr(1)) ||
          std::ranges::count(late, name.substr(1)) > 0))
       value = '{' + std::string(name.substr(1)) + '}';
-    else if (name.starts_with("secret:") && system_.secrets.contains(name.substr(7)))
+    else if (name.starts_with("secret:") &&
+             system_.secrets.contains(name.substr(7, name.ends_with(kSpreadMark)
+                                                         ? name.size() - 7 - kSpreadMark.size()
+                                                         : name.npos)))
       value = mark_of(name);
     else if (!result.ends_with('$'))
       value = value_of(name, id, at);
@@ -70,9 +74,28 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
 }
 
 std::string Placeholders::completed(std::string text) const {
-  for (const auto& [name, secret] : system_.secrets)
-    text = filled_late(std::move(text), "secret:" + name, secret.value);
+  for (const auto& [name, value] : system_.secrets)
+    for (const std::string& form : {name, name + std::string(kSpreadMark)})
+      text = filled_late(std::move(text), "secret:" + form, value);
   return filled_late(std::move(text), "here", container == nullptr ? folder_ : kHereFolder);
+}
+
+std::vector<std::string> Placeholders::completed_words(const std::vector<std::string>& words,
+                                                       const reading::Place& at) const {
+  std::vector<std::string> all;
+  for (const std::string& word : words) {
+    const std::string text = completed(word);
+    if (word.rfind(kLateMark) != 0 || !word.ends_with(std::string(kSpreadMark) + '}'))
+      all.push_back(text);
+    else if (text.find_first_not_of(" \t\n") != text.npos)
+      try {
+        std::ranges::copy(split_command(text, at, /*is_request=*/true), std::back_inserter(all));
+      } catch (const ScenarioError&) {  // its message has the value
+        at.complain("a quote is not closed in the value of " + word.substr(1));
+      }
+  }
+  if (all.empty()) at.complain("the command is empty");
+  return all;
 }
 
 std::optional<std::string> Placeholders::value_of(std::string_view name, int id,

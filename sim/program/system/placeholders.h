@@ -18,6 +18,10 @@ namespace quorate::sim::program {
 // This byte and "{NAME}" stand for a value that is filled in later. No string in JSON has the byte.
 inline constexpr char kLateMark = '\xff';
 
+// A word that is just {secret:NAME...} gives the words of that value, as ${FLAGS} does in a command
+// of Compose.
+inline constexpr std::string_view kSpreadMark = "...";
+
 class Placeholders {
  public:
   // `system` must outlive this object, and have its roles before filled() is called.
@@ -29,6 +33,8 @@ class Placeholders {
   // split.
   std::string filled(std::string_view text, int id, const reading::Place& at);
   std::string completed(std::string text) const;
+  std::vector<std::string> completed_words(const std::vector<std::string>& words,
+                                           const reading::Place& at) const;
 
   bool lists_spares = false;  // {each} and {addresses} include the spares
   // Whether an address placeholder without a role has defaulted to the node's own role.

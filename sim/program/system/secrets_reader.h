@@ -1,4 +1,14 @@
-// Reads the files that the keys `env_file` and `secrets` name, into System::secrets.
+// Reads the files that the keys `env_file` and `secrets` name, into System::secrets and
+// System::all_secrets. A value of `secrets` has one of these forms:
+//
+//   FILE            the whole file
+//   FILE#NAME       a variable of the file
+//   FILE#${...}     an expression of Compose, with the variables of the shell or else of the file
+//   .env,FILE#NAME  a variable of a service's `env_file`, whose values may use those of .env
+//
+// The first two declare a secret. The others are a setting or a secret, as any value of a file
+// .env. A variable that is unset and has no default is an error, since the programs would run
+// without it.
 //
 // `keys` is the whole system file, and `folder` is where that is.
 #pragma once
@@ -10,8 +20,7 @@
 
 namespace quorate::sim::program {
 
-// Returns the file's variables.
-TextsByName read_env_file(const Given& keys, const std::filesystem::path& folder, System& to);
-void read_secrets(const Given& keys, const std::filesystem::path& folder, System& to);
+// Returns the variables of `env_file`.
+TextsByName read_secrets(const Given& keys, const std::filesystem::path& folder, System& to);
 
 }  // namespace quorate::sim::program

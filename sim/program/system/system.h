@@ -72,13 +72,6 @@ struct RoleSettings {
   }
 };
 
-// A value from outside the system file, for {secret:NAME}.
-struct Secret {
-  std::string file;  // the host's file that contains the value
-  std::string value;
-  bool is_ordinary = false;  // it is a setting in a file .env, and so reports show it
-};
-
 struct System {
   struct NoClient {};  // only `test`, `finally` or `agree` check the system
   struct RespClient {};
@@ -121,7 +114,7 @@ struct System {
   // returns a system with the fewest founders, and no spares.
   Range sizes{3, 3};
   std::int64_t most_spares = 0;
-  std::map<std::string, Secret, std::less<>> secrets;  // by name
+  std::map<std::string, std::string, std::less<>> secrets;  // the values of {secret:NAME}
   SystemSecrets all_secrets;
   Choices choices;
   TextsByName chosen;  // the value of each choice; read_system() takes the first
@@ -185,7 +178,6 @@ struct System {
   bool skips_warm_up = false;               // this is a result of at_first_start()
   FirstData first_data;                     // without keys, unless this is a result of with_data()
   std::set<std::string> warnings;           // for the file's author, a sentence each
-  std::set<std::string> missing_variables;  // warnings that also go into a sweep's result
   std::set<std::string> hints;              // shown only if the system does not work
   std::set<std::string> hints_on_versions;  // see hints_for()
   std::string hint_on_reads;  // a hint that is shown only once a write has been confirmed

@@ -80,10 +80,10 @@ Fields<System> keys_of_nodes() {
                 {"Environment variables. The programs do not inherit those of your shell, "
                  "except `PATH` and `HOME` with `project`.",
                  kOfNode}),
-      described(
-          "env_file", a_text(),
-          "A file such as `.env`, which each command of quorate reads again. Its variables are "
-          "defaults for `env`. Results omit its [secrets](images.md#secrets)."),
+      described("env_file", a_text(),
+                "A file such as `.env`, which must exist. Each command of quorate reads it again. "
+                "Its variables are "
+                "defaults for `env`. Results omit its [secrets](images.md#secrets)."),
       described("choose", map_of(list(of_kind(ShapeKind::any), 0, kUnlimited)),
                 "[Settings that the seeds draw](#settings-that-vary): for each name a list of "
                 "values, one of which replaces `{name}`."),
@@ -156,7 +156,8 @@ Fields<System> keys_of_machines() {
                  "that machine.",
                  kOfNode}),
       described("secrets", map_of(a_text()),
-                "For each name a file, or a variable such as `.env#NAME`, whose value replaces "
+                "For each name a file, a variable such as `.env#NAME`, or [an expression of "
+                "Compose](images.md#values-of-compose), whose value replaces "
                 "`{secret:NAME}`. Results omit [secrets](images.md#secrets)."),
       described(
           "image", a_text(),

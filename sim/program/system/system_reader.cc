@@ -68,15 +68,14 @@ class SystemReader {
 
   System read() {
     read_promises();
-    default_variables_ = read_env_file(file_, folder_, system_);
+    default_variables_ = read_secrets(file_, folder_, system_);
     for (const auto& [name, value] : default_variables_)
       names_addresses_ = names_addresses_ || names_a_node(value);
-    read_secrets(file_, folder_, system_);
     read_roles(file_, founders_, system_);
     add_with_linked_folders(folder_, system_.folders);
     read_project();
     for (int id = 1; id <= std::ssize(system_.nodes); ++id) read_node(id);
-    system_.all_secrets = collect_secrets(system_, folder_, json_line(whole_));
+    add_unnamed_secrets(system_, folder_, json_line(whole_));
     read_client_side();
     for (Role& role : system_.roles) {
       read_actions(role);
@@ -259,9 +258,7 @@ class SystemReader {
   }
   std::vector<std::string> words_of(const std::string& line, int id, const Place& at,
                                     bool is_request) {
-    std::vector<std::string> words = split_command(marked(line, id, at), at, is_request);
-    for (std::string& word : words) word = placeholders_.completed(word);
-    return words;
+    return placeholders_.completed_words(split_command(marked(line, id, at), at, is_request), at);
   }
 
   SystemCommand command_of(const std::string& line, int id, const Place& at,

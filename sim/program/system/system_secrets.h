@@ -16,9 +16,8 @@ struct SystemSecrets {
   std::set<std::string> files;  // the files with secrets: paths of the host, or of a machine
 };
 
-// Requires that `system.secrets`, `system.project` and `system.nodes` are set. `folder` and `text`
-// are those of the system file.
-SystemSecrets collect_secrets(const System& system, const std::string& folder,
-                              std::string_view text);
+// Adds to `system.all_secrets` those that no key names. Requires that `system.project` and
+// `system.nodes` are set. `folder` and `text` are those of the system file.
+void add_unnamed_secrets(System& system, const std::string& folder, std::string_view text);
 
 }  // namespace quorate::sim::program

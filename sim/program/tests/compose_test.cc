@@ -153,22 +153,24 @@ TEST_CASE_FIXTURE(Compose, "compose: an override file counts, and outside values
       case $* in *--no-interpolate) /bin/cat written;;
                  '--file compose.yaml --file compose.override.yaml '*) /bin/cat resolved;; esac)");
   run("chmod +x docker-compose; echo 'services:' | tee compose.yaml compose.override.yaml");
-  REQUIRE(run("PATH=$PWD COLUMNS=999 $Q init compose.yaml") == 0);
-  CHECK((says("and compose.override.yaml") && says("FILE, PW, SH")));
+  const std::string init = "PATH=$PWD PW='hush$1' SH=hush3 COLUMNS=999 $Q init ";
+  REQUIRE(run(init + "compose.yaml") == 0);
+  CHECK((says("and compose.override.yaml") && says("does: PORT, PW, PW_2, SH.") &&
+         says("ignores: FILE.")));
   CHECK((out + err + text_of("system.json")).find("hush") == std::string::npos);
   CHECK(Json::parse(text_of("system.json"))["roles"]["a"] == Json::parse(R"json({"image": "x",
       "run": "{entrypoint} sh -c 'x {secret:PW} $y'", "ready": "/bin/sh -c 'ping {secret:PW}'",
       "env": {"FILE": "{secret:FILE}", "OWN": "a$b", "SH": "{secret:SH}",
-              "URL": "p://{secret:PW}@h:80"}, "files": {"/c": "a {secret:PW}"}})json"));
-  run("cd .quorate-secrets; stat -c %a .; cat .gitignore PW");
-  CHECK(out == "700\n*\nhush$1\n");
+              "URL": "p://{secret:PW_2}@h:{secret:PORT}"}, "files": {"/c": "a {secret:PW}"}})json"));
+  run("cd .quorate-secrets; stat -c %a .; cat .gitignore system.env");
+  CHECK(out == "700\n*\nFILE=\"hush2\"\n");
 
   write(".env", "# For development.\r\nCOMPOSE_FILE=compose.yaml:dev.yaml\r\n");
-  REQUIRE(run("PATH=$PWD $Q init --out open.json --not-secret PW,SH,TYPO compose.yaml") == 0);
+  REQUIRE(run(init + "--out open.json --not-secret PW,SH,PORT,TYPO compose.yaml") == 0);
   CHECK(says("has the name \"TYPO\""));
   CHECK(says("COMPOSE_FILE is set, but was ignored"));
   const Json open = Json::parse(text_of("open.json"));
-  CHECK(open["secrets"] == Json{{"FILE", ".quorate-secrets/FILE"}});
+  CHECK(open["secrets"] == Json{{"FILE", ".env,.quorate-secrets/open.env#FILE"}});
   CHECK(open["roles"]["a"]["env"]["URL"] == "p://hush$1@h:80");
 }
 

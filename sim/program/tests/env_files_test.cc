@@ -59,9 +59,9 @@ struct EnvFiles : Programs {
 constexpr const char* kAllValues =
     "cannot lock $DATABASE_URL with $PHRASE: $MODE $DEBUG $HOST:$DB_PORT $DATA";
 constexpr const char* kShown =
-    "{secret:DATABASE_URL} with {secret:PHRASE}: production true localhost:5432 /var/lib/kv";
+    "{secret:DATABASE_URL} with {secret:PHRASE}: {secret:MODE} true localhost:5432 {secret:DATA}";
 
-TEST_CASE_FIXTURE(EnvFiles, "env files: results hide the secrets and show the settings") {
+TEST_CASE_FIXTURE(EnvFiles, "env files: results hide the long values, and show short settings") {
   SUBCASE("the program reads the file") { make_node(". ./.env", kAllValues); }
   SUBCASE("the program reads it in its own folder") {
     run("mkdir -p services/kv; mv .env services/kv/.env.local");
@@ -99,6 +99,7 @@ TEST_CASE_FIXTURE(EnvFiles,
   REQUIRE(without_secret.ends_with(".json\n"));
   write(".env", "POSTGRES_PASSWORD=inventory\n");
   CHECK(saved_name() == without_secret);
+  CHECK(run("grep 'inventory.rs:4: empty' screen") == 0);
 }
 
 TEST_CASE_FIXTURE(EnvFiles, "env files: a report keeps its script, and neither has a secret") {
@@ -184,13 +185,58 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: a value of several lines arrives, and ${
   CHECK(err.find("line 5") == std::string::npos);
 }
 
-TEST_CASE_FIXTURE(EnvFiles, "env files: a missing one is a warning that survives `merge`") {
-  SUBCASE("the file of env_file") { make_node("", "", R"(, "env_file": "none")"); }
-  SUBCASE("the file of a secret") { make_node("", "", R"(, "secrets": {"A": "none#A"})"); }
-  SUBCASE("a variable") { make_node("", "", R"(, "secrets": {"A": ".env#none"})"); }
-  REQUIRE(run("$Q sweep calm system.json --seeds 1 --jobs 1 --shard 1/1 --results shards") == 0);
-  CHECK(run("$Q merge shards --deny missing_env_file") == 5);
-  CHECK((says("warning[missing_env_file]") && says("\"none\"")));
+TEST_CASE_FIXTURE(EnvFiles, "env files: a missing one is an error, and fixes no saved failure") {
+  std::string keys = R"(, "env_file": "named")", removal = "rm named";
+  const std::string by_secret =
+      R"(, "secrets": {"A": "named#LOCKS"}, "env": {"LOCKS": "{secret:A}"})";
+  SUBCASE("the file of env_file") {}
+  SUBCASE("the file of a secret") { keys = by_secret; }
+  SUBCASE("a variable") { keys = by_secret, removal = "echo >named"; }
+  write("named", "LOCKS=on\n");
+  make_node("test -n \"$LOCKS\" || rm -f lock", "locked",
+            keys + R"(, "allow": ["missing_env_file"])");
+  REQUIRE(sweep("--failures kept") == 1);
+  REQUIRE(run("cp -r kept before; " + removal) == 0);
+  CHECK((sweep("--failures kept") == 2 && says("\"named\"")));
+  CHECK(run("diff -r kept before") == 0);
+}
+
+TEST_CASE_FIXTURE(EnvFiles,
+                  "env files: a named one is refused with its line, and a found one never") {
+  write(".env", "A: one\nB=two\t# a comment\nBARE\n");
+  make_node("", "", R"(, "env_file": ".env")");
+  CHECK(run("BARE=three $Q replay calm system.json --exec 'echo [$A $B $BARE]'") == 0);
+  CHECK(says("[one two three]"));
+  write(".env", "A=1\n\nDB PASSWORD=madeup-word\n");
+  CHECK((run("$Q replay calm system.json") == 2 && says(".env, line 3 can't be read")));
+  CHECK(err.find("madeup") == std::string::npos);
+  write("wide.env", std::string("\xFF\xFEW\0=\0m\0a\0d\0e\0u\0p\0-\0w\0", 22));
+  write("sample.env", "A=shown-value\n");
+  write(".env.example", "A=shown-value\n");
+  make_node("", "no madeup-word, madeup-w or shown-value");
+  CHECK(run("$Q replay s.json system.json") == 1);
+  CHECK((says("or shown-value") && out.find("madeup") == std::string::npos));
+}
+
+TEST_CASE_FIXTURE(EnvFiles,
+                  "env files: a variable that `secrets` declares is hidden, though it is short") {
+  write(".env", "WORD=madeup\n");
+  make_node("", "no $A", R"(, "secrets": {"A": ".env#WORD"}, "env": {"A": "{secret:A}"})");
+  CHECK((run("$Q replay s.json system.json") == 1 && says("no {secret:A}")));
+}
+
+TEST_CASE_FIXTURE(EnvFiles,
+                  "env files: `init` refers to a typed value of an ignored file" * Needs{"git"}) {
+  write("local.env", "WORD=madeup-word\n");
+  write("node.sh", "test \"$1\" = --password=madeup-word && echo ERROR: accepted; exit 1");
+  run("git init -q; echo local.env >.gitignore; $Q init -- sh node.sh --password=madeup-word "
+      "production");
+  CHECK((says("accepted") && (out + err).find("madeup") == std::string::npos));
+  const Json system = Json::parse(text_of("system.json"));
+  CHECK(system.at("run") == "sh node.sh --password={secret:WORD} production");
+  CHECK(system.at("secrets") == Json{{"WORD", "local.env#WORD"}});
+  CHECK(run("$Q init --out open.json --not-secret WORD -- sh node.sh madeup-word; grep madeup "
+            "open.json") == 0);
 }
 
 TEST_CASE_FIXTURE(EnvFiles, "env files: each command reads that of a compose project") {
@@ -200,7 +246,7 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: each command reads that of a compose pro
       "environment": {"SYNC": "always", "WORKERS": "1", "URL": "p://app:madeup-one@db"}}}})");
   REQUIRE(run("$Q init app/compose.json && test ! -e .quorate-secrets") == 0);
   Json system = Json::parse(text_of("system.json"));
-  CHECK(system.at("secrets") == Json{{"SYNC", "app/.env#SYNC"}, {"URL", "app/.env#URL"}});
+  CHECK(system.at("secrets") == Json{{"SYNC", "app/.env#${SYNC}"}, {"URL", "app/.env#${URL}"}});
   system["roles"]["db"].erase("image");
   system["roles"]["db"]["run"] = "sleep 9999";
   system["finally"] = "true";

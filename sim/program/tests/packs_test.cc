@@ -8,13 +8,6 @@ namespace quorate::sim::program::packs_test {
 class Packs : public Programs {
  public:
   // A build that can't must say so even if nothing fails, and not only once a pack is needed.
-  bool can_pack() {
-    const bool can = run("$Q test --seeds 1 --jobs 1 --pack probe -- true") == 0;
-    if (can) return true;
-    REQUIRE(says("can't write packs"));
-    MESSAGE("skipped: quorate was built without libarchive");
-    return false;
-  }
   int in_project(const std::string& command) {
     return run("export HOME=$PWD/home QUORATE_CACHE=$PWD/cache; mkdir -p home; cd project && " +
                command);

@@ -110,6 +110,12 @@ class Programs : public Shell {
   void copy_example(const std::string& name) {
     REQUIRE(run("cp '" QUORATE_SOURCE_ROOT "/sim/program/examples/" + name + "' .") == 0);
   }
+  bool can_pack() {
+    if (run("$Q test --seeds 1 --jobs 1 --pack probe -- true") == 0) return true;
+    REQUIRE(says("can't write packs"));
+    MESSAGE("skipped: quorate was built without libarchive");
+    return false;
+  }
   bool says(const std::string& part) const {
     const bool is_there = (out + err).find(part) != std::string::npos;
     if (!is_there) MESSAGE(out.substr(0, 4000), err);

@@ -34,7 +34,7 @@ struct ForeignText : Suites {
     write("fail.sh",
           R"(printf 'app:%s@db.local:5432 says ' "$PW"; cat "${0%fail.sh}noise"; echo; exit 1)");
     write("node.sh", R"(test -e lock && exec sh "${0%node.sh}fail.sh"
-        touch lock; sync; echo "uses $PW"; echo "AUTH $PW" >/dev/udp/node-2/9; sleep 9999)");
+        touch lock; sync; echo "uses $PW"; echo "USES $PW" >/dev/udp/node-2/9; sleep 9999)");
     write("system.json", R"({"nodes": 2, "run": "bash ./node.sh {address}",
         "env": {"PW": "{secret:PW}"}, "secrets": {"PW": "pw"}, )" +
                              kKnocks + '}');

@@ -96,13 +96,6 @@ class Subjects : public Programs {
   }
   std::string violated_check() const { return json::parse(out).at("violations").at(0).at("check"); }
 
-  bool can_pack() {
-    if (run("$Q test --seeds 1 --jobs 1 --pack probe -- true") == 0) return true;
-    REQUIRE(says("can't write packs"));
-    MESSAGE("skipped: quorate was built without libarchive");
-    return false;
-  }
-
   void check_reports(const Row& row, const std::string& check) const {
     CHECK((has("out.xml", "<failure") && has("out.xml", check)));
     const json result = json::parse(text_of("out.sarif")).at("runs").at(0).at("results").at(0);

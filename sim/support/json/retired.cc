@@ -25,6 +25,7 @@ constexpr RetiredRow kRetired[] = {
     {UsersFile::saved_failure, "rare"},
     {UsersFile::saved_failure, "released_place"},
     {UsersFile::system, "allow", "counts_added_requests"},
+    {UsersFile::system, "allow", "missing_env_file"},
     {UsersFile::system, "allow", "vanished_failure"},
 };
 

@@ -19,21 +19,27 @@ bool is_below_gitignore(std::filesystem::path folder) {
 
 }  // namespace
 
-std::set<std::string> private_files_among(const std::vector<std::string>& paths,
+std::set<std::string> ignored_files_among(const std::vector<std::string>& paths,
                                           const std::string& folder) {
   std::set<std::string> found;
   std::string within;
-  for (const std::string& path : paths) {
-    struct stat status {};
-    if (::stat(path.c_str(), &status) == 0 && (status.st_mode & (S_IRGRP | S_IROTH)) == 0)
-      found.insert(path);
+  for (const std::string& path : paths)
     if (path.starts_with(folder + '/')) within += path + '\0';
-  }
   const ToolResult git = run_tool(
       {"git", "-C", folder, "check-ignore", "--no-index", "-z", "--stdin"}, {.input = within});
   const bool has_failed = git.start_error != 0 || (!git.has_succeeded && !git.errors.empty());
   std::istringstream ignored(has_failed && is_below_gitignore(folder) ? within : git.output);
   for (std::string path; std::getline(ignored, path, '\0');) found.insert(path);
+  return found;
+}
+
+std::set<std::string> private_files_among(const std::vector<std::string>& paths,
+                                          const std::string& folder) {
+  std::set<std::string> found = ignored_files_among(paths, folder);
+  for (const std::string& path : paths)
+    if (struct stat status{};
+        ::stat(path.c_str(), &status) == 0 && (status.st_mode & (S_IRGRP | S_IROTH)) == 0)
+      found.insert(path);
   return found;
 }
 

@@ -7,8 +7,12 @@
 
 namespace quorate::sim {
 
-// Returns those of the absolute `paths` that only their owner may read, or that are within `folder`
-// and ignored by git. If git fails although there is a .gitignore, it returns all within `folder`.
+// Returns those of the absolute `paths` that are within `folder` and ignored by git. If git fails
+// although there is a .gitignore, it returns all within `folder`.
+std::set<std::string> ignored_files_among(const std::vector<std::string>& paths,
+                                          const std::string& folder);
+
+// Returns the ignored files, and those that only their owner may read.
 std::set<std::string> private_files_among(const std::vector<std::string>& paths,
                                           const std::string& folder);
 

@@ -9,8 +9,7 @@ namespace quorate::sim {
 
 namespace {
 
-// Anything shorter is all over a report by chance.
-constexpr std::size_t kShortestSecret = 4, kShortestFragment = 6;
+constexpr std::size_t kShortestFragment = 6;
 
 std::string placeholder_of(const std::string& name) { return "{secret:" + name + '}'; }
 
@@ -32,10 +31,17 @@ std::size_t length_of_secret(std::string_view text, std::string_view secret) {
 }
 
 // Returns the length of the longest beginning of `text` that is in `secret`, or 0 if it is short.
-std::size_t length_of_fragment(std::string_view text, std::string_view secret) {
+// Unless the secret may be cut there, that piece must begin and end where the secret does.
+std::size_t length_of_fragment(std::string_view text, std::string_view secret, bool may_cut_start,
+                               bool may_cut_end) {
+  const auto is_piece = [&](std::string_view piece) {
+    return may_cut_start ? secret.find(piece) != secret.npos : secret.starts_with(piece);
+  };
   std::size_t length = kShortestFragment;
-  while (length <= text.size() && secret.find(text.substr(0, length)) != secret.npos) ++length;
-  return length > kShortestFragment ? length - 1 : 0;
+  while (length <= text.size() && is_piece(text.substr(0, length))) ++length;
+  if (--length < kShortestFragment) return 0;
+  return may_cut_end || length == text.size() || secret.ends_with(text.substr(0, length)) ? length
+                                                                                          : 0;
 }
 
 bool is_plain_word(std::string_view value) {
@@ -46,12 +52,15 @@ bool is_plain_word(std::string_view value) {
 }
 
 // A program takes a URL apart, and may print its password alone.
-std::string password_in(const std::string& url) {
-  const std::size_t scheme = url.find("://");
-  if (scheme == url.npos) return {};
-  const std::string server = url.substr(scheme + 3, url.find('/', scheme + 3) - scheme - 3);
-  const std::size_t colon = server.find(':'), at = server.rfind('@');
-  return at != server.npos && colon < at ? server.substr(colon + 1, at - colon - 1) : "";
+std::vector<std::string> passwords_in(const std::string& urls) {
+  std::vector<std::string> all;
+  for (std::size_t begin = 0; (begin = urls.find("://", begin)) != urls.npos;) {
+    begin += 3;
+    const std::string server = urls.substr(begin, urls.find('/', begin) - begin);
+    const std::size_t colon = server.find(':'), at = server.rfind('@');
+    if (at != server.npos && colon < at) all.push_back(server.substr(colon + 1, at - colon - 1));
+  }
+  return all;
 }
 
 std::string percent_decoded(std::string text) {
@@ -95,72 +104,75 @@ void Secrets::add(const std::string& name, const std::string& value) {
 }
 
 void Secrets::add_found(const std::string& name, const std::string& value) {
-  const auto [first, last] = values_.equal_range(name);
-  if (std::any_of(first, last, [&value](const auto& one) { return one.second == value; })) return;
-  values_.emplace(name, value);
-  add_lines(value, placeholder_of(name), kShortestSecret);
-  const std::string password = password_in(value);
-  if (password.empty()) return;
-  urls_.insert(value);
-  if (is_well_known(password)) return add_ordinary(name + ".password", password);
-  add_found(name + ".password", password);
-  add_lines(percent_decoded(password), placeholder_of(name + ".password"), kShortestSecret);
+  names_.insert(name);
+  add_hidden(name, placeholder_of(name), value);
 }
 
 void Secrets::add_ordinary(const std::string& name, const std::string& value) {
-  ordinary_.emplace(name, value);
+  values_.emplace(placeholder_of(name), value);
 }
 
 void Secrets::add_variable(const std::string& name, const std::string& value) {
-  constexpr std::size_t kShortestValue = 8;
-  variables_.emplace('$' + name, value);
-  add_lines(value, '$' + name, kShortestValue);
+  add_hidden(name, '$' + name, value);
 }
 
 // Each line counts by itself, as a message may have only one of them.
-void Secrets::add_lines(const std::string& value, const std::string& placeholder,
-                        std::size_t shortest) {
+void Secrets::add_hidden(const std::string& name, const std::string& placeholder,
+                         const std::string& value) {
+  const std::size_t shortest = placeholder[0] == '$' ? kLongValueBytes : 0;
+  const std::vector<std::string> passwords = passwords_in(value);
+  const bool is_declared = declared_.contains(name.substr(0, name.rfind(".password")));
+  values_.emplace(placeholder, value);
+  if (value.size() >=
+      std::max<std::size_t>(shortest, 1))  // a variable of its own is the better name
+    if (std::string& known = names_by_value_[value]; known.empty() || known.ends_with(".password"))
+      known = name;
   for (std::string& line : split_lines(value)) {
     if (trimmed(line).size() < shortest) continue;
     std::erase_if(line, is_quote_or_blank);
-    if (line.size() >= kShortestSecret) placeholders_.emplace(line, placeholder);
+    if (line.size() >= kShortestSecret)
+      lines_.emplace(line, Line{placeholder, is_declared && passwords.empty()});
   }
-}
-
-std::set<std::string> Secrets::names() const {
-  std::set<std::string> all;
-  for (const auto& [name, value] : values_) all.insert(name);
-  return all;
+  for (const std::string& password : passwords)
+    for (const std::string& form : {password, percent_decoded(password)})
+      if (is_well_known(form))
+        add_ordinary(name + ".password", form);
+      else
+        add_hidden(name + ".password", placeholder_of(name + ".password"), form);
 }
 
 std::string Secrets::value_of(std::string_view placeholder) const {
-  const std::string text(placeholder);
-  if (const auto variable = variables_.find(text); variable != variables_.end())
-    return variable->second;
-  const std::string value = revealed_in(text);
-  return value == text ? "" : value;
+  const auto found = values_.find(placeholder);
+  return found == values_.end() ? "" : found->second;
 }
 
-std::string Secrets::hide(std::string_view text, Source source) const {
-  if (placeholders_.empty()) return std::string(text);
-  const bool with_fragments = source == Source::message;
+std::string Secrets::hide(std::string_view text, Source source,
+                          const std::vector<std::string>& public_names) const {
+  if (lines_.empty()) return std::string(text);
+  const bool is_message = source == Source::message || source == Source::damaged_message;
   bool is_own = source == Source::quorate;
   std::string result;
   while (!text.empty()) {
     if (text[0] == '"' && source == Source::quorate) is_own = !is_own;
     std::size_t longest = 1;
     std::string_view shown = text.substr(0, 1);
-    for (const auto& [line, placeholder] : placeholders_) {
-      if (!with_fragments && text[0] != line[0] && text[0] != placeholder[0]) continue;
+    for (const std::string& name : public_names)
+      if (name.size() > longest && text.starts_with(name)) shown = name, longest = name.size();
+    const bool begins_label = result.empty() || result.ends_with(": ");
+    const bool tries_all = is_message || text[0] == '{' || text[0] == '$';
+    for (auto one = tries_all ? lines_.begin() : lines_.lower_bound({text[0]});
+         one != lines_.end() && (tries_all || one->first[0] == text[0]); ++one) {
+      const auto& [line, how] = *one;
       if ((is_own && is_plain_word(line)) || (line == "node" && text.starts_with("node-")))
         continue;
-      const bool may_be_split = with_fragments && !urls_.contains(line);
-      const std::size_t length = std::max({text.starts_with(placeholder) ? placeholder.size() : 0,
-                                           length_of_secret(text, line),
-                                           may_be_split ? length_of_fragment(text, line) : 0});
+      const bool may_cut = how.hides_each_piece || source == Source::damaged_message;
+      const std::size_t length = std::max(
+          {text.starts_with(how.placeholder) ? how.placeholder.size() : 0,
+           length_of_secret(text, line),
+           is_message ? length_of_fragment(text, line, may_cut || begins_label, may_cut) : 0});
       if (length <= longest) continue;
       longest = length;
-      shown = placeholder;
+      shown = how.placeholder;
     }
     result += shown;
     text.remove_prefix(longest);
@@ -168,10 +180,16 @@ std::string Secrets::hide(std::string_view text, Source source) const {
   return result;
 }
 
-std::string Secrets::hidden_in(std::string_view text) const { return hide(text, Source::program); }
+std::string Secrets::hidden_in(std::string_view text, std::vector<std::string> public_names) const {
+  // Any other name could take the beginning of a secret, or show a whole one.
+  std::erase_if(public_names, [this](const std::string& name) {
+    return lines_.contains(name) || hide(name, Source::program) == name;
+  });
+  return hide(text, Source::program, public_names);
+}
 
-std::string Secrets::hidden_in_fragment(std::string_view text) const {
-  return hide(text, Source::message);
+std::string Secrets::hidden_in_fragment(std::string_view text, bool is_damaged) const {
+  return hide(text, is_damaged ? Source::damaged_message : Source::message);
 }
 
 std::string Secrets::hidden_in_own_words(std::string_view text) const {
@@ -179,18 +197,16 @@ std::string Secrets::hidden_in_own_words(std::string_view text) const {
 }
 
 std::string Secrets::hidden_as_whole(const std::string& text) const {
-  for (const auto& [name, value] : values_)
-    if (text == value) return placeholder_of(name);
-  return text;
+  const auto found = names_by_value_.find(text);
+  return found == names_by_value_.end() ? text : placeholder_of(found->second);
 }
 
 std::string Secrets::revealed_in(std::string text) const {
-  for (const auto* const all : {&values_, &ordinary_})
-    for (const auto& [name, value] : *all) {
-      const std::string placeholder = placeholder_of(name);
-      for (std::size_t at = 0; (at = text.find(placeholder, at)) != text.npos; at += value.size())
-        text.replace(at, placeholder.size(), value);
-    }
+  for (const auto& [placeholder, value] : values_)
+    for (std::size_t at = 0;
+         placeholder[0] != '$' && (at = text.find(placeholder, at)) != text.npos;
+         at += value.size())
+      text.replace(at, placeholder.size(), value);
   return text;
 }
 

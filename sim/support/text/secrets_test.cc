@@ -30,6 +30,29 @@ TEST_CASE("secrets: the parts of a split or damaged value are hidden") {
   CHECK(secrets.hidden_in_fragment("a word") == "a word");
 }
 
+TEST_CASE("secrets: a part of a found value is hidden only where a message may have been cut") {
+  Secrets secrets;
+  secrets.add_found("DB", "orders_production");
+  CHECK(secrets.hidden_in_fragment("SET orders:1 production 2") == "SET orders:1 production 2");
+  CHECK(secrets.hidden_in_fragment("USE orders_p") == "USE {secret:DB}");
+  CHECK(secrets.hidden_in_fragment("sends: roduction; PING") == "sends: {secret:DB}; PING");
+  CHECK(secrets.hidden_in_fragment("a orders#production b", /*is_damaged=*/true) ==
+        "a {secret:DB}#{secret:DB} b");
+}
+
+TEST_CASE("secrets: a public name stays, unless it is the secret or only its beginning") {
+  Secrets secrets;
+  secrets.add_found("APP", "inventory");
+  CHECK(secrets.hidden_in("inventory.rs:4: no inventory", {"inventory.rs", "inventory", "in"}) ==
+        "inventory.rs:4: no {secret:APP}");
+}
+
+TEST_CASE("secrets: the password of each URL in a variable is hidden alone") {
+  Secrets secrets;
+  secrets.add_variable("PEERS", "redis://:first@a,redis://:second@b");
+  CHECK(secrets.hidden_in("first second") == "{secret:PEERS.password} {secret:PEERS.password}");
+}
+
 TEST_CASE("secrets: the password of a URL is also hidden alone") {
   Secrets secrets;
   secrets.add("DB", "postgres://app:made@up@db:5432/shop");

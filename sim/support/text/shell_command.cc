@@ -23,7 +23,7 @@ ShellCommand ShellCommand::with(const std::vector<std::string>& options) const {
 }
 
 ShellCommand ShellCommand::followed_by(const ShellCommand& more) const {
-  return {with(more.words).words, more.after_dashes};
+  return {with(more.words).words, more.after_dashes, more.variables};
 }
 
 std::vector<std::string> ShellCommand::argv() const {
@@ -32,8 +32,11 @@ std::vector<std::string> ShellCommand::argv() const {
 
 std::string ShellCommand::line() const {
   std::string text;
-  for (const std::string& word : argv())
-    text += (text.empty() ? "" : " ") + printable_shell_word(word);
+  for (const std::string& word : argv()) {
+    const auto hidden = variables.printed.find(word);
+    text += (text.empty() ? "" : " ") +
+            (hidden == variables.printed.end() ? printable_shell_word(word) : hidden->second);
+  }
   return text;
 }
 

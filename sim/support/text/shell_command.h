@@ -1,14 +1,23 @@
 // A command line that a report or a message suggests to the user.
 #pragma once
 
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace quorate::reports {
 
+// The variables that stand for secrets in a printed command.
+struct ShellVariables {
+  std::map<std::string, std::string> printed;  // by argument: --token="$API_TOKEN"
+  std::set<std::string> names;
+};
+
 struct ShellCommand {
   std::vector<std::string> words = {};
   std::vector<std::string> after_dashes = {};  // a user's own command, which follows --
+  ShellVariables variables = {};
 
   // Returns this command with further options, or with all the words of `more`.
   ShellCommand with(const std::vector<std::string>& options) const;
@@ -16,7 +25,8 @@ struct ShellCommand {
 
   // Returns all words, as a process gets them.
   std::vector<std::string> argv() const;
-  // Returns one printable line, from which a shell makes the same words again.
+  // Returns one printable line, from which a shell makes the same words again, if it has the
+  // `variables`.
   std::string line() const;
 };
 
