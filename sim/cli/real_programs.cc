@@ -53,7 +53,7 @@ std::string contents_of_report(const reports::BugReport& report, const sim::Secr
 class ReportFiles {
  public:
   ReportFiles(const std::string& path, const std::vector<std::string>& inputs)
-      : report_(output::kBugReport, path, inputs) {
+      : path_(path), report_(output::kBugReport, path, inputs) {
     if (report_.is_stream()) return;
     script_ = std::filesystem::path(path).replace_extension(".repro.sh");
     check_output(output::kScript, script_, inputs);
@@ -63,16 +63,24 @@ class ReportFiles {
   bool is_standard_output() const { return report_.is_standard_output(); }
 
   // False: that has failed, and has been said.
-  bool write(reports::BugReport report, const sim::Secrets& hidden) {
+  bool write(reports::BugReport report, const sim::Secrets& hidden, bool has_secrets) {
     const bool has_file = !script_.empty() && !report.script.text.empty();
     if (has_file) report.script.file = std::filesystem::path(script_).filename();
     report_.text() << hidden.hidden_in(bug_report_text(report));
     std::cerr << contents_of_report(report, hidden);
-    return report_.close() &&
-           (!has_file || write_output(output::kScript, script_, report.script.text));
+    const bool is_written = report_.close() && (!has_file || write_output(output::kScript, script_,
+                                                                          report.script.text));
+    std::error_code none;
+    if (has_secrets && !script_.empty())
+      for (const std::string& file : {path_, script_})
+        std::filesystem::permissions(
+            file, std::filesystem::perms::group_all | std::filesystem::perms::others_all,
+            std::filesystem::perm_options::remove, none);
+    return is_written;
   }
 
  private:
+  std::string path_;
   OutFile report_;
   std::string script_;  // if empty, the report has the script
 };
@@ -112,7 +120,7 @@ int replay_programs_for_real(const SystemFile& subject, const ReplayRequest& req
   progress.reset();
   end_progress();
   if (interrupted()) return kInterrupted;
-  const bool is_saved = !files || files->write(report, hidden.values);
+  const bool is_saved = !files || files->write(report, hidden.values, given.reports_secrets);
   std::string text = confirmation_text(real, request.trace);
   if (files && real.has_failure) text += script_sentences(report.script) + '\n';
   if (!kept.caveat().empty()) text += "The simulated run has " + kept.caveat() + '\n';

@@ -29,6 +29,8 @@ class TarWriter {
     check(::archive_write_set_format_gnutar(archive_.get()));
     if (compresses) check(::archive_write_add_filter_zstd(archive_.get()));
     check(::archive_write_open_filename(archive_.get(), file.c_str()));
+    // It may have copies of private files.
+    std::filesystem::permissions(file, std::filesystem::perms(S_IRUSR | S_IWUSR));
   }
 
   void add(const ArchiveMember& member) {

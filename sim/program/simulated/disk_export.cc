@@ -55,6 +55,8 @@ void export_folder(FileSystem& disk, std::string_view from, InodeId first, const
   try {
     fs::remove_all(to);  // or a link of an earlier copy could lead a write out of the folder
     Exporter{disk, from, to, first}.copy(find_path(disk, {}, from, true).file.inode, to);
+    // A program may have changed or copied a private file.
+    if (fs::exists(to)) fs::permissions(to, fs::perms::owner_all);
   } catch (const fs::filesystem_error& error) {
     throw CannotRun(std::string("--files: ") + error.what());
   }
