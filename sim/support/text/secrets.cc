@@ -17,17 +17,40 @@ bool is_quote_or_blank(char one) {
   return std::string_view(" \t\r\n'\"\\").find(one) != std::string_view::npos;
 }
 
-// Returns the length of `secret` at the beginning of `text`, or 0 if it is not there. Quotes and
-// blanks are skipped; `secret` must have none.
+// Test frameworks put such a mark where they have shortened a value: "..." or "[53 chars]".
+bool starts_with_cut(std::string_view text) {
+  const std::size_t after_number = std::min(text.find_first_not_of("0123456789", 1), text.size());
+  return starts_with_any(text, {"...", "…", "[truncated]"}) ||
+         (text.starts_with('[') && text.substr(after_number).starts_with(" chars]"));
+}
+
+bool ends_with_cut(std::string_view text) {
+  return text.ends_with("...") || text.ends_with("…") || text.ends_with(" chars]");
+}
+
+// Returns the length of `secret` at the beginning of `text`, up to its end or to a cut, or 0 if it
+// is not there. Quotes and blanks are skipped; `secret` must have none.
 std::size_t length_of_secret(std::string_view text, std::string_view secret) {
-  std::size_t matched = 0, at = 0;
-  for (; at < text.size() && matched < secret.size(); ++at)
+  std::size_t matched = 0, length = 0;
+  for (std::size_t at = 0; at < text.size() && matched < secret.size();) {
     if (text[at] == secret[matched])
       ++matched;
     else if (matched == 0 || !is_quote_or_blank(text[at]))
       break;
-  const bool has_ended = matched == secret.size() || text.substr(at).starts_with("...");
-  return has_ended && matched >= kShortestSecret ? at : 0;
+    ++at;
+    if (matched >= kShortestSecret &&
+        (matched == secret.size() || starts_with_cut(text.substr(at))))
+      length = at;
+  }
+  return length;
+}
+
+// Like length_of_secret(), after a cut that may have taken the beginning of `secret`.
+std::size_t length_of_rest(std::string_view text, std::string_view secret) {
+  std::size_t length = 0;
+  for (; !secret.empty(); secret.remove_prefix(1))
+    length = std::max(length, length_of_secret(text, secret));
+  return length;
 }
 
 // Returns the length of the longest beginning of `text` that is in `secret`, or 0 if it is short.
@@ -159,7 +182,8 @@ std::string Secrets::hide(std::string_view text, Source source,
     for (const std::string& name : public_names)
       if (name.size() > longest && text.starts_with(name)) shown = name, longest = name.size();
     const bool begins_label = result.empty() || result.ends_with(": ");
-    const bool tries_all = is_message || text[0] == '{' || text[0] == '$';
+    const bool follows_cut = ends_with_cut(result);
+    const bool tries_all = is_message || follows_cut || text[0] == '{' || text[0] == '$';
     for (auto one = tries_all ? lines_.begin() : lines_.lower_bound({text[0]});
          one != lines_.end() && (tries_all || one->first[0] == text[0]); ++one) {
       const auto& [line, how] = *one;
@@ -168,7 +192,7 @@ std::string Secrets::hide(std::string_view text, Source source,
       const bool may_cut = how.hides_each_piece || source == Source::damaged_message;
       const std::size_t length = std::max(
           {text.starts_with(how.placeholder) ? how.placeholder.size() : 0,
-           length_of_secret(text, line),
+           follows_cut ? length_of_rest(text, line) : length_of_secret(text, line),
            is_message ? length_of_fragment(text, line, may_cut || begins_label, may_cut) : 0});
       if (length <= longest) continue;
       longest = length;

@@ -16,6 +16,15 @@ TEST_CASE("secrets: a value is hidden also if it is quoted, shortened, or one li
   CHECK(secrets.revealed_in("a {secret:PW} {secret:NO}") == "a it's mine {secret:NO}");
 }
 
+TEST_CASE("secrets: each piece that a test framework leaves of a value is hidden") {
+  Secrets secrets;
+  secrets.add_variable("T", "madeup.0123456789-token");
+  CHECK(secrets.hidden_in("'madeup.012[53 chars]ice'") == "'$T[53 chars]ice'");
+  CHECK(secrets.hidden_in("'madeup...789-token'") == "'$T...$T'");
+  CHECK(secrets.hidden_in("'m[7 chars]12345[5 chars]token'") == "'m[7 chars]$T[5 chars]$T'");
+  CHECK(secrets.hidden_in("madeup[0] token ...1234 ") == "madeup[0] token ...1234 ");
+}
+
 TEST_CASE("secrets: hiding twice changes nothing, even if a placeholder has the value") {
   Secrets secrets;
   secrets.add("PW", "secret");
