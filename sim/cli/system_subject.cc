@@ -131,6 +131,7 @@ reports::ShellVariables hide_typed_secrets(const SystemArguments& given, const s
     add_dotenv_value(found.name, found.value, {}, known);
   for (const auto& [name, value] : Invocation::here({"quorate"}).variables)
     known.add_variable(name, value);
+  add_typed_passwords({given.run, given.client}, known);
   for (const std::string& argument : {given.run, given.client})
     for (const auto& [text, name] : parts_of_argument(argument, known))
       if (!name.empty() && is_hidden_value(name, text)) typed.add_found(name, text);

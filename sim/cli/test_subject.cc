@@ -7,6 +7,7 @@
 #include "sim/harness/search/scenario_source.h"
 #include "sim/program/reproduce/pack.h"
 #include "sim/program/system/date.h"
+#include "sim/program/system/hidden_arguments.h"
 #include "sim/suite/project_disk.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/text/utf8.h"
@@ -115,6 +116,17 @@ PackedProgram program_to_pack(const TestCommand& subject) {
   return program;
 }
 
+// The shell may have put a value of .env into the arguments without exporting it.
+void check_variable(const std::string& name, const std::vector<std::string>& words) {
+  const auto here = sim::program::Invocation::here(words);
+  sim::Secrets secrets;
+  here.add_secrets(secrets);
+  if (!here.variables.contains(name) &&
+      !sim::program::variables_in(words, secrets).names.contains(name))
+    throw BadInput("this command needs the variable " + reports::printable(name) +
+                   ", which is not set; export it");
+}
+
 }  // namespace
 
 std::unique_ptr<TestKind> load_tests(const TestCommand& subject,
@@ -132,18 +144,14 @@ std::unique_ptr<TestKind> load_chosen_test(const TestCommand& subject) {
   if (const std::string& folder = subject.test.folder;
       !folder.empty() && ::chdir(folder.c_str()) != 0)
     throw BadInput("--in: there is no folder " + reports::printable(folder));
+  std::istringstream given(subject.test.variables);
+  std::string variables;
+  std::getline(given, variables, ',');
+  for (std::string name; std::getline(given, name, ',');) check_variable(name, subject.words);
   const std::optional<sim::FailureFile> kept = sim::read_if_failure_file(subject.chosen);
   std::unique_ptr<TestKind> kind = load_tests(subject, {kept ? kept->scenario : subject.chosen});
   if (!kind->covers(subject.chosen) && type_of_file(subject.chosen) != FileType::failure_of_test)
     throw BadInput("the command has no test " + sim::reading::in_quotes(subject.chosen));
-  std::istringstream given(subject.test.variables);
-  std::string variables;
-  std::getline(given, variables, ',');
-  for (std::string name; std::getline(given, name, ',');)
-    if (!kind->shell_variables().names.contains(name) &&
-        !kind->invocation().variables.contains(name))
-      throw BadInput("this command needs the variable " + reports::printable(name) +
-                     ", which is not set; export it");
   if (variables.empty())
     variables = sim::find_scenario(*kind, subject.chosen)
                     .cluster.own.get<sim::program::TestKeys>()

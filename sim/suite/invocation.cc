@@ -11,6 +11,7 @@
 #include "reports/model/sweep_result.h"
 #include "sim/harness/world/choice.h"
 #include "sim/program/system/dotenv_secrets.h"
+#include "sim/program/system/hidden_arguments.h"
 #include "sim/support/system/cache.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
@@ -112,6 +113,7 @@ void Invocation::add_secrets(Secrets& to) const {
     if (!place.empty())
       for (const FoundValue& found : values_around(place))
         add_dotenv_value(found.name, found.value, {}, to);
+  add_typed_passwords(words, to);
 }
 
 std::string Invocation::without_values(std::string_view text) const {

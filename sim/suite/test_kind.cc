@@ -1,10 +1,12 @@
 #include "sim/suite/test_kind.h"
 
+#include "reports/model/sweep_result.h"
 #include "reports/model/test_outcome.h"
 #include "sim/harness/explain/repository_path.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/world/cannot_run.h"
+#include "sim/harness/world/choice.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/program/system/date.h"
 #include "sim/program/system/hidden_arguments.h"
@@ -61,6 +63,14 @@ void TestKind::load_program(Invocation program, std::string prefix) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   invocation_ = std::move(program);
   options.workers = worker_settings(*this, {});
+  // A pack has its arguments, but not the variables from which they came.
+  const std::string typed = join(invocation_->words, " ");
+  for (const auto& [name, value] : Invocation::here({"quorate"}).variables) {
+    Secrets one;
+    one.add_variable(name, value);
+    if (parts_of_argument(typed, one).size() > 1)
+      mutable_traits().secrets.add_variable(name, value);
+  }
   programs_.clear();
   TestProgram& only = programs_.emplace_back(*invocation_, std::move(prefix), options);
   options.is_whole ? only.take_as_one_test() : only.list_tests(/*may_select_none=*/false);
@@ -182,11 +192,14 @@ std::string TestKind::subject(std::span<const Scenario> /*scenarios*/) const {
   return reports::ShellCommand{typed_words(), {}, shell_variables_}.line();
 }
 
-// Shards may have the project in different folders, and from different days.
+// Shards may have the project in different folders, and from different days. They may have one
+// value under different names, so an argument with a secret counts by a short hash.
 reports::SystemId TestKind::system_id() const {
-  reports::ShellCommand command{{"test"}, typed_words(), shell_variables_};
+  reports::ShellCommand command{{"test"}, typed_words()};
   for (std::string& word : command.after_dashes)
-    if (starts_with_any(word, {"/", "."}) && !shell_variables_.printed.contains(word))
+    if (shell_variables_.printed.contains(word))
+      word = "hidden-" + reports::hex16(mix(reports::fingerprint_of(word))).substr(0, 4);
+    else if (starts_with_any(word, {"/", "."}))
       word = plain_path(word);
   if (options.demands.any_speed) command.words.emplace_back("--any-speed");
   return {{}, {}, command.with(run_options()).line()};

@@ -26,8 +26,6 @@ class TestKind final : public NodeKind {
   std::uint64_t telling_seed(const std::string& test) const { return failed_seeds_[test]; }
 
   reports::ShellCommand arguments() const override;
-  // Those that stand for secrets in the printed commands.
-  const reports::ShellVariables& shell_variables() const { return shell_variables_; }
   std::string repro(const std::string& file, std::uint64_t seed) const override;
   std::string subject(std::span<const Scenario> scenarios) const override;
   reports::SystemId system_id() const override;
@@ -58,7 +56,7 @@ class TestKind final : public NodeKind {
   std::optional<Invocation> invocation_;
   std::deque<TestProgram> programs_;
   std::map<std::string, const Test*> tests_;  // by name
-  reports::ShellVariables shell_variables_;
+  reports::ShellVariables shell_variables_;   // stand for secrets in the printed commands
   std::string scenario_text_;
   std::shared_ptr<void> installed_files_;
   mutable RunTiming::WeightsByTest weights_;  // kept here, since each run has a new cluster

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <sstream>
+#include <utility>
 
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/system_command.h"
@@ -12,16 +14,30 @@ namespace quorate::sim::program {
 
 namespace {
 
+// Whether `word` can be the module of `python -m`, which may be installed anywhere.
+bool is_module_name(const std::string& word) {
+  return word.find_first_not_of("abcdefghijklmnopqrstuvwxyz_.") == word.npos;
+}
+
+// As in `uvicorn inventory.main:app`.
+bool is_in_own_module(const std::string& word, const std::string& value) {
+  std::string path = word.substr(0, word.find(':'));
+  if (path.find(value) == path.npos) return false;
+  std::ranges::replace(path, '.', '/');
+  std::error_code none;
+  return std::filesystem::exists(path, none) || std::filesystem::exists(path + ".py", none);
+}
+
 bool is_in_path(const std::string& argument, std::size_t at, const std::string& value) {
   constexpr const char* kBetweenWords = " \t\n=\"'";
   const std::size_t begin = argument.find_last_of(kBetweenWords, at) + 1,
                     end = argument.find_first_of(kBetweenWords, at + value.size());
   const std::string word = argument.substr(begin, end - begin);
   std::error_code none;
-  if (word == value && !contains_any(word, {"/", "."})) return false;       // a password, by chance
+  if (argument.substr(0, begin).ends_with(" -m ") && is_module_name(word)) return true;
   return std::filesystem::exists(word.substr(0, word.find("::")), none) ||  // as in pytest
          (value.starts_with('/') && std::filesystem::exists(value, none)) ||
-         !program_on(host::search_path(), word).empty();
+         is_in_own_module(word, value) || !program_on(host::search_path(), word).empty();
 }
 
 }  // namespace
@@ -43,10 +59,26 @@ std::vector<ArgumentPart> parts_of_argument(const std::string& argument, const S
   return parts;
 }
 
+void add_typed_passwords(const std::vector<std::string>& arguments, Secrets& to) {
+  int count = 0;
+  std::istringstream words(join(arguments, " "));
+  for (std::string word; words >> word;) {
+    if (!contains_any(word, {"://"})) continue;
+    Secrets url;
+    url.add_found("URL", word);
+    for (const auto& [value, name] : url.names_by_value())
+      if (name != "URL" && !starts_with_any(value, {"$", "{"}) &&
+          !to.names_by_value().contains(value))
+        to.add_found(++count == 1 ? "URL_PASSWORD" : "URL_PASSWORD_" + std::to_string(count),
+                     value);
+  }
+}
+
 reports::ShellVariables variables_in(const std::vector<std::string>& arguments,
                                      const Secrets& secrets) {
   reports::ShellVariables all;
-  for (const std::string& argument : arguments) {
+  for (std::string_view previous; const std::string& argument : arguments) {
+    if (std::exchange(previous, argument) == "-m" && is_module_name(argument)) continue;
     std::vector<ArgumentPart> parts = parts_of_argument(argument, secrets);
     if (parts.size() == 1 || all.printed.contains(argument)) continue;
     for (auto& [text, name] : parts) {

@@ -14,9 +14,12 @@ struct ArgumentPart {
   std::string name = {};  // set if `text` is the value of this secret
 };
 
-// Cuts an argument, or a command line, at the values of `secrets`. The name of a program and the
-// path of an existing file are not cut.
+// Cuts an argument, or a command line, at the values of `secrets`. The name of a program or a
+// module, and the path of an existing file are not cut.
 std::vector<ArgumentPart> parts_of_argument(const std::string& argument, const Secrets& secrets);
+
+// Adds the password of each URL in `arguments` that `to` does not know yet, as URL_PASSWORD.
+void add_typed_passwords(const std::vector<std::string>& arguments, Secrets& to);
 
 // Returns how to print those `arguments` that have a secret: with "$NAME" in its place.
 reports::ShellVariables variables_in(const std::vector<std::string>& arguments,

@@ -149,6 +149,39 @@ TEST_CASE_FIXTURE(Suites, "planted secrets: a printed command names its variable
   CHECK(command.ends_with(R"( -- sh inventory/t.sh --token="$API_TOKEN")"));
   CHECK(run(shell + command) == 1);
   CHECK((run(command) == 2 && says("needs the variable API_TOKEN")));
+  CHECK(run("$Q run --test t --variables 0000,API_TOKEN -- ./no-such-program") == 2);
+  CHECK(says("needs the variable API_TOKEN"));
+}
+
+TEST_CASE_FIXTURE(Suites, "planted secrets: the name of a folder or of a module is none") {
+  run("mkdir inventory; touch inventory/main.py; echo 'exit 1' >t.sh");
+  const std::string words = " -- sh t.sh inventory inventory.main:app -m unittest";
+  REQUIRE(run("PROJECT=inventory JOB=unittest $Q test --seeds 1 --jobs 1" + words) == 1);
+  CHECK(printed_command().ends_with(words));
+}
+
+TEST_CASE_FIXTURE(Suites, "planted secrets: shards may have an argument under different names") {
+  write("t.sh", "exit 0");
+  const std::string test = " $Q test --seeds 2 --jobs 1 --results shards --shard ";
+  REQUIRE(run("STAGE=integration" + test + "1/2 -- sh t.sh integration") == 0);
+  REQUIRE(run("JOB=integration" + test + "2/2 -- sh t.sh integration") == 0);
+  CHECK_MESSAGE(run("$Q merge shards") == 0, err);
+  REQUIRE(run("JOB=acceptance" + test + "2/2 -- sh t.sh acceptance") == 0);
+  CHECK(run("$Q merge shards") == 2);
+}
+
+TEST_CASE_FIXTURE(Suites,
+                  "planted secrets: a typed URL's password is hidden, and a pack's argument") {
+  write("t.sh", R"(echo "login failed: $*"; exit 1)");
+  const std::string shell = "export QUORATE_CACHE=$PWD/cache API_TOKEN=madeup-token; ",
+                    test = shell + "$Q test --seeds 1 --jobs 1 ",
+                    words = " -- sh t.sh $API_TOKEN p://app:madeup-word@db";
+  REQUIRE(run(test + words) == 1);
+  CHECK((says(R"(app:"$URL_PASSWORD"@db)") && (out + err).find("madeup") == std::string::npos));
+  if (!can_pack()) return;
+  REQUIRE(run(test + "--pack p" + words) == 1);
+  CHECK(run(shell + "$Q replay p") == 1);
+  CHECK_MESSAGE((out + err).find("madeup") == std::string::npos, out, err);
 }
 
 TEST_CASE_FIXTURE(Suites, "planted secrets: only its owner may read a copy of a private file") {
