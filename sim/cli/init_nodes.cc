@@ -99,7 +99,7 @@ std::map<std::string, std::string> take_ignored_values(GivenNodes& nodes,
   sim::Secrets ignored;
   TextsByName sources, used;
   for (const std::string& file : sim::ignored_files_among({files.begin(), files.end()},
-                                                          project_of(start, host::home_folder())))
+                                                          project_of(start, host::home_folder()))) {
     for (const auto& [name, value] :
          parse_dotenv(sim::reading::with_plain_lines(host::contents_of(file)),
                       DotenvDialect::compose, host::variable)
@@ -111,12 +111,19 @@ std::map<std::string, std::string> take_ignored_values(GivenNodes& nodes,
         free += '_';
       ignored.add_found(free, value);
     }
+    // Other readers get other values from a line, to which `secrets` can't refer.
+    for (const auto& [place, name, value] : values_around(start))
+      if (place == file && !not_secret.contains(name) && is_hidden_value(name, value) &&
+          !ignored.names_by_value().contains(value))
+        ignored.add_found(name + ".literal", value);
+  }
   for (GivenNodes::Node& node : nodes.all)
     for (const auto& [text, name] : parts_of_argument(std::exchange(node.run, {}), ignored))
       if (!name.empty() && !sources.contains(name))
-        throw BadInput("init: the command has the password of " + name.substr(0, name.find('.')) +
-                       ", from a file that git ignores; give that password a variable of its own "
-                       "there, or give --not-secret");
+        throw BadInput("init: the command has a secret of " + name.substr(0, name.find('.')) +
+                       ", from a file that git ignores; give that secret a line of its own there, "
+                       "as NAME='VALUE', or give --not-secret " +
+                       name.substr(0, name.find('.')));
       else
         node.run +=
             name.empty() ? text : "{secret:" + used.insert(*sources.find(name)).first->first + '}';

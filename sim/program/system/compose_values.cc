@@ -193,23 +193,28 @@ class ValueTaker {
     return words;
   }
 
-  // Of several files with that variable, the last counts. Returns "" unless it has the `given`
-  // value.
+  // Of several files with that variable, the last counts, but an optional one may come or go.
+  // Returns "" unless they give the `given` value.
   std::string source_in_env_files(const KeyPath& path, const std::string& given) const {
     const JsonValue* const service = member_of(member_of(&*project_.written, "services"), path[1]);
-    std::string source;
+    std::string files;
+    bool is_given = false;
     for (const JsonValue& entry : elements_of(member_of(service, "env_file"))) {
       const std::string written =
           entry.text() != nullptr ? *entry.text() : text_member(&entry, "path");
       const std::filesystem::path file =
           places_.dotenv.parent_path() / interpolated(written, lookup_).value;
       const Dotenv dotenv = dotenv_of_compose(file, lookup_);
-      if (const DotenvVariable* const variable = dotenv.find(path.back()))
-        source = with_double_dollars(variable->value) != given || !dotenv.unreadable.empty()
-                     ? ""
-                     : from_folder(places_.dotenv) + ',' + from_folder(file) + '#' + path.back();
+      const DotenvVariable* const variable = dotenv.find(path.back());
+      if (variable != nullptr)
+        is_given = with_double_dollars(variable->value) == given && dotenv.unreadable.empty();
+      if (const JsonValue* const required = member_of(&entry, "required");
+          required != nullptr && required->flag() != nullptr && !*required->flag())
+        files += ',' + from_folder(file) + '?';
+      else if (variable != nullptr)
+        files = ',' + from_folder(file);
     }
-    return source;
+    return is_given ? from_folder(places_.dotenv) + files + '#' + path.back() : "";
   }
 
   // Returns a name that is free, or that `meaning` has already.
@@ -241,8 +246,12 @@ class ValueTaker {
     return "{secret:" + name + '}';
   }
 
-  std::string copy(const std::string& expression) {
-    return placeholder(name_, "", interpolated(expression, lookup_).value, expression);
+  // A program may print the value of --token=VALUE alone.
+  std::string copy(const std::string& word) {
+    const std::size_t start = is_option(word.substr(0, word.find('='))) ? word.find('=') + 1 : 0;
+    const std::string expression = word.substr(start);
+    return word.substr(0, start) +
+           placeholder(name_, "", interpolated(expression, lookup_).value, expression);
   }
 
   // A variable that is unset now is optional, and so gets an empty default.

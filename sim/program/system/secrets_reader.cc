@@ -50,18 +50,21 @@ class SecretsReader {
     const bool is_expression = mark != source.npos && wanted.starts_with('$');
     const bool is_whole = mark == source.npos || host::is_file(folder_ / source) ||
                           (!is_expression && wanted.find('/') != wanted.npos);
-    const std::size_t comma = host::is_file(folder_ / path) ? path.npos : path.find(',');
+    const bool is_of_service = path.find(',') != path.npos && !host::is_file(folder_ / path);
     std::string& value = to_.secrets[name];
     if (is_whole)
       value = read_whole_file(source, key);
     else if (is_expression)
       value = read_expression(path, wanted, key);
     else
-      value = read_variable(comma == path.npos ? "" : path.substr(0, comma), path.substr(comma + 1),
-                            wanted, key);
+      value = is_of_service ? read_service_variable(path, wanted, key)
+                            : read_variable("", path, wanted, key);
     const bool is_switch = value.size() < kLongValueBytes && is_well_known(value);
-    if (is_whole || (!is_expression && comma == path.npos && !is_switch))
+    if (is_whole || (!is_expression && !is_of_service && !is_switch))
       to_.all_secrets.values.add(name, value);
+    else if (value.size() < kLongValueBytes && !is_switch && published_.find(value) == value.npos &&
+             (!is_expression || shell_values_.contains(value)))
+      to_.all_secrets.values.add_found(name, value);
     else
       found_.insert(found_.begin(), {name, value});
   }
@@ -77,18 +80,20 @@ class SecretsReader {
     to_.warnings.insert(path + ", line " + std::to_string(variable.line) + ": " + text);
   }
 
-  // A missing file has no variables. No message quotes a line, which may have a secret.
+  // A missing file has no variables. No message quotes a line, which may have a secret. Only
+  // the lines that have `needed` must be readable.
   Dotenv read_dotenv(const std::string& path, DotenvDialect dialect, const VariableLookup& outside,
-                     const Given& key) {
+                     const Given& key, const std::string& needed = {}) {
     const std::filesystem::path file = host::resolved(folder_ / path);
     const Dotenv dotenv =
         parse_dotenv(reading::text_from_bytes(host::contents_of(file), file), dialect, outside);
-    if (!dotenv.unreadable.empty())
-      refuse_variables(key, path + ", line " + std::to_string(dotenv.unreadable.begin()->first) +
-                                " can't be read; write NAME=VALUE or a # comment" +
-                                (dialect == DotenvDialect::compose
-                                     ? ", close each quote and ${...}, and set what that requires"
-                                     : ""));
+    for (const auto& [number, line] : dotenv.unreadable)
+      if (line.find(needed) != line.npos)
+        refuse_variables(key, path + ", line " + std::to_string(number) +
+                                  " can't be read; write NAME=VALUE or a # comment" +
+                                  (dialect == DotenvDialect::compose
+                                       ? ", close each quote and ${...}, and set what that requires"
+                                       : ""));
     if (to_.all_secrets.files.insert(file).second)
       for (auto one = dotenv.variables.rbegin(); one != dotenv.variables.rend(); ++one)
         found_.emplace_back(one->name, one->value);
@@ -115,11 +120,25 @@ class SecretsReader {
     return result.value;
   }
 
+  // `paths` are the project's .env, and then a service's files.
+  std::string read_service_variable(std::string paths, const std::string& name, const Given& key) {
+    const std::string outer = paths.substr(0, paths.find(','));
+    for (; paths.ends_with('?') && paths != outer; paths.resize(paths.rfind(','))) {
+      paths.pop_back();
+      const std::string last = paths.substr(paths.rfind(',') + 1);
+      if (read_dotenv(last, DotenvDialect::compose, lookup_in(outer, key), key).find(name) !=
+          nullptr)
+        return read_variable(outer, last, name, key);
+    }
+    return paths == outer ? "" : read_variable(outer, paths.substr(outer.size() + 1), name, key);
+  }
+
   // `outer` is the project's .env, or empty.
   std::string read_variable(const std::string& outer, const std::string& path,
                             const std::string& name, const Given& key) {
-    const Dotenv file = read_dotenv(path, DotenvDialect::compose,
-                                    outer.empty() ? shell_ : lookup_in(outer, key), key);
+    const Dotenv file = outer.empty()
+                            ? read_dotenv(path, DotenvDialect::compose, shell_, key, name + '=')
+                            : read_dotenv(path, DotenvDialect::compose, lookup_in(outer, key), key);
     const DotenvVariable* const variable = file.find(name);
     const bool lacks = variable != nullptr && variable->lacks_variable;
     if (!host::is_file(folder_ / path) ||
@@ -159,10 +178,12 @@ class SecretsReader {
   System& to_;
   std::vector<std::pair<std::string, std::string>> found_;  // names and values
   std::map<std::string, VariableLookup> lookups_;           // by path
+  std::set<std::string> shell_values_;
   const VariableLookup shell_ = [this](const std::string& name) {
     const std::optional<std::string> value = host::variable(name);
     if (value) {
       found_.emplace_back(name, *value);
+      shell_values_.insert(*value);
       to_.warnings.insert(name + " comes from your shell, so a replay needs it, too");
     }
     return value;

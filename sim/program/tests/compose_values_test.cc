@@ -143,12 +143,31 @@ TEST_CASE_FIXTURE(ComposeValues, "compose values: each command reads a service's
   write("b.conf", "LEVEL: higher\n");
   CHECK((gets("URL=p://madeup-two") && gets("LEVEL=higher")));
   CHECK(run("$Q replay calm system.json --exec 'sh -c \"echo $URL $LEVEL $DEBUG\"'") == 0);
-  CHECK(says("{secret:URL} higher true"));
+  CHECK(says("{secret:URL} {secret:LEVEL} true"));
   for (const std::string file : {".env", "a.conf"}) {
     CHECK(run("mv " + file + " away; $Q replay calm system.json") == 2);
     CHECK(says("no file \"" + file));
     run("mv away " + file);
   }
+}
+
+TEST_CASE_FIXTURE(ComposeValues, "compose values: an optional `env_file` may come and go") {
+  write("a.conf", "LEVEL=low\n");
+  write("local.conf", "LEVEL=high\nFLAG=1\n");
+  init({{"env_file", {"a.conf", {{"path", "local.conf"}, {"required", false}}}}},
+       {{"environment", {{"LEVEL", "high"}, {"FLAG", "1"}}}});
+  CHECK((gets("LEVEL=high") && gets("FLAG=1")));
+  run("rm local.conf");
+  CHECK((gets("LEVEL=low") && gets("FLAG=")));
+}
+
+TEST_CASE_FIXTURE(ComposeValues,
+                  "compose values: a short one of the shell is hidden, but no default") {
+  write("system.json",
+        R"({"nodes": 1, "run": "sleep 999", "finally": "true", "secrets": {"A": ".env#${A:-none}",
+      "B": ".env#${B:-always}"}, "env": {"A": "{secret:A}", "B": "{secret:B}"}})");
+  CHECK(run("A=madeup B=always $Q replay calm system.json --exec 'sh -c \"echo $A $B\"'") == 0);
+  CHECK(says("{secret:A} always"));
 }
 
 TEST_CASE_FIXTURE(ComposeValues,
@@ -157,7 +176,7 @@ TEST_CASE_FIXTURE(ComposeValues,
   const std::string key = R"(madeup "\n$ key)";
   overriding = {
       {"environment", {{"KEY", with_double_dollars(key)}, {"URL", "p://madeup@${PEER:-db}"}}},
-      {"command", {"serve", "--password", "madeup-word"}}};
+      {"command", {"serve", "--password", "madeup-word", "--token=madeup-token"}}};
   write("compose.override.yaml", project_of(overriding).dump());
   run("git init -q; echo compose.override.yaml >.gitignore");
   init({{"environment", {{"OWN", "public"}}}, {"command", {"serve"}}},
@@ -170,6 +189,9 @@ TEST_CASE_FIXTURE(ComposeValues,
   CHECK(out == "700\n");
   write(".env", "PEER=other\n");
   CHECK((gets("KEY=" + key) && gets("URL=p://madeup@other") && gets("[madeup-word]")));
+  CHECK(gets("[--token=madeup-token]"));
+  CHECK(run("$Q replay calm system.json --exec 'echo is madeup-token'") == 0);
+  CHECK(says("is {secret:db_command"));
 }
 
 TEST_CASE_FIXTURE(ComposeValues, "compose values: a pack has those that came from the shell") {

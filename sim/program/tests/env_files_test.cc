@@ -239,6 +239,33 @@ TEST_CASE_FIXTURE(EnvFiles,
             "open.json") == 0);
 }
 
+TEST_CASE_FIXTURE(EnvFiles, "env files: FILE#NAME needs only the line of that variable") {
+  write(".envrc", "layout python3\nexport WORD=madeup-word\n");
+  make_node("", "no $A", R"(, "secrets": {"A": ".envrc#WORD"}, "env": {"A": "{secret:A}"})");
+  CHECK((run("$Q replay s.json system.json") == 1 && says("no {secret:A}")));
+  write(".envrc", "layout python3\nexport WORD='madeup-word\n");
+  CHECK((run("$Q replay s.json system.json") == 2 && says(".envrc, line 2 can't be read")));
+}
+
+TEST_CASE_FIXTURE(EnvFiles,
+                  "env files: `init` copies no ignored value that has a $" * Needs{"git"}) {
+  write(".env", "WORD=madeup$word\n");
+  write("node.sh", "exit 1");
+  const std::string init = "$Q init -- sh node.sh 'madeup$word'";
+  CHECK((run("git init -q; echo .env >.gitignore; " + init) == 2 && says("NAME='VALUE'")));
+  CHECK_FALSE(std::filesystem::exists(path() / "system.json"));
+  write(".env", "WORD='madeup$word'\n");
+  run(init);
+  CHECK(Json::parse(text_of("system.json")).at("run") == "sh node.sh '{secret:WORD}'");
+}
+
+TEST_CASE_FIXTURE(EnvFiles, "env files: `init` takes no module for a secret" * Needs{"git"}) {
+  write(".env", "DB=inventory\n");
+  write("node.sh", "exit 1");
+  run("git init -q; echo .env >.gitignore; $Q init -- sh node.sh -m inventory");
+  CHECK(Json::parse(text_of("system.json")).at("run") == "sh node.sh -m inventory");
+}
+
 TEST_CASE_FIXTURE(EnvFiles, "env files: each command reads that of a compose project") {
   run("mkdir app");
   write("app/.env", "SYNC=always\nON=1\nPW=madeup-one\nURL=p://app:${PW}@db\n");
