@@ -118,7 +118,8 @@ bool is_of_kind(const OutputKind& kind, const std::string& path) {
   std::string head(kHeadBytes, '\0');
   head.resize(static_cast<std::size_t>(
       std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head)).gcount()));
-  return sim::LinePattern(kind.beginning).is_in(sim::reading::with_plain_lines(head));
+  head = sim::reading::with_plain_lines(head);
+  return head == "\n" || sim::LinePattern(kind.beginning).is_in(head);  // `echo >FILE` gives that
 }
 
 // Empty if nothing of the user's would be lost.

@@ -17,7 +17,7 @@ namespace output {
 
 // Other tools write these three formats for the same readers, so their files are of the same kind.
 inline constexpr OutputKind kJunit{"--junit", "a JUnit report",
-                                   R"(^\s*(<\?xml[^>]*>\s*)?<testsuites?\b)"};
+                                   R"(^\s*((<\?xml[^>]*>|<!--.*?-->)\s*)*<testsuites?\b)"};
 inline constexpr OutputKind kSarif{"--sarif", "a SARIF report",
                                    R"(^\s*\{.{0,200}"\$schema": ?"[^"]*/sarif-)"};
 inline constexpr OutputKind kCoverage{"-test.coverprofile", "a coverage profile",

@@ -116,6 +116,12 @@ std::string result_file_of(const SweepRequest& request, sim::Shard shard) {
   return (std::filesystem::path(request.results) / sim::result_file_name(shard)).string();
 }
 
+std::string checked_result_file_of(const SweepRequest& request, sim::Shard shard) {
+  std::string file = result_file_of(request, shard);
+  if (!file.empty()) check_output(output::kResult, file, request.scenarios);
+  return file;
+}
+
 std::optional<reports::SweepResult> interrupted_result(const sim::NodeKind& kind,
                                                        const std::string& file) {
   std::error_code none;
@@ -429,8 +435,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   if (!request.results.empty()) make_folder("--results", request.results);
   SweepOutputs outputs(request.report, sound, request.scenarios,
                        /*is_shard=*/!request.shard.empty());
-  std::string result_file = result_file_of(request, options.plan.shard);
-  if (!result_file.empty()) check_output(output::kResult, result_file, request.scenarios);
+  std::string result_file = checked_result_file_of(request, options.plan.shard);
   options.progress = std::bind_front(&SweepProgress::ran, &progress);
   std::int64_t start_us = 0;
   options.on_prepared = [&](const sim::Prepared& prepared) {

@@ -5,6 +5,7 @@
 #include "sim/linux/image/archive_writer.h"
 #include "sim/linux/image/open_image.h"
 #include "sim/linux/image/unpack.h"
+#include "sim/linux/interface/system_command.h"
 #include "sim/support/json/json_mapping.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/text_file.h"

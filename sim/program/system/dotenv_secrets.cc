@@ -87,8 +87,8 @@ bool is_hidden_value(const std::string& name, const std::string& value) {
                                         "?|replica|ro|rw|staging|test|v))*[^a-z]*$");
   static const LinePattern has_word(kWord + "s?(?![a-z])|passw|secret"), number(R"(^[\d.:]+$)");
   // Settings such as "node1", "512Mi", "db:5432" and "./data" have none of these forms.
-  static const LinePattern random(
-      R"([^-\w./:,?&[\]~]|:[A-Za-z]|[A-Za-z]\d+[A-Za-z]|\d[A-Za-z]+\d|^(?=.*[A-Z])(?=.*[a-z])\D.*\d)");
+  static const LinePattern random(R"([^-\w./:,?&[\]~]|:[A-Za-z]|[A-Za-z]\d+[A-Za-z]|\d[A-Za-z]+\d|)"
+                                  R"(^(?=.*[A-Z])(?=.*[a-z])\D.*\d)");
   if (value.size() >= kLongValueBytes) return value != "localhost" && value != "127.0.0.1";
   return !value.empty() && !is_well_known(value) &&
          (ends_in_word.is_in(name) || (has_word.is_in(name) && !number.is_in(value)) ||

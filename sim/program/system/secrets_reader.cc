@@ -5,6 +5,7 @@
 #include "sim/program/system/dotenv_secrets.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/text_file.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -163,7 +164,8 @@ class SecretsReader {
           "; write the secret's value into it, or run `quorate init` again with another --out");
     to_.all_secrets.files.insert(file);
     const std::string bytes = host::contents_of(file);
-    reading::text_from_bytes(bytes, file);  // refuses another encoding
+    // A key may have any bytes. But a password that was saved as UTF-16 is refused with that cause.
+    if (starts_with_any(bytes, {"\xFF\xFE", "\xFE\xFF"})) reading::text_from_bytes(bytes, file);
     std::string value(reading::without_byte_order_mark(bytes));
     if (value.ends_with('\n')) value.pop_back();
     // A value of several lines, such as a key in PEM, keeps its own line ends.

@@ -161,7 +161,8 @@ TEST_CASE_FIXTURE(Compose, "compose: an override file counts, and outside values
   CHECK(Json::parse(text_of("system.json"))["roles"]["a"] == Json::parse(R"json({"image": "x",
       "run": "{entrypoint} sh -c 'x {secret:PW} $y'", "ready": "/bin/sh -c 'ping {secret:PW}'",
       "env": {"FILE": "{secret:FILE}", "OWN": "a$b", "SH": "{secret:SH}",
-              "URL": "p://{secret:PW_2}@h:{secret:PORT}"}, "files": {"/c": "a {secret:PW}"}})json"));
+              "URL": "p://{secret:PW_2}@h:{secret:PORT}"},
+              "files": {"/c": "a {secret:PW}"}})json"));
   run("cd .quorate-secrets; stat -c %a .; cat .gitignore system.env");
   CHECK(out == "700\n*\nFILE=\"hush2\"\n");
 

@@ -82,9 +82,11 @@ TEST_CASE_FIXTURE(ComposeValues, "compose values: a node gets what Compose makes
   init({{"environment", written}}, {{"environment", given}});
   CHECK_FALSE(std::filesystem::exists(path() / ".quorate-secrets"));
   const std::string all = shown();
-  for (int nth = 0; const auto& [form, value] : kComposeForms)
+  for (int nth = 0; const auto& [form, value] : kComposeForms) {
+    const std::string expression(form);  // clang 14 lets no lambda capture a binding
     CHECK_MESSAGE(all.find("\nV" + std::to_string(nth++) + '=' + value + '\n') != all.npos,
-                  std::string(form), all);
+                  expression, all);
+  }
 
   for (const std::string line : kRefusedLines) {
     write(".env", "ONE=1\n" + line + '\n');

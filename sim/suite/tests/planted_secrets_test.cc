@@ -111,7 +111,8 @@ TEST_CASE_FIXTURE(PlantedSecrets, "planted secrets: no output of a system has on
         echo "uses $(cat leak)"; sleep 9999)sh");
     write("project/system.json", R"({"project": ".", "nodes": 2, "run": "bash node.sh {address}",
         "env_file": "settings", "secrets": {"A": "listed#LIMA", "B": "whole",
-          "C": "composed#${MIKE}", "D": "composed#${NOVEMBER}", "E": "composed#${OSCAR:-none}"}, )" +
+          "C": "composed#${MIKE}", "D": "composed#${NOVEMBER}",
+          "E": "composed#${OSCAR:-none}"}, )" +
                                      kKnocks + '}');
     write("project/s.json", R"({"about": "A restart.", "faults": [{"fault": "crash", "kills": true,
         "node": "node-1", "at_ms": 200, "restart_after_ms": 5}]})");
