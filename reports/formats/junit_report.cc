@@ -234,7 +234,7 @@ TestCase warning_case(const Warning& warning, int nth) {
   const bool has_both = !warning.advice.empty() && !warning.command.empty();
   return {.name = std::string(to_text(warning.name)) + (nth == 1 ? "" : ' ' + std::to_string(nth)),
           .group = "warnings",
-          .outcome = warning.is_denied ? "failure" : "skipped",
+          .outcome = warning.fails_sweep() ? "failure" : "skipped",
           .message = warning.text,
           .output = warning.advice + (has_both ? "\n" : "") + warning.command};
 }

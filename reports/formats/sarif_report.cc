@@ -163,7 +163,7 @@ class SarifRun {
       notes.emplace_back(note("error", printable(objection.text)));
     for (const std::string& run : given_up_runs(sweep_)) notes.emplace_back(note("note", run));
     for (const Warning& warning : summary_.warnings) {
-      Json named = note(warning.is_denied ? "error" : "warning", printable(warning.text));
+      Json named = note(warning.fails_sweep() ? "error" : "warning", printable(warning.text));
       named.push_back({"descriptor", Json{{"id", to_text(warning.name)}}});
       notes.emplace_back(std::move(named));
     }

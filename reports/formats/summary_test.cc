@@ -70,7 +70,7 @@ SweepResult with_warning(WarningName name) {
       seen[{.kind = Kind::failover, .took_ms = 600, .stated_ms = 200}] = 10;
       break;
     case unmet_assertion: seen[{Kind::assertion, "a snapshot is sent"}] = 0; break;
-    case unmatched_pattern: seen[{Kind::log_pattern, "log_lines.leads: won"}] = 0; break;
+    case unmatched_pattern: seen[{Kind::log_path, "log_lines.files: a.log"}] = 0; break;
     case unchecked_run: sweep.not_judged = 1; break;
     case depends_on_speed:
       sweep.failures = {{kTestCheck, "slow", {{0, 1, {3}}}}};
@@ -122,11 +122,42 @@ void check_warning_in_all_formats(SweepResult sweep, const std::string& name) {
 TEST_CASE("summary: each warning is the same in every format, and can be allowed or denied") {
   CHECK(summarize(clean()).warnings.empty());
   for (const std::string_view name : kWarningNames) {
+    if (name == "idle_node") continue;  // it always leaves a sweep undecided
     CAPTURE(name);
     SweepResult sweep = with_warning(*warning_named(name));
     check_warning_in_all_formats(sweep, std::string(name));
     sweep.scenario_noun = kTestNoun;
     check_warning_in_all_formats(sweep, std::string(name));
+  }
+}
+
+TEST_CASE("summary: missing evidence leaves a whole sweep undecided, unless it is allowed") {
+  using Kind = Observation::Kind;
+  const std::map<std::string, Observation> causes{
+      {"idle_node", {.kind = Kind::caveat, .text = "idle", .warning = WarningName::idle_node}},
+      {"failing_action",
+       {.kind = Kind::caveat,
+        .text = "it fails",
+        .warning = WarningName::failing_action,
+        .reason = "tidy"}},
+      {"unmatched_pattern", {Kind::log_pattern, "log_lines.leads: won"}},
+      {"unreadable_answer", {Kind::ambiguous_answer, "it may mean either"}}};
+  for (const auto& cause : causes) {
+    CAPTURE(cause.first);
+    SweepResult sweep = clean();
+    sweep.observations[cause.second] = 0;
+    Rendered whole(sweep);
+    CHECK(whole.json["verdict"] == "undecided");
+    CHECK(whole.screen.ends_with('(' + cause.first + ")\n"));
+    CHECK(has(whole.junit, R"(failures="1")"));
+    CHECK(whole.sarif["executionSuccessful"] == false);
+    sweep.observations[{Kind::action, "tidy"}] = 1;
+    CHECK((verdict_of(sweep) == SweepVerdict::passed) == (cause.first == "failing_action"));
+    sweep.shards.count = 2;
+    CHECK(verdict_of(sweep) == SweepVerdict::passed);
+    sweep.shards.count = 1;
+    sweep.allowed_warnings = {cause.first};
+    CHECK(verdict_of(sweep) == SweepVerdict::passed);
   }
 }
 
@@ -152,7 +183,7 @@ TEST_CASE("summary: a name takes precedence over all, and then denying over allo
     sweep.denied_warnings = denied;
     return summarize(sweep).verdict == SweepVerdict::passed;
   };
-  CHECK(passes({}, {"long_values"}));
+  CHECK(passes({}, {"leftover_data"}));
   CHECK(passes({"no_effect"}, {"all"}));
   CHECK_FALSE(passes({"all"}, {"no_effect"}));
   CHECK_FALSE(passes({"no_effect"}, {"no_effect"}));

@@ -1,5 +1,6 @@
 #include "reports/model/objections.h"
 
+#include "core/base/add_once.h"
 #include "reports/model/sweep_warnings.h"
 #include "reports/model/test_outcome.h"
 #include "sim/support/text/strings.h"
@@ -41,6 +42,21 @@ std::string missed_drills_text(const SweepResult& sweep, bool only_needed) {
   return sim::join(clauses, "; ");
 }
 
+// The warnings themselves have the details and the remedies.
+std::string missing_evidence_text(const SweepResult& sweep) {
+  std::vector<std::string> clauses;
+  for (const Warning& warning : warnings_of(sweep)) {
+    if (!warning.leaves_undecided || warning.is_allowed) continue;
+    using enum WarningName;
+    add_once(clauses, std::string(warning.name == idle_node           ? "a node takes no part"
+                                  : warning.name == failing_action    ? "an action never succeeds"
+                                  : warning.name == unmatched_pattern ? "a pattern never matches"
+                                                                      : "an answer is ambiguous") +
+                          " (" + std::string(to_text(warning.name)) + ')');
+  }
+  return sim::join(clauses, "; ");
+}
+
 std::string denied_warnings_text(const SweepResult& sweep) {
   if (sweep.denied_warnings.empty()) return {};
   std::vector<std::string> names;
@@ -67,6 +83,8 @@ std::vector<Objection> objections_to(const SweepResult& sweep) {
   add(worthless, "requests are answered", never_answered(sweep));
   add(undecided, kAllRunsEnd, given_up_text(sweep));
   add(undecided, "each test runs", omitted_tests_text(sweep));
+  if (sweep.violations == known_runs(sweep))
+    sum_up(undecided, "what is declared has evidence", missing_evidence_text(sweep));
   add(undecided, "each promise is checked", unjudged_text(sweep));
   if (is_whole(sweep))
     sum_up(undecided, "needed drills are noticed", missed_drills_text(sweep, /*only_needed=*/true));

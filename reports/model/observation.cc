@@ -29,7 +29,10 @@ constexpr KindRow kKindRows[] = {  // by Observation::Kind
     {"nearest_line", ""},
     {"first_data", ""},
     {"waiver", ""},
-    {"asked_node", ""}};
+    {"asked_node", ""},
+    {"log_path", ""},
+    {"action", ""},
+    {"ambiguous_answer", ""}};
 
 std::string by_frequency(const Observations& all, Observation::Kind kind,
                          const std::string& title) {
@@ -75,7 +78,8 @@ void keep_nearest_lines(Observations& all) {
        one != all.end() && one->first.kind == nearest_line; one = all.erase(one))
     best[one->first.text] = std::max(best[one->first.text], {one->second, one->first.last_words});
   for (const auto& [pattern, line] : best)
-    if (all[{log_pattern, pattern}] == 0) all[{nearest_line, pattern, line.second}] = line.first;
+    if (const auto runs = all.find({log_pattern, pattern}); runs == all.end() || runs->second == 0)
+      all[{nearest_line, pattern, line.second}] = line.first;
 }
 
 std::string unmatched_text(const Observations& all, const std::string& pattern) {
@@ -84,6 +88,12 @@ std::string unmatched_text(const Observations& all, const std::string& pattern) 
     if (one.kind == Observation::Kind::nearest_line && one.text == pattern)
       text += "; the nearest line is: " + one.last_words;
   return text;
+}
+
+const Observation* first_ambiguous_answer(const Observations& all) {
+  constexpr Observation::Kind kKind = Observation::Kind::ambiguous_answer;
+  const auto first = all.lower_bound({kKind});
+  return first != all.end() && first->first.kind == kKind ? &first->first : nullptr;
 }
 
 std::string probe_name(const Observation& observation) {

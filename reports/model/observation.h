@@ -27,7 +27,8 @@ struct Observation {
     site,            // text: a call site's name; counted for each run that injects `fault` there
     // The count of this kind does not matter.
     caveat,  // a warning, as raised by warn()
-    // Counted for each run in which the pattern has matched a line. A count of 0 only declares it.
+    // Counted for each run in which the pattern has matched a line. A run that should have had such
+    // a line declares the pattern with a count of 0.
     log_pattern,  // text: a key of `log_lines`, and its pattern
     // The line that is most like an unmatched pattern. Its count says how near it is.
     nearest_line,  // text: as for log_pattern; last_words: the line
@@ -37,6 +38,12 @@ struct Observation {
     waiver,  // text: what was not checked; with `reason`
     // Counted for each run in which a client has sent to the node. A count of 0 only declares it.
     asked_node,  // text: the name of a node of the role that clients ask
+    // Counted for each run in which a file has had such a path. A count of 0 only declares it.
+    log_path,  // text: the key `log_lines.files`, and one of its paths
+    // Counted for each run in which the action has succeeded, or has got a declared refusal.
+    action,  // text: its name, and its role if the system has roles
+    // The first answer of a run that may mean either success or failure.
+    ambiguous_answer,  // text: a sentence that quotes it; reason: how to settle its meaning
   };
 
   Kind kind = Kind::remark;
@@ -50,7 +57,8 @@ struct Observation {
   WarningName warning = {};          // the name of a caveat
   std::string abort_message = {};    // empty unless an excused end was an abort or another crash
   bool is_minor = false;             // a sweep shows it only with --details
-  std::string reason = {};           // for a waiver: a clause that says why
+  // For a waiver: a clause that says why. For the caveat failing_action: the text of its action.
+  std::string reason = {};
 
   friend auto operator<=>(const Observation&, const Observation&) = default;
 };
@@ -67,6 +75,9 @@ std::vector<std::string> texts_of(const Observations& all, Observation::Kind kin
 void keep_nearest_lines(Observations& all);
 // Returns a sentence on a log_pattern that has not matched, with its nearest line if there is one.
 std::string unmatched_text(const Observations& all, const std::string& pattern);
+
+// Returns null if there is no Kind::ambiguous_answer.
+const Observation* first_ambiguous_answer(const Observations& all);
 
 // Returns the name that the observation has as a probe, in JSON and for --need-probe. Returns an
 // empty string for the kinds that are not probes.

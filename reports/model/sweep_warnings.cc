@@ -20,8 +20,16 @@ std::string command_for(const Observation& one, const SweepResult& sweep) {
 
 Warning raised_warning(const Observation& caveat, const SweepResult& sweep) {
   Warning warning{caveat.warning, caveat.text, {}, command_for(caveat, sweep)};
-  if (caveat.warning == WarningName::failing_action)
-    warning.advice = "If that answer is legitimate, declare it in `refusals`.";
+  if (caveat.warning == WarningName::idle_node) {
+    warning.leaves_undecided = true;
+    warning.advice = R"(For a cold standby, add "allow": "idle_node" to the system file.)";
+  }
+  if (caveat.warning != WarningName::failing_action) return warning;
+  warning.advice = "If that answer is legitimate, declare it in `refusals`.";
+  warning.leaves_undecided =
+      !caveat.reason.empty() &&
+      !sweep.observations.contains({Observation::Kind::action, caveat.reason});
+  if (warning.leaves_undecided) warning.advice.insert(0, "It has not succeeded in any run. ");
   return warning;
 }
 
@@ -47,10 +55,19 @@ void add_observed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
     if (one.kind == Observation::Kind::assertion && count == 0 && !sweep.stopped_early)
       to.push_back({WarningName::unmet_assertion, "no run has met the assertion: " + one.text});
     if (one.kind == Observation::Kind::log_pattern && count == 0 && !sweep.stopped_early)
-      to.push_back({WarningName::unmatched_pattern, unmatched_text(sweep.observations, one.text),
-                    "`replay --logs DIR` writes the lines as patterns see them. "
-                    "If the line goes to a file, log_lines.files must match its path."});
+      to.push_back({.name = WarningName::unmatched_pattern,
+                    .text = unmatched_text(sweep.observations, one.text),
+                    .advice = "`replay --logs DIR` writes the lines as patterns see them. "
+                              "If the line goes to a file, log_lines.files must match its path.",
+                    .leaves_undecided = true});
+    if (one.kind == Observation::Kind::log_path && count == 0 && !sweep.stopped_early)
+      to.push_back({WarningName::unmatched_pattern, "nothing has matched " + one.text});
   }
+  if (const Observation* const answer = first_ambiguous_answer(sweep.observations))
+    to.push_back({.name = WarningName::unreadable_answer,
+                  .text = answer->text,
+                  .advice = answer->reason,
+                  .leaves_undecided = true});
 }
 
 void add_failover_warning(const Observations& observations, std::vector<Warning>& to) {
@@ -217,7 +234,10 @@ std::vector<Warning> warnings_of(const SweepResult& sweep) {
       shards.missing.empty())
     all.push_back({WarningName::unmerged_shard,
                    "only `merge` checks the drills and the evidence of all shards"});
-  for (Warning& warning : all) apply_policy(sweep, warning);
+  for (Warning& warning : all) {
+    warning.leaves_undecided = warning.leaves_undecided && is_whole(sweep);
+    apply_policy(sweep, warning);
+  }
   std::ranges::stable_sort(all, {}, &Warning::name);
   return all;
 }

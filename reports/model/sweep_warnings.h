@@ -17,8 +17,13 @@ struct Warning {
   std::string text;
   std::string advice = {};   // an explanation, or what to change; may be empty
   std::string command = {};  // replays a run that shows it; may be empty
+  // Without --allow, the sweep is undecided: something that the user has declared has no evidence,
+  // or an answer is ambiguous. This is never set for a part of a sweep.
+  bool leaves_undecided = false;
   bool is_allowed = false;
   bool is_denied = false;
+
+  bool fails_sweep() const { return is_denied || (leaves_undecided && !is_allowed); }
 };
 
 // Returns all warnings, including the allowed ones, in the order of WarningName.

@@ -1,5 +1,6 @@
-// Warnings: what weakens a sweep's "passed" without failing it. A user accepts one by its name with
-// --allow, or makes it fatal with --deny.
+// Warnings: what weakens a sweep's "passed" without being a violation. A user accepts one by its
+// name with --allow, or makes it fatal with --deny. A few leave the sweep undecided unless they are
+// allowed.
 //
 // To add a warning: name it in this file, call warn() where a run meets it, and give it a row in
 // warnings (sim/docs/reference/warnings.md). If the user needs to replay that run, add the name to
@@ -27,14 +28,12 @@ enum class WarningName : std::uint8_t {
   known_again,
   unobserved_role,
   tolerated_abort,
-  printed_failure,
   unfinished_agree,
   stuck_node,
   idle_node,
   leftover_data,
   failing_action,
   endless_elections,
-  long_values,
   refused_bind,
   wrong_address,
   unreadable_answer,
@@ -58,14 +57,12 @@ inline constexpr std::string_view kWarningNames[] = {"other",
                                                      "known_again",
                                                      "unobserved_role",
                                                      "tolerated_abort",
-                                                     "printed_failure",
                                                      "unfinished_agree",
                                                      "stuck_node",
                                                      "idle_node",
                                                      "leftover_data",
                                                      "failing_action",
                                                      "endless_elections",
-                                                     "long_values",
                                                      "refused_bind",
                                                      "wrong_address",
                                                      "unreadable_answer",
@@ -95,8 +92,7 @@ constexpr std::optional<WarningName> warning_named(std::string_view word) {
 // Returns whether the warning is a sign of a bug in a particular run, which a sweep then names.
 constexpr bool is_about_one_run(WarningName name) {
   return name == WarningName::failing_action || name == WarningName::endless_elections ||
-         name == WarningName::stuck_node || name == WarningName::unfinished_agree ||
-         name == WarningName::printed_failure;
+         name == WarningName::stuck_node || name == WarningName::unfinished_agree;
 }
 
 // Returns the key under which a sweep records its first run with this observation, in
@@ -109,9 +105,14 @@ inline std::string warned_key(const Observation& one) {
 // Returns a line "warning[NAME]: text" for each warning that the report of a single run shows.
 inline std::vector<std::string> warning_lines(const Observations& all) {
   std::vector<std::string> lines;
-  for (const auto& [one, count] : all)
-    if (is_about_one_run(one.warning))
-      lines.push_back("warning[" + std::string(to_text(one.warning)) + "]: " + one.text);
+  const auto add = [&lines](WarningName name, const std::string& text) {
+    lines.push_back("warning[" + std::string(to_text(name)) + "]: " + text);
+  };
+  for (const auto& [one, count] : all) {
+    if (is_about_one_run(one.warning)) add(one.warning, one.text);
+    if (one.kind == Observation::Kind::ambiguous_answer)
+      add(WarningName::unreadable_answer, one.text + ". " + one.reason);
+  }
   return lines;
 }
 

@@ -4,6 +4,7 @@
 
 #include "reports/text/screen.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 
@@ -21,7 +22,8 @@ std::string warnings_text(const Summary& summary, const TextOptions& options) {
       continue;
     }
     lines.row("warning[" + std::string(to_text(warning.name)) + "]: ", warning.text, kMostLines);
-    lines.wrap("  ", warning.advice);
+    for (const std::string& line : sim::split_lines(warning.advice))  // a key is there to be pasted
+      line.starts_with('"') ? lines.verbatim("  ", line) : lines.wrap("  ", line);
     lines.verbatim("  ", shown_command(warning.command));
   }
   if (omitted > 0) lines.row("", "--details lists " + counted(omitted, "more warning") + '.');

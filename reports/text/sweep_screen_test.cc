@@ -233,7 +233,7 @@ TEST_CASE(
                          : "\xC3\xBC"
                            "ber";
   SweepResult sweep = failing();
-  warn(sweep.observations, WarningName::long_values, words);
+  warn(sweep.observations, WarningName::leftover_data, words);
   ReplayResult& run = *sweep.failures[0].first;
   run.violations.resize(9, {"always_a", words, 0, {}});
   ShortStory& story = *run.short_story;

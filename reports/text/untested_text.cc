@@ -4,6 +4,7 @@
 
 #include "reports/model/warning.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -74,7 +75,10 @@ std::string untested_text(const ReplayResult& run, std::size_t columns) {
       listed("Faults that struck after the last answer, so that only the logs could show them",
              without_notice(run.struck_late, run.notices)) +
       notices_text(run.scenario, run.notices);
-  for (const auto& line : warning_lines(run.observations)) text += '\n' + printable(line) + '\n';
+  for (const std::string& warning : warning_lines(run.observations)) {
+    text += '\n';
+    for (const std::string& line : sim::split_lines(warning)) text += printable(line) + '\n';
+  }
   if (!run.mistake.empty() && run.violations.empty())
     text += unshown_text(
         "The mistake " + run.mistake + " does not show here: " +

@@ -7,13 +7,17 @@
 #include "sim/harness/fault/site_faults.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
+#include "sim/harness/workload/history.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/kernel/installed_files.h"
+#include "sim/program/preflight/idle_nodes.h"
+#include "sim/program/preflight/trial_run.h"
 #include "sim/program/simulated_cluster.h"
 #include "sim/program/system/drill_scenarios.h"
 #include "sim/program/system/program_format.h"
 #include "sim/program/system/scaled_swarms.h"
+#include "sim/program/system/weaker_promises.h"
 #include "sim/support/text/words.h"
 #include "sim/support/workers/packing.h"
 
@@ -77,6 +81,8 @@ void ProgramKind::load(System system, ProgramOptions options) {
   if (system_.has_log_lines(LogKind::applied))
     checks_.insert(checks_.end(), {AlwaysAppliedAlike::kAbout, kCatchesUp});
   checks_.insert(checks_.end(), {kEventuallyUp, kAssertionsHold});
+  if (std::optional<Swarm> longer = long_calm(system_, scenarios_.front()))
+    scenarios_.push_back(std::move(*longer));
   plan_drills();
 }
 
@@ -141,7 +147,7 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
   const Scenario without_faults = calm();
   Prepared prepared{.drills = drills_, .allowed_warnings = system_.allowed_warnings};
   for (const Scenario& scenario : with_each_choice(without_faults))
-    prepared.warnings.merge(make_trial_run(*this, system_, scenario));
+    make_trial_run(*this, system_, scenario, prepared);
   for (const Role& role : system_.roles)
     if (system_.roles.size() > 1 &&
         !system_.role_settings.at(role.name).drills.contains(DrillKind::cut_off))
@@ -150,13 +156,10 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
       std::ranges::none_of(scenarios, draws_large_values) &&
       std::ranges::count(scenarios, without_faults.file, &Scenario::file) == 0)
     return prepared;
-  const ValueSizes& sizes = find_value_sizes();
+  const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure;
   prepared.tours = plan_tours();
-  if (sizes.crashing) prepared.further_defaults.push_back(without_faults.file);
-  if (sizes.mangled)
-    warn(prepared.warnings, reports::WarningName::long_values,
-         "values of " + reports::counted(*sizes.mangled, "byte") +
-             " get wrong answers even without faults (see max_value_bytes)");
+  if (failure && failure->is_violation && !prepared.failed_trial)
+    prepared.failed_trial = {without_faults.file, failure->seed};
   return prepared;
 }
 
@@ -214,8 +217,8 @@ const ValueSizes& ProgramKind::find_value_sizes() const {
     return value_sizes_.emplace(unpacked<ValueSizes>(*stored));
   for (const Scenario& scenario : with_each_choice(calm())) {
     const ValueSizes own = try_value_sizes(*this, scenario);
-    all = {std::min(all.longest, own.longest), all.crashing ? all.crashing : own.crashing,
-           all.mangled ? all.mangled : own.mangled, all.have_verdicts && own.have_verdicts};
+    all = {std::min(all.longest, own.longest), all.failure ? all.failure : own.failure,
+           all.have_verdicts && own.have_verdicts};
   }
   if (all.have_verdicts) entry.store(packed(all));
   return value_sizes_.emplace(all);
@@ -246,8 +249,8 @@ void ProgramKind::fit(Scenario& scenario) const {
     scenario.offers.tours = tours_;
   }
   if (scenario.file == scenarios_.front().name)
-    if (const std::optional<std::int64_t> bytes = find_value_sizes().crashing)
-      scenario.workload.value_bytes = {*bytes, *bytes};
+    if (const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure)
+      scenario.workload.value_bytes = {failure->bytes, failure->bytes};
   if (draws_large_values(scenario)) scenario.offers.most_value_bytes = find_value_sizes().longest;
   if (extras_of(scenario).checks_each_node && system_.has_client() &&
       system_.has_log_lines(LogKind::applied))
@@ -304,19 +307,35 @@ bool ProgramKind::allows_events(std::uint64_t count) const {
                   " events, which is its limit (max_calls)");
 }
 
+std::string ProgramKind::remedy_for(const Scenario& scenario, const Violated& violated) const {
+  const bool is_amid_data = violated.at == Time() && !violated.remedy.empty();
+  if (!violated.remedy.empty() && !is_amid_data) return violated.remedy;
+  const std::int64_t longest = is_amid_data ? kLargeValueBytes : scenario.workload.value_bytes.max;
+  if (longest > FirstData::kShortestValue)
+    if (const auto& failure = find_value_sizes().failure; failure && longest > failure->working)
+      return "values of " + reports::counted(failure->working, "byte") +
+             R"( still work; if the system and its client are not meant for longer ones, set )"
+             R"("max_value_bytes": )" +
+             std::to_string(failure->working);
+  const bool may_be_lag = violated.anomaly == workload::kStaleRead && !violated.is_loss &&
+                          system_.is_linearizable && system_.nodes.size() > 1;
+  return may_be_lag ? kIfReadsMayBeStale : violated.remedy;
+}
+
 std::string ProgramKind::advice_on(const Scenario& scenario, std::uint64_t /*seed*/,
                                    const Violated& violated) const {
+  std::string remedy = remedy_for(scenario, violated);
   // Beside a lost write, the limit would look like its cause.
   if (!violated.is_overdue() || violated.is_loss || violated.check == kAnswersInTime.name)
-    return violated.remedy;
+    return remedy;
   // No limit would do for stuck threads, nor for replicas that still differ after the overtime.
   const endings::Signature& signature = violated.finding.signature;
   if (!signature.waiting.empty() || signature.kind == kDisagreement ||
       (violated.check == FinalReads::kAgree.name && violated.anomaly != Overtime::kLateAgreement))
-    return violated.remedy;
+    return remedy;
   return "the limit is " + in_ms_or_s(scenario.recover_within_ms) +
          "; a slower system needs a higher `recover_within_ms` in its file" +
-         (violated.remedy.empty() ? "" : "; " + violated.remedy);
+         (remedy.empty() ? "" : "; " + remedy);
 }
 
 std::string ProgramKind::remark_on(const Scenario& scenario, std::uint64_t seed,

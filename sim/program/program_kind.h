@@ -9,7 +9,7 @@
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/prepared.h"
 #include "sim/program/preflight/preflight_cache.h"
-#include "sim/program/preflight/trial_run.h"
+#include "sim/program/preflight/value_sizes.h"
 #include "sim/program/system/system.h"
 #include "sim/swarms/swarms.h"
 
@@ -74,6 +74,7 @@ class ProgramKind final : public NodeKind {
   Scenario calm() const;
   // These two make trial runs, unless the result is already in memory or in the PreflightCache.
   const ValueSizes& find_value_sizes() const;
+  std::string remedy_for(const Scenario& scenario, const Violated& violated) const;
   NodeSet find_applying_nodes() const;
   const std::vector<Site>& find_sites() const;
   PreflightCache cache(const std::string& question) const;

@@ -38,9 +38,7 @@ class SimulatedCluster final : public ProgramCluster, MachineAccess {
   FailureDetails failure_details() const override;
   reports::Differences differences() const override;
   bool follows_values() const override { return true; }
-  std::string cause_of_loss() const override {
-    return words_for(simulated_->trace().trail()->cause());
-  }
+  ValueFate fate_of_value() const override { return simulated_->trace().trail()->fate(); }
   std::string breakpoints(NodeId node) const override;
   const MachineAccess* machine_access() const override { return this; }
 

@@ -253,7 +253,7 @@ class Team(Outside):
             sweep = f"./replica sweep small --seeds 100 --failures {release}"
             self.assertRegex(self.shell(sweep), "(?m)^not tested")
             migrated = self.shell(f"cat {release}/*")
-            self.assertIn('"grouping": 7', migrated)
+            self.assertIn('"grouping": 8', migrated)
             self.shell(sweep)
             self.assertEqual(self.shell(f"cat {release}/*"), migrated)
             self.assertIn("Single::report", self.shell("SECOND_BUG=1 " + sweep, 1))

@@ -33,7 +33,8 @@ struct AlwaysLinearizable : Check {
                      .anomaly = std::move(finding.name),
                      .missed_value = std::move(finding.missed_value),
                      .is_loss = finding.is_loss,
-                     .waited = finding.is_loss ? verdict.waited_for_writes : Duration()});
+                     .waited = finding.is_loss ? verdict.waited_for_writes : Duration(),
+                     .may_be_gone = finding.may_be_gone});
   }
 };
 

@@ -200,7 +200,7 @@ void BlackBoxChecker::ended(const Request& request, const Answer& given) {
       !(request.is_final || request.is_probe)) {  // or else it is only a try
     Coverage::Requests& requests = requests_[std::string(verb_of(request))];
     ++requests.asked;
-    requests.answered += answer.outcome == Outcome::ok ? 1 : 0;
+    requests.answered += answer.may_have_served() ? 1 : 0;
   }
   if (answer.outcome == Outcome::ok && !request.is_write()) evidence_.read_error.text.clear();
   if (read_backs_) read_backs_->on(event::RequestEnded{request, answer});

@@ -76,8 +76,9 @@ struct Settling {
   mutable Next next = Next::end;
   mutable const FinalRead* final_read = nullptr;      // must stay valid until its request has ended
   mutable workload::Wish wish = workload::Wish::any;  // the kind of write, for Next::write
-  mutable NodeId node = {};      // the only node to ask for that write; none: any
-  mutable Time not_before = {};  // when that write is due
+  mutable NodeId node = {};           // the only node to ask for that write; none: any
+  mutable Time not_before = {};       // when that write is due
+  mutable std::string_view key = {};  // the key of a Wish::probe; empty: the workload's choice
 
   // The deadline: `within` after the faults ended or the clients first finished, if later.
   Time first_deadline(const Evidence& evidence) const {

@@ -55,7 +55,7 @@ class EventuallyServes : public Check {
     Service* const service = service_of(ended.request);
     if (service == nullptr) return;
     --service->open;
-    service->has_last_failed = ended.answer.outcome != Outcome::ok;
+    service->has_last_failed = !ended.answer.may_have_served();
     if (!service->has_last_failed) {
       service->outage = {};
       service->served_at = std::max(service->served_at, ended.request.began_at);

@@ -1,6 +1,7 @@
 #include "sim/harness/check/final_writes.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "reports/model/warning.h"
 #include "sim/harness/check/final_reads.h"
@@ -16,6 +17,7 @@ void FinalWrites::on(const event::Settling& settling) {
   settling.wish = workload::Wish::probe;
   settling.node = next_;
   settling.not_before = round_at_;
+  settling.key = key_;
 }
 
 void FinalWrites::plan(const event::Settling& settling) {
@@ -24,8 +26,11 @@ void FinalWrites::plan(const event::Settling& settling) {
   within_ = settling.within;
   nodes_ = settings_.healthy_nodes() & ~(settling.gone | settling.excused | settling.leaving);
   awaited_ = 0;
-  for (const NodeId node : EachOf{nodes_ & writers_})
-    if (settings_.every_node_serves || wrote_at_[node] < faults_over_at_) awaited_ |= bit(node);
+  for (const NodeId node : EachOf{nodes_ & writes_.nodes})
+    if (settings_.every_node_serves || writes_.last_at[node] < faults_over_at_)
+      awaited_ |= bit(node);
+  outvoted_ = awaited_;
+  key_.clear();
   begin_round(now());
 }
 
@@ -34,30 +39,42 @@ void FinalWrites::on(const event::RequestEnded& ended) {
   if (!settings_.healthy_nodes || !request.is_write()) return;
   const bool is_confirmed = answer.outcome == Outcome::ok;
   const bool is_direct = answer.by.is_none() || answer.by == request.node;
-  if (is_confirmed && is_direct) note_write(request.node, request.began_at);
+  if (is_confirmed && is_direct) note_write(request);
   if (!request.is_probe) return;
   asked_ |= bit(request.pinned);
   probes_[request.pinned] = request.number;
-  if (is_confirmed) awaited_ &= ~bit(request.pinned);  // a redirect serves the client just as well
+  // A redirect serves the client just as well.
+  if (answer.may_have_served()) awaited_ &= ~bit(request.pinned);
   if (is_confirmed && is_direct) confirmed_ |= bit(request.pinned);
+  if (answer.outcome == Outcome::error) refused_ |= bit(request.pinned);
   next_ = next_in_round();
   if (next_.is_none()) end_round();
 }
 
-void FinalWrites::note_write(NodeId node, Time began_at) {
-  const bool has_just_written =
-      contains(writers_, node) && now() < wrote_at_[node] + settings_.failover;
-  if (has_just_written && now() < evidence().faults_from)
-    for (const NodeId other : EachOf{writers_})
-      if (wrote_at_[node] < wrote_at_[other] && wrote_at_[other] < began_at)
-        took_turns_ |= bit(node) | bit(other);
-  writers_ |= bit(node);
-  wrote_at_[node] = began_at;
+void FinalWrites::note_write(const Request& request) {
+  took_turns_ |= add_turn(request, writes_);
+  if (!probes_own_keys()) return;
+  own_keys_[request.node] = request.key;
+  if (now() < evidence().faults_from)
+    took_turns_at_one_key_ |= add_turn(request, writes_by_key_[request.key]);
+}
+
+NodeSet FinalWrites::add_turn(const Request& request, Writes& to) const {
+  const NodeId node = request.node;
+  NodeSet in_turn = 0;
+  if (contains(to.nodes, node) &&
+      now() < std::min(to.last_at[node] + settings_.failover, evidence().faults_from))
+    for (const NodeId other : EachOf{to.nodes})
+      if (to.last_at[node] < to.last_at[other] && to.last_at[other] < request.began_at)
+        in_turn |= bit(node) | bit(other);
+  to.nodes |= bit(node);
+  to.last_at[node] = request.began_at;
+  return in_turn;
 }
 
 void FinalWrites::begin_round(Time at) {
   round_at_ = at;
-  asked_ = confirmed_ = 0;
+  asked_ = confirmed_ = refused_ = 0;
   next_ = next_in_round();
 }
 
@@ -73,16 +90,28 @@ void FinalWrites::end_round() {
   awaited_ &= settings_.healthy_nodes();
   if (count_of(confirmed_) < 2) awaited_ &= took_turns_;
   if (awaited_ == 0) return;
+  const NodeId suspect = first_of(awaited_);
+  const bool has_refused_own_key = std::exchange(key_, own_keys_[suspect]) == own_keys_[suspect];
+  if (has_refused_own_key && count_of(confirmed_) < 2) outvoted_ &= ~bit(suspect);
   const Time limit = began_at_ + within_;
-  if (round_at_ < limit)
+  if (round_at_ < limit || !has_refused_own_key)
     return begin_round(std::min(now() + std::max(settings_.failover, now() - began_at_), limit));
   // The last round may have set off a fault that was waiting for an event.
-  if (now() >= evidence().must_succeed_from) report(first_of(awaited_));
+  if (now() >= evidence().must_succeed_from) report(suspect);
+}
+
+bool FinalWrites::cannot_be_shard(NodeId node) const {
+  const auto is_shared_by_all = [this](const auto& key) {
+    return (nodes_ & ~key.second.nodes) == 0;
+  };
+  return probes_own_keys() && contains(outvoted_ | took_turns_at_one_key_, node) &&
+         (!contains(refused_, node) || std::ranges::any_of(writes_by_key_, is_shared_by_all));
 }
 
 void FinalWrites::report(NodeId node) {
-  has_stuck_node_ = true;
-  if (!settings_.every_node_serves) return;
+  const bool is_certain = settings_.every_node_serves || cannot_be_shard(node);
+  has_stuck_node_ = !is_certain;
+  if (!is_certain) return;
   const std::string others = confirmed_ == 0 ? "" : format(", while {} does", first_of(confirmed_));
   verdict().violate({.check = FinalReads::kEveryNode.name,
                      .clause = FinalReads::kEveryNode.clause,
@@ -95,9 +124,10 @@ void FinalWrites::report(NodeId node) {
 }
 
 void FinalWrites::add_to(reports::Observations& to) const {
-  if (has_stuck_node_ && !settings_.every_node_serves)
+  if (has_stuck_node_)
     warn(to, reports::WarningName::stuck_node,
-         "a node took no more writes; promise `every_node_serves` to see why");
+         "a node took no more writes, or its shard has moved; promise `every_node_serves` to see "
+         "why");
 }
 
 }  // namespace quorate::sim

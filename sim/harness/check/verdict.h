@@ -72,6 +72,7 @@ struct Violated {
   std::vector<std::vector<CodeAddress>> stuck_stacks = {};
   std::optional<std::vector<CodeAddress>> throw_stack = {};
   std::vector<NamedEvent> events = {};  // those that it names besides `requests`
+  bool may_be_gone = false;             // no later read has found `missed_value`; see ValueFate
 
   // Returns whether the check has waited for something that did not come.
   bool is_overdue() const { return waited > Duration() || reports::is_liveness_check(check); }

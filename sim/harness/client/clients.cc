@@ -342,6 +342,9 @@ void Clients::hear_carrier(Client& client, const Answer& answer) {
   const bool has_had_enough = (client.failures + request.tries) % kRefusalsPerNode == 0;
   if (answer.outcome == Outcome::ok) {
     hear(client, request, *answer.reply, answer.by);
+  } else if (answer.is_ambiguous) {
+    end(client, request, answer);
+    leave(client);  // the node may not be the leader
   } else if (request.is_asked_once && !request.may_have_happened && !has_had_enough) {
     end(client, request, answer);
   } else {

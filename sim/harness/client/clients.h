@@ -48,9 +48,10 @@ class Clients {
   // These make the first client send one more request. They require all_done().
   void write_once_more(workload::Wish wish);  // also requires draw_writes()
   void read_once_more();                      // also requires draw_reads()
-  // Pins the request of the next write_once_more() or read_once_more() to `node`.
-  void aim_at(NodeId node, Time not_before = {}) {
-    clients_.front().script.aim_at(node, not_before);
+  // Pins the request of the next write_once_more() or read_once_more() to `node`. `key` is as
+  // in event::Settling.
+  void aim_at(NodeId node, Time not_before = {}, std::string_view key = {}) {
+    clients_.front().script.aim_at(node, not_before, key);
   }
   // Makes the first client send a check's read `read` at the time `at`. `read` must stay valid
   // until it has begun. With `reconnects` and a Carrier, all clients hang up first.

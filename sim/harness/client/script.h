@@ -62,9 +62,11 @@ class Script {
   void add_read() { must_read_ = true; }
   bool has_added_read() const { return must_read_; }
   bool holds_write() const { return held_write_.has_value(); }
-  // Pins the next request to `node`.
-  void aim_at(NodeId node, Time not_before) {
+  // Pins the next request to `node`. If that is a probe, and `key` is not empty, it writes that
+  // key.
+  void aim_at(NodeId node, Time not_before, std::string_view key) {
     next_node_ = node;
+    probed_key_ = key;
     due_at_ = std::max(due_at_, not_before);
   }
   // Schedules the final read `read`, which must stay valid until take() has copied it.
@@ -87,6 +89,7 @@ class Script {
   bool must_read_ = false;
   workload::Wish next_wish_ = workload::Wish::any;
   NodeId next_node_;
+  std::string probed_key_;
   std::uint64_t drawn_ = 0;
   const Request* final_ = nullptr;
   std::optional<Request> held_write_;

@@ -13,6 +13,7 @@
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/run/repeats.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/run/value_fate.h"
 #include "sim/harness/scenario/scenario_names.h"
 #include "sim/harness/workload/history.h"
 
@@ -31,13 +32,21 @@ void copy_to_story(const reports::Violation& violation, reports::ShortStory& sto
   story.advice = violation.advice;
 }
 
-// A run ends at its first wrong answer, so the checker seldom sees that a value is gone for good.
-// The group keeps the checker's name, by which saved failures know it.
-void name_loss(const Violated& violated, const FailureDetails& disks, reports::ShortStory& story) {
-  if (violated.anomaly != workload::kStaleRead || !violated.is_loss) return;
-  const bool is_gone = !story.cause.empty() && disks.have_value == 0 &&
-                       (disks.had_value != 0 || story.nodes.size() == 1);
-  story.anomaly = (is_gone ? "" : violated.anomaly + " or ") + workload::kLostWrite;
+// Where the disks show neither that the value is gone nor that it is safe, the story says so. The
+// group keeps the checker's name, by which saved failures know it.
+void name_loss(const Violated& violated, const RunResult& recorded, reports::ShortStory& story) {
+  if (violated.anomaly == workload::kLostWrite) story.anomaly = violated.anomaly;
+  const FailureDetails& disks = recorded.failure_details;
+  // A value that no file has shown may well be in memory, unless a node has crashed.
+  const bool has_crash = std::ranges::any_of(recorded.fault_fates, [](const FaultFate& fate) {
+    return (fate.kind == FaultKind::crash || fate.kind == FaultKind::power_cut) &&
+           fate.injection != FaultFate::Injection::never;
+  });
+  const bool may_be_nowhere = !disks.trail.empty() && disks.have_value == 0 &&
+                              (disks.had_value != 0 ? recorded.faults > 0 : has_crash);
+  const bool is_open = violated.is_loss || (violated.may_be_gone && may_be_nowhere);
+  if (violated.anomaly != workload::kStaleRead || !is_open) return;
+  story.anomaly = violated.anomaly + " or " + workload::kLostWrite;
   story.sentence.replace(0, violated.anomaly.size(), story.anomaly);
 }
 
@@ -62,7 +71,12 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   options.on_event = [&storyteller](const RunEvent& event) { storyteller.add(event); };
   options.lists_build_ids = true;
   RunResult recorded = run_one(kind, scenario, result.seed, options);
-  result.violations = violations_of(kind, *run.violated());
+  Violated violated = *run.violated();
+  if (needs_fate(violated) && recorded.violated()) {
+    violated.cause_of_loss = recorded.violated()->cause_of_loss;
+    if (recorded.violated()->anomaly == workload::kLostWrite) rename_as_lost(violated);
+  }
+  result.violations = violations_of(kind, violated);
   reports::Violation& first = result.violations.front();
   reports::ShortStory story;
   if (recorded.cannot_run().empty()) story = storyteller.tell(recorded.failure_details, first);
@@ -85,14 +99,13 @@ RunResult add_violations(const NodeKind& kind, const Scenario& scenario, const R
   first.trail = recorded.failure_details.trail;
   story.differences = result.differences = recorded.failure_details.differences;
   if (!run.violated()->detail.empty()) first.sentence += ": " + run.violated()->detail;
-  first.sentence += kind.remark_on(scenario, result.seed, *run.violated());
-  first.advice = kind.advice_on(scenario, result.seed, *run.violated());
+  first.sentence += kind.remark_on(scenario, result.seed, violated);
+  first.advice = kind.advice_on(scenario, result.seed, violated);
   if (!recorded.failure_details.output && first.check != reports::kTestCheck &&
       recorded.has_failed()) {
     copy_to_story(first, story);
-    story.cause =
-        (run.violated()->cause_of_loss.empty() ? recorded : run).violated()->cause_of_loss;
-    name_loss(*run.violated(), recorded.failure_details, story);
+    story.cause = violated.cause_of_loss;
+    name_loss(violated, recorded, story);
     Plan plan;
     draw_plan(scenario, result.seed, plan);
     story.conditions = conditions_of(plan, recorded.failure_details.has_lossy_datagrams);

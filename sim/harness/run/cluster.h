@@ -14,6 +14,7 @@
 #include "sim/harness/fault/plan.h"
 #include "sim/harness/run/failure_details.h"
 #include "sim/harness/run/run_event.h"
+#include "sim/harness/run/value_fate.h"
 
 namespace quorate::sim {
 
@@ -72,6 +73,9 @@ class Cluster {
   virtual std::span<const Time> instants() const { return {}; }
   // Returns when the last connection stalled by a partition resumes. Called when the faults end.
   virtual Time connections_resume_at() const { return {}; }
+  // Returns when the cluster itself has last disturbed its nodes, after all other checks. That
+  // counts as the end of a fault, so those checks are repeated.
+  virtual Time disturbed_until() const { return {}; }
   // Returns the nodes that were certainly never removed, even if an action tried to remove them.
   virtual NodeSet never_removed() const { return 0; }
   // Returns the next extra request. Called only if the cluster is required to serve, before
@@ -131,10 +135,10 @@ class Cluster {
   // Returns the differences from the user's machine that the run has met. Called at the end of a
   // run, and only if that has no verdict or its details are wanted.
   virtual reports::Differences differences() const { return {}; }
-  // Returns whether the cluster can follow RunContext::followed_value. If so, cause_of_loss() says
+  // Returns whether the cluster can follow RunContext::followed_value. If so, fate_of_value() says
   // at the end of the run what has become of that value.
   virtual bool follows_values() const { return false; }
-  virtual std::string cause_of_loss() const { return {}; }
+  virtual ValueFate fate_of_value() const { return {}; }
 
   // Returns gdb commands that stop where the node's code runs next. Called between two steps. In
   // them, `break_in ADDRESS` sets a breakpoint silently. If they define `arrive`, it runs at the

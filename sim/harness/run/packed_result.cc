@@ -68,7 +68,8 @@ void members(Packing& each, Violated& of) {
   each.all_of(of, of.check, of.clause, of.sentence, of.at, of.requests, of.cycle, of.anomaly,
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
               of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy,
-              of.nodes, of.subject, of.detail, of.stuck_stacks, of.throw_stack, of.events);
+              of.nodes, of.subject, of.detail, of.stuck_stacks, of.throw_stack, of.events,
+              of.may_be_gone);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);

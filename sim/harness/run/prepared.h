@@ -1,6 +1,7 @@
 // What a kind of node contributes to a sweep, once it has tried out its nodes.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,9 +26,15 @@ struct PlannedDrill {
   reports::Observations warnings_if_unnoticed = {};
 };
 
+// A run that NodeKind::prepare() has made, and in which a check was violated.
+struct FailedTrial {
+  std::string scenario;  // one of NodeKind::scenarios()
+  std::uint64_t seed = 0;
+};
+
 struct Prepared {
-  std::vector<std::string> further_defaults = {};  // scenarios that the default sweep needs, too
-  std::optional<TourPlan> tours = {};              // always set if a scenario aims at sites
+  std::optional<FailedTrial> failed_trial = {};  // the first; every sweep counts it as a run
+  std::optional<TourPlan> tours = {};            // always set if a scenario aims at sites
   std::vector<PlannedDrill> drills = {};
   reports::Observations warnings = {};
   std::vector<std::string> allowed_warnings = {};  // by name

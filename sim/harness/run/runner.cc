@@ -217,7 +217,7 @@ void Runner::run_to_end() {
 
 // Which value to follow is known only afterwards. So runs that lose nothing pay nothing for it.
 void Runner::add_cause_of_loss(Violated& violated) {
-  if (!violated.is_loss || !cluster_->follows_values() || !options_.finds_cause_of_loss ||
+  if (!needs_fate(violated) || !cluster_->follows_values() || !options_.finds_cause_of_loss ||
       options_.goes_on || options_.records_events)
     return;
   RunOptions following{.records_events = true, .on_event = [](const RunEvent&) {}};
@@ -226,7 +226,7 @@ void Runner::add_cause_of_loss(Violated& violated) {
   following.followed_value = violated.missed_value;
   begin(*given_, seed_, std::move(following));
   run_to_end();
-  violated.cause_of_loss = cluster_->cause_of_loss();
+  apply_fate(cluster_->fate_of_value(), world_.node_count(), violated);
 }
 
 RunResult Runner::finish() {
@@ -515,6 +515,10 @@ bool Runner::adds_extra_load() {
 // Requires that the clients are done.
 bool Runner::is_over() {
   using Next = event::Settling::Next;
+  if (const Time until = cluster_->disturbed_until(); until > faults_.over_at()) {
+    faults_.lasts_until(until);
+    tell_end_of_faults();
+  }
   await_connections();
   if (world_.now() < faults_.over_at()) {
     // A far timer must not use up the time that the nodes have for their last answers.
@@ -544,7 +548,7 @@ bool Runner::is_over() {
   }
   clients_done_ = false;
   if (next != Next::write) last_read_at_ = world_.now();
-  if (!settling.node.is_none()) clients_.aim_at(settling.node, settling.not_before);
+  if (!settling.node.is_none()) clients_.aim_at(settling.node, settling.not_before, settling.key);
   if (const event::FinalRead* const last = settling.final_read)
     clients_.read_finally(last->read, last->at, last->reconnects);
   else
@@ -689,10 +693,10 @@ RunResult Runner::raw_result() {
   for (const auto& wait : details.waits) result.violated()->waiting_stacks.push_back(wait.stack);
   record_stuck_threads(details, *result.violated());
   if (options_.wants_failure_details) result.failure_details = std::move(details);
-  if (Violated& lost = *result.violated(); lost.is_loss && cluster_->follows_values() &&
+  if (Violated& lost = *result.violated(); needs_fate(lost) && cluster_->follows_values() &&
                                            !lost.missed_value.empty() &&
                                            lost.missed_value == options_.followed_value)
-    lost.cause_of_loss = cluster_->cause_of_loss();
+    apply_fate(cluster_->fate_of_value(), world_.node_count(), lost);
   return result;
 }
 

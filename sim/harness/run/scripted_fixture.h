@@ -102,7 +102,7 @@ class ScriptedKind final : public NodeKind {
       to.work = kind_.work;
     }
     bool follows_values() const override { return true; }
-    std::string cause_of_loss() const override { return "by the script"; }
+    ValueFate fate_of_value() const override { return {"by the script"}; }
     bool can_be_forked() const override { return kind_.can_be_forked; }
     void forked() override { ++kind_.counts->copies; }
 

@@ -65,8 +65,17 @@ void had_other_parts(const Renaming& its) {
 void had_no_cause_of_loss(const Renaming& its) {
   constexpr int kFirstWithCause = 3;  // A stale read got its cause later.
   if (its.name.grouping >= kFirstWithCause && its.name.place == "a lost write") return;
-  const bool was_wrong_read = its.old.kind == its.seen.kind || its.name.place == "a lost write";
+  const bool was_wrong_read = its.old.kind == its.seen.kind || its.name.place == "a lost write" ||
+                              (its.old.kind == "a stale read" && its.seen.kind == "a lost write");
   if (!was_wrong_read || !its.old.cause_of_loss.empty() || its.seen.cause_of_loss.empty()) return;
+  its.old.cause_of_loss = its.seen.cause_of_loss;
+}
+
+// The disks were searched only if the history itself suggested a loss.
+void was_stale_read(const Renaming& its) {
+  if (its.old.kind != "a stale read" || !its.old.cause_of_loss.empty() ||
+      its.seen.kind != "a lost write" || its.failure.is_loss)
+    return;
   its.old.cause_of_loss = its.seen.cause_of_loss;
 }
 
@@ -125,6 +134,7 @@ constexpr Rename kRenames[] = {
     {4, had_no_cause_of_loss},
     {5, had_no_waits},
     {6, had_other_stack_of_go},
+    {7, was_stale_read},
 };
 
 struct Rewording {

@@ -111,6 +111,17 @@ TEST_CASE("migration: a lost write needs a loss, and keeps its cause") {
   CHECK_FALSE(migrates(old_file(4, "a lost write"), stale_read("not synced")));
 }
 
+TEST_CASE("migration: a stale read becomes a lost write only if the disks alone have shown that") {
+  Violated lost{"always_alive", "S15", "a lost write: at 1 ms", Time()};
+  lost.anomaly = "a lost write";
+  lost.cause_of_loss = "not synced";
+  const FailureFile file = old_file(7, "a stale read", {{.kind = "a stale read"}});
+  CHECK(migrates(file, lost));
+  CHECK_FALSE(covers(file, lost));
+  lost.is_loss = true;
+  CHECK_FALSE(migrates(file, lost));
+}
+
 TEST_CASE("migration: an outage without stuck threads does not become a deadlock") {
   const Signature outage{.kind = "an outage"};
   Signature deadlock = outage;

@@ -6,6 +6,8 @@
 #include "sim/harness/explain/replay.h"
 #include "sim/harness/explain/repository_path.h"
 #include "sim/harness/run/runs.h"
+#include "sim/harness/run/value_fate.h"
+#include "sim/harness/workload/history.h"
 #include "sim/harness/world/cannot_run.h"
 
 namespace quorate::sim {
@@ -61,10 +63,11 @@ std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
                                                       const Scenario& scenario, std::uint64_t seed,
                                                       RunResult& failed, bool history) {
   Violated& lost = *failed.violated();
-  if (kind.shares_process() || !lost.is_loss || !lost.cause_of_loss.empty()) return {};
+  if (kind.shares_process() || !needs_fate(lost)) return {};
   reports::ReplayResult story = story_of(kind, scenario, seed, failed, history);
   if (!story.short_story) return story;
-  if (story.short_story->cause.empty())  // the story has followed a text of the user's choice
+  if (story.short_story->anomaly == workload::kLostWrite) rename_as_lost(lost);
+  if (lost.is_loss && story.short_story->cause.empty())  // it has followed a text of the user's
     if (const auto again = run_one(kind, scenario, seed, {.checks_repeats = false}).violated())
       story.short_story->cause = again->cause_of_loss;
   lost.cause_of_loss = story.short_story->cause;

@@ -61,13 +61,23 @@ void Sweeper::take_first_runs() {
     if (earlier_ && ++seen[planned.scenario] <= earlier_->scenarios[planned.scenario].runs)
       continue;
     has_news = tally_.add(planned, run) || has_news;
-    if (planned.scenario != start_->tour) schedule_.played(planned, run.took_us, run.cost());
+    if (start_->is_scheduled(planned.scenario)) schedule_.played(planned, run.took_us, run.cost());
   }
   is_spoiled_ = !start_->why_spoiled.empty();
   if (is_spoiled_) tally_.add(start_->runs.back().planned, without_verdict(start_->why_spoiled));
   for (std::size_t i = 0; i < scenarios_.size(); ++i)
-    if (start_->is_all || i == start_->tour) schedule_.drop(i);
+    if (start_->is_all || !start_->is_scheduled(i)) schedule_.drop(i);
   if (has_news && options_.checkpoint) options_.checkpoint(so_far());
+}
+
+// Every shard has met it, and the first one counts it. A sweep that stops at its first failure
+// reports that of the named scenarios instead, if they have one.
+void Sweeper::take_failed_trial() {
+  const auto& [planned, run] = *start_->trial;
+  const bool is_counted = tally_.swept(planned.scenario).runs > 0 ||
+                          (earlier_ && earlier_->scenarios[planned.scenario].runs > 0);
+  if (plan_.shard.number == 1 && !is_counted && (options_.keep_going || tally_.violations() == 0))
+    tally_.add(planned, run);
 }
 
 std::string Sweeper::continue_from(reports::SweepResult earlier) {
@@ -241,6 +251,7 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
     }
   }
   kind_.warm_workers().forget_expected();
+  if (start_ && start_->trial) take_failed_trial();
   return result(options_.jobs.is_interrupted());
 }
 

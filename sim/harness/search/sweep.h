@@ -79,6 +79,7 @@ class Sweeper {
                         const Take& take);
   bool repeats(reports::SweepResult& earlier) const;
   void take_first_runs();
+  void take_failed_trial();
   bool fails(const RunResult& run);
   reports::SweepResult result(bool is_interrupted);
 

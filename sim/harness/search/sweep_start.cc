@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/harness/fault/site_faults.h"
+#include "sim/harness/run/runs.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/sweep.h"
 #include "sim/harness/world/cannot_run.h"
@@ -56,6 +57,9 @@ void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& t
   const auto take = [&](std::size_t nth, const RunResult& run) {
     const bool is_tour = nth >= early.size();
     if (is_tour) tours.add(run);
+    if (is_tour && !start.tour && run.has_failed() && !start.prepared.failed_trial)
+      start.prepared.failed_trial = {start.prepared.tours->scenario.file,
+                                     tour_seeds[nth - early.size()]};
     if (is_tour && !counts_tours) return !tours.is_complete();
     start.runs.push_back(
         {is_tour ? PlannedRun{*start.tour, tour_seeds[nth - early.size()]} : early[nth], run});
@@ -79,13 +83,9 @@ void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& t
   start.is_all = start.is_all || !tours.is_complete();
 }
 
-}  // namespace
-
-SweepStart start_sweep(const NodeKind& kind, std::vector<Scenario> scenarios, bool is_default,
-                       const SweepOptions& options) {
-  SweepStart start{kind.prepare(scenarios), std::move(scenarios)};
-  if (options.on_prepared) options.on_prepared(start.prepared);
-  if (is_default) add_defaults(kind, start.prepared.further_defaults, start);
+// Runs the tours if the sweep needs them, and fits the scenarios.
+void find_sites(const NodeKind& kind, bool is_default, const SweepOptions& options,
+                SweepStart& start) {
   const std::optional<TourPlan>& plan = start.prepared.tours;
   if (plan && (is_default || std::ranges::any_of(start.scenarios, aims_at_sites))) {
     for (Scenario& scenario : start.scenarios)
@@ -96,11 +96,36 @@ SweepStart start_sweep(const NodeKind& kind, std::vector<Scenario> scenarios, bo
     }
     Tours tours(*plan);
     make_first_runs(kind, options, tours, start);
-    if (start.is_all) return start;
+    if (start.is_all) return;
     const std::vector<std::string> further = kind.learn(tours);
     if (is_default) add_defaults(kind, further, start);
   }
   for (Scenario& scenario : start.scenarios) kind.fit(scenario);
+}
+
+bool is_planned(const FailedTrial& trial, const SweepPlan& plan, const SweepStart& start) {
+  return !start.is_all && trial.seed >= plan.first_seed && trial.seed <= plan.last_seed &&
+         std::ranges::count(start.scenarios, trial.scenario, &Scenario::file) > 0;
+}
+
+void add_failed_trial(const NodeKind& kind, const SweepOptions& options, SweepStart& start) {
+  const std::optional<FailedTrial>& trial = start.prepared.failed_trial;
+  if (!trial || is_planned(*trial, options.plan, start)) return;
+  const Scenario& scenario = start.scenarios.emplace_back(find_scenario(kind, trial->scenario));
+  start.trial = {{start.scenarios.size() - 1, trial->seed},
+                 run_one(kind, scenario, trial->seed, {})};
+}
+
+}  // namespace
+
+SweepStart start_sweep(const NodeKind& kind, std::vector<Scenario> scenarios, bool is_default,
+                       const SweepOptions& options) {
+  SweepStart start{kind.prepare(scenarios), std::move(scenarios)};
+  if (options.on_prepared) options.on_prepared(start.prepared);
+  // A user who names scenarios also wants to know what those show.
+  start.is_all = start.prepared.failed_trial && is_default && !options.keep_going;
+  if (!start.is_all) find_sites(kind, is_default, options, start);
+  add_failed_trial(kind, options, start);
   return start;
 }
 

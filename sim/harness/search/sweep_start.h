@@ -3,6 +3,8 @@
 // Scenarios that inject faults at call sites need tours, the runs that discover those sites
 // (tours.h). The tours run in one batch with the runs scheduled before any such scenario, so they
 // do not delay an early failure.
+//
+// A trial or a tour that fails counts as a run of the sweep, whichever scenarios were named.
 #pragma once
 
 #include <optional>
@@ -26,10 +28,17 @@ struct SweepStart {
   std::vector<Scenario> scenarios = {};
   // The index of the tours' scenario; all its runs are in `runs`.
   std::optional<std::size_t> tour = {};
+  // A trial or a tour that counts only because it has failed. Its scenario gets no other run.
+  std::optional<Run> trial = {};
   std::vector<Run> runs = {};  // the runs already made, which count for the sweep
   // True if the sweep ends after `runs`. Scenarios that need tours then skip NodeKind::fit().
   bool is_all = false;
   std::string why_spoiled = {};  // the reason, if no further run can be made at all
+
+  // Returns whether the sweep has to draw seeds for that scenario.
+  bool is_scheduled(std::size_t scenario) const {
+    return scenario != tour && (!trial || scenario != trial->planned.scenario);
+  }
 };
 
 // Requires that NodeKind::fit() has not been applied to `scenarios`. `is_default` means that the

@@ -51,6 +51,7 @@ struct Finding {
   std::string missed_value = {};  // the written value that a read should have found
   bool is_undecided = false;      // nothing was found, but a search was given up
   bool is_loss = false;           // `missed_value` is or may be gone, so its fate is worth tracing
+  bool may_be_gone = false;       // no later read has found `missed_value`
 
   bool is_violation() const { return !check.empty(); }
 };

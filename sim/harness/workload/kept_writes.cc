@@ -33,6 +33,12 @@ void KeptWrites::prepare(const Choice& choice, const Demand& demand) {
 
 void KeptWrites::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) {
   if (wish == Wish::any && draw_delete(choice, nth, request)) return;
+  if (wish == Wish::probe && !request.key.empty()) {
+    Registers::ask(choice, nth, wish, request);
+    if (const auto own = keys_.find(request.key); own != keys_.end())
+      request.value = own->second.writes.front().value;  // such a key has only one value
+    return;
+  }
   Registers::ask(choice, nth, is_linearizable_ ? wish : Wish::write, request);
   const bool is_shared = is_linearizable_ && wish != Wish::probe &&
                          (request.op != OperationKind::set || !request.pinned.is_none() ||
@@ -81,6 +87,7 @@ void KeptWrites::ended(const Request& request, const Answer& answer, Time at) {
     for (auto& [name, key] : keys_) key.reads = {};
   if (own == keys_.end() || request.op == OperationKind::del) return;
   Key& key = own->second;
+  if (request.is_probe && key.confirmed_at != Time::never()) return;
   if (request.is_write()) {
     Write& write = *std::ranges::find(key.writes, request.client, &Write::client);
     write.number = request.number;

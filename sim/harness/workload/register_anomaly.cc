@@ -21,7 +21,8 @@ void name_miss(const linear::History& history, std::span<const OperationSpan> sp
     const linear::Operation& op = history.operations[id];
     if (op.key != newer.key) continue;
     const bool has_seen_it = op.seen() == newer.value;
-    if (has_seen_it && spans[id].ended_at > read.began_at) return;
+    anomaly.is_found_later = has_seen_it && spans[id].ended_at > read.began_at;
+    if (anomaly.is_found_later) return;
     is_gone = is_gone || (spans[id].is_final && spans[id].began_at >= read.began_at &&
                           op.kind == OperationKind::get && op.seen() == older);
     if (spans[id].node != read.node || (!has_seen_it && op.held() != newer.value)) continue;

@@ -41,6 +41,7 @@ struct RegisterAnomaly {
   linear::OpId newer = linear::kNone;
   // The write is lost; or no later read finds it, and the node that misses it once had it.
   bool may_be_lost = false;
+  bool is_found_later = false;  // a read that has ended after `read` began has found the write
 };
 
 // Classifies a `contradiction` that linear::Judge has found. Returns nothing if no kind fits, the

@@ -171,6 +171,7 @@ void RegisterHistory::name(const RegisterAnomaly& anomaly, Finding& finding) con
   if (newer.value != linear::kNull && anomaly.kind != RegisterAnomaly::Kind::came_back)
     finding.missed_value = values_.text(newer.value - kFirstValue);
   finding.is_loss = !finding.missed_value.empty() && anomaly.may_be_lost;
+  finding.may_be_gone = !finding.missed_value.empty() && !anomaly.is_found_later;
 }
 
 bool RegisterHistory::add_write_to_other_key(linear::OpId read, std::string_view value,

@@ -41,7 +41,8 @@ void Registers::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request&
                                        : wish == Wish::probe    ? spare
                                                                 : 0);
   char name[1 + kMostDigits];
-  request.key = std::string_view(name, write_name(name, 'k', key));
+  if (wish != Wish::probe || request.key.empty())
+    request.key = std::string_view(name, write_name(name, 'k', key));
   request.from.clear();
   request.value.clear();
   // A cas may be wished for where none is drawn, and then nothing is remembered.

@@ -72,6 +72,11 @@ struct Answer {
   Outcome outcome = Outcome::ok;
   std::optional<RespReply> reply = {};  // none: the client gave up
   NodeId by = {};                       // the node that answered; none: the one that was asked
+  // With Outcome::lost: the node has answered a write in words that may well confirm it.
+  bool is_ambiguous = false;
+
+  // Returns false if the answer is a sign of an outage.
+  bool may_have_served() const { return outcome == Outcome::ok || is_ambiguous; }
 
   // These require a reply.
   bool has_value() const { return reply->kind == RespKind::bulk; }  // a get found the key

@@ -10,79 +10,63 @@ namespace quorate::sim::program {
 
 namespace {
 
+using reading::JsonMember;
 using reading::JsonValue;
-
-bool matches_error(const std::string& text) {
-  static const LinePattern error(kErrorInJson);
-  return error.is_in(text);
-}
 
 // Such as {"errcode": 1}, {"stored": false}, or plain text. These never decide an outcome.
 bool has_words_of_refusal(const std::string& text) {
   static const LinePattern words(
-      R"re((err|fail)[^"]*"\s*:\s*[-1-9t]|:\s*false|(^|:\s*")[^"{]*(err|fail|not ))re");
+      R"re((err|fail)[^"]*"\s*:\s*[-1-9t]|[:[]\s*false|(^|:\s*")[^"{]*(err|fail|not ))re");
   return words.is_in(text);
 }
 
 // Returns the member in lower case, with 1 instead of a list or an object that has any content.
-std::string flattened(const reading::JsonMember& member) {
+std::string flattened(const JsonMember& member) {
   const JsonValue& value = member.value;
   const bool has_content = (value.list() != nullptr && !value.list()->empty()) ||
                            (value.object() != nullptr && !value.object()->empty());
   return ascii_lower('"' + member.key + "\":" + (has_content ? "1" : json_line(value)) + ',');
 }
 
-std::string outermost_members(const JsonValue& value) {
-  std::string all;
+// Returns the first member of the outermost object that matches `pattern`, or null.
+const JsonMember* outermost_member(const JsonValue& value, const LinePattern& pattern) {
   if (value.object() != nullptr)
-    for (const reading::JsonMember& member : *value.object()) all += flattened(member);
-  return all;
+    for (const JsonMember& member : *value.object())
+      if (pattern.is_in(flattened(member))) return &member;
+  return nullptr;
 }
 
-struct WayToError {
-  std::string text;  // empty: there is no error
-  bool has_siblings = false;
-};
-
-WayToError way_to_error(const JsonValue& value) {
-  if (const auto* const list = value.list()) {
-    for (const JsonValue& element : *list)
-      if (const WayToError rest = way_to_error(element); !rest.text.empty())
-        return {'[' + rest.text + ']', rest.has_siblings || list->size() > 1};
-  } else if (const auto* const members = value.object()) {
-    for (const reading::JsonMember& member : *members)
-      if (matches_error(flattened(member))) return {"{\"" + member.key + "\": ...}"};
-    for (const reading::JsonMember& member : *members)
-      if (const WayToError rest = way_to_error(member.value); !rest.text.empty())
-        return {"{\"" + member.key + "\": " + rest.text + '}',
-                rest.has_siblings || members->size() > 1};
+// With `confirmed_body` no other sign counts, so both patterns also reject the errors of the
+// outermost object. They tell its members by the lack of a bracket before them.
+std::string ambiguity_of(const JsonValue& whole, const std::string& body) {
+  static const LinePattern success(kSuccessInJson);
+  const std::string error = R"("err(or[^"]*)?":\s*+(?!null|false|0|""|\[]|\{}))";
+  const std::string outermost = R"(\{[^{[]*)";
+  std::string claim;
+  if (const JsonMember* const member = outermost_member(whole, success)) {
+    claim = '"' + member->key + R"(":\s*)" + json_line(member->value);
+    claim.insert(0, LinePattern('^' + outermost + claim).is_in(body) ? outermost : ".*");
   }
-  return {};
-}
-
-// The success of a batch says only that it was accepted. Its list has the outcome of each request,
-// under the key that rqlite, Elasticsearch or Microsoft Graph gives it.
-bool is_in_batch(const WayToError& way) {
-  return starts_with_any(ascii_lower(way.text),
-                         {R"({"results": [)", R"({"items": [)", R"({"responses": [)"});
+  const auto unless = [&](const std::string& place) {
+    return R"("confirmed_body": )" + json_line(JsonValue("(?i)^(?!" + place + error + ')' + claim));
+  };
+  return "If such a write may have failed, give the client:\n" + unless(".*") +
+         "\nIf it has succeeded:\n" + unless(outermost);
 }
 
 }  // namespace
 
 BodySigns signs_in(const std::string& body) {
-  static const LinePattern success(kSuccessInJson), failure(kFailureInJson);
+  static const LinePattern error(kErrorInJson), failure(kFailureInJson);
   const std::string text = ascii_lower(body);
-  BodySigns signs{.has_error = matches_error(text)};
+  BodySigns signs{.has_error = error.is_in(text)};
   signs.is_suspect = signs.has_error || has_words_of_refusal(text);
   if (!signs.is_suspect) return signs;
   try {
     const JsonValue whole = reading::parse_json(body, "the answer");
-    const std::string outermost = outermost_members(whole);
-    signs.denies = failure.is_in(outermost);
-    const bool claims_success = !signs.denies && success.is_in(outermost);
-    const WayToError way = way_to_error(whole);
-    signs.confirms = claims_success && !matches_error(outermost) && !is_in_batch(way);
-    if (claims_success || (way.has_siblings && !signs.denies)) signs.partial_error = way.text;
+    signs.denies = outermost_member(whole, failure) != nullptr;
+    if (signs.has_error && !signs.denies && outermost_member(whole, error) == nullptr)
+      signs.ambiguity = ambiguity_of(whole, body);
   } catch (const ScenarioError&) {
     return signs;  // plain text has no members
   }

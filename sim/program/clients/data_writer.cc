@@ -49,9 +49,13 @@ class DataWriter {
       machines_.pause(microseconds(timeout_.us() / 16) + extra);
     }
   }
-  bool has_value(const std::string& key) {
+  // Reads a key that nobody has written. Describes the answer if it is wrong.
+  std::string check_free(const std::string& key) {
+    constexpr std::size_t kLongestValue = 20;
     const Reply reply = client_.read(node(), key, timeout_);
-    return reply.kind == Reply::Kind::ok && !reply.text.value_or("").empty();
+    if (reply.kind != Reply::Kind::ok || reply.text.value_or("").empty()) return {};
+    return "a client found " + reading::in_quotes(reading::shown(*reply.text, kLongestValue)) +
+           " in " + key + ", although it had written only other keys";
   }
   ReplicaLag& lag() { return lag_; }
   void finish() {
@@ -102,22 +106,20 @@ FirstData write_first_data(FirstStart& machines, const std::function<bool()>& is
   return data;
 }
 
-void check_room_for_run(FirstStart& machines, const FirstData& stored) {
+std::string check_room_for_run(FirstStart& machines, const FirstData& stored) {
   // The swarms that begin with data write up to a sixth as often again.
   constexpr std::int64_t kKeys = WorkloadSpec::kRotatedKeys, kStoredPerWrite = 6;
   const bool has_own_keys = machines.system().promises.contains("keeps_writes");
   DataWriter writer(machines);
   writer.write("spare", stored.value(0));  // finds a node that serves
-  const auto require_free = [&writer](const std::string& key) {
-    if (writer.has_value(key)) throw CannotRun("the key " + key + " gets the value of another key");
-  };
-  require_free(workload::Registers::kMissingKey);
-  for (std::int64_t nth = 0; nth < kKeys + stored.keys / kStoredPerWrite; ++nth) {
+  std::string wrong = writer.check_free(workload::Registers::kMissingKey);
+  for (std::int64_t nth = 0; wrong.empty() && nth < kKeys + stored.keys / kStoredPerWrite; ++nth) {
     const std::string key = 'k' + std::to_string(has_own_keys ? nth : nth % kKeys);
-    if (nth < kKeys) require_free(key);
+    if (nth < kKeys) wrong = writer.check_free(key);
     writer.write(key, "v");
   }
   writer.finish();
+  return wrong;
 }
 
 }  // namespace quorate::sim::program

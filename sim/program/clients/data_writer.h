@@ -12,7 +12,8 @@ namespace quorate::sim::program {
 FirstData write_first_data(FirstStart& machines, const std::function<bool()>& is_enough);
 
 // Checks that the keys of a run are still free, and that there is room for its writes. It fills
-// that room, so the machines are of no further use. It stops if a node fails.
-void check_room_for_run(FirstStart& machines, const FirstData& stored);
+// that room, so the machines are of no further use. It stops if a node fails, or at a key that is
+// not free; it then returns a WarmUp::wrong_answer.
+std::string check_room_for_run(FirstStart& machines, const FirstData& stored);
 
 }  // namespace quorate::sim::program

@@ -97,11 +97,11 @@ Reply HttpInterpreter::outcome_of(const HttpResponse& response, bool is_write,
 Reply HttpInterpreter::outcome_of_write(const std::string& body) const {
   if (client_.statuses.confirmed_body.empty()) {
     const BodySigns signs = signs_in(body);
-    if (!signs.reports_error() && !signs.denies) return {.is_guessed = signs.is_suspect};
+    if (!signs.has_error && !signs.denies) return {.is_guessed = signs.is_suspect};
     return {.kind = Reply::Kind::unknown,
             .text = "the answer has an error (see `confirmed_body`): " + body,
             .is_guessed = true,
-            .partial_error = signs.partial_error};
+            .ambiguity = signs.ambiguity};
   }
   if (confirmed_body_.is_in(body)) return {};
   return {Reply::Kind::unknown, "`confirmed_body` is not in the answer: " + body};

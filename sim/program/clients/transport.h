@@ -27,8 +27,9 @@ struct Reply {
   int ambiguous_status = 0;    // the status that made a write unknown, since `confirmed` lacks it
   std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
   bool is_guessed = false;     // `kind` rests on words in the body, which no key explains
-  std::string partial_error = {};  // with `is_guessed`; see BodySigns
-  bool is_unavailable = false;     // the HTTP status is 503
+  // For a write whose answer has a nested error: how `confirmed_body` would settle its meaning.
+  std::string ambiguity = {};
+  bool is_unavailable = false;  // the HTTP status is 503
   bool is_misfit = false;  // a RESP answer of the wrong type; `text` describes it without its data
   // The answer as reports show it: the client program's line, the RESP line or bulk string, or the
   // HTTP status and body.

@@ -3,10 +3,13 @@
 
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/program/clients/body_signs.h"
 #include "sim/program/clients/transport.h"
 #include "sim/program/machines/machines_fixture.h"
 #include "sim/program/system/error_in_json.h"
+#include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program::transports_test {
 
@@ -119,16 +122,18 @@ TEST_CASE("http: an error with the status 200 is an unknown outcome, also for sc
   }
 }
 
-TEST_CASE("http: only the outermost object says whether a request has succeeded") {
+TEST_CASE("http: an error counts at any depth, but a denial only in the outermost object") {
   struct Row {
     std::string body, write, read;
   };
   for (const Row& row : std::vector<Row>{
-           {R"({"ok": true, "replicas": [{"error": "down"}]})", "ok", "unknown"},
-           {R"({"ok": true, "data": {"value": 1}, "replicas": [{"error": "down"}]})", "ok", "ok 1"},
-           {R"({"Status": "OK", "replicas": [{"ok": false, "err": 1}]})", "ok", "unknown"},
+           {R"({"ok": true, "replicas": [{"error": "down"}]})", "unknown", "unknown"},
+           {R"({"ok": true, "data": {"value": 1}, "replicas": [{"error": "down"}]})", "unknown",
+            "ok 1"},
+           {R"({"Status": "OK", "replicas": [{"ok": false, "err": 1}]})", "unknown", "unknown"},
+           {R"({"ok": true, "replicas": [{"ok": false, "error": ""}, {"err": 0}]})", "ok", "ok"},
            {R"({"ok": true, "error": "not the leader"})", "unknown", "unknown"},
-           {R"({"ok": true, "data": {"error": "not the leader"}})", "ok", "unknown"},
+           {R"({"ok": true, "data": {"error": "not the leader"}})", "unknown", "unknown"},
            {R"({"replicas": [{"ok": true}, {"error": "down"}]})", "unknown", "unknown"},
            {R"({"results": [{"error": "not the leader"}]})", "unknown", "unknown"},
            {R"({"status": "ok", "results": [{"error": "busy"}]})", "unknown", "unknown"},
@@ -143,6 +148,23 @@ TEST_CASE("http: only the outermost object says whether a request has succeeded"
   for (const auto& [body, meaning] : {std::pair{R"({"ok": false, "why": "no key"})", "ok"},
                                       {R"({"ok": false, "why": "no leader"})", "unknown"}})
     CHECK(Dialogue(client, kRead).after(response(200, body)) == meaning);
+}
+
+TEST_CASE("http: a proposed confirmed_body confirms no refusal of the outermost object") {
+  for (const std::string claim : {"", R"("ok": true, )"}) {
+    const std::string nested = R"({"id": 1, )" + claim + R"("peers": [{"error": "down"}]})";
+    const std::string proposals = signs_in(nested).ambiguity;
+    for (const bool confirms : {false, true}) {
+      const std::string quoted = confirms ? between(proposals, "succeeded:\n\"confirmed_body\":")
+                                          : between(proposals, R"("confirmed_body":)");
+      const LinePattern pattern(*reading::parse_json(quoted, "a proposal").text());
+      CAPTURE(quoted);
+      CHECK(pattern.is_in(nested) == confirms);
+      CHECK(pattern.is_in('{' + claim + R"("error": null, "peers": [{"error": ""}]})"));
+      CHECK_FALSE(pattern.is_in(R"({"id": 5, )" + claim + R"("Error": {"code": 7}})"));
+      CHECK(pattern.is_in(R"({"ok": false, "peers": [{"ok": true}]})") == claim.empty());
+    }
+  }
 }
 
 TEST_CASE("http: headers replace the usual ones, and stay when 303 turns a read into GET") {

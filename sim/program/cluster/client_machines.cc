@@ -17,7 +17,8 @@ namespace {
 
 Answer answer_of(const Request& request, const Reply& reply) {
   if (reply.kind == Reply::Kind::fail) return {Outcome::error};
-  if (reply.kind == Reply::Kind::unknown) return {Outcome::lost};
+  if (reply.kind == Reply::Kind::unknown)
+    return {.outcome = Outcome::lost, .is_ambiguous = !reply.ambiguity.empty()};
   if (request.op == OperationKind::del ||
       (request.op == OperationKind::set && (request.words.empty() || !reply.text)))
     return {Outcome::ok, RespReply{RespKind::simple, "OK"}};
@@ -52,7 +53,8 @@ ClientMachines::ClientMachines(const ProgramRun& run)
       clients_(run.plan.clients),
       is_preflight_(run.scenario.reads_at_end && run.system.has_client() &&
                     !run.system.speaks_resp() && run.plan.faults.empty() &&
-                    !drill_of(run.scenario) && run.plan.world.seed == run.scenario.seed) {
+                    !drill_of(run.scenario) && run.plan.world.seed == run.scenario.seed &&
+                    run.scenario.workload.value_bytes.max <= FirstData::kShortestValue) {
   for (const Role& role : run.system.roles)
     if (role.has_leader) failovers.emplace_back(run, role);
   has_slow_hardware_ = is_too_slow_to_time(run);
@@ -203,6 +205,7 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   if (request.is_write())
     for (FailoverClock& clock : failovers)
       clock.tried_write(request.node, client.tried_at, reply.kind <= Reply::Kind::no);
+  if (request.is_write()) are_writes_refused_ = reply.kind > Reply::Kind::no && client.is_answered;
   if (reply.is_misfit) {
     run_.remark(reply.text.value_or(""));
     warn(run_.observations, reports::WarningName::unreadable_answer, reply.text.value_or(""));

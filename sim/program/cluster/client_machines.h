@@ -52,6 +52,8 @@ class ClientMachines final : public Carrier {
   void sent_to(Party machine, NodeId node);
   // Returns the nodes to which a client has sent bytes during a request.
   NodeSet reached_nodes() const { return reached_nodes_; }
+  // Returns whether the last reply to a write was an error that a node has sent.
+  bool are_writes_refused() const { return are_writes_refused_; }
   // See EventuallyServes::await_each_node().
   bool have_skipped_node(bool of_writes, Time since) const;
   // Collects the client's reply after its machine has run. Throws CannotRun if the client is
@@ -114,11 +116,12 @@ class ClientMachines final : public Carrier {
   std::set<std::string> resp_values_;  // the values that RESP clients have tried to write
   // A request was abandoned since the last confirmed write, so a node may still be busy with it.
   bool has_abandoned_ = false;
+  bool are_writes_refused_ = false;
   Time failing_since_ = Time::never();
   bool has_slow_hardware_ = false;  // then `answers_within_ms` does not apply
   reports::PromiseEvidence timed_{"answer", 0, 0, "no node that was well has answered"};
-  // This is the first run without faults, in which a bad answer counts as a bug of the user's
-  // client.
+  // This is the first run without faults, and with short values. In it a bad answer counts as a bug
+  // of the user's client.
   bool is_preflight_ = false;
   std::set<std::pair<std::string, std::string>> written_;  // keys and values
   std::uint32_t failed_final_reads_ = 0;                   // in a row

@@ -40,6 +40,11 @@ bool FailoverClock::has_any_majority() const {
 
 void FailoverClock::look() {
   const World& world = run_.world;
+  if (first_away_since_ != Time::never() &&
+      world.now() >= first_away_since_ + milliseconds(run_.system.failover_ms))
+    has_missed_first_ = true;
+  const bool is_first_away = !reaches_majority(first_of(role_.nodes)) && has_any_majority();
+  first_away_since_ = is_first_away ? std::min(first_away_since_, world.now()) : Time::never();
   const NodeId leader = run_.status.leader(role_);
   if (!leader.is_none() && leader != leader_) {
     if (lost_at_ != Time::never() && is_announced_) count(world.now());

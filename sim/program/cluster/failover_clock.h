@@ -22,6 +22,9 @@ class FailoverClock {
   void look();
   // Records the result of an attempt to write at `node`.
   void tried_write(NodeId node, Time tried_at, bool is_confirmed);
+  // Returns the role's nodes if they must have elected a leader, even if the first one was
+  // configured. That is usually the first node, so they must have missed it for a whole failover.
+  NodeSet electors() const { return has_missed_first_ ? role_.nodes : 0; }
 
  private:
   bool reaches_majority(NodeId node) const;
@@ -33,6 +36,8 @@ class FailoverClock {
   const bool is_announced_;
   NodeId leader_;  // the last leader, even if it has stopped
   bool has_majority_ = false;
+  bool has_missed_first_ = false;
+  Time first_away_since_ = Time::never();
   Time lost_at_ = Time::never();      // when the present failover began, if there is one
   std::map<NodeId, Time> failed_at_;  // the last failed try at each other node
 };

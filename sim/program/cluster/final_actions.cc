@@ -17,6 +17,16 @@ constexpr int kRoundsOfFinalAction = 4;
 }  // namespace
 
 bool FinalActions::must_continue(Time faults_over_at) {
+  if (!has_acted_) checked_successes_ = operator_.successes();
+  if (repeat_next(faults_over_at)) return true;
+  if (checked_successes_ == operator_.successes()) return false;
+  checked_successes_ = operator_.successes();
+  disturbed_until_ = run_.world.now();
+  run_.world.set_alarm(disturbed_until_, World::kBackendAlarm);
+  return true;
+}
+
+bool FinalActions::repeat_next(Time faults_over_at) {
   if (has_warned_) return false;  // later actions may fail only because of that one
   const std::vector<Operator::Unfinished>& all = operator_.unfinished();
   const auto next =
@@ -25,9 +35,13 @@ bool FinalActions::must_continue(Time faults_over_at) {
   if (!repetition_ || repetition_->action != *next || repetition_->faults_over_at != faults_over_at)
     repetition_ = Repetition{*next, faults_over_at};
   if (advance(*repetition_)) return true;
-  warn(run_.observations, reports::WarningName::failing_action,
-       "the action " + reading::in_quotes(repetition_->action.name) +
-           " still fails when it is repeated after the faults: " + repetition_->first_answer);
+  const auto& [name, subject] = repetition_->action;
+  run_.observations[{
+      .kind = Observation::Kind::caveat,
+      .text = "the action " + reading::in_quotes(name) +
+              " still fails when it is repeated after the faults: " + repetition_->first_answer,
+      .warning = reports::WarningName::failing_action,
+      .reason = operator_.full_name_of(name, subject)}] = 1;
   has_warned_ = true;
   return false;
 }

@@ -2,6 +2,7 @@
 //
 // An action is given to each healthy node of its role in turn, the leader first, in several rounds.
 // This follows all other checks, since an action could repair or disturb what they look for.
+// If one succeeds, it counts as a late fault, so that all those checks are made once more.
 #pragma once
 
 #include <deque>
@@ -22,6 +23,8 @@ class FinalActions {
   // After a late fault the tries start over.
   bool must_continue(Time faults_over_at);
   bool has_acted() const { return has_acted_; }
+  // See Cluster::disturbed_until().
+  Time disturbed_until() const { return disturbed_until_; }
 
  private:
   // The tries of one action.
@@ -35,6 +38,8 @@ class FinalActions {
     std::string first_answer = {};  // this round's first answer, so the leader's if there is one
   };
 
+  // Returns false when no action is left to repeat.
+  bool repeat_next(Time faults_over_at);
   bool should_succeed(const Operator::Unfinished& action) const;
   // Returns false when the last try has failed.
   bool advance(Repetition& tries);
@@ -45,6 +50,8 @@ class FinalActions {
   Operator& operator_;
   std::optional<Repetition> repetition_;
   bool has_acted_ = false, has_warned_ = false;
+  int checked_successes_ = 0;  // the Operator's successes that the last checks have followed
+  Time disturbed_until_;
 };
 
 }  // namespace quorate::sim::program

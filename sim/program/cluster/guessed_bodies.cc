@@ -1,7 +1,5 @@
 #include "sim/program/cluster/guessed_bodies.h"
 
-#include "reports/model/warning.h"
-#include "sim/harness/workload/jobs.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -21,22 +19,16 @@ void GuessedBodies::note(const Request& request, const Reply& reply) {
              ? " counts as a confirmed write; if it is not one, give the client `confirmed_body`"
              : R"( counts as "no value"; if it is an error, give the client `missing_body`, )"
                "and that status in `missing`");
+  } else if (!reply.ambiguity.empty()) {
+    if (reports::first_ambiguous_answer(run_.observations) != nullptr) return;
+    const std::string answer =
+        with_numbers_masked(shown(reply.literal.substr(reply.literal.find(' ') + 1)));
+    run_.observations[{.kind = Observation::Kind::ambiguous_answer,
+                       .text = "the answer " + answer + " may or may not confirm a write",
+                       .reason = run_.system.all_secrets.values.hidden_in(reply.ambiguity)}] = 1;
   } else if (reply.is_guessed && request.is_write()) {
     unconfirmed_ = shown(reply.literal);
-    const std::string job(workload::Jobs::submitted_by(request.value));
-    if (!reply.partial_error.empty())
-      partial_errors_[{request.key, job.empty() ? request.value : job}] = reply.partial_error;
   }
-  if (request.is_write() || !is_ok || !reply.text) return;
-  const std::vector<std::string> values =
-      run_.system.has_jobs() ? workload::Jobs::listed_in(*reply.text) : std::vector{*reply.text};
-  for (const std::string& value : values)
-    if (const auto write = partial_errors_.find({request.key, value});
-        write != partial_errors_.end())
-      warn(run_.observations, reports::WarningName::unreadable_answer,
-           "writes that are answered with " + shown(write->second) +
-               " take effect, but count as unknown, so their loss is not noticed; say in "
-               "`confirmed_body` which answers confirm a write");
 }
 
 std::string GuessedBodies::advice_on(const Violated& violated) const {

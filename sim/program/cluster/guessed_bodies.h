@@ -1,10 +1,9 @@
-// Remembers the HTTP answers whose meaning the client has guessed from their bodies. A verdict that
-// rests on such a guess shows the body, and names the key that settles its meaning.
+// Remembers the HTTP answers whose meaning the client has taken from their bodies. A verdict that
+// rests on such words shows the body, and names the key that settles its meaning.
 #pragma once
 
 #include <map>
 #include <string>
-#include <utility>
 
 #include "sim/program/clients/transport.h"
 #include "sim/program/cluster/program_run.h"
@@ -15,8 +14,7 @@ class GuessedBodies {
  public:
   explicit GuessedBodies(const ProgramRun& run) : run_(run) {}
 
-  // Call it with each reply. Warns if a write with a partial error turns out to have happened: if
-  // the server meant to confirm such writes, their loss would go unnoticed.
+  // Call it with each reply. The first ambiguous one becomes an Observation.
   void note(const Request& request, const Reply& reply);
   // Returns a clause for Violated::remedy, or "" if no guess has led to the violation.
   std::string advice_on(const Violated& violated) const;
@@ -27,8 +25,6 @@ class GuessedBodies {
   const ProgramRun run_;
   std::map<std::uint32_t, std::string> advice_;  // by the number of a successful request
   std::string unconfirmed_;  // the last answer that left a write unknown, unless one has succeeded
-  // For the writes that a partial error has left unknown: that error, by key and value.
-  std::map<std::pair<std::string, std::string>, std::string> partial_errors_;
 };
 
 }  // namespace quorate::sim::program

@@ -85,14 +85,21 @@ void Operator::has_ended(NodeId node, const Exit& exit) {
   open_.erase(open);
 }
 
+std::string Operator::full_name_of(const std::string& name, NodeId subject) const {
+  return run_.system.has_roles ? name + " (" + run_.status.role(subject).name + ')' : name;
+}
+
 void Operator::settle(const Open& action, Result result, std::string answer) {
   if (action.number == latest_number_) latest_answer_ = std::move(answer);
   if (action.name == "add") lives_.invite(action.subject, {});
-  if (result == Result::succeeded || result == Result::refused)
+  if (result == Result::succeeded || result == Result::refused) {
     std::erase(unfinished_, Unfinished{action.name, action.subject});
+    run_.observations[{Observation::Kind::action, full_name_of(action.name, action.subject)}] = 1;
+  }
   if (action.name == "remove" && (result == Result::refused || result == Result::not_done))
     run_.status.removal_refused(action.subject);
   if (result != Result::succeeded) return;
+  ++successes_;
   if (action.name == "promote") {
     std::erase(unfinished_, Unfinished{"add", action.subject});
     lives_.invite(action.subject, {});  // some systems promote a node that was never added

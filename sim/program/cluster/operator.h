@@ -46,6 +46,10 @@ class Operator {
   bool has_carried_out(const Role& role, const std::string& name) const {
     return succeeded_.contains({role.name, name});
   }
+  // Returns how often any action has succeeded.
+  int successes() const { return successes_; }
+  // Returns the text of the action's Observation::Kind::action.
+  std::string full_name_of(const std::string& name, NodeId subject) const;
   // Returns the unfinished actions in the order in which they were first asked for.
   const std::vector<Unfinished>& unfinished() const { return unfinished_; }
   // Returns the message with which the latest action has ended, without its numbers, or nothing
@@ -78,7 +82,7 @@ class Operator {
   std::list<Open> open_;
   std::set<std::pair<std::string, std::string>> succeeded_;  // names of roles and actions
   std::vector<Unfinished> unfinished_;
-  int latest_number_ = 0;
+  int latest_number_ = 0, successes_ = 0;
   std::optional<std::string> latest_answer_;
 };
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "reports/model/warning.h"
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/check/final_reads.h"
 #include "sim/program/cluster/client_machines.h"
@@ -134,25 +133,20 @@ void OwnChecks::stop(Party machine, const std::string& remark) {
   run_.machines.arm();
 }
 
-// Without a sentence if it has succeeded.
-OwnChecks::Failure OwnChecks::failure_of(Party machine, const Exit& exit,
-                                         const std::string& whose) {
-  run_.journal.note(machine, whose + end_of(machine, exit, system_.roles));
-  if (exit.status == 0) {
-    tell_of_lost_failure(machine, exit.command, "exited with 0");
-    return {};
+// A pipe, or a bare `wait`, loses the exit code of a test framework, but not its report.
+OwnChecks::CommandEnd OwnChecks::read_end(Party machine, const Exit& exit,
+                                          const std::string& whose) {
+  const std::string words = whose + end_of(machine, exit, system_.roles);
+  run_.journal.note(machine, words);
+  CommandEnd result{
+      run_.output.process_end(machine, exit), {}, run_.output.summary_of(machine, exit)};
+  if (exit.status != 0) {
+    result.failure = run_.output.failure_of(machine, exit, whose);
+  } else if (auto printed = run_.output.printed_failure(machine, exit.command, exit.name, words)) {
+    result.failure = std::move(*printed);
+    result.end.ending = Ending::code_one;
   }
-  return run_.output.failure_of(machine, exit, whose);
-}
-
-// It is no violation, as a script may expect the failure of a program that it calls.
-void OwnChecks::tell_of_lost_failure(Party machine, CommandId command, const char* fate) {
-  const std::string failure = run_.output.reported_failure(machine, command);
-  if (failure.empty()) return;
-  const std::string sentence = std::string(command == kFinally ? "`finally`" : "`test`") +
-                               " has printed a failure and then " + fate;
-  warn(run_.observations, reports::WarningName::printed_failure, sentence);
-  run_.remark(sentence + ": " + failure);
+  return result;
 }
 
 // A copy that has tried the network in vain has only seen that the nodes are down.
@@ -194,14 +188,13 @@ bool OwnChecks::look(Party machine) {
 bool OwnChecks::take(Party machine, const Exit& exit) {
   if (exit.command.kind != CommandKind::test)
     return recovery_.take(machine, exit) || agreement_.take(machine, exit);
-  const ProcessEnd end = run_.output.process_end(machine, exit);
   if (stage_ == Stage::finally) {
-    audit_ = {end, failure_of(machine, exit, ""), run_.output.summary_of(machine, exit)};
+    audit_ = read_end(machine, exit, "");
     return true;
   }
   Copy& copy = copies_.at(machine);
-  const Failure failure =
-      failure_of(machine, exit, "copy " + std::to_string(copy.id) + name_of(copy.command) + ": ");
+  const auto [end, failure, summary] =
+      read_end(machine, exit, "copy " + std::to_string(copy.id) + name_of(copy.command) + ": ");
   if (judge_end(end, {}) == Judgement::violation)
     run_.violate(kTestPasses, failure.after("the test fails: "));
   count_copy(machine, true);
@@ -288,7 +281,9 @@ void OwnChecks::end_copies() {
     if (copy.id != 0 && !has_waited(recover_within_)) return;
     if (std::exchange(copy.id, 0) == 0) continue;
     count_copy(machine, false);
-    tell_of_lost_failure(machine, id_of_test(copy.command), "run on until it was killed");
+    if (const auto printed = run_.output.printed_failure(machine, id_of_test(copy.command), "",
+                                                         "it has run on after that"))
+      return run_.violate(kTestPasses, printed->after("the test fails: "));
     stop(machine,
          "a copy of the test still ran `recover_within_ms` after the faults, and was killed");
   }

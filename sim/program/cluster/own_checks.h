@@ -69,10 +69,9 @@ class OwnChecks {
     bool was_answered = false;
     std::size_t command = 0;  // an index into System::tests
   };
-  // The result of `finally`. It is judged once no fault is in force.
-  struct Audit {
+  struct CommandEnd {
     ProcessEnd end;
-    Failure failure;
+    Failure failure;  // without a sentence if the command has succeeded
     std::string summary;
   };
 
@@ -87,10 +86,8 @@ class OwnChecks {
   std::size_t draw_command();
   void start(Party machine, const SystemCommand& command, CommandId which, std::uint64_t id);
   void stop(Party machine, const std::string& remark);
-  Failure failure_of(Party machine, const Exit& exit, const std::string& whose);
-  // Warns if the command has printed a failure although no exit code says so. `fate` says why there
-  // is no such code, as in "exited with 0".
-  void tell_of_lost_failure(Party machine, CommandId command, const char* fate);
+  // Returns how a copy of `test`, or `finally`, has ended.
+  CommandEnd read_end(Party machine, const Exit& exit, const std::string& whose);
   void count_copy(Party machine, bool has_ended);
   void count_survival();
   bool are_faults_past();
@@ -136,7 +133,8 @@ class OwnChecks {
   // second half of `recover_within_ms`, or later.
   bool has_tried_again_ = false;
   Time late_try_at_ = Time::never();
-  std::optional<Audit> audit_;  // nothing until `finally` has ended
+  // Nothing until `finally` has ended. It is judged once no fault is in force.
+  std::optional<CommandEnd> audit_;
   reports::PromiseEvidence tested_{"start", 0, 0, "no copy has ended, or got a byte from a node"};
   std::vector<reports::PromiseEvidence> tested_by_command_{system_.tests.size(), tested_};
   reports::PromiseEvidence audited_{"check"};

@@ -1,15 +1,18 @@
 #include "sim/program/cluster/program_cluster.h"
 
 #include "reports/model/result.h"
-#include "sim/harness/workload/history.h"
+#include "sim/harness/check/eventually_serves.h"
 #include "sim/program/cluster/idle_server.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/system/scenario_extras.h"
-#include "sim/program/system/weaker_promises.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::sim::program {
+
+constexpr const char* kIfWritesHaveLimits =
+    "if it is full, or a value is too long, lower `max_writes` or `max_value_bytes`; if it can't "
+    "overwrite a key, promise only `keeps_writes`";
 
 class ProgramCluster::NodeStub final : public IdleServer {
  public:
@@ -75,7 +78,14 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   last_lines_ = {};
   for (const WarmUp::End& end : machines_->warm_up().exits)
     lives_->judge(end.machine, end.exit, end.output);
-  if (!machines_->warm_up().failure.empty()) checker().verdict().is_final = true;
+  if (const std::string& answer = machines_->warm_up().wrong_answer; !answer.empty())
+    checker().verdict().violate(
+        {.check = system.is_linearizable ? "always_linearizable" : "always_keeps_writes",
+         .clause = system.is_linearizable ? "S15" : "",
+         .sentence = "a value that nobody wrote: in the warm-up, " + answer,
+         .at = Time(),
+         .anomaly = "a value that nobody wrote"});
+  if (machines_->warm_up().has_failed()) checker().verdict().is_final = true;
   if (!system.chosen.empty())
     machines_->journal().note(1, "the settings are " + words_of_choice(system.chosen));
   judge_assertions();  // of the set-up and the warm-up
@@ -113,6 +123,7 @@ void ProgramCluster::plan_final_requests(const System& system, const Scenario& s
   checker().write_finally(
       {.healthy_nodes = [this, asked] { return status_->healthy_nodes() & asked; },
        .every_node_serves = system.promises.contains("every_node_serves"),
+       .has_registers = system.has_registers(),
        .failover = milliseconds(system.failover_ms)});
 }
 
@@ -425,7 +436,9 @@ void ProgramCluster::add_coverage(Coverage& to) const {
   to.excused_errors.assign(lives_->excused_errors().begin(), lives_->excused_errors().end());
   clients_->add_coverage(to);
   own_checks_->add_coverage(to);
-  replica_logs_->add_coverage(to);
+  NodeSet electors = 0;
+  for (const FailoverClock& clock : clients_->failovers) electors |= clock.electors();
+  replica_logs_->add_coverage(electors, to);
   catch_up_->add_coverage(to);
   if (const FirstData& data = machines_->warm_up().data; data.keys > 0)
     to.observations[{Observation::Kind::first_data, data.words()}] = 1;
@@ -443,10 +456,18 @@ bool ProgramCluster::has_stuck_nodes() const {
 }
 
 std::string ProgramCluster::remedy_for(const Violated& violated) const {
-  std::string advice = clients_->guessed_bodies().advice_on(violated);
-  const bool may_be_lag = violated.anomaly == workload::kStaleRead && !violated.is_loss &&
-                          system().is_linearizable && system().nodes.size() > 1;
-  return advice.empty() && may_be_lag ? kIfReadsMayBeStale : advice;
+  const WarmUp& warm_up = machines_->warm_up();
+  if (warm_up.data.keys == 0 || violated.at > Time()) {
+    std::string advice = clients_->guessed_bodies().advice_on(violated);
+    const bool may_be_limit = violated.check == EventuallyServes::kAbout.name &&
+                              system().has_client() && system().has_registers() &&
+                              clients_->are_writes_refused() && run().plan->faults.empty();
+    return advice.empty() && may_be_limit ? kIfWritesHaveLimits : advice;
+  }
+  const std::int64_t writes = warm_up.data.keys - 1;  // the last may be the one that has failed
+  return "the system has confirmed " + reports::counted(writes, "write") +
+         R"( before that; if it is not meant for more, set "max_writes": )" +
+         std::to_string(std::max<std::int64_t>(writes, 1));
 }
 
 std::string ProgramCluster::last_line_of(NodeId node) const { return last_lines_[node].text(); }

@@ -31,6 +31,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   ExtraLoad extra_load(Time faults_over_at) override;
   bool continues_at_end(const Aftermath& aftermath) override;
   Time connections_resume_at() const override { return machines_->facts().connections_resume_at(); }
+  Time disturbed_until() const override { return final_actions_->disturbed_until(); }
   NodeSet never_removed() const override { return status_->never_removed(); }
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;

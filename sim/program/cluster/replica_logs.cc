@@ -31,22 +31,26 @@ bool ReplicaLogs::compare(const LogFact& fact) {
   return is_first;
 }
 
-void ReplicaLogs::add_coverage(Coverage& to) const {
+void ReplicaLogs::add_coverage(NodeSet electors, Coverage& to) const {
   for (const LogKind kind : kLogKinds)
     if (run_.system.has_log_lines(kind)) to.evidence[full_key_of(kind)] = seen(kind).evidence;
-  add_patterns(to.observations);
+  add_patterns(electors, to.observations);
   add_what_was_not_compared(to.not_looked_at);
 }
 
 // A pattern at the top of the file needs a match in only one of the roles that inherit it.
-void ReplicaLogs::add_patterns(Observations& to) const {
+void ReplicaLogs::add_patterns(NodeSet electors, Observations& to) const {
   for (const Role& role : run_.system.roles) {
     const DeclaredLines& lines = run_.system.role_settings.at(role.name).log_lines;
     const std::string owner = lines.is_inherited ? "" : " of the role " + role.name;
     for (const auto& [kind, pattern] : lines.patterns) {
       const std::string name = full_key_of(kind) + owner + ": " + pattern;
-      std::uint64_t& has_matched = to[{Observation::Kind::log_pattern, name}];
-      if ((seen(kind).nodes & role.nodes) != 0) has_matched = 1;
+      const bool has_matched = (seen(kind).nodes & role.nodes) != 0;
+      const bool had_chance = kind == LogKind::leads
+                                  ? (electors & role.nodes) != 0
+                                  : !run_.system.has_client() || run_.status.has_confirmed_write();
+      if (has_matched || had_chance)
+        to[{Observation::Kind::log_pattern, name}] |= has_matched ? 1 : 0;
       const auto line = nearest_lines_.find({role.name, kind});
       if (line != nearest_lines_.end() && line->second.nearness > 0)
         to[{Observation::Kind::nearest_line, name, line->second.text}] = line->second.nearness;

@@ -22,7 +22,8 @@ class ReplicaLogs {
   bool is_outdated(const LogFact& fact) const;
   // Passes the fact to the checker. Returns whether it is the first one with its term or index.
   bool compare(const LogFact& fact);
-  void add_coverage(Coverage& to) const;
+  // `electors` are the nodes of the roles that must have elected a leader.
+  void add_coverage(NodeSet electors, Coverage& to) const;
 
  private:
   // What the log lines of one LogKind have stated so far.
@@ -33,7 +34,7 @@ class ReplicaLogs {
   };
 
   const Seen& seen(LogKind kind) const { return kind == LogKind::leads ? terms_ : entries_; }
-  void add_patterns(Observations& to) const;
+  void add_patterns(NodeSet electors, Observations& to) const;
   void add_what_was_not_compared(std::vector<std::string>& to) const;
 
   const ProgramRun run_;

@@ -95,6 +95,9 @@ struct WarmUp {
   Partners partners;
   std::vector<std::string> alarms;  // the first errors and warnings that the nodes have printed
   FirstData data;                   // what a client has written
+  std::string wrong_answer;         // describes a read after that which has found a wrong value
+
+  bool has_failed() const { return !failure.empty() || !wrong_answer.empty(); }
 };
 
 // At time 0 the nodes are set up. With System::starts_early, all but the spares are running.

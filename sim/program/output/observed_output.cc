@@ -248,11 +248,17 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
   return first_with_others(std::move(all));
 }
 
-std::string ObservedOutput::reported_failure(Party machine, CommandId command) const {
+std::optional<ObservedOutput::Failure> ObservedOutput::printed_failure(
+    Party machine, CommandId command, const std::string& program, const std::string& end) const {
   const auto found = printed_.find({machine, command});
   if (found == printed_.end()) return {};
-  return endings::without_numbers(
-      secrets_.hidden_in(endings::reported_failure(endings::Output(found->second.lines))));
+  const endings::Output output(found->second.lines);
+  std::vector<Failure> all;
+  for (const endings::Cause& check : endings::failures_of_frameworks(output))
+    attribute_to(program.empty() ? found->second.speaker : program, role_name(machine, command),
+                 all.emplace_back(failure_of_check(check, end, secrets_)));
+  if (all.empty()) return {};
+  return first_with_others(std::move(all));
 }
 
 endings::Causes ObservedOutput::causes_of_threads(Party machine) const {

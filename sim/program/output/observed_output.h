@@ -60,9 +60,10 @@ class ObservedOutput {
   // Returns the violation for one of the user's checks that does not end. `sentence` describes the
   // hang.
   Failure hang_of(Party machine, CommandId command, const std::string& sentence) const;
-  // Returns endings::reported_failure() of the command's output without its numbers, so that a
-  // sweep counts similar failures together.
-  std::string reported_failure(Party machine, CommandId command) const;
+  // Returns the failed checks that a test framework has printed, unless it has passed since.
+  // `end` says what has become of the command. `program` is the process that has exited, if any.
+  std::optional<Failure> printed_failure(Party machine, CommandId command,
+                                         const std::string& program, const std::string& end) const;
   endings::Causes causes_of_threads(Party machine) const;
 
  private:

@@ -4,7 +4,6 @@
 #include <deque>
 
 #include "core/base/bad_input.h"
-#include "reports/model/liveness.h"
 #include "reports/model/result.h"
 #include "reports/model/warning.h"
 #include "reports/text/differences_text.h"
@@ -43,7 +42,7 @@ class TrialRun {
   TrialRun(const NodeKind& kind, const System& system, const Scenario& calm)
       : kind_(kind), system_(system), calm_(calm), idle_(system) {}
 
-  reports::Observations make() {
+  void make(Prepared& prepared) {
     RunResult run;
     try {
       RunOptions options{.records_events = true,
@@ -67,15 +66,21 @@ class TrialRun {
     has_node_failed_ = never_stays_up(run) ||
                        (run.violated() && run.violated()->check == AlwaysAlive::kAbout.name);
     if (run.is_bad_input()) throw BadInput(explained(run.cannot_run(), run));
-    if (Supervisor::calls_off()) return {};
+    if (Supervisor::calls_off()) return;
+    const Observation* const ambiguous = reports::first_ambiguous_answer(run.coverage.observations);
+    if (ambiguous != nullptr && !is_confirmed_ && !run.violated())
+      throw CannotRun(ambiguous->text + ". " + ambiguous->reason);
     const reports::Differences& differences = run.failure_details.differences;
     const bool lacks_group_traffic = reports::lacks_group_traffic(differences);
-    if (works(run)) {
+    if (ambiguous != nullptr || works(run)) {
       if (lacks_group_traffic && fails_in_isolation(run))
         throw CannotRun(
             explained("even without faults the run fails, and no node has reached another", run));
-      if (!has_node_failed_ && !run.is_given_up()) warnings.merge(idle_.find(kind_, calm_));
-      return warnings;
+      prepared.warnings.merge(warnings);
+      if (run.has_failed() && !prepared.failed_trial)
+        prepared.failed_trial = {calm_.file, calm_.seed};
+      if (!has_node_failed_ && !run.is_given_up()) idle_.find(kind_, calm_, prepared);
+      return;
     }
     if (!run.cannot_run().empty())
       throw CannotRun(reports::with_differences(
@@ -189,55 +194,11 @@ class TrialRun {
   bool is_confirmed_ = false, is_answered_ = false, doubts_date_ = false, has_node_failed_ = false;
 };
 
-// A crash is no limit on the size of values, even if `restarts` excuses it.
-bool has_further_excuse(const RunResult& run, const RunResult& other) {
-  return std::ranges::any_of(run.coverage.excused_errors, [&](const std::string& one) {
-    return std::ranges::count(other.coverage.excused_errors, one) == 0;
-  });
-}
-
 }  // namespace
 
-ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
-  constexpr std::int64_t kMargin = 3;  // a `cas` has two values
-  calm.file = kTrialOfValues;
-  ValueSizes sizes;
-  const auto run_with = [&](std::int64_t bytes) {
-    calm.workload.value_bytes = {bytes, bytes};
-    RunResult run = run_one(kind, calm, calm.seed, {.checks_repeats = false});
-    sizes.have_verdicts = sizes.have_verdicts && !run.is_given_up();
-    return run;
-  };
-  // judge_end() has not excused the end of a process, or a program's own assertion has failed.
-  const auto has_crashed = [](const RunResult& run) {
-    return run.has_ended_by_failure() && (run.violated()->check == AlwaysAlive::kAbout.name ||
-                                          run.violated()->check == kAssertionsHold.name);
-  };
-  try {
-    for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
-      const RunResult run = run_with(kMargin * bytes);
-      if (!run.has_ended_by_failure() && !run.is_given_up() &&
-          std::cmp_greater_equal(run.answers.ok + run.added_answers.ok, calm.workload.writes.max)) {
-        sizes.longest = bytes;
-        continue;
-      }
-      const RunResult plain = run_with(1);
-      if ((has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain))
-        return {kLargeValueBytes, kMargin * bytes, {}, sizes.have_verdicts};
-      if (run.has_ended_by_failure() && !plain.has_ended_by_failure() &&
-          !reports::is_liveness_check(run.violated()->check))
-        sizes.mangled = kMargin * bytes;
-      break;
-    }
-  } catch (const CannotRun&) {
-    sizes.have_verdicts = false;  // the next run says why
-  }
-  return sizes;
-}
-
-reports::Observations make_trial_run(const NodeKind& kind, const System& system,
-                                     const Scenario& calm) {
-  return TrialRun(kind, system, calm).make();
+void make_trial_run(const NodeKind& kind, const System& system, const Scenario& calm,
+                    Prepared& prepared) {
+  TrialRun(kind, system, calm).make(prepared);
 }
 
 }  // namespace quorate::sim::program

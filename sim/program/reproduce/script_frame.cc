@@ -140,7 +140,7 @@ constexpr const char* kCheckForSuccess = R"sh(
   local yes=@SUCCESS@
   local no=@FAILURE@
   while [[ $top =~ $inner ]]; do top=${BASH_REMATCH[1]}1${BASH_REMATCH[2]}; done
-  [[ $top =~ $yes ]] && all=$top
+  [[ $1 == read && $top =~ $yes ]] && all=$top
   [[ $answer == 2??' {'* && ($all =~ $error || $1 == write && $top =~ $no)@UNLESS@ ]] &&
     answer="error $answer")sh";
 

@@ -31,7 +31,7 @@ void add_log_paths(const System& system, const Kernel& kernel, reports::Observat
         system.nodes[first_of(is_inherited ? heirs : role.nodes).value() - 1].log_files;
     for (std::size_t nth = 0; nth < paths.size(); ++nth) {
       std::uint64_t& has_matched =
-          to[{reports::Observation::Kind::log_pattern, key + ": " + names.at(nth)}];
+          to[{reports::Observation::Kind::log_path, key + ": " + names.at(nth)}];
       if (has_matched == 0 && has_file_like(machine.disk, paths[nth])) has_matched = 1;
     }
   }

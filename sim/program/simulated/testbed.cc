@@ -237,15 +237,20 @@ Kernel Testbed::begin_run() {
   return kernel;
 }
 
-std::string Testbed::check_room_for_run() {
+void Testbed::check_room_for_run() {
   for (std::map<std::uint64_t, Address> loops;;) {
     try {
       Kernel kernel = begin_run();
       kernel.counting_loops.insert(loops.begin(), loops.end());
       SimulatedFirstStart machines(*this, kernel);
       machines.watches_calls = true;  // to count the bytes that are written
-      program::check_room_for_run(machines, warm_up_.data);
-      return machines.reported().failure;
+      std::string wrong_answer = program::check_room_for_run(machines, warm_up_.data);
+      const WarmUp& trial = machines.reported();
+      WarmUp& all = checked_warm_up_.emplace(warm_up_);
+      all.exits.insert(all.exits.end(), trial.exits.begin(), trial.exits.end());
+      all.failure = trial.failure;
+      all.wrong_answer = std::move(wrong_answer);
+      return;
     } catch (const CountingLoop& loop) {
       loops[loop.slice] = loop.address;
     }

@@ -36,16 +36,16 @@ class Testbed {
   // Runs the set-up and the warm-up on the first call, and returns their cost, as work_in() counts
   // it. Requires that no kernel of a run exists.
   std::uint64_t prepare();
-  // Throws if the data of the warm-up leaves no room for the requests of a run. Returns how a node
-  // has failed amid such requests, or an empty string. Requires the same.
-  std::string check_room_for_run();
+  // Throws if the data of the warm-up leaves no room for the requests of a run. An exit or a wrong
+  // answer amid such requests becomes a part of warm_up(). Requires the same.
+  void check_room_for_run();
 
   // Returns the kernel at time 0, which still needs Kernel::attach(). Its nodes run if the system
   // starts early. Repeats the warm-up if its snapshot was dropped, which gives the same kernel.
   // Requires that the previous run's kernel is gone.
   Kernel begin_run();
   // These three describe the time before 0. They require a call of begin_run().
-  const WarmUp& warm_up() const { return warm_up_; }
+  const WarmUp& warm_up() const { return checked_warm_up_ ? *checked_warm_up_ : warm_up_; }
   const Gaps& gaps() const { return gaps_; }
   const std::vector<EarlyLine>& early_lines() const { return early_lines_; }
   void start_node(Kernel& kernel, Party node, const std::vector<SystemCommand>& commands);
@@ -83,6 +83,7 @@ class Testbed {
   bool is_prepared_ = false;
   KeptSnapshot warm_;
   WarmUp warm_up_;
+  std::optional<WarmUp> checked_warm_up_;  // with what check_room_for_run() has added
   Gaps gaps_;
   std::vector<EarlyLine> early_lines_;
 };

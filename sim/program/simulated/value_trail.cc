@@ -175,8 +175,12 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor 
     file.step = before.step;
     if (file.held != Held::no) node.holders.insert(id);
     if (file.held == before.held) continue;
-    if (file.held == Held::no)
-      node.last_gone = {times_gone_++, cause_of(before, machine.disk, id, actor)};
+    if (file.held == Held::no) {
+      const LossCause why = cause_of(before, machine.disk, id, actor);
+      // A compaction drops the beginning of a log, or all of it, but never only its end.
+      const bool has_lost_end = why == LossCause::truncated && inode.data.size() > 0;
+      node.last_gone = {times_gone_++, why, actor == Actor::program && !has_lost_end};
+    }
     if (before.held == Held::unsynced && file.held == Held::synced && !is_power_loss) {
       std::string& words = node.steps[file.step].words;
       if (words.ends_with(kNotSynced)) words.resize(words.size() - kNotSynced.size());
@@ -230,6 +234,17 @@ void ValueTrail::add_to(FailureDetails& details) const {
     for (const auto& [id, file] : node.files)
       if (file.held != Held::no) details.have_value |= bit(NodeId(party));
   }
+}
+
+ValueFate ValueTrail::fate() const {
+  FailureDetails disks;
+  add_to(disks);
+  return {.cause = words_for(cause()),
+          .is_gone = disks.had_value != 0 && disks.have_value == 0,
+          .is_unseen = disks.had_value == 0,
+          .may_be_compacted = std::ranges::any_of(nodes_, [](const auto& node) {
+            return node.second.last_gone && node.second.last_gone->may_be_compacted;
+          })};
 }
 
 LossCause ValueTrail::cause() const {

@@ -3,8 +3,8 @@
 //
 // It looks for the value's bytes, so it does not see one that is stored compressed or encoded.
 //
-// If several nodes have lost the value, the first loss determines the cause. A stale read gets a
-// cause only if its node once had the value, and no later read finds it. A lost deletion gets none.
+// A stale read gets a cause only if no later read finds the value, and either its node once had the
+// value, or every node has certainly lost it. A lost deletion gets none.
 #pragma once
 
 #include <map>
@@ -16,6 +16,7 @@
 #include "reports/model/clue.h"
 #include "sim/harness/run/failure_details.h"
 #include "sim/harness/run/sought_text.h"
+#include "sim/harness/run/value_fate.h"
 #include "sim/harness/workload/request.h"
 #include "sim/linux/kernel/kernel.h"
 #include "sim/program/simulated/page_search.h"
@@ -58,9 +59,7 @@ class ValueTrail {
   void look(const Machine& machine, const reports::Clue& event, Actor actor);
   // Adds the value's history to `details`, with the nodes that have or had the value.
   void add_to(FailureDetails& details) const;
-  // Requires that a read has shown the value to be lost. If several nodes have lost it, the first
-  // loss counts: the others may be its consequence.
-  LossCause cause() const;
+  ValueFate fate() const;
 
  private:
   enum class Held : std::uint8_t { no, unsynced, synced, only_cached };
@@ -75,6 +74,7 @@ class ValueTrail {
   struct Gone {
     std::uint64_t nth = 0;  // its position among the losses of all nodes
     LossCause cause = LossCause::never_stored;
+    bool may_be_compacted = false;  // see ValueFate
   };
   struct Searches {
     PageSearch of_data, of_durable_data;
@@ -89,6 +89,8 @@ class ValueTrail {
     std::set<InodeId> holders;  // the files that have contained the value
   };
 
+  // If several nodes have lost the value, the first loss counts: the others may be its consequence.
+  LossCause cause() const;
   // Returns the steps in the order of their times, and then what each node has in the end.
   std::vector<reports::Clue> clues() const;
   std::optional<std::uint64_t> find(std::string_view bytes) const;

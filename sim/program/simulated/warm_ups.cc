@@ -5,6 +5,7 @@
 
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/system/choices.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
 
@@ -35,20 +36,16 @@ WarmUps::Chosen WarmUps::choose(std::uint64_t number) {
   return {testbed(0), failures_.at(number)};
 }
 
-// A node that ends amid the data, or amid the requests after it, may just have run out of slots.
-// But if it takes as many short values, its end is a bug, which the runs with the long ones report.
+// A system may refuse the data. But if a node ends or answers wrongly, the run reports that.
 WarmUps::Chosen WarmUps::choose_with_data(std::int64_t longest_value) {
   if (system_.skips_warm_up || !system_.why_no_data().empty()) return choose(0);
   if (system_.max_value_bytes > 0) longest_value = system_.max_value_bytes;
   WithData& large = with_data(longest_value);
-  if (large.problem.empty()) return {*large.testbed, {}};
+  if (large.refusal.empty()) return {*large.testbed, {}};
   WithData& small = with_data(std::min(longest_value, FirstData::kShortestValue));
-  if (!small.problem.empty())
-    return {choose(0).testbed, "the run could not begin with data: " + small.problem};
-  if (!large.testbed->warm_up().failure.empty()) return {*large.testbed, {}};
-  if (large.is_end_of_node)
-    return {*large.testbed, "a node has ended in a trial with the same data: " + large.problem};
-  return {*small.testbed, "the run could begin only with short values: " + large.problem};
+  if (!small.refusal.empty())
+    return {choose(0).testbed, "the run could not begin with data: " + small.refusal};
+  return {*small.testbed, "the run could begin only with short values: " + large.refusal};
 }
 
 WarmUps::WithData& WarmUps::with_data(std::int64_t longest_value) {
@@ -58,16 +55,13 @@ WarmUps::WithData& WarmUps::with_data(std::int64_t longest_value) {
   Testbed& bed = made.testbed.emplace(made.system, launcher_, mechanics_, has_distinct_pids_);
   try {
     bed.prepare();
-    made.problem = bed.warm_up().failure;
-    if (made.problem.empty()) made.problem = bed.check_room_for_run();
-    made.is_end_of_node = !made.problem.empty();
+    if (!bed.warm_up().has_failed()) bed.check_room_for_run();
   } catch (const CannotRunAny&) {
     with_data_.erase(longest_value);
     throw;
   } catch (const CannotRun& why) {
-    made.problem = why.what();
+    made.refusal = between(why.what(), "", "\n");
   }
-  made.problem = made.problem.substr(0, made.problem.find('\n'));
   return made;
 }
 

@@ -40,8 +40,7 @@ class WarmUps {
   struct WithData {
     System system;
     std::optional<Testbed> testbed = {};
-    std::string problem = {};     // empty if the system has taken the data
-    bool is_end_of_node = false;  // otherwise the problem is a refusal, or a limit of the simulator
+    std::string refusal = {};  // why the system or the simulator has not taken the data
   };
 
   WithData& with_data(std::int64_t longest_value);

@@ -13,11 +13,6 @@ constexpr std::int64_t kWritesOfDrill = 10;
 // A client whose nodes are cut off can never succeed, so a long wait would show nothing more.
 constexpr std::int64_t kFailoversOfHopelessWait = 10;
 
-void set_member(JsonObject& object, const std::string& key, JsonValue value) {
-  std::erase_if(object, [&](const JsonMember& member) { return member.key == key; });
-  object.push_back({key, std::move(value)});
-}
-
 // The promise that can't be kept without the data of all machines. Empty: there is none, since
 // under the weaker isolation levels a read may be arbitrarily old.
 std::string promise_of_data(const System& system) {

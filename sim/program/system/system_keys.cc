@@ -240,9 +240,8 @@ Fields<System> keys_of_clients() {
             {"The largest number of writes in a run of the built-in swarms.", kWithClient}),
       field("max_value_bytes", &System::max_value_bytes, whole(1, kLongestDrawnValue),
             {"The longest value that the built-in swarms write. By default it is 20,000 or 1,000 "
-             "bytes, if values of three times that size work without faults, and otherwise 16. If "
-             "longer ones are confirmed and then read wrongly, a warning says so, "
-             "unless this key is set.",
+             "bytes, if values of three times that size work without faults, and otherwise 16. "
+             "Without this key, a wrong answer or a crash with those sizes is a violation.",
              kWithClient})};
 }
 

@@ -23,7 +23,7 @@ struct Aftermath : Programs {
     write("system.json", system.dump());
     write("s.json", scenario.dump());
     const int code = run("$Q sweep s.json system.json --seeds 2 --jobs 1 --no-shrink --json");
-    REQUIRE_MESSAGE(code <= 1, out, err);
+    REQUIRE_MESSAGE((code <= 1 || code == 4), out, err);
     result = Json::parse(out);
     std::string names;
     for (const Json& failure : result["failures"]) names += failure.at("check").get<std::string>();
@@ -114,7 +114,7 @@ TEST_CASE_FIXTURE(Aftermath, "aftermath: merged shards have the warnings and run
   const std::string shard = "$Q sweep s.json system.json --seeds 2 --jobs 1 --json --shard ";
   REQUIRE(run(shard + "1/2 >1.json && " + shard + "2/2 >2.json") == 0);
   for (const std::string files : {"1.json 2.json", "2.json 1.json"}) {
-    REQUIRE(run("$Q merge --json " + files) == 0);
+    REQUIRE(run("$Q merge --json " + files) == 4);
     const Json merged = Json::parse(out);
     CHECK(merged.at("warnings") == result.at("warnings"));
     CHECK(merged["scenarios"][0].at("warned") == result["scenarios"][0].at("warned"));

@@ -51,7 +51,7 @@ class BugReports : public Programs {
     make_server(R"(const int file = open("values", O_RDWR | O_CREAT, 0600);)",
                 R"(char verb[9], key[40], value[60] = "", text[80];
         sscanf(in, "*%*d $%*d %s $%*d %s $%*d %s", verb, key, value);
-        const int at = *key == 'k' ? 60 * (atoi(key + 1) + 1) : 0;
+        const int at = 60 * (*key == 'k' ? atoi(key + 1) + 2 : *key == 'm');
         if (*verb == 'G') pread(file, value, 59, at),
           sprintf(answer = text, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
         else pwrite(file, value, 60, at), fsync(file))",
@@ -245,7 +245,8 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a script judges bodies as the system
   CHECK(run("bash bug.repro.sh") == 2);
 }
 
-TEST_CASE_FIXTURE(BugReports, "bug reports: a script tells a nested error from a refusal") {
+TEST_CASE_FIXTURE(
+    BugReports, "bug reports: a script takes neither a refusal nor a nested error for a success") {
   const bool has_clients = has_system_tools({"curl", "python3"});
   if (!can_run_scripts() || !has_clients) return;
   const auto answer_writes_with = [this](const std::string& body) {
@@ -257,9 +258,11 @@ TEST_CASE_FIXTURE(BugReports, "bug reports: a script tells a nested error from a
       "write": "PUT http://{address}:8080/{key} {value}",
       "read": "GET http://{address}:8080/{key}"}})");
   write_scenario(kPowerLoss);
-  answer_writes_with(R"({"ok": true, "peers": [{"ok": false, "error": "down"}]})");
+  answer_writes_with(R"({"ok": true, "peers": [{"ok": false}]})");
   report();
   CHECK(script_shows_it());
+  answer_writes_with(R"({"ok": true, "peers": [{"error": "down"}]})");
+  CHECK(run("bash bug.repro.sh") != 1);
   answer_writes_with(R"({"ok": false, "peers": [{"ok": true}]})");
   CHECK(run("bash bug.repro.sh") != 1);
 }

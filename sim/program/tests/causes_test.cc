@@ -117,7 +117,7 @@ TEST_CASE("causes: a lost value that only a read has shown was never confirmed")
       {"at_ms": 2000, "fault": "crash", "node": "node-1", "restart_after_ms": 10,
        "survives_percent": 0}]})");
   CHECK(programs.run("$Q sweep s.json --system system.json --seeds 1 --json") == 1);
-  CHECK(programs.says("a stale read (never confirmed)"));
+  CHECK(programs.says("a lost write (never confirmed)"));
 }
 
 TEST_CASE("causes: a sweep's short story shows the write, the power loss and the read") {

@@ -65,8 +65,7 @@ TEST_CASE_FIXTURE(Programs, "choices: values are as short as each combination ne
   for (std::size_t at = 0; (at = store.find("[99]")) != store.npos;)
     store.replace(at, 4, "[65000]");
   store.replace(store.find("%98s"), 4, "%s");
-  store.replace(store.find("strcpy(value, words[2])"), 23,
-                R"(snprintf(value, atoi(getenv("MOST")), "%s", words[2]))");
+  store.replace(store.find("size < 99"), 9, R"(size < atoi(getenv("MOST")))");
   write("store.c", store + "int main(void) { serve(); }");
   compile("store", "store.c");
   write("system.json", R"({"nodes": 1, "run": "./store", "client": "resp://{address}:6379",

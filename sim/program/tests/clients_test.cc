@@ -25,8 +25,9 @@ void make_store(Programs& programs, const std::string& on_answer, const std::str
                         R"(;
       printf("ok %s\n", value);
     })");
-  programs.write("system.json", R"({"run": "./store", "client": "./node {addresses}")" +
-                                    (keys.empty() ? R"(, "nodes": 1)" : keys) + '}');
+  programs.write("system.json",
+                 R"({"run": "./store", "client": "./node {addresses}", "max_value_bytes": 16)" +
+                     (keys.empty() ? R"(, "nodes": 1)" : keys) + '}');
 }
 
 TEST_CASE("clients: a slip shows before the sweep, in the client's own words") {
@@ -88,8 +89,9 @@ TEST_CASE(
   Programs programs;
   make_store(programs, "");
   const auto passes_with = [&](const std::string& keys, const std::string& command) {
-    programs.write("system.json",
-                   R"({"run": "./store", "client": "resp://{server}", )" + keys + '}');
+    programs.write(
+        "system.json",
+        R"({"run": "./store", "client": "resp://{server}", "allow": "idle_node", )" + keys + '}');
     return programs.run("$Q " + command + " calm system.json") == 0;
   };
   const std::string one_server = R"("server": "node-1:6379")";
@@ -187,7 +189,8 @@ TEST_CASE("clients: linearizable and keeps_writes are both checked") {
 
 TEST_CASE("clients: one without timeouts that often draws a node without power accuses nobody") {
   Programs programs;
-  make_store(programs, "", R"(, "promises": ["linearizable", "serves_without_minority"])",
+  make_store(programs, "", R"(, "promises": ["linearizable", "serves_without_minority"],
+                              "node-3": {"run": "sleep 9999"}, "allow": "idle_node")",
              "time(0) < 1767225601 || arc4random() % 2 ? 1 : 3");
   programs.write("s.json", R"({"about": "A test.", "recover_within_ms": 12000,
       "cluster": {"write_timeout_ms": 600}, "workload": {"writes": 40, "think_us": 100000},

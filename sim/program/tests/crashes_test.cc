@@ -92,7 +92,7 @@ void check_reports_of_known(FiveBugs& programs) {
   programs.run(
       "grep -c '<failure' j.xml; grep -c '<skipped.*: known; ' j.xml; grep -c '\"accepted\"' "
       "s.sarif");
-  CHECK(programs.out == "2\n4\n4\n");  // the scenario fails, and so does the fifth file
+  CHECK(programs.out == "3\n4\n4\n");  // the scenario, the trial and the fifth file fail
   CHECK(programs.run_filtered(FiveBugs::kSweep, "grep -c '^VIOLATED: .*, seed'") == 1);
   CHECK(programs.out == "1\n");
 }
@@ -104,7 +104,7 @@ TEST_CASE("crashes: five bugs make five groups, and only one that is not known f
   const std::set<std::string> five{
       "node (node): node.c: Aborted, in merge, called by misbehave",
       "node (node): node.c: Segmentation fault, in trim, called by misbehave",
-      "node (node): node.c:43: Assertion `way == * failed.", "a stale read",
+      "node (node): node.c:45: Assertion `way == * failed.", "a stale read",
       "a value that nobody wrote"};
   CHECK(Json(places_of(programs.sweep(1), false)) == Json(five));
   const std::string mark = R"(sed -i 's/"known": false/"known": true/' )";

@@ -29,27 +29,6 @@ const std::string kChecksOfRoles = R"("clients_ask": "front", "test": "./store t
     "finally": "./ask {address:db} 'read kept' 'ok yes'",
     "roles": {"db": {"init": "./ask {address} 'write kept yes' ok"}, "front": {},)";
 
-TEST_CASE_FIXTURE(Drills, "drills: a warning names a failure that no exit code has told") {
-  const auto warns_of = [&](const std::string& test, const std::string& finally) {
-    const std::string asks = "cd ${0%/*}; ./ask $1 'write a b' ok";
-    write("test.sh", asks + "; " + test);
-    write("finally.sh", asks + " || exit 1; " + finally);
-    REQUIRE(sweep(R"("nodes": 1, "without": "crash", "test": "sh ./test.sh {node}",
-                     "finally": "sh ./finally.sh {node}")") == 0);
-    return out.find("warning[printed_failure]") != out.npos;
-  };
-  write("node.c", "#include <assert.h>\nint main(int a) { assert(a == 2); }");
-  compile("node", "node.c");
-  CHECK(warns_of("echo 'FAIL: read 1'; sleep 999", "true"));
-  CHECK(says("`test` has printed a failure and then run on until it was killed\n"));
-  CHECK(warns_of("true", "./node & wait"));
-  CHECK(says("`finally` has printed a failure and then exited with 0\n"));
-  CHECK(says("Assertion `a == * failed"));
-  CHECK(warns_of("echo Assertion failed: lost", "true"));
-  CHECK_FALSE(
-      warns_of("echo 'FAILED to connect, retrying'; echo 'error: refused'", "echo FAIL: 0"));
-}
-
 TEST_CASE_FIXTURE(Drills, "drills: an empty file is data, too" * doctest::test_suite("smoke")) {
   write("system.json",
         R"({"nodes": 1, "run": "sh -c ': >order; exec sleep 9999'", )" + kKnocks + '}');
@@ -105,7 +84,7 @@ TEST_CASE_FIXTURE(Drills, "drills: a client that does not ask the nodes leaves a
     done)");
   REQUIRE(run("chmod +x fake") == 0);
   CHECK(sweep(R"("client": "./fake", "promises": "keeps_writes", "max_value_bytes": 1,
-                 "finally": "./ask {node} 'read k' 'ok '")") == 4);
+                 "allow": "idle_node", "finally": "./ask {node} 'read k' 'ok '")") == 4);
   CHECK(says("only `finally` fails"));
   CHECK(says("keeps_writes would not notice if the system lost its data"));
 }

@@ -103,7 +103,7 @@ TEST_CASE_FIXTURE(OneHost, "first runs: an exception in the warm-up shows with i
 
 TEST_CASE_FIXTURE(OneHost, "first runs: nodes that have failed to join are idle") {
   for (Json keys : {Json::object(), kAimed}) {
-    CHECK(sweep("joins", keys, "calm --seeds 1 --deny idle_node") == 5);
+    CHECK(sweep("joins", keys, "calm --seeds 1") == 4);
     for (const std::string& text : {out, err})
       CHECK(text.find("warning[idle_node]: node-2, node-3:") != text.npos);
     keys["start_apart_ms"] = 1500;
@@ -115,8 +115,8 @@ TEST_CASE_FIXTURE(OneHost, "first runs: nodes that have failed to join are idle"
 TEST_CASE_FIXTURE(OneHost, "first runs: nodes that never talk, but take writes, are not idle") {
   Json keys = kAimed;
   keys["run"] = "./primary 1 700{id} joins";
-  write("s.json", R"({"workload": {"writes": 5, "reads_percent": 50}})");  // stays with one node
-  CHECK_MESSAGE(sweep("", keys, "s.json --seeds 3 --deny idle_node") == 0, out, err);
+  CHECK(
+      (sweep("", keys, "calm --seeds 1 --json") == 1 && lacks("idle_node")));  // no node replicates
 }
 
 TEST_CASE_FIXTURE(OneHost, "first runs: a refusal with the status 200 confirms no write") {

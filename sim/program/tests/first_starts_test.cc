@@ -105,7 +105,8 @@ TEST_CASE_FIXTURE(Founders, "first starts: a node may give up on its peers, but 
   write("s.json",
         R"({"cluster": {"first_start": true}, "workload": {"reads_percent": 50}, "faults": [
       {"fault": "crash", "kills": true, "node": "node-1", "at_ms": 5, "restart_after_ms": 200}]})");
-  CHECK((sweep("s.json --seeds 2 --json", {{"nodes", 2}}) == 0 && says("while it was joining")));
+  CHECK((sweep("s.json --seeds 2 --json --allow idle_node", {{"nodes", 2}}) == 0 &&
+         says("while it was joining")));
   start_with(R"(if (*argv[1] == '2' && open("once", O_CREAT | O_EXCL, 0600) < 0) exit(1))");
   REQUIRE(run("sed -i s/node-1/node-2/ s.json") == 0);
   CHECK((sweep("s.json --seeds 1", {{"nodes", 2}}) == 1 && says("always_alive")));

@@ -22,14 +22,15 @@ void make_nodes(Programs& programs, const std::string& answer, const std::string
       const int is_put = *line == 'P';
       while (fgets(line, 200, in) && *line != '\r') sscanf(line, "Content-Length: %d", &size);
       if (*line != '\r' || fread(memset(news, 0, 99), 1, size, in) < size) continue;
-      char* const value = values[path[1] == 'k' ? atoi(path + 2) + 1 : 0];)" +
+      char* const value = values[path[1] == 'k' ? atoi(path + 2) + 2 : path[1] == 'm'];)" +
                         answer + R"(;
       if (is_put) strcpy(value, news), reply("204 No Content");
       else if (*value) reply("200 OK"), usleep(2000), dprintf(client, "%s\n", value);
       else reply("404 Not Found");
     })");
-  programs.write("system.json", R"({"run": "./node {id}", "max_value_bytes": 16, )" +
-                                    std::string(kClient) + keys + '}');
+  programs.write("system.json",
+                 R"({"run": "./node {id}", "max_value_bytes": 16, "allow": "idle_node", )" +
+                     std::string(kClient) + keys + '}');
 }
 
 TEST_CASE("http: a sweep follows redirects to the leader, and finds a follower that reads itself") {
@@ -77,24 +78,11 @@ TEST_CASE("http: a verdict that depends on how a body is read names confirmed_bo
     programs.write("s.json", R"({"workload": {"clients": 1, "writes": 6}})");
     return programs.run("$Q replay s.json system.json");
   };
-  const std::string peers = R"(\"peers\": [{\"error\": \"down\"}]})";
-  CHECK(sweep(R"({\"ok\": true, )" + peers, "1") == 0);
-  CHECK(programs.out.find("confirmed_body") == std::string::npos);
-  CHECK(sweep(R"({\"ok\": true, )" + peers, "0") == 1);
-  CHECK((programs.says("always_keeps_writes") && programs.says("`confirmed_body`")));
   CHECK(sweep(R"({\"errcode\":1})", "0") == 1);
   CHECK((programs.says(R"(answer 200 {"errcode":1})") && programs.says("`confirmed_body`")));
-  CHECK(sweep(R"({\"acks\":2,)" + peers, "1") == 1);
-  CHECK((programs.says(R"(answer 200 {"acks":2,)") && programs.says("`confirmed_body`")));
-  // Only every second write has that answer, so that the run passes.
-  make_nodes(programs,
-             R"(static int writes;
-      if (is_put && ++writes % 2) {
-        strcpy(value, news), reply("200 OK"), dprintf(client, "{\"acks\": 2, )" +
-                 peers + R"("); continue; })",
-             R"(, "nodes": 1, "promises": "keeps_writes")");
-  CHECK(programs.run("$Q sweep s.json system.json --seeds 2 --deny unreadable_answer") == 5);
-  CHECK((programs.says(R"({"peers": [{"error": ...}]})") && programs.says("`confirmed_body`")));
+  CHECK((sweep(R"({\"SET\":[false,\"OOM\"]})", "0") == 1 && programs.says("`confirmed_body`")));
+  CHECK(sweep(R"({\"error\":\"slow\"})", "1") == 1);
+  CHECK((programs.says(R"(answer 200 {"error":"slow"})") && programs.says("`confirmed_body`")));
 }
 
 TEST_CASE("http: a write is tried at each node before an outage is reported") {
@@ -176,8 +164,9 @@ TEST_CASE("http: `missing_body` tells a key without a value from an error with t
                                 "tr -s ' \\n' ' '") == 0);
   CHECK(programs.says(R"(It was: "not found")"));
   const auto sweep_with = [&programs](const std::string& keys) {
-    return programs.run(R"(sed 's/"write":/"missing": [500], )" + keys +
-                        " &/' system.json >t.json; $Q sweep s.json t.json --seeds 9 --no-shrink");
+    return programs.run(
+        R"(sed 's/"write":/"missing": [500], )" + keys +
+        " &/' system.json >t.json; $Q sweep s.json t.json --seeds 9 --no-shrink --allow idle_node");
   };
   CHECK(sweep_with("") == 1);
   CHECK_MESSAGE(sweep_with(R"("missing_body": "not found$",)") == 0, programs.out, programs.err);

@@ -38,6 +38,7 @@ constexpr const char* kBully = R"(
   bind(beats, &(struct sockaddr_in){AF_INET, htons(7000)}, 16);
   setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, 16), listen(listener, 99);
+  signal(13, 1);  // ignores SIGPIPE
   char in[99], value[99] = "";
   for (int silence = id == 1 ? 1 << 20 : 0, led = 0, client = -1;; usleep(10000), silence += 10) {
     while (read(beats, in, 1) > 0) silence = 0;
@@ -53,6 +54,7 @@ constexpr const char* kBully = R"(
     if (read(client, in, 98) <= 0) continue;
     if (!leads) dprintf(client, "-NOTLEADER\r\n");
     else if (sscanf(in, "*3 $3 SET $%*d %*s $%*d %s", value) == 1) dprintf(client, "+OK\r\n");
+    else if (strstr(in, "missing")) dprintf(client, "$-1\r\n");
     else dprintf(client, "$%zu\r\n%s\r\n", strlen(value), value);
   })";
 
@@ -301,8 +303,9 @@ TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together
     "faults": [{"fault": "crash", "node": "node-1", "at_ms": 300, "restart_after_ms": 2000}]})");
   const auto sweep = [&](const std::string& timeout, const std::string& keys,
                          const std::string& options = "--seeds 12") {
-    programs.write("system.json", R"({"client": "resp://{address}:6379", "run": "./node {id} )" +
-                                      timeout + "\", " + keys + '}');
+    programs.write("system.json", R"({"client": "resp://{address}:6379", "max_value_bytes": 16,
+        "run": "./node {id} )" + timeout +
+                                      "\", " + keys + '}');
     REQUIRE_MESSAGE(programs.run_without_reads("$Q sweep system.json s.json " + options) == 0,
                     programs.out, programs.err);
     return has(programs.out, "failover_ms is far off");

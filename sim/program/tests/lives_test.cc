@@ -199,7 +199,8 @@ TEST_CASE("members: a spare may give up, but not for ever once it is a voter") {
     programs.write("s.json", R"({"about": "A test.", "cluster": {"nodes": 2, "spares": 1},
         "workload": {"clients": 4, "writes": 40, "think_us": 300000}, "faults": [)" +
                                  action(0, "add", R"("subject": "node-2")") + "]}");
-    return programs.run_without_reads("$Q sweep s.json system.json --seeds 4");
+    return programs.run_without_reads(
+        "$Q sweep s.json system.json --seeds 4 --allow failing_action");
   };
   const std::string later = "signal(SIGALRM, end), alarm(2)";
   CHECK(verdict("exit(1)", "false") == 0);

@@ -29,7 +29,8 @@ struct Printers : Programs {
   }
   void sweep(const std::string& script, const std::string& faults = "") {
     make(script, faults);
-    REQUIRE_MESSAGE(run("$Q sweep s.json system.json --seeds 2 --jobs 1 --json") == 0, out, err);
+    const int code = run("$Q sweep s.json system.json --seeds 2 --jobs 1 --json");
+    REQUIRE_MESSAGE((code == 0 || (code == 4 && says("(unmatched_pattern)"))), out, err);
     result = Json::parse(out);
   }
   bool is_untested(const std::string& what) const {
@@ -62,7 +63,7 @@ TEST_CASE_FIXTURE(Printers, "log lines: patterns do not see colours") {
 }
 
 TEST_CASE_FIXTURE(Printers, "log lines: an unmatched pattern is shown beside the nearest line") {
-  system["log_lines"] = {{"leads", "leads term={term}"}};
+  system["log_lines"] = {{"applied", "leads term={index}"}};
   SUBCASE("from the run") {}
   SUBCASE("from the warm-up") { system["warm_up_ms"] = 100; }
   sweep(R"(echo new term; echo '{"msg":"Leads","term":7}'; echo ready)");

@@ -7,9 +7,9 @@ end_to_end_tests += {'sim/program/tests': [
   'kept_snapshot', 'known', 'limits', 'lives', 'log_lines', 'lost_processes', 'migration', 'onboarding',
   'own_checks', 'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs',
   'projects', 'read_backs', 'real', 'recovery', 'replicas', 'request_kinds', 'results', 'roles',
-  'runtimes', 'sabotage', 'screens', 'searches', 'shrinks', 'sites', 'starts', 'streams',
-  'stuck_nodes', 'swarms', 'system_file', 'tours', 'varied_machines', 'verdicts', 'warm_up',
-  'working_nodes', 'workloads']}
+  'runtimes', 'sabotage', 'screens', 'searches', 'seen_failures', 'shrinks', 'sites', 'starts',
+  'streams', 'stuck_nodes', 'swarms', 'system_file', 'tours', 'varied_machines', 'verdicts',
+  'warm_up', 'working_nodes', 'workloads']}
 # These test sim/linux, and are its suite. Most need a program, and so the fixtures of this folder.
 linux_tests = {'sim/program/tests': [
   'calls', 'conformance', 'ext4', 'file_system', 'installed_files', 'instruction_length',
@@ -19,4 +19,4 @@ slow_tests += {'sim/program/tests': [
   'drills', 'elsewhere', 'examples', 'generated_systems', 'hangs', 'holds', 'image_archives',
   'job_queues', 'known', 'limits', 'lives', 'lost_processes', 'machines', 'migration',
   'own_checks', 'own_store', 'packs', 'programs', 'real', 'recovery', 'results', 'runtimes',
-  'sabotage', 'searches', 'sites', 'swarms', 'verdicts']}
+  'sabotage', 'searches', 'seen_failures', 'sites', 'swarms', 'verdicts']}

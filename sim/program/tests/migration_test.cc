@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(Released, "migration: each stored failure is migrated, and onl
     const auto after = files();
     for (const auto& [file, text] : before) {
       const json old = json::parse(text), now = json::parse(after.at(file));
-      CHECK_MESSAGE((now.value("grouping", 0) == 7 && now.contains("signature")), out);
+      CHECK_MESSAGE((now.value("grouping", 0) == 8 && now.contains("signature")), out);
       for (const char* const key : {"match", "symptoms", "shrunk"})
         CHECK(now.value(key, json()) == old.value(key, json()));
       CHECK(now.value("known", false) == old.value("known", false));
@@ -123,7 +123,7 @@ TEST_CASE_FIXTURE(Released, "migration: only a sweep or a merge that can write c
   CHECK(files() == before);
   CHECK(run("$Q merge r --failures kept --json") == 0);
   CHECK(json::parse(out).at("kept").at(0).at("migrated_from") == "a stale read");
-  CHECK(json::parse(text_of("kept/stale_read.json")).at("place") == "a stale read (not synced)");
+  CHECK(json::parse(text_of("kept/stale_read.json")).at("place") == "a lost write (not synced)");
 }
 
 }  // namespace migration_test

@@ -47,7 +47,7 @@ TEST_CASE_FIXTURE(Onboarding,
   CHECK((says("127.0.0.1:8001") && says("127.0.0.1:8002")));
   CHECK(out.find(R"("127.0.0.1:8002")") == std::string::npos);  // it may be a shard, not the router
   CHECK(run(R"(sed -i '/"server"/s/800{id}/8002/' system.json &&
-               $Q sweep system.json calm --without crash --seeds 2)") == 0);
+               $Q sweep system.json calm --without crash --seeds 2 --allow idle_node)") == 0);
 }
 
 TEST_CASE_FIXTURE(Onboarding, "onboarding: init shows a refusal that has the status 200") {

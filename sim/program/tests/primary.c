@@ -39,7 +39,7 @@ static void call_peer(int node, const char* verb) {
 
 // Returns the value to answer with, or null for a refusal.
 static const char* execute(const char* verb, const char* key, const char* value) {
-  char* const stored = values[*key == 'k' ? atoi(key + 1) + 1 : 0];
+  char* const stored = values[*key == 'k' ? atoi(key + 1) + 2 : *key == 'm'];
   if (strcmp(verb, "join") == 0) has_joined[atoi(key)] = time(NULL) > started_at;
   if (strcmp(verb, "get") == 0 && (id == 1 || has("stale"))) return stored;
   if (strcmp(verb, "set") != 0 || id != 1) return NULL;

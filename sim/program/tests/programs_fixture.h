@@ -18,7 +18,8 @@ class Programs : public Shell {
   static inline const std::string kKnocks =
       R"("finally": "bash -c 'true </dev/tcp/{node}/1; true'")";
 
-  // The beginning of a C file. Its serve() answers SET and GET from memory, on port 6379.
+  // The beginning of a C file. Its serve() answers SET and GET from memory, on port 6379. It hangs
+  // up on a long value. All keys but k0, k1 ... and `missing` share one value.
   static constexpr const char* kStore = R"(
     #include <arpa/inet.h>
     #include <fcntl.h>
@@ -32,10 +33,12 @@ class Programs : public Shell {
     void* talk(void* client) {
       FILE* const in = fdopen((long)client, "r");
       char words[3][99];
-      for (int count, got; fscanf(in, " *%d", &count) == 1;) {
-        for (got = 0; got < count && fscanf(in, " $%*d %98s", words[got]) == 1;) ++got;
+      for (int count, got, size; fscanf(in, " *%d", &count) == 1;) {
+        for (got = 0; got < count && fscanf(in, " $%d %98s", &size, words[got]) == 2 && size < 99;)
+          ++got;
         if (got < count) break;
-        char* const value = values[*words[1] == 'k' ? atoi(words[1] + 1) + 1 : 0];
+        const char letter = *words[1];
+        char* value = values[letter == 'k' ? atoi(words[1] + 1) + 1 : letter == 'm' ? 0 : 999];
         if (count == 3) strcpy(value, words[2]);
         dprintf((long)client, count == 3 ? "+OK\r\n" : *value ? "$%zu\r\n%s\r\n" : "$-1\r\n",
                 strlen(value), value);

@@ -26,7 +26,7 @@ struct RealRuns : Programs {
     make_server(R"(const int file = open("values", O_RDWR | O_CREAT, 0600); fsync(file);)",
                 R"(char verb[9], key[40], value[40] = "", text[60];
         sscanf(in, "*%*d $%*d %s $%*d %s $%*d %s", verb, key, value);
-        const int at = *key == 'k' ? 40 * (atoi(key + 1) + 1) : 0;
+        const int at = 40 * (*key == 'k' ? atoi(key + 1) + 2 : *key == 'm');
         if (*verb == 'G') pread(file, value, 39, at),
           sprintf(answer = text, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
         else pwrite(file, value, 40, at))" +

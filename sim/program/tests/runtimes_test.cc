@@ -61,14 +61,14 @@ TEST_CASE("runtimes: two programs with the same fixed addresses keep their own c
       for (*low = 7; fgets(line, sizeof line, stdin); fflush(stdout)) {
         if (fork() == 0) return usleep(100), *low != 7 || !*line;
         int status = 1;
-        wait(&status), puts(status != 0 ? "bad" : "ok");
+        wait(&status), puts(status != 0 ? "bad" : *line == 'r' && line[5] == 'k' ? "fail" : "ok");
       }
     })");
   programs.compile("client", "client.c", std::string("-static -include sys/wait.h") + kHeaders);
   programs.write_scenario(
       R"({"at_ms": 15, "fault": "crash", "node": "node-2", "restart_after_ms": 1})");
   programs.write("system.json", R"({"run": "./node {id}", "warm_up_ms": 5, "client": "./client"})");
-  check_same_runs(programs, "s.json --seeds 4");
+  check_same_runs(programs, "s.json --seeds 4 --allow idle_node");
 }
 
 TEST_CASE("runtimes: a far hint is taken only from a program that has demanded a far address") {

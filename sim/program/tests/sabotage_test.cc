@@ -189,7 +189,9 @@ class Table : public Programs {
     std::string text = system.dump();
     for (std::size_t at = 0; (at = text.find(" BUG")) != text.npos;) text.replace(at, 4, ' ' + bug);
     write("system.json", text);
-    return run("rm -rf kept; cp -r known kept; $Q sweep --system system.json --jobs 1 " + options);
+    // In a column with several nodes, only the first one serves.
+    return run("rm -rf kept; cp -r known kept; $Q sweep --system system.json --jobs 1 " + options +
+               " --allow idle_node");
   }
 
   bool is_caught_by(const std::string& checks) {

@@ -128,12 +128,11 @@ TEST_CASE_FIXTURE(Screens, "screens: a pass with few runs offers a sweep of the 
 }
 
 TEST_CASE_FIXTURE(Screens, "screens: a warning survives a merge, and can be allowed or denied") {
-  write("store.c",
-        std::string("#include <string.h>\n#define strcpy(to, from) memcpy(to, from, 50)\n") +
-            kStore + "int main(void) { serve(); }");
+  write("store.c", kStore + std::string("int main(void) { serve(); }"));
   compile("store", "store.c");
   const std::string system = R"({"run": "./store", "client": "resp://{address}:6379", "nodes": 1,
-                                 "without": "crash")";
+      "without": "crash", "max_value_bytes": 16,
+      "log_lines": {"leads": "leads in {term}", "files": "no.log"})";
   write("system.json", system + '}');
   const std::string sweep = "$Q sweep system.json calm late_threads --seeds 2 --jobs 1 ";
   for (const char* shard : {"1/2", "2/2"})
@@ -141,16 +140,16 @@ TEST_CASE_FIXTURE(Screens, "screens: a warning survives a merge, and can be allo
   REQUIRE(run("$Q merge r --json") == 0);
   const nlohmann::json warnings = nlohmann::json::parse(out).at("warnings");
   REQUIRE(warnings.size() == 1);
-  CHECK(warnings[0].at("name") == "long_values");
-  CHECK(run("$Q merge r --deny no_effect,long_values") == 5);
-  CHECK(run("$Q merge --deny all --allow long_values r") == 0);
-  CHECK(run("$Q merge r --deny long_value") == 2);
+  CHECK(warnings[0].at("name") == "unmatched_pattern");
+  CHECK(run("$Q merge r --deny no_effect,unmatched_pattern") == 5);
+  CHECK(run("$Q merge --deny all --allow unmatched_pattern r") == 0);
+  CHECK(run("$Q merge r --deny unmatched") == 2);
   CHECK(run(sweep + "--shard 1/2 --deny all") == 2);
 
-  write("system.json", system + R"(, "allow": ["long_values"]})");
+  write("system.json", system + R"(, "allow": ["unmatched_pattern"]})");
   CHECK(run(sweep + "--deny all --results allowed") == 0);
   CHECK(run("$Q merge allowed --deny all") == 0);
-  CHECK(run("$Q merge allowed --deny long_values") == 5);
+  CHECK(run("$Q merge allowed --deny unmatched_pattern") == 5);
 }
 
 struct Sabotaged : Programs {

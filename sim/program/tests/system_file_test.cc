@@ -151,7 +151,8 @@ TEST_CASE("system file: without crashes no swarm starts a node twice, and the sw
     })");
   programs.compile("node", "node.c");
   const std::string keys =
-      R"({"run": "./node {id}", "client": "resp://{address:1}:6379", "leader": "leads")";
+      R"({"run": "./node {id}", "client": "resp://{address:1}:6379", "leader": "leads",
+          "allow": "idle_node")";
   programs.write("all.json", keys + '}');
   programs.write("system.json", keys + R"(, "without": "crash"})");
   CHECK(programs.run("$Q sweep system.json --seeds 12 --without clock_step") == 0);

@@ -8,8 +8,10 @@
 
 #include <filesystem>
 #include <fstream>
+#include <map>
 
 #include "sim/support/endings/last_words.h"
+#include "sim/support/endings/script_verdicts.h"
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
 
@@ -81,6 +83,57 @@ TEST_CASE("formats: a sample may be cut off anywhere, at either end") {
         for (const Lines& part : {Lines(sample.lines.begin(), cut), Lines(cut, sample.lines.end())})
           for (const Cause& cause : causes_in(Output(part)))
             REQUIRE_MESSAGE(cause.line < part.size(), sample.title);
+}
+
+bool has_failure(const Output& output) { return !failures_of_frameworks(output).empty(); }
+
+TEST_CASE("formats: the last lines of a framework's report show that it has failed") {
+  for (const std::string line : {"FAILED (failures=1)", "1 failed, 2 passed in 0.01s",
+                                 "FAIL\tlog\t0.002s", "test result: FAILED. 0 passed; 1 failed",
+                                 " 1 FAILED TEST", "Tests:       1 failed, 1 total"})
+    CHECK_MESSAGE(has_failure(Output({line})), line);
+  for (const std::string line :
+       {"FAILED to connect, try 1", "3 failed writes in 20 ms", "FAIL", "2 errors so far in 3 s"})
+    CHECK_FALSE_MESSAGE(has_failure(Output({line})), line);
+}
+
+TEST_CASE("formats: a framework's failure stands until the same framework has passed") {
+  const std::map<std::string_view, std::string> passes{
+      {"cargo_test", "test result: ok. 1 passed; 0 failed; 0 ignored"},
+      {"catch2", "All tests passed (1 assertion in 1 test case)"},
+      {"doctest", "[doctest] Status: SUCCESS!"},
+      {"go_test", "PASS\nok  \tanother/package\t0.002s"},
+      {"googletest",
+       "[==========] 1 test from 1 test suite ran. (0 ms total)\n[  PASSED  ] 1 test."},
+      {"jest", "Tests:       1 passed, 1 total"},
+      {"junit", "OK (1 test)"},
+      {"junit_launcher",
+       "[         0 containers failed     ]\n[         0 tests failed          ]"},
+      {"mocha", "  1 passing (4ms)"},
+      {"node_test", "ℹ fail 0\nℹ cancelled 0"},
+      {"pytest", "============ 1 passed, 1 warning in 0.01s ============"},
+      {"tap", "1..1\nok 1 - keeps"},
+      {"unittest", "Ran 1 test in 0.000s\n\nOK"},
+      {"vitest", " Test Files  1 passed (1)"}};
+  for (const Format& format : formats()) {
+    CAPTURE(format.name);
+    REQUIRE(passes.contains(format.name) == !format.pass.empty());
+    for (Sample& sample : samples_of(format.name)) {
+      CAPTURE(sample.title);
+      const bool has_failed =
+          contains_any(sample.expected, {"failed check"}) && !format.pass.empty();
+      CHECK((has_failure(Output(sample.lines)) || !has_failed));
+      if (!has_failed) continue;
+      for (const std::string& line : split_lines(passes.at(format.name)))
+        sample.lines.push_back(line);
+      const Output again(sample.lines);
+      if (const auto at = again.find(0, {"FAIL\t"})) {  // Go names the package, which must pass
+        CHECK(has_failure(again));
+        sample.lines.push_back("ok  " + std::string(again[*at].substr(again[*at].find('\t'))));
+      }
+      CHECK_FALSE(has_failure(again));
+    }
+  }
 }
 
 }  // namespace quorate::sim::endings::formats_test

@@ -6,7 +6,9 @@
 #include "sim/support/endings/final_lines.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/groups.h"
+#include "sim/support/endings/last_words.h"
 #include "sim/support/endings/log_lines.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::endings {
@@ -20,6 +22,19 @@ bool sums_up_tests(std::string_view line) {
                                      : line.starts_with(summary);
     });
   });
+}
+
+std::optional<std::size_t> last_failed_verdict(const Output& output, const Format& format) {
+  const LinePattern failure{std::string(format.failure)};
+  for (std::size_t at = output.size(); at-- > 0;)
+    if (failure.is_in(std::string(output[at]))) return at;
+  return {};
+}
+
+bool passes_after(std::size_t line, const Output& output, const Format& format) {
+  std::string rest;
+  for (std::size_t at = line; at < output.size(); ++at) (rest += output[at]) += '\n';
+  return LinePattern("(?m)" + std::string(format.pass)).is_in(rest);
 }
 
 }  // namespace
@@ -55,17 +70,24 @@ std::vector<std::string> verdicts_of_script(const Output& output, bool has_frame
   return verdicts;
 }
 
-std::string reported_failure(const Output& output) {
-  for (const Cause& cause : causes_in(output))
-    if (cause.certainty != Certainty::possible &&
-        (cause.kind != Cause::Kind::error || contains_any(cause.headline, {"AssertionError"})))
-      return cause.headline;
-  for (const std::string& line : verdicts_of_script(output, /*has_framework=*/false)) {
-    const bool is_count = line.ends_with(" 0") && line.find(' ') == line.size() - 2;  // "FAIL 0"
-    if (!is_count && !is_routine(line)) return line;
+Causes failures_of_frameworks(const Output& output) {
+  for (const Format& format : formats()) {
+    if (format.pass.empty() || output.size() == 0) continue;
+    Causes found;
+    format.read(output, found);
+    std::erase_if(found, [](const Cause& one) { return one.kind != Cause::Kind::failed_check; });
+    const bool has_checks = !found.empty();
+    if (const std::optional<std::size_t> at = last_failed_verdict(output, format))
+      found.push_back({.kind = Cause::Kind::failed_check,
+                       .headline = output.text(*at),
+                       .message = output.text(*at),
+                       .line = *at});
+    if (found.empty() ||
+        passes_after(std::ranges::max(found, {}, &Cause::line).line, output, format))
+      continue;
+    return has_checks ? failed_checks_in(output) : found;
   }
-  const auto of_console = output.find(0, {"Assertion failed"});  // console.assert() of Node.js
-  return of_console ? plain_line(output[*of_console]) : "";
+  return {};
 }
 
 }  // namespace quorate::sim::endings

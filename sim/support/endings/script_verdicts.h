@@ -34,8 +34,8 @@ std::string error_after_tests(const Output& output, const Cause& last_check);
 // and exit only at its end.
 std::vector<std::string> verdicts_of_script(const Output& output, bool has_framework);
 
-// Returns the first failed check or assertion, or else the first line that begins with "FAIL",
-// whatever the exit code. Empty if there is none.
-std::string reported_failure(const Output& output);
+// Returns the failed checks that a test framework has printed, unless it has passed in a later run.
+// If the output has only its verdict, that line stands for them.
+Causes failures_of_frameworks(const Output& output);
 
 }  // namespace quorate::sim::endings

@@ -39,6 +39,11 @@ const JsonValue* find(const JsonObject& object, std::string_view key) {
   return nullptr;
 }
 
+void set_member(JsonObject& object, const std::string& key, JsonValue value) {
+  std::erase_if(object, [&](const JsonMember& member) { return member.key == key; });
+  object.push_back({key, std::move(value)});
+}
+
 const JsonObject& members_of(const JsonValue* object) {
   static const JsonObject kNone;
   return object == nullptr || object->object() == nullptr ? kNone : *object->object();

@@ -72,6 +72,8 @@ struct JsonMember {
 
 // The value of that key, or nullptr.
 const JsonValue* find(const JsonObject& object, std::string_view key);
+// Replaces any member with that key by one at the end.
+void set_member(JsonObject& object, const std::string& key, JsonValue value);
 
 // Lenient access, for the JSON that other tools write. Each function returns null or an empty
 // result if its argument is null or of another type, or lacks the key.

@@ -25,7 +25,9 @@ constexpr RetiredRow kRetired[] = {
     {UsersFile::saved_failure, "rare"},
     {UsersFile::saved_failure, "released_place"},
     {UsersFile::system, "allow", "counts_added_requests"},
+    {UsersFile::system, "allow", "long_values"},
     {UsersFile::system, "allow", "missing_env_file"},
+    {UsersFile::system, "allow", "printed_failure"},
     {UsersFile::system, "allow", "vanished_failure"},
 };
 

@@ -1,0 +1,99 @@
+#include "sim/program/preflight/value_sizes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/harness/check/always_alive.h"
+#include "sim/harness/run/runs.h"
+#include "sim/harness/world/cannot_run.h"
+#include "sim/program/output/assertions.h"
+
+namespace quorate::sim::program {
+
+namespace {
+
+// judge_end() has not excused the end of a process, or a program's own assertion has failed.
+bool has_crashed(const RunResult& run) {
+  return run.has_ended_by_failure() && (run.violated()->check == AlwaysAlive::kAbout.name ||
+                                        run.violated()->check == kAssertionsHold.name);
+}
+
+// A crash is no limit on the size of values, even if `restarts` excuses it.
+bool has_further_excuse(const RunResult& run, const RunResult& other) {
+  return std::ranges::any_of(run.coverage.excused_errors, [&](const std::string& one) {
+    return std::ranges::count(other.coverage.excused_errors, one) == 0;
+  });
+}
+
+// To refuse the writes, or to be slow with them, makes only a check of time fail.
+bool fails_beyond_refusal(const RunResult& run) {
+  return run.has_ended_by_failure() && (!run.violated()->is_overdue() || run.violated()->is_loss);
+}
+
+class ValueTrials {
+ public:
+  ValueTrials(const NodeKind& kind, Scenario calm) : kind_(kind), calm_(std::move(calm)) {
+    calm_.file = "a trial of large values";  // for the line of progress
+  }
+
+  ValueSizes make() try {
+    constexpr std::int64_t kMargin = 3;  // a `cas` has two values
+    for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
+      const RunResult run = run_with(kMargin * bytes);
+      if (!works(run)) {
+        judge(run, kMargin * bytes);
+        break;
+      }
+      sizes_.longest = bytes;
+    }
+    return sizes_;
+  } catch (const CannotRun&) {
+    sizes_.have_verdicts = false;  // the next run says why
+    return sizes_;
+  }
+
+ private:
+  RunResult run_with(std::int64_t bytes) {
+    calm_.workload.value_bytes = {bytes, bytes};
+    RunResult run =
+        run_one(kind_, calm_, calm_.seed, {.checks_repeats = false, .finds_cause_of_loss = false});
+    sizes_.have_verdicts = sizes_.have_verdicts && !run.is_given_up();
+    return run;
+  }
+
+  bool works(const RunResult& run) const {
+    return !run.has_ended_by_failure() && !run.is_given_up() &&
+           std::cmp_greater_equal(run.answers.ok + run.added_answers.ok, calm_.workload.writes.max);
+  }
+
+  // After a wrong answer the swarms keep to shorter values, so that it hides no other bug.
+  void judge(const RunResult& run, std::int64_t bytes) {
+    const RunResult plain = run_with(1);
+    const bool crashes =
+        (has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain);
+    if (crashes) sizes_.longest = kLargeValueBytes;
+    if (crashes || (fails_beyond_refusal(run) && !plain.has_ended_by_failure()))
+      sizes_.failure = {bytes, working_size_below(bytes), calm_.seed, fails_beyond_refusal(run)};
+  }
+
+  std::int64_t working_size_below(std::int64_t failing) {
+    std::int64_t working = 1;
+    while (working + 1 < failing) {
+      const std::int64_t middle = (working + failing) / 2;
+      (works(run_with(middle)) ? working : failing) = middle;
+    }
+    return working;
+  }
+
+  const NodeKind& kind_;
+  Scenario calm_;
+  ValueSizes sizes_;
+};
+
+}  // namespace
+
+ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
+  return ValueTrials(kind, std::move(calm)).make();
+}
+
+}  // namespace quorate::sim::program

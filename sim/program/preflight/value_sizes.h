@@ -1,0 +1,30 @@
+// Finds the sizes of values that a system can take, by runs without faults.
+//
+// A program that was never meant for long values may refuse them. But a wrong answer or a crash is
+// a violation, not a limit.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "sim/harness/run/node_kind.h"
+
+namespace quorate::sim::program {
+
+struct ValueSizes {
+  struct Failure {
+    std::int64_t bytes = 0;    // the size of the values
+    std::int64_t working = 0;  // a smaller size that works, although one byte more does not
+    std::uint64_t seed = 0;
+    bool is_violation = false;  // otherwise it is a crash that `restarts` excuses
+  };
+
+  std::int64_t longest = 16;  // the longest value that swarms may draw; at most kLargeValueBytes
+  std::optional<Failure> failure = {};
+  bool have_verdicts = true;  // false: a trial has met a limit, or was interrupted
+};
+
+// Runs `calm` with much longer values.
+ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm);
+
+}  // namespace quorate::sim::program

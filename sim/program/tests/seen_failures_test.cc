@@ -1,0 +1,235 @@
+// A failure that a trial, a warm-up or a test framework has shown never passes. Nor does something
+// declared that has no evidence, or an ambiguous answer. The systems' files describe their
+// variants.
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "sim/program/tests/programs_fixture.h"
+#include "sim/support/text/strings.h"
+
+namespace quorate::sim::program::seen_failures_test {
+
+using Json = nlohmann::json;
+
+struct Systems : Programs {
+  Systems() { REQUIRE(run("cp '" QUORATE_SOURCE_ROOT "'/sim/program/tests/systems/*.py .") == 0); }
+
+  // Returns the exit code.
+  int quorate(const std::string& arguments) {
+    write("system.json", system.dump());
+    write("s.json", scenario.dump());
+    return run("$Q " + arguments + " --system system.json");
+  }
+  int sweep(const std::string& program, const std::string& arguments) {
+    system["run"] = "python3 ./" + program;
+    return quorate("sweep --jobs 1 " + arguments);
+  }
+  bool lacks(const std::string& text) const { return !contains_any(out + err, {text}); }
+
+  Json system = Json::parse(R"({"nodes": 1, "without": "crash", "warm_up_ms": 500, "client": {
+      "write": "PUT http://{address}:8080/{key} {value}",
+      "read": "GET http://{address}:8080/{key}"}})");
+  Json scenario = Json::parse(R"({"about": "A test.", "recover_within_ms": 3000,
+      "workload": {"writes": 12, "reads_percent": 50}, "reads_at_end": true})");
+};
+
+TEST_CASE_FIXTURE(Systems, "seen failures: a long value may be refused, but not be read wrongly" *
+                               Needs{"python3"}) {
+  for (const char* const scenarios : {"", "partitions"}) {
+    CHECK(sweep("sizes.py {address} cuts", scenarios + std::string(" --seeds 1")) == 1);
+    CHECK((says("a value that nobody wrote") && says(R"("max_value_bytes": 255)")));
+  }
+  CHECK(quorate("replay calm") == 1);
+  CHECK(sweep("sizes.py {address} refuses", "calm partitions --seeds 1") == 0);
+  system["max_value_bytes"] = 300;
+  scenario["workload"]["value_bytes"] = 300;
+  CHECK(
+      (sweep("sizes.py {address} refuses", "s.json --seeds 1") == 1 && says("`max_value_bytes`")));
+  system.erase("max_value_bytes");
+  system["answers_within_ms"] = 200;
+  REQUIRE(run("sed -i 's/^def put.*/&\\n    __import__(\"time\").sleep(len(value) > 30000)/' "
+              "sizes.py") == 0);
+  CHECK(sweep("sizes.py {address}", "calm partitions --seeds 1") == 0);
+  system["max_value_bytes"] = 255;
+  CHECK(sweep("sizes.py {address} cuts", "calm partitions --seeds 1") == 0);
+}
+
+TEST_CASE_FIXTURE(Systems,
+                  "seen failures: the shards count a failed trial once" * Needs{"python3"}) {
+  const std::string shard = "partitions --seeds 2 --no-shrink --results r --shard ";
+  CHECK(sweep("sizes.py {address} cuts", shard + "1/2") == 1);
+  CHECK(sweep("sizes.py {address} cuts", shard + "2/2") == 0);
+  CHECK((run("$Q merge r") == 1 && says("VIOLATED: 1 of 3 runs")));
+}
+
+TEST_CASE_FIXTURE(Systems, "seen failures: much data must cause no crash and no wrong answer" *
+                               Needs{"python3"}) {
+  system["max_value_bytes"] = 16;
+  scenario["cluster"]["warm_up"] = 4;
+  CHECK(sweep("sizes.py {address}", "s.json --seeds 1") == 0);
+  CHECK(sweep("sizes.py {address} collides", "s.json --seeds 1") == 1);
+  CHECK((says("a value that nobody wrote") && says("max_writes")));
+  CHECK(sweep("sizes.py {address} aborts", "s.json --seeds 1") == 1);
+  CHECK((says("signal 6") && says(R"("max_writes": 500)")));
+  // The warm-up itself stays below this limit, but the writes of a long run would not.
+  REQUIRE(run("sed -i 's/255, 500/255, 1005/' sizes.py") == 0);
+  CHECK(sweep("sizes.py {address} aborts", "s.json --seeds 1") == 1);
+  system["max_writes"] = 500;
+  CHECK(sweep("sizes.py {address} aborts", "s.json --seeds 1") == 0);
+}
+
+TEST_CASE_FIXTURE(Systems,
+                  "seen failures: only a framework's last verdict counts" * Needs{"python3"}) {
+  write("check.py", R"(import os, unittest
+class Orders(unittest.TestCase):
+    def test_kept(self): self.assertFalse(os.environ["LOST"], "an order is gone")
+unittest.main()
+)");
+  const std::string fails = "LOST=1 python3 ${0%/*}/check.py 2>&1 | cat; ",
+                    passes = "LOST= python3 ${0%/*}/check.py 2>&1 | cat; ";
+  system = Json::parse(R"({"nodes": 1, "run": "sleep 9999", "test": "sh ./test.sh",
+                           "finally": "sh ./finally.sh"})");
+  scenario.erase("workload");
+  const auto replay = [this](const std::string& test, const std::string& finally) {
+    write("test.sh", test);
+    write("finally.sh", finally);
+    return quorate("replay s.json");
+  };
+  for (const std::string& script : {fails, passes + fails, fails + "echo OK", fails + "sleep 999"})
+    CHECK((replay(script, "") == 1 && says("an order is gone") && says("always_test_passes")));
+  CHECK((replay("LOST=1 python3 ${0%/*}/check.py 2>&1 | tail -1", "") == 1 && says("FAILED (")));
+  CHECK((replay("", fails) == 1 && says("always_finally_passes")));
+  CHECK(replay(fails + passes, fails + passes) == 0);
+  CHECK(replay("echo FAILED to connect, try 1; echo 'FAIL: once more'", "echo Assertion failed") ==
+        0);
+  CHECK(lacks("warning["));
+}
+
+TEST_CASE_FIXTURE(Programs, "seen failures: the system must serve after a repeated action" *
+                                doctest::test_suite("smoke")) {
+  const auto replay = [this](const std::string& effect) {
+    make_server("", R"(if (access("broken", F_OK) == 0) answer = "-ERR broken\r\n")",
+                R"(, "actions": {"compact": "sh -c 'mkdir tried && exit 1; )" + effect + "'\"}");
+    write_scenario(R"({"fault": "action", "name": "compact", "node": "node-1", "at_ms": 20})");
+    return run("$Q replay s.json system.json");
+  };
+  CHECK(replay("true") == 0);
+  CHECK((replay("touch broken") == 1 && says("eventually_serves")));
+}
+
+struct Fronts : Systems {
+  Fronts() {
+    system.update({{"nodes", 3}, {"max_value_bytes", 16}});
+    system["client"]["refused"] = {421};
+    scenario.merge_patch(Json::parse(R"({"checks_each_node": true,
+        "workload": {"clients": 4, "keys": 3, "writes": 60, "reads_percent": 0, "think_ms": 20},
+        "faults": [{"fault": "partition", "node": "node-1", "at_ms": 150, "for_ms": 1500}]})"));
+  }
+  int sweep_fronts(const std::string& variant, const std::string& arguments = "s.json --seeds 4") {
+    return sweep("fronts.py {id} {address} {address:1} " + variant, arguments + " --no-shrink");
+  }
+};
+
+TEST_CASE_FIXTURE(Fronts, "seen failures: a node that takes no more writes is not a shard" *
+                              Needs{"python3"}) {
+  CHECK((sweep_fronts("gives_up") == 1 && says("used to take writes")));
+  for (const char* const promise : {"linearizable", "keeps_writes"}) {
+    system["promises"] = promise;
+    for (const char* const variant : {"sound", "shards"})
+      CHECK_MESSAGE((sweep_fronts(variant) == 0 && lacks("stuck_node")), variant, out, err);
+    for (const char* const variant : {"moving_shards", "routed_shards"})
+      CHECK_MESSAGE(sweep_fronts(variant, "s.json --seeds 4 --allow idle_node") == 0, out, err);
+  }
+  // Each key is written only once, so it takes two other nodes to tell.
+  scenario["faults"][0]["node"] = "node-3";
+  CHECK((sweep_fronts("gives_up") == 1 && says("node-3 used to take writes")));
+}
+
+TEST_CASE_FIXTURE(Fronts, "evidence: each node must take part" * Needs{"python3"}) {
+  CHECK((sweep_fronts("unjoined", "calm --seeds 3") == 4 && says("(idle_node)")));
+  system["allow"] = "idle_node";
+  CHECK(sweep_fronts("unjoined", "calm --seeds 3") == 0);
+}
+
+TEST_CASE_FIXTURE(Fronts,
+                  "evidence: a pattern must match, if it has had a chance" * Needs{"python3"}) {
+  system["log_lines"] = {{"leads", "leads in {term}"}};
+  CHECK((sweep_fronts("sound", "calm --seeds 1") == 0 && says("log_lines.leads") &&
+         lacks("warning[")));
+  CHECK((sweep_fronts("sound", "s.json --seeds 1") == 4 && says("(unmatched_pattern)")));
+  scenario["faults"][0]["node"] = "node-3";
+  CHECK(sweep_fronts("sound", "s.json --seeds 1") == 0);
+  system["log_lines"] = {{"applied", "applies {index}: {entry}"}};
+  CHECK(sweep_fronts("sound", "calm --seeds 1") == 4);
+  CHECK(sweep_fronts("sound", "calm --seeds 1 --allow unmatched_pattern") == 0);
+}
+
+TEST_CASE_FIXTURE(Systems, "evidence: an action must succeed or be refused, in some shard" *
+                               Needs{"python3"}) {
+  const std::string store = "sizes.py {address}";
+  system["actions"]["tidy"] = "sh -c 'echo not now; exit 1'";
+  CHECK((sweep(store, "s.json --seeds 1") == 0 && says("not tested")));
+  scenario["faults"] =
+      Json::parse(R"([{"fault": "action", "name": "tidy", "node": "node-1", "at_ms": 1}])");
+  CHECK((sweep(store, "s.json --seeds 1") == 4 && says("(failing_action)") && says("`refusals`")));
+  CHECK(sweep(store, "s.json --seeds 1 --allow failing_action") == 0);
+  for (const std::string shard : {"1/2", "2/2"})
+    CHECK(sweep(store, "s.json --seeds 2 --results r --shard " + shard) == 0);
+  CHECK(run("$Q merge r") == 4);
+  system["refusals"] = "not now";
+  CHECK(sweep(store, "s.json --seeds 1") == 0);
+}
+
+TEST_CASE_FIXTURE(Systems, "ambiguous answers: the sweep is undecided until a pattern is pasted" *
+                               Needs{"python3"}) {
+  system["promises"] = "keeps_writes";
+  // Returns the nth `confirmed_body` that the last sweep has proposed.
+  const auto proposal = [this](int nth) {
+    const std::string key = R"("confirmed_body":)";
+    std::size_t at = out.find(key);
+    if (nth == 2) at = out.find(key, at + 1);
+    REQUIRE_MESSAGE(at != out.npos, out);
+    Json pattern;
+    std::istringstream(out.substr(at + key.size())) >> pattern;
+    return pattern;
+  };
+  for (const auto& [variant, nth] : {std::pair{"busy", 1}, {"degraded", 2}}) {
+    const std::string store = std::string("envelopes.py {address} ") + variant;
+    CHECK((sweep(store, "s.json --seeds 2") == 4 && says(R"({"status": "ok",)")));
+    system["client"]["confirmed_body"] = proposal(nth);
+    CHECK_MESSAGE(sweep(store, "s.json --seeds 2 --deny all") == 0, out, err);
+    system["client"].erase("confirmed_body");
+  }
+  CHECK((sweep("envelopes.py {address} forgets", "s.json --seeds 2") == 1 && says("is lost")));
+  REQUIRE(run("sed -i 's/nth >= 3/True/' envelopes.py") == 0);
+  CHECK((sweep("envelopes.py {address} degraded", "s.json --seeds 2") == 4 &&
+         says("confirmed_body")));
+}
+
+TEST_CASE_FIXTURE(Systems, "lost writes: a known stale read hides none, whichever node is read" *
+                               Needs{"python3"}) {
+  system.update({{"nodes", 3}, {"run", "python3 ./unsynced.py {address} {others( ):{address}}"}});
+  system.erase("without");
+  scenario = Json::parse(R"({"seed": 2, "faults": [], "workload": {"clients": 1, "keys": 1,
+      "writes": 2, "reads_percent": 70, "think_ms": 500}})");
+  for (const char* const node : {"node-1", "node-2", "node-3"})
+    scenario["faults"].push_back({{"fault", "crash"},
+                                  {"node", node},
+                                  {"at_ms", 750},
+                                  {"restart_after_ms", 10},
+                                  {"survives_percent", 0}});
+  // With this seed, node-3 takes the write, and node-2 the read.
+  scenario["faults"][2]["restart_after_ms"] = 2000;
+  CHECK((quorate("replay s.json") == 1 && says("a lost write: ") && says("(not synced)") &&
+         lacks("eventually consistent")));
+  const Json all = scenario["faults"];
+  scenario["faults"][2]["survives_percent"] = 100;
+  CHECK(quorate("sweep s.json --seeds 2..2 --no-shrink --failures saved") == 1);
+  CHECK((says("a stale read") && lacks("a lost write")));
+  REQUIRE(run(R"(sed -i '/"known"/s/false/true/' saved/*)") == 0);
+  scenario["faults"] = all;
+  CHECK((quorate("sweep s.json --seeds 2..2 --no-shrink --failures saved") == 1 &&
+         says("a lost write")));
+}
+
+}  // namespace quorate::sim::program::seen_failures_test

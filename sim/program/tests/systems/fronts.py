@@ -1,0 +1,50 @@
+"""Three nodes in front of the memory of node 1.
+
+    fronts.py ID ADDRESS ADDRESS_OF_NODE_1 VARIANT
+
+sound          Each node passes each request on.
+gives_up       After one failed request, a node never asks node 1 again.
+unjoined       Nodes 2 and 3 never ask node 1.
+shards         Each node refuses the keys of the other two. This is sound.
+moving_shards  The same, but after 1.5 s node 1 leads all shards. This is sound.
+routed_shards  Node 1 serves all keys. Node 3 leads them at first, and then node 2. This is sound.
+"""
+import sys
+import time
+import zlib
+
+from http_node import Reply, ask, found, serve
+
+ID, ADDRESS, PRIMARY, MODE = int(sys.argv[1]), *sys.argv[2:]
+STARTED_AT = time.monotonic()
+values: dict[str, str] = {}
+has_given_up = MODE == "unjoined"
+
+
+def owns(key: str) -> bool:
+    has_moved = time.monotonic() > STARTED_AT + 1.5
+    if MODE == "routed_shards":
+        return ID != (3 if has_moved else 2)
+    if MODE == "moving_shards" and has_moved:
+        return ID == 1
+    return not MODE.endswith("shards") or zlib.crc32(key.encode()) % 3 + 1 == ID
+
+
+def handle(path: str, value: str | None = None) -> Reply:
+    global has_given_up
+    key = path.removeprefix("inner/")
+    if key == path and not owns(key):
+        return 421, "not my key"
+    if ID == 1 and value is not None:
+        values[key] = value
+    if ID == 1:
+        answer: str | None = values.get(key, "")
+    else:
+        answer = None if has_given_up else ask(PRIMARY, "inner/" + key, value)
+    if answer is None:
+        has_given_up = has_given_up or MODE == "gives_up"
+        return 503, "no primary"
+    return found(answer) if value is None else (200, "")
+
+
+serve(ADDRESS, handle, handle)

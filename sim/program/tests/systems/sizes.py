@@ -1,0 +1,32 @@
+"""A store in memory for one node, with a limit on its values or its keys.
+
+    sizes.py ADDRESS [refuses|cuts|aborts|collides]
+
+It is sound without a limit, and with `refuses`.
+"""
+import os
+import sys
+
+from http_node import Reply, found, serve
+
+LIMIT = sys.argv[2] if len(sys.argv) > 2 else ""
+LONGEST_VALUE, MOST_KEYS = 255, 500
+values: dict[str, str] = {}
+
+
+def get(key: str) -> Reply:
+    if LIMIT == "collides" and key not in values and len(values) > MOST_KEYS:
+        key = next(iter(values))
+    return found(values.get(key))
+
+
+def put(key: str, value: str) -> Reply:
+    if LIMIT == "refuses" and len(value) > LONGEST_VALUE:
+        return 413, "too long"
+    if LIMIT == "aborts" and len(values) == MOST_KEYS:
+        os.abort()
+    values[key] = value[:LONGEST_VALUE] if LIMIT == "cuts" else value
+    return 200, ""
+
+
+serve(sys.argv[1], get, put)
