@@ -82,7 +82,8 @@ struct SortedWords {
   CommandWords arguments, after_dashes;
 };
 
-// A system file is told by its contents, so one that can't be read looks like a further argument.
+// A system file is recognised by its contents. Without this check, an unreadable one would be
+// treated as an ordinary argument.
 void require_readable(const std::string& word) {
   std::error_code none;
   if (!std::filesystem::is_regular_file(word, none) || type_of_file(word) != FileType::other)

@@ -1,6 +1,6 @@
 // What the nodes' disks show of a value that a read has missed, and how that names the violation.
 //
-// A run ends at its first wrong answer, so its history seldom shows that a value is gone for good.
+// A run ends at its first wrong answer, so its history seldom shows a permanent loss.
 #pragma once
 
 #include <string>

@@ -227,7 +227,7 @@ class ValueTaker {
     return name;
   }
 
-  // An empty `source` stands for the file of copies, and then `expression` is what that gets.
+  // If `source` is empty, the secret goes into the file of copied values, as `expression`.
   std::string placeholder(const std::string& wanted, const std::string& source,
                           const std::string& value, const std::string& expression = {}) {
     const std::string name = name_for(wanted, source + '#' + expression);

@@ -1,8 +1,8 @@
 // Keeps the values from outside of a compose file out of the system file that `init` writes.
 //
 // Each expression such as ${SYNC:-always} goes into `secrets` as it is written, so each later
-// command expands it as Compose would (secrets_reader.h). A value is copied instead if it stands in
-// a file that git ignores, or if that expansion does not give what Compose gives now.
+// command expands it as Compose would (secrets_reader.h). A value is copied instead if it is in a
+// file that git ignores, or if that expansion does not give what Compose gives now.
 #pragma once
 
 #include <filesystem>

@@ -35,7 +35,7 @@ std::string error_after_tests(const Output& output, const Cause& last_check);
 std::vector<std::string> verdicts_of_script(const Output& output, bool has_framework);
 
 // Returns the failed checks that a test framework has printed, unless it has passed in a later run.
-// If the output has only its verdict, that line stands for them.
+// If the output has only the framework's summary, returns that line as the failure.
 Causes failures_of_frameworks(const Output& output);
 
 }  // namespace quorate::sim::endings
