@@ -34,6 +34,7 @@ LowMemory::Places::iterator LowMemory::first_after(Address at) {
 
 LowMemory::Places::iterator LowMemory::evict(Places::iterator place) {
   const auto& [at, placed] = *place;
+  if (placed.version != 0) loop_traps.clear(RealMemory());
   RealMemory().move(at, placed.end - at, placed.owner.home_of(at));
   return places_.erase(place);
 }

@@ -11,6 +11,7 @@
 #include <set>
 
 #include "sim/linux/cpu/layout.h"
+#include "sim/linux/cpu/loops.h"
 #include "sim/linux/cpu/region.h"
 
 namespace quorate::sim::program {
@@ -25,6 +26,10 @@ class LowMemory {
   void send_home(Window window);
   // Returns the real address at which the window's low range [at, at + size) is accessible now.
   Address reach(Window window, Address at, std::uint64_t size);
+
+  // The breakpoints in the pristine code that is in place. They stay while the spaces that share
+  // this code take turns, and are cleared before it moves.
+  LoopTraps loop_traps;
 
  private:
   struct Placed {

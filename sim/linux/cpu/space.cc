@@ -154,8 +154,21 @@ Space::~Space() {
   leftover_in(window_).call_sites = std::move(call_sites_);
 }
 
+bool Space::is_pristine(Address at) const {
+  const auto region = region_at(at);
+  return region != regions_.end() && region->second.is_pristine;
+}
+
+LoopTraps& Space::traps_for(std::span<const Address> loops) const {
+  if (!has_low() || !memory_.is_here()) return loop_traps_;
+  const auto is_shared = [this](Address at) { return at < kLowEnd && is_pristine(at); };
+  const bool are_shared = !loops.empty() && std::ranges::all_of(loops, is_shared);
+  (are_shared ? loop_traps_ : low_memory.loop_traps).clear(memory_);
+  return are_shared ? low_memory.loop_traps : loop_traps_;
+}
+
 RealMemory Space::fork_memory() const {
-  loop_traps_.clear(memory_);
+  clear_loop_traps();
   if (!memory_.is_here()) return memory_.fork(window_, has_low());
   if (has_low()) low_memory.bring(window_, regions_);
   advise_far_regions(MADV_DONTFORK, this);
@@ -195,17 +208,16 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
   if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
   ++slices_since_fork_;
   Stop stop;
-  if (loops.empty()) loop_traps_.clear(memory_);
+  LoopTraps& traps = traps_for(loops);
+  if (loops.empty()) traps.clear(memory_);
   if (loops.empty()) stop = memory_.run(registers, clock, kTicksBeforeLoops);
   if (!loops.empty() || stop.kind == Stop::Kind::interrupted)
-    stop = run_watching_loops(memory_, regions_, registers, clock, loops, loop_traps_, [&] {
+    stop = run_watching_loops(memory_, regions_, registers, clock, loops, traps, [&] {
       return MemoryUse::is_due() &&
              MemoryUse::exceeds(std::array<const Space*, 1>{this}, most_bytes);
     });
   for (const Address at : loops)  // other code may be shared with another space, or be rewritten
-    if (const auto code = region_at(at);
-        at < kLowEnd || code == regions_.end() || !code->second.is_pristine)
-      loop_traps_.clear(memory_);
+    if (!is_pristine(at) || (at < kLowEnd && memory_.is_here())) loop_traps_.clear(memory_);
   if (stop.was_trapped && mechanics_.patches_calls) patch_call(registers);
   if (stop.kind == Stop::Kind::fault && stop.signal == SIGSEGV && stop.code == SEGV_ACCERR &&
       region_at(stop.address) == regions_.end())
@@ -219,7 +231,7 @@ Stop Space::run(Registers& registers, ClockReadings& clock, std::uint64_t most_b
 std::optional<Stop> Space::follow(Registers& registers, ClockReadings& clock,
                                   std::span<const Address> loops, IdlePass& pass) {
   if (has_low() && memory_.is_here()) low_memory.bring(window_, regions_);
-  loop_traps_.clear(memory_);
+  clear_loop_traps();
   while (pass.add_instruction(*this, registers)) {
     const Stop stop = memory_.run(registers, clock, kOneInstruction);
     if (stop.kind != Stop::Kind::interrupted) return stop;
@@ -236,7 +248,7 @@ void Space::patch_call(const Registers& registers) {
   constexpr int kTrapsBeforeLowPatch = 4;
   const Address site = registers.rip - 2;
   if (site < kLowEnd && ++low_traps_[site] < kTrapsBeforeLowPatch) return;
-  loop_traps_.clear(memory_);
+  clear_loop_traps();
   const auto code = region_at(site);
   if (code != regions_.end() && code->second.is_pristine &&
       (site < kLowEnd || is_within(site, 2, window_.begin(), window_.mappings())))
@@ -267,7 +279,7 @@ bool Space::toggle_switch_point(Address at, bool is_set) {
   const auto point = switch_points_.find(at);
   if (point == switch_points_.end() || std::exchange(point->second.is_set, is_set) == is_set)
     return false;
-  loop_traps_.clear(memory_);
+  clear_loop_traps();
   memory_.write(to_copy(at, 1), {is_set ? kTrap.data() : &point->second.first_byte, 1});
   return true;
 }
@@ -302,7 +314,7 @@ bool Space::repair_copy(Address trap) {
       is_private && read(from, bytes) ? find_original(regions_, bytes, trap - from) : std::nullopt;
   if (!copy) throw CannotRun("a program runs a copy of its own code; test it without `preemption`");
   if (copy->original[trap - from - copy->at] == kTrap[0]) return false;
-  loop_traps_.clear(memory_);
+  clear_loop_traps();
   memory_.files().write(to_copy(from + copy->at, copy->original.size()), copy->original);
   renew_version(begin, region);
   return true;
@@ -359,6 +371,8 @@ Address Space::to_copy(Address at, std::uint64_t size) const {
 }
 
 bool Space::read(Address from, std::span<char> to) const {
+  // Shared code has its breakpoints only in the copy that happens to be in place.
+  if (from < kLowEnd && allows(from, 1, PROT_EXEC)) clear_loop_traps();
   return to.empty() ||
          (allows(from, to.size(), PROT_READ) && memory_.read(to_copy(from, to.size()), to));
 }

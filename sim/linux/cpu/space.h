@@ -113,6 +113,10 @@ class Space {
   // Return the real address of `at`, for a change of its mapping or for a copy of its bytes.
   Address to_change(Address at) const;
   Address to_copy(Address at, std::uint64_t size) const;
+  // Returns the owner of the breakpoints at `loops`, and clears all others that the space can meet.
+  LoopTraps& traps_for(std::span<const Address> loops) const;
+  void clear_loop_traps() const { traps_for({}).clear(memory_); }
+  bool is_pristine(Address at) const;
   RealMemory fork_memory() const;
   void move_to_helper();
   void claim_far(Address at, Address end) const;

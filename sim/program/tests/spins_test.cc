@@ -121,4 +121,28 @@ TEST_CASE_FIXTURE(Spins, "spins: a loop is found once, however often threads wai
     CHECK(run("$Q replay calm system.json --trace " + how + " | cmp - trace") == 0);
 }
 
+TEST_CASE_FIXTURE(Spins, "spins: nodes that share code at fixed addresses each stop in its loop") {
+  build(R"(
+    volatile long turn, passes;
+    void* serve(void* unused) { for (;;) usleep(300), ++turn; }
+    int main(void) {
+      pthread_t other;
+      pthread_create(&other, 0, serve, 0);
+      for (long wanted = 1; wanted <= 30; ++wanted, getppid())
+        while (turn < wanted) ++passes;
+      char code[200];
+      int ends[2];
+      if (pipe(ends) || write(ends[1], main, 200) < 0 || read(ends[0], code, 200) < 0) return 1;
+      int sum = 0;
+      for (int at = 0; at < 200; ++at) sum += code[at] == '\xcc';
+      dprintf(1, "all done after %ld, with %d breakpoints\n", passes, sum), pause();
+    })",
+        "-O1 -no-pie -fno-pie");
+  write("system.json", R"({"nodes": 3, "run": "./node", "finally": "sleep 1"})");
+  REQUIRE_MESSAGE(run("$Q replay calm system.json --trace >trace") == 0, err);
+  run("grep -c 'all done' trace");
+  CHECK(out == "3\n");
+  CHECK(run("$Q replay calm system.json --trace --isolate | cmp - trace") == 0);
+}
+
 }  // namespace quorate::sim::program::spins_test
