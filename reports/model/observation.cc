@@ -32,7 +32,8 @@ constexpr KindRow kKindRows[] = {  // by Observation::Kind
     {"asked_node", ""},
     {"log_path", ""},
     {"action", ""},
-    {"ambiguous_answer", ""}};
+    {"ambiguous_answer", ""},
+    {"longest_value", ""}};
 
 std::string by_frequency(const Observations& all, Observation::Kind kind,
                          const std::string& title) {
@@ -80,6 +81,15 @@ void keep_nearest_lines(Observations& all) {
   for (const auto& [pattern, line] : best)
     if (const auto runs = all.find({log_pattern, pattern}); runs == all.end() || runs->second == 0)
       all[{nearest_line, pattern, line.second}] = line.first;
+}
+
+void keep_longest_value(Observations& all) {
+  constexpr Observation::Kind kKind = Observation::Kind::longest_value;
+  std::pair<std::size_t, std::string> longest;  // a greater number has as many digits, or more
+  for (auto one = all.lower_bound({kKind}); one != all.end() && one->first.kind == kKind;
+       one = all.erase(one))
+    longest = std::max(longest, {one->first.text.size(), one->first.text});
+  if (longest.first > 0) all[{kKind, longest.second}] = 1;
 }
 
 std::string unmatched_text(const Observations& all, const std::string& pattern) {

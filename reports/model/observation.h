@@ -44,6 +44,8 @@ struct Observation {
     action,  // text: its name, and its role if the system has roles
     // The first answer of a run that may mean either success or failure.
     ambiguous_answer,  // text: a sentence that quotes it; reason: how to settle its meaning
+    // The longest value that was confirmed. A sweep keeps only the longest of its runs.
+    longest_value,  // text: its length, as in "1,000 bytes"
   };
 
   Kind kind = Kind::remark;
@@ -73,6 +75,8 @@ std::vector<std::string> texts_of(const Observations& all, Observation::Kind kin
 
 // Keeps one nearest_line for each pattern that has not matched, and none for the others.
 void keep_nearest_lines(Observations& all);
+// Removes each Kind::longest_value but the greatest.
+void keep_longest_value(Observations& all);
 // Returns a sentence on a log_pattern that has not matched, with its nearest line if there is one.
 std::string unmatched_text(const Observations& all, const std::string& pattern);
 

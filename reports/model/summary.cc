@@ -66,6 +66,8 @@ std::vector<std::string> what_was_checked(const SweepResult& sweep) {
   std::uint64_t events = 0, noticed = 0;
   for (const SweptScenario& scenario : sweep.scenarios) events += scenario.events;
   if (sweep.evidence.empty() && events > 0) items.push_back(counted(events, "event"));
+  for (const std::string& length : texts_of(sweep.observations, Observation::Kind::longest_value))
+    items.push_back("values of up to " + length);
   for (const auto& [one, runs] : sweep.observations)
     if (one.kind == Observation::Kind::first_data)
       items.push_back(counted(runs, "run") + " began with " + one.text);

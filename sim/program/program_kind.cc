@@ -210,13 +210,12 @@ const std::vector<Site>& ProgramKind::find_sites() const {
 const ValueSizes& ProgramKind::find_value_sizes() const {
   if (value_sizes_) return *value_sizes_;
   ValueSizes all{INT64_MAX};
-  if (system_.max_value_bytes > 0 || !system_.has_registers() || !system_.has_client())
-    return value_sizes_.emplace(all);
+  if (!system_.has_registers() || !system_.has_client()) return value_sizes_.emplace(all);
   const PreflightCache entry = cache("value sizes");
   if (const std::optional<std::string> stored = entry.load())
     return value_sizes_.emplace(unpacked<ValueSizes>(*stored));
   for (const Scenario& scenario : with_each_choice(calm())) {
-    const ValueSizes own = try_value_sizes(*this, scenario);
+    const ValueSizes own = try_value_sizes(*this, system_, scenario);
     all = {std::min(all.longest, own.longest), all.failure ? all.failure : own.failure,
            all.have_verdicts && own.have_verdicts};
   }
@@ -250,7 +249,7 @@ void ProgramKind::fit(Scenario& scenario) const {
   }
   if (scenario.file == scenarios_.front().name)
     if (const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure)
-      scenario.workload.value_bytes = {failure->bytes, failure->bytes};
+      set_trial_values(system_, failure->bytes, scenario);
   if (draws_large_values(scenario)) scenario.offers.most_value_bytes = find_value_sizes().longest;
   if (extras_of(scenario).checks_each_node && system_.has_client() &&
       system_.has_log_lines(LogKind::applied))
@@ -310,13 +309,16 @@ bool ProgramKind::allows_events(std::uint64_t count) const {
 std::string ProgramKind::remedy_for(const Scenario& scenario, const Violated& violated) const {
   const bool is_amid_data = violated.at == Time() && !violated.remedy.empty();
   if (!violated.remedy.empty() && !is_amid_data) return violated.remedy;
-  const std::int64_t longest = is_amid_data ? kLargeValueBytes : scenario.workload.value_bytes.max;
+  // A high limit is mostly that of a line or a request, whose other parts vary in length.
+  constexpr std::int64_t kBytesPerSpareByte = 256;
+  const std::int64_t longest =
+      is_amid_data ? FirstData::kLongestValue : scenario.workload.value_bytes.max;
   if (longest > FirstData::kShortestValue)
     if (const auto& failure = find_value_sizes().failure; failure && longest > failure->working)
       return "values of " + reports::counted(failure->working, "byte") +
              R"( still work; if the system and its client are not meant for longer ones, set )"
              R"("max_value_bytes": )" +
-             std::to_string(failure->working);
+             std::to_string(failure->working - failure->working / kBytesPerSpareByte);
   const bool may_be_lag = violated.anomaly == workload::kStaleRead && !violated.is_loss &&
                           system_.is_linearizable && system_.nodes.size() > 1;
   return may_be_lag ? kIfReadsMayBeStale : violated.remedy;

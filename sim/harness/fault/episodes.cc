@@ -22,8 +22,11 @@ class EpisodePlanner {
       case Episode::catch_up: return catch_up();
       case Episode::failover: return failover();
       case Episode::new_member: return new_member();
+      case Episode::bare_quorum: return bare_quorum();
     }
   }
+
+  NodeSet absent() const { return absent_; }
 
  private:
   static constexpr std::int64_t kLeaves = 10, kReturns = 60;
@@ -31,13 +34,13 @@ class EpisodePlanner {
   // The leader drops the part of its log that the absent node lacks.
   void catch_up() {
     take_away(nth_of(peers_.founders, count_of(peers_.founders) - 1),
-              {FaultKind::crash, FaultKind::black_hole});
+              {FaultKind::crash, FaultKind::black_hole}, kLeaves, kReturns);
     do_upkeep(45);
   }
 
   // The leader keeps logging writes that it can't commit.
   void failover() {
-    take_away(peers_.leader, {FaultKind::black_hole, FaultKind::partition});
+    take_away(peers_.leader, {FaultKind::black_hole, FaultKind::partition}, kLeaves, kReturns);
     act("transfer", 85);
   }
 
@@ -50,14 +53,33 @@ class EpisodePlanner {
     act("remove", 75);
   }
 
+  // A node that is down refuses clients at once, so they get further than with one that is cut off.
+  void bare_quorum() {
+    constexpr std::int64_t kSwap = 100, kLeaderReturns = 160;
+    const std::uint32_t size = count_of(peers_.founders);
+    if (size < 3) return;
+    const std::uint64_t first = Choice(plan_.world.seed).below(size, Purpose::fault_victim, 1, 0);
+    for (std::uint32_t nth = 0; nth < (size - 1) / 2; ++nth) {
+      const NodeId node = nth_of(peers_.founders, first + nth);
+      take_away(node, {FaultKind::crash, FaultKind::black_hole}, 0, kSwap);
+      absent_ |= bit(node);
+    }
+    take_away(peers_.leader, {FaultKind::crash, FaultKind::black_hole}, kSwap, kLeaderReturns);
+    if (!offers_.has_fault(FaultKind::power_cut)) return;
+    PlannedFault& cut = add_fault(FaultKind::power_cut, first_of(peers_.founders), kSwap);
+    cut.lasts = part(1);
+    if (!plan_.world.roles.empty()) cut.peer = group_of(peers_.nodes);
+  }
+
   // Uses the first of the kinds that the nodes are tested with.
-  void take_away(NodeId node, std::initializer_list<FaultKind> kinds) {
+  void take_away(NodeId node, std::initializer_list<FaultKind> kinds, std::int64_t leaves,
+                 std::int64_t returns) {
     const auto* const kind =
         std::ranges::find_if(kinds, [this](FaultKind one) { return offers_.has_fault(one); });
     if (kind == kinds.end()) return;
-    PlannedFault& fault = add_fault(*kind, node, kLeaves);
+    PlannedFault& fault = add_fault(*kind, node, leaves);
     fault.kills = *kind == FaultKind::crash;
-    (fault.kills ? fault.restart_after.emplace() : fault.lasts) = part(kReturns - kLeaves);
+    (fault.kills ? fault.restart_after.emplace() : fault.lasts) = part(returns - leaves);
     if (!fault.kills && !plan_.world.roles.empty()) fault.peer = group_of(peers_.nodes);
   }
 
@@ -92,13 +114,37 @@ class EpisodePlanner {
   const PeerGroup& peers_;
   const Offers& offers_;
   Plan& plan_;
+  NodeSet absent_ = 0;
 };
 
 }  // namespace
 
-void add_episode(const Scenario& scenario, Plan& plan) {
-  for (const PeerGroup& peers : peer_groups(scenario, plan.world))
-    EpisodePlanner(peers, plan).add(scenario.random_faults.episode);
+NodeSet add_episode(const Scenario& scenario, Plan& plan) {
+  NodeSet absent = 0;
+  for (const PeerGroup& peers : peer_groups(scenario, plan.world)) {
+    EpisodePlanner planner(peers, plan);
+    planner.add(scenario.random_faults.episode);
+    absent |= planner.absent();
+  }
+  return absent;
+}
+
+void avoid_absent_nodes(const Scenario& scenario, const WorldSettings& world, NodeSet absent,
+                        std::span<PlannedFault> faults) {
+  for (const PeerGroup& peers : peer_groups(scenario, world)) {
+    // The same node for all faults, so that those that were drawn for one node stay together.
+    const auto move = [&](NodeId& node) {
+      if (!node.is_none() && node < kWhoLeads && contains(absent & peers.founders, node))
+        node = nth_of(peers.founders & ~absent, world.seed + node.value());
+    };
+    for (PlannedFault& fault : faults) {
+      if (!fault.site.empty()) continue;  // only that node may have the site
+      const NodeId drawn = fault.node;
+      move(fault.node);
+      if (fault.after) move(fault.after->node);
+      if (fault.peer == fault.node && fault.node != drawn) fault.peer = NodeId();
+    }
+  }
 }
 
 }  // namespace quorate::sim

@@ -6,14 +6,25 @@
 // - failover: The leader is cut off amid writes, and comes back. A `transfer` follows. So a node is
 //   elected, and a log is truncated.
 // - new_member: A spare node is added and promoted, and a member is removed.
+//
+// One more serves the search, since a third copy hides that a node has lost a write:
+//
+// - bare_quorum: A minority is away for the whole window, and the other faults hit the nodes that
+//   remain. Then those lose power, and the leader stays away while the minority returns.
 #pragma once
+
+#include <span>
 
 #include "sim/harness/fault/plan.h"
 
 namespace quorate::sim {
 
-// Appends the faults of the scenario's episode, for each role with several nodes. They are over
-// well within the plan's window, and the cluster has the rest of it to finish the task.
-void add_episode(const Scenario& scenario, Plan& plan);
+// Appends the faults of the scenario's episode, for each role with several nodes. Returns the nodes
+// that are away throughout the plan's window.
+NodeSet add_episode(const Scenario& scenario, Plan& plan);
+
+// Moves the faults that aim at an `absent` node to another node of its role.
+void avoid_absent_nodes(const Scenario& scenario, const WorldSettings& world, NodeSet absent,
+                        std::span<PlannedFault> faults);
 
 }  // namespace quorate::sim

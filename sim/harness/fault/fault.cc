@@ -51,11 +51,11 @@ NodeSet draw_companions(const World& world, const PlannedFault& fault) {
   return companions;
 }
 
-// The one that leads in the newest generation, or if nobody does, the last one that is up.
+// The one that leads in the newest generation, or if nobody does, the last voter that is up.
 NodeId leader_now(const World& world, NodeSet among) {
   if (const NodeId leader = world.who_leads(among); !leader.is_none()) return leader;
   NodeId found = first_of(among);
-  for (const NodeId node : EachOf{among & world.nodes()})
+  for (const NodeId node : EachOf{Voters(world, among).current()})
     if (world.is_up(node)) found = node;
   return found;
 }

@@ -175,14 +175,16 @@ const Scenario& draw_plan(const Scenario& given, std::uint64_t seed, Plan& plan)
   seed += static_cast<std::uint64_t>(given.salt);
   const Scenario& scenario = draw_settings(given, seed, plan);
   const RandomFaultsSpec& spec = scenario.random_faults;
-  if (spec.episode != Episode::none) add_episode(scenario, plan);
+  const NodeSet absent = spec.episode == Episode::none ? 0 : add_episode(scenario, plan);
+  const std::size_t fixed = plan.faults.size();
   SiteFaults sites(scenario, plan);
   for (const RandomFault& kind : spec.faults)
     if (!kind.procedures.empty())
       draw_procedures(scenario, kind, Choice(seed), plan);
     else
-      draw_random_faults(scenario, kind, Choice(seed), plan.world.nodes, plan.fault_window_ms,
-                         sites, plan.faults);
+      draw_random_faults(scenario, kind, Choice(seed), sites, plan);
+  if (absent != 0)
+    avoid_absent_nodes(scenario, plan.world, absent, std::span(plan.faults).subspan(fixed));
   if (spec.provokes_events) provoke_events(plan);
   const bool has_load_of_tour = sites.follow_tour();
   const Time load_until = end_of_load(spec, plan);

@@ -47,13 +47,15 @@ bool falls_within_message(const PlannedFault& fault) {
 class Drawer {
  public:
   Drawer(const Scenario& scenario, const Choice& choice, const RandomFault& spec,
-         std::uint32_t nodes, std::int64_t window_ms, const Role* role = nullptr)
+         std::uint32_t nodes, std::uint32_t spares, std::int64_t window_ms,
+         const Role* role = nullptr)
       : scenario_(scenario),
         role_(role),
         choice_(choice),
         spec_(spec),
         whom_(static_cast<std::uint64_t>(spec.fault) + 1),
         nodes_(nodes),
+        founders_(nodes - spares),
         clients_(static_cast<std::uint64_t>(
             choice.in(scenario.workload.clients, Purpose::plan_clients, 0, 0))),
         elects_(scenario.elects),
@@ -105,7 +107,9 @@ class Drawer {
         id = nth_of(nodes, id.value() - 1);
     };
     const std::size_t before = to.size();
-    Drawer(scenario_, choice_, spec_, count_of(nodes), window_us_.max / 1000, &role).one(nth, to);
+    Drawer(scenario_, choice_, spec_, count_of(nodes), count_of(role.nodes & ~role.founders),
+           window_us_.max / 1000, &role)
+        .one(nth, to);
     for (PlannedFault& fault : std::span(to).subspan(before)) {
       place(fault.node);
       place(fault.peer);
@@ -218,7 +222,7 @@ class Drawer {
       case FaultKind::wipe_disk:
       case FaultKind::foreign_folder:
       case FaultKind::fail_read: return with_restart(fault, nth, to);
-      case FaultKind::action: return draw_action(fault, spec_, offers_, choice_, nth, any_node, to);
+      case FaultKind::action: return add_action(fault, any_node, nth, to);
       case FaultKind::drop:
         if (below(2, Purpose::fault_detail, nth) == 0) fault.peer = NodeId();
         break;
@@ -226,6 +230,15 @@ class Drawer {
       default: break;
     }
     to.push_back(fault);
+  }
+
+  // A spare that has not joined can carry out nothing, so a founder is asked in its place.
+  void add_action(PlannedFault action, NodeId any_node, std::uint64_t nth,
+                  std::vector<PlannedFault>& to) const {
+    for (NodeId* const node : {&action.node, &any_node})
+      if (*node < kWhoLeads && node->value() > founders_)
+        *node = NodeId(1 + below(founders_, Purpose::fault_node, 2000 + nth));
+    draw_action(action, spec_, offers_, choice_, nth, any_node, to);
   }
 
   // Each step may override the node that the earlier ones have chosen.
@@ -493,8 +506,9 @@ class Drawer {
     fault.kills = kind == 0;
     fault.torn = kind == 1;
     fault.at_next_append = fault.torn && !fault.after;
+    // A whole record that waits in the page cache is as dangerous as a torn one.
     if (fault.kills && offers_.has_files && fault.after && fault.after->did == Moment::append)
-      fault.torn = true;
+      fault.torn = below(2, Purpose::crash_kind, 1000 + nth) == 0;
     fault.survives_percent =
         kind == 2 ? 0 : static_cast<std::int64_t>(below(101, Purpose::survives, nth));
     if (elects_ &&
@@ -503,7 +517,7 @@ class Drawer {
     // Now and then one node never comes back, if the others can still be a quorum without it.
     const bool can_do_without =
         role_ != nullptr ? nth < role_->may_lose : nth == 0 && nodes_ > (elects_ ? 2 : 3);
-    if (!can_do_without) return;
+    if (!can_do_without || all_.episode == Episode::bare_quorum) return;
     if (choice_.percent(spec_.leader_gone_percent, Purpose::fault_restart, whom_, 1000)) {
       fault.node = kWhoLeads;
       fault.restart_after.reset();
@@ -535,7 +549,7 @@ class Drawer {
   // For a fault that may end its node, `for_ms` is the time until the restart.
   void add_halt(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
     fault.restart_after = std::exchange(fault.lasts, Duration());
-    constexpr std::uint32_t kKeepsCacheOneIn = 4;
+    constexpr std::uint32_t kKeepsCacheOneIn = 2;
     fault.keeps_cache = fault.kind == FaultKind::fail_sync && offers_.has_files &&
                         offers_.may_keep_cache &&
                         below(kKeepsCacheOneIn, Purpose::fault_detail, 1000 + nth) == 0;
@@ -574,6 +588,7 @@ class Drawer {
   const RandomFault& spec_;
   std::uint64_t whom_;
   std::uint32_t nodes_;
+  std::uint32_t founders_;  // they come first
   std::uint64_t clients_;
   bool elects_;
   Range window_us_;
@@ -585,10 +600,11 @@ class Drawer {
 }  // namespace
 
 void draw_random_faults(const Scenario& scenario, const RandomFault& kind, const Choice& choice,
-                        std::uint32_t nodes, std::int64_t window_ms, SiteFaults& sites,
-                        std::vector<PlannedFault>& to) {
-  if (scenario.offers.has_fault(kind.fault) && (nodes > 1 || !needs_others(kind.fault)))
-    Drawer(scenario, choice, kind, nodes, window_ms).draw(sites, to);
+                        SiteFaults& sites, Plan& plan) {
+  const WorldSettings& world = plan.world;
+  if (scenario.offers.has_fault(kind.fault) && (world.nodes > 1 || !needs_others(kind.fault)))
+    Drawer(scenario, choice, kind, world.nodes, world.spares, plan.fault_window_ms)
+        .draw(sites, plan.faults);
 }
 
 }  // namespace quorate::sim

@@ -374,7 +374,7 @@ Fields<RandomFaultsSpec> random_fault_keys() {
               kProcesses}),
        field("episode", &RandomFaultsSpec::episode, words(words_of<Episode>()),
              {"a fixed sequence of faults within `window_ms`, in which a node catches up, the "
-              "leader is deposed, or a member joins",
+              "leader is deposed, a member joins, or a minority is away",
               kProcesses}),
        field("spreads_load", &RandomFaultsSpec::spreads_load, of_kind(ShapeKind::flag),
              {"whether each seed sets `workload.period_us`, and shortens `think_us`, so that the "

@@ -41,7 +41,7 @@ std::string_view to_text(Procedure procedure) {
 }
 std::string_view to_text(Sites sites) { return word_of(sites, {"many", "few", "one"}); }
 std::string_view to_text(Episode episode) {
-  return word_of(episode, {"none", "catch_up", "failover", "new_member"});
+  return word_of(episode, {"none", "catch_up", "failover", "new_member", "bare_quorum"});
 }
 std::string_view to_text(CallError error) { return word_of(error, {"EIO", "ENOSPC"}); }
 std::string_view to_text(ExpectedOutcome outcome) {

@@ -88,6 +88,7 @@ void add_observations(reports::SweepResult& sum, const reports::Observations& pa
                                                                  : total + count;
   }
   if (!part.empty()) reports::keep_nearest_lines(sum.observations);
+  if (!part.empty()) reports::keep_longest_value(sum.observations);
 }
 
 void add_evidence(reports::SweepResult& sum, const reports::EvidenceByPromise& part) {

@@ -106,7 +106,7 @@ TEST_CASE_FIXTURE(ThreeNodes, "wider faults: a shrink merges partitions that are
        "at_ms": 16, "for_ms": 40},
       {"fault": "crash", "node": "node-1", "at_ms": 20, "restart_after_ms": 8})");
   const Shrunk shrunk = shrink(kind, scenario, 1, {.depth = ShrinkDepth::story}).value();
-  CHECK(load_and_faults(shrunk) == "1 write and 2 faults");
+  CHECK(load_and_faults(kind, shrunk) == "1 write and 2 faults");
   const Scenario rebuilt = retrace(kind, scenario, ShrunkName::parse(shrunk.name.text()).value());
   CHECK(run_one(kind, rebuilt, shrunk.scenario.seed).digest == shrunk.run.digest);
 }

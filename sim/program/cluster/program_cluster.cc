@@ -362,9 +362,9 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
                            ? R"(no run has begun with any, as with "cluster": {"warm_up": 4})"
                            : why_no_data + "; `init` can load some"));
   const std::int64_t longest = run().scenario->offers.most_value_bytes;
-  add(longest < kLargeValueBytes,
+  add(longest < system.longest_value(),
       "values of more than " + reports::counted(longest, "byte") +
-          ": much longer ones fail even without faults; see max_value_bytes");
+          ": longer ones fail even without faults; see max_value_bytes");
   for (const TextsByName& other : combinations_of(system.choices))
     add(other != system.chosen, "the settings " + words_of_choice(other));
   add(count_combinations(system.choices) > kMostCombinations,

@@ -32,16 +32,20 @@ bool fails_beyond_refusal(const RunResult& run) {
 
 class ValueTrials {
  public:
-  ValueTrials(const NodeKind& kind, Scenario calm) : kind_(kind), calm_(std::move(calm)) {
+  ValueTrials(const NodeKind& kind, const System& system, Scenario calm)
+      : kind_(kind), system_(system), calm_(std::move(calm)) {
     calm_.file = "a trial of large values";  // for the line of progress
   }
 
   ValueSizes make() try {
-    constexpr std::int64_t kMargin = 3;  // a `cas` has two values
-    for (const std::int64_t bytes : {std::int64_t{1000}, kLargeValueBytes}) {
-      const RunResult run = run_with(kMargin * bytes);
+    sizes_.longest = std::min(sizes_.longest, system_.longest_value());
+    for (const std::int64_t step : {std::int64_t{1000}, kLargeValueBytes, INT64_MAX}) {
+      const std::int64_t bytes = std::min(step, system_.longest_value());
+      if (bytes == sizes_.longest) break;
+      const std::int64_t tried = with_margin(bytes);
+      const RunResult run = run_with(tried);
       if (!works(run)) {
-        judge(run, kMargin * bytes);
+        judge(run, tried);
         break;
       }
       sizes_.longest = bytes;
@@ -53,8 +57,15 @@ class ValueTrials {
   }
 
  private:
+  // The keys and the headers of later requests may be a little longer. But what the user has
+  // declared is never exceeded.
+  std::int64_t with_margin(std::int64_t bytes) const {
+    const std::int64_t more = bytes + bytes / 10;
+    return system_.max_value_bytes > 0 ? std::min(more, system_.max_value_bytes) : more;
+  }
+
   RunResult run_with(std::int64_t bytes) {
-    calm_.workload.value_bytes = {bytes, bytes};
+    set_trial_values(system_, bytes, calm_);
     RunResult run =
         run_one(kind_, calm_, calm_.seed, {.checks_repeats = false, .finds_cause_of_loss = false});
     sizes_.have_verdicts = sizes_.have_verdicts && !run.is_given_up();
@@ -62,7 +73,9 @@ class ValueTrials {
   }
 
   bool works(const RunResult& run) const {
-    return !run.has_ended_by_failure() && !run.is_given_up() &&
+    const auto cas = run.coverage.evidence.find("linearizable (cas)");
+    const bool refuses_cas = cas != run.coverage.evidence.end() && cas->second.judged == 0;
+    return !run.has_ended_by_failure() && !run.is_given_up() && !refuses_cas &&
            std::cmp_greater_equal(run.answers.ok + run.added_answers.ok, calm_.workload.writes.max);
   }
 
@@ -71,7 +84,7 @@ class ValueTrials {
     const RunResult plain = run_with(1);
     const bool crashes =
         (has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain);
-    if (crashes) sizes_.longest = kLargeValueBytes;
+    if (crashes) sizes_.longest = system_.longest_value();
     if (crashes || (fails_beyond_refusal(run) && !plain.has_ended_by_failure()))
       sizes_.failure = {bytes, working_size_below(bytes), calm_.seed, fails_beyond_refusal(run)};
   }
@@ -86,14 +99,22 @@ class ValueTrials {
   }
 
   const NodeKind& kind_;
+  const System& system_;
   Scenario calm_;
   ValueSizes sizes_;
 };
 
 }  // namespace
 
-ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm) {
-  return ValueTrials(kind, std::move(calm)).make();
+ValueSizes try_value_sizes(const NodeKind& kind, const System& system, Scenario calm) {
+  return ValueTrials(kind, system, std::move(calm)).make();
+}
+
+void set_trial_values(const System& system, std::int64_t bytes, Scenario& calm) {
+  calm.workload.value_bytes = {bytes, bytes};
+  if (!system.has_cas) return;
+  calm.workload.keys = {1, 1};  // so each write but the first knows a value to compare with
+  calm.workload.cas_percent = 100;
 }
 
 }  // namespace quorate::sim::program

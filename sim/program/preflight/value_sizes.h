@@ -1,13 +1,14 @@
 // Finds the sizes of values that a system can take, by runs without faults.
 //
-// A program that was never meant for long values may refuse them. But a wrong answer or a crash is
-// a violation, not a limit.
+// A program that was never meant for long values may refuse them, close the connection or never
+// answer. But a wrong answer or a crash is a violation, not a limit.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 
 #include "sim/harness/run/node_kind.h"
+#include "sim/program/system/system.h"
 
 namespace quorate::sim::program {
 
@@ -19,12 +20,16 @@ struct ValueSizes {
     bool is_violation = false;  // otherwise it is a crash that `restarts` excuses
   };
 
-  std::int64_t longest = 16;  // the longest value that swarms may draw; at most kLargeValueBytes
+  std::int64_t longest = 16;  // the longest value that swarms may draw
   std::optional<Failure> failure = {};
   bool have_verdicts = true;  // false: a trial has met a limit, or was interrupted
 };
 
-// Runs `calm` with much longer values.
-ValueSizes try_value_sizes(const NodeKind& kind, Scenario calm);
+// Runs `calm` with ever longer values, up to System::longest_value().
+ValueSizes try_value_sizes(const NodeKind& kind, const System& system, Scenario calm);
+
+// Makes `calm` the trial of that size. It includes a `cas` if the system has one, since such a
+// request has two values.
+void set_trial_values(const System& system, std::int64_t bytes, Scenario& calm);
 
 }  // namespace quorate::sim::program

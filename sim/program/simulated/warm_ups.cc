@@ -39,7 +39,6 @@ WarmUps::Chosen WarmUps::choose(std::uint64_t number) {
 // A system may refuse the data. But if a node ends or answers wrongly, the run reports that.
 WarmUps::Chosen WarmUps::choose_with_data(std::int64_t longest_value) {
   if (system_.skips_warm_up || !system_.why_no_data().empty()) return choose(0);
-  if (system_.max_value_bytes > 0) longest_value = system_.max_value_bytes;
   WithData& large = with_data(longest_value);
   if (large.refusal.empty()) return {*large.testbed, {}};
   WithData& small = with_data(std::min(longest_value, FirstData::kShortestValue));

@@ -9,7 +9,8 @@ namespace quorate::sim::program {
 namespace {
 
 std::uint64_t length_of_value(const FirstData& data, std::int64_t nth) {
-  constexpr std::uint64_t kDoublings = 11;  // up to 16 KiB
+  constexpr std::uint64_t kDoublings = 11;
+  static_assert(FirstData::kShortestValue << (kDoublings - 1) == FirstData::kLongestValue);
   const std::uint64_t length = FirstData::kShortestValue
                                << Choice().below(kDoublings, Purpose::value_length, nth, 0);
   return std::min<std::uint64_t>(length, data.longest_value);

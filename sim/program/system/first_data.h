@@ -16,7 +16,7 @@ namespace quorate::sim::program {
 
 struct FirstData {
   static constexpr std::int64_t kMostKeys = 1000;
-  static constexpr std::int64_t kShortestValue = 16;
+  static constexpr std::int64_t kShortestValue = 16, kLongestValue = 16'384;
 
   // These keys sort before those of a run, which are thus in the last chunk of a sorted snapshot.
   // No digit follows the first letter, since a server may use that as an index into a short array.

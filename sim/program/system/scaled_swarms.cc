@@ -54,6 +54,9 @@ class Scaler {
     // Most programs send no datagrams. Unlike this fault, `lost_percent` leaves their runs alone.
     if (word == "drop") return false;
     if (word == "first_data") return system_.why_no_data().empty();
+    if (word == "long_values")
+      return system_.has_client() && system_.has_registers() &&
+             system_.longest_value() > kLargeValueBytes;
     if (word == "no_registers") return !system_.has_registers();
     if (word == "reads") return system_.is_linearizable;
     if (word == "members") return offers_.has_action("add") || offers_.has_action("remove");
@@ -141,7 +144,7 @@ class Scaler {
     } else if (key == "burst") {
       times(more * kUsualClients, entry_.clients, 1, system_.max_writes);
     } else if (key == "value_bytes") {
-      times(1, 1, 1, system_.max_value_bytes > 0 ? system_.max_value_bytes : kLongestDrawnValue);
+      times(1, 1, 1, system_.longest_value());
     } else if (key.ends_with("_ms") || (key.ends_with("_us") && key != "call_us")) {
       times(failover, kFailoverOfSwarmsMs * (key == "think_us" ? more : 1), 1,
             key.ends_with("_ms") ? kLongestMs : kLongestUs);

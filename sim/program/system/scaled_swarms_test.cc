@@ -3,6 +3,9 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+
+#include "sim/harness/fault/plan.h"
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/support/json/json_text.h"
@@ -24,6 +27,15 @@ struct DefaultSweep {
     const auto fault = std::ranges::find(faults, kind, &RandomFault::fault);
     REQUIRE(fault != faults.end());
     return fault->count;
+  }
+
+  // Calls check(scenario, plan) for the first seeds of the swarm.
+  void for_each_plan(const std::string& swarm, const auto& check) const {
+    Plan plan;
+    for (std::uint64_t seed = 0; seed < 300; ++seed) {
+      CAPTURE(seed);
+      check(draw_plan(swarms.at(swarm), seed, plan), plan);
+    }
   }
 
   System system;
@@ -55,6 +67,61 @@ TEST_CASE("scaled swarms: a cluster gets more faults, but not at sites or in pro
         single.count_of("struck_sites", FaultKind::crash));
   CHECK(cluster.count_of("troubled_actions", FaultKind::action) ==
         single.count_of("troubled_actions", FaultKind::action));
+}
+
+TEST_CASE("scaled swarms: with a bare quorum, the faults hit the nodes that remain") {
+  std::set<NodeId> absent_nodes;
+  const auto check = [&](const Scenario& scenario, const Plan& plan) {
+    if (scenario.random_faults.episode != Episode::bare_quorum) return;
+    const PlannedFault &absence = plan.faults.at(0), &swap = plan.faults.at(1);
+    absent_nodes.insert(absence.node);
+    CHECK(absence.restart_after == milliseconds(plan.fault_window_ms));
+    CHECK((swap.node == kWhoLeads && swap.at == Time() + milliseconds(plan.fault_window_ms)));
+    for (const PlannedFault& fault : plan.faults)
+      if (&fault != &absence && fault.at < swap.at && fault.site.empty())
+        CHECK((fault.node != absence.node && (!fault.after || fault.after->node != absence.node)));
+  };
+  for (const char* const swarm : {"crashes", "bad_disks"})
+    DefaultSweep(R"("nodes": 3)").for_each_plan(swarm, check);
+  CHECK(absent_nodes.size() == 3);
+}
+
+TEST_CASE("scaled swarms: a kill after an append leaves a whole record as often as a torn one") {
+  std::array<int, 2> kills{};
+  DefaultSweep(R"("nodes": 3)").for_each_plan("composed", [&](const Scenario&, const Plan& plan) {
+    for (const PlannedFault& fault : plan.faults)
+      if (fault.kills && fault.after && fault.after->did == Moment::append)
+        ++kills[fault.torn ? 1 : 0];
+  });
+  CHECK(2 * kills[0] > kills[1]);
+  CHECK(2 * kills[1] > kills[0]);
+}
+
+TEST_CASE("scaled swarms: no spare is asked to change the members") {
+  int actions = 0;
+  const DefaultSweep sweep(R"("nodes": 3, "spares": 2, "actions": {"add": "true"})");
+  sweep.for_each_plan("composed", [&](const Scenario&, const Plan& plan) {
+    for (const PlannedFault& fault : plan.faults) {
+      if (fault.kind != FaultKind::action) continue;
+      ++actions;
+      CHECK((fault.node <= NodeId(3) || fault.node >= kWhoLeads));
+    }
+  });
+  CHECK(actions > 1000);
+}
+
+TEST_CASE("scaled swarms: some values exceed 64 KiB, or are as long as the system says") {
+  const auto longest_with = [](const std::string& keys) {
+    std::size_t longest = 0;
+    DefaultSweep(keys).for_each_plan("power_cuts", [&](const Scenario&, const Plan& plan) {
+      longest = std::max(longest, plan.value_bytes);
+    });
+    return longest;
+  };
+  CHECK(longest_with(R"("nodes": 3)") == 70'000);
+  CHECK(longest_with(R"("nodes": 1, "max_value_bytes": 65536)") == 65'536);
+  CHECK(longest_with(R"("max_value_bytes": 131072)") == 131'072);
+  CHECK(longest_with(R"("max_value_bytes": 100)") == 100);
 }
 
 }  // namespace quorate::sim::program::scaled_swarms_test

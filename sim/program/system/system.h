@@ -34,8 +34,10 @@
 
 namespace quorate::sim::program {
 
-// The longest value in the swarms, unless the system has `max_value_bytes`.
+// The longest value in most runs with large values.
 inline constexpr std::int64_t kLargeValueBytes = 20'000;
+// The default of `max_value_bytes`. Many buffers and fields of length end at 64 KiB.
+inline constexpr std::int64_t kLongestValueBytes = 70'000;
 
 // The host name of all machines of a project that share 127.0.0.1. It resolves to that address.
 inline constexpr const char* kSharedHostName = "laptop";
@@ -149,7 +151,7 @@ struct System {
   std::optional<bool> fsync_keeps_name;
   std::int64_t max_clients = 4;
   std::int64_t max_writes = 3000;
-  std::int64_t max_value_bytes = 0;  // 0: trial runs find the limit
+  std::int64_t max_value_bytes = 0;  // 0: not given; see longest_value()
   std::int64_t memory_mib = 2048;    // of each machine
   std::int64_t max_calls = kMostEvents;
   std::int64_t max_busy_ms = 20'000;
@@ -217,6 +219,10 @@ struct System {
     return is_linearizable || (has_registers() && promises.contains("replicas_agree"));
   }
   bool has_registers() const { return workload == "registers"; }
+  // Returns the length of the swarms' longest values, if a trial confirms it (value_sizes.h).
+  std::int64_t longest_value() const {
+    return max_value_bytes > 0 ? max_value_bytes : kLongestValueBytes;
+  }
   bool has_jobs() const { return workload == "jobs"; }
   bool has_agree() const {
     return std::ranges::any_of(nodes, [](const Node& node) { return node.agree.has_value(); });

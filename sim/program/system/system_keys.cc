@@ -239,9 +239,10 @@ Fields<System> keys_of_clients() {
       field("max_writes", &System::max_writes, whole(1, kMostWrites),
             {"The largest number of writes in a run of the built-in swarms.", kWithClient}),
       field("max_value_bytes", &System::max_value_bytes, whole(1, kLongestDrawnValue),
-            {"The longest value that the built-in swarms write. By default it is 20,000 or 1,000 "
-             "bytes, if values of three times that size work without faults, and otherwise 16. "
-             "Without this key, a wrong answer or a crash with those sizes is a violation.",
+            {"The longest value that the built-in swarms write; by default 70,000 bytes. A trial "
+             "without faults must confirm a length first. If it is refused or gets no answer, they "
+             "keep to 20,000, 1,000 or 16 bytes. A wrong answer or a crash in that trial is a "
+             "violation.",
              kWithClient})};
 }
 

@@ -63,7 +63,7 @@ TEST_CASE_FIXTURE(Programs, "choices: one combination is no evidence for another
 TEST_CASE_FIXTURE(Programs, "choices: values are as short as each combination needs them") {
   std::string store = kStore;
   for (std::size_t at = 0; (at = store.find("[99]")) != store.npos;)
-    store.replace(at, 4, "[65000]");
+    store.replace(at, 4, "[80000]");
   store.replace(store.find("%98s"), 4, "%s");
   store.replace(store.find("size < 99"), 9, R"(size < atoi(getenv("MOST")))");
   write("store.c", store + "int main(void) { serve(); }");

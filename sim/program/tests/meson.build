@@ -1,8 +1,8 @@
 # sim/program/tests: tests that put real programs under the executable.
 end_to_end_tests += {'sim/program/tests': [
   'aftermath', 'applications', 'assertions', 'bench', 'bug_reports', 'catch_ups', 'causes',
-  'choices', 'clients', 'compose', 'compose_values', 'containers', 'crashes', 'disks', 'drills',
-  'elsewhere', 'env_files', 'examples', 'fault_effects', 'first_runs', 'first_starts',
+  'choices', 'clients', 'compose', 'compose_values', 'containers', 'crashes', 'disks', 'drafts',
+  'drills', 'elsewhere', 'env_files', 'examples', 'fault_effects', 'first_runs', 'first_starts',
   'generated_systems', 'hangs', 'holds', 'http', 'image_archives', 'init', 'inside', 'job_queues',
   'kept_snapshot', 'known', 'limits', 'lives', 'log_lines', 'lost_processes', 'migration', 'onboarding',
   'own_checks', 'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs',

@@ -594,7 +594,7 @@ TEST_CASE_FIXTURE(Recovery,
 }
 
 TEST_CASE_FIXTURE(Recovery, "recovery: a crash on a long value is a violation, and no limit") {
-  make_server("", R"(if (strstr(in, "$3000")) *(volatile int*)0 = 0)", R"(, "without": "crash")");
+  make_server("", R"(if (strstr(in, "$1100")) *(volatile int*)0 = 0)", R"(, "without": "crash")");
   CHECK(run("$Q sweep system.json --seeds 1") == 1);
   CHECK(says("Segmentation fault"));
   CHECK(run("$Q replay calm --system system.json") == 1);

@@ -76,6 +76,31 @@ TEST_CASE_FIXTURE(Refusing, "kinds of request: one that never succeeds leaves no
   }
 }
 
+TEST_CASE_FIXTURE(Programs, "kinds of request: a length is used only if a `cas` takes it, too" *
+                                Needs{"python3"}) {
+  write("node.py", R"(
+import socketserver
+values = {}
+class Client(socketserver.StreamRequestHandler):
+    def handle(self):
+        while head := self.rfile.readline():
+            verb, key, *rest = [self.rfile.readline() and self.rfile.readline().strip()
+                                for _ in range(int(head[1:]))]
+            if sum(map(len, rest)) > 100000: reply = b"-READONLY too long"
+            elif verb == b"GET": reply = b"+" + values[key] if key in values else b"$-1"
+            elif verb == b"CAS" and values.get(key) != rest[0]: reply = b":0"
+            else: values[key], reply = rest[-1], b":1" if verb == b"CAS" else b"+OK"
+            self.wfile.write(reply + b"\r\n")
+socketserver.ThreadingTCPServer(("", 7000), Client).serve_forever())");
+  write("s.json", R"({"about": "A test.", "workload": {"keys": 1, "writes": 20, "cas_percent": 50,
+      "reads_percent": 30}, "variations": [{"name": "large_values", "chance_percent": 100,
+      "workload": {"value_bytes": 70000}}]})");
+  write("system.json", R"({"nodes": 1, "client": "resp://{address}:7000", "cas": true,
+      "run": "python3 ./node.py", "without": "crash", "warm_up_ms": 500})");
+  CHECK_MESSAGE(run("$Q sweep s.json --system system.json --seeds 1") == 0, out, err);
+  CHECK(says("values of up to 20,000 bytes"));
+}
+
 TEST_CASE_FIXTURE(Programs, "kinds of request: the summary names an answer of the wrong type") {
   has_details = true;
   make_server("", "");

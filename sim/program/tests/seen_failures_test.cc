@@ -54,6 +54,20 @@ TEST_CASE_FIXTURE(Systems, "seen failures: a long value may be refused, but not 
   CHECK(sweep("sizes.py {address} cuts", "calm partitions --seeds 1") == 0);
 }
 
+TEST_CASE_FIXTURE(Systems, "seen failures: a length is used only after a trial has confirmed it" *
+                               Needs{"python3"}) {
+  scenario["variations"] = Json::parse(R"([{"name": "large_values", "chance_percent": 100,
+      "workload": {"value_bytes": 70000}}])");
+  CHECK((sweep("sizes.py {address}", "s.json --seeds 2") == 0 && says("up to 70,000 bytes")));
+  system["max_value_bytes"] = 65'536;
+  CHECK((sweep("sizes.py {address}", "s.json --seeds 2") == 0 && says("up to 65,536 bytes")));
+  for (const std::string limit : {"refuses", "hangs", "closes"}) {
+    CHECK_MESSAGE(sweep("sizes.py {address} " + limit, "s.json --seeds 2") == 0, out, err);
+    CHECK((says("up to 16 bytes") && says("values of more than 16 bytes")));
+  }
+  CHECK((sweep("sizes.py {address} cuts", "s.json --seeds 2") == 1 && says(R"(bytes": 255)")));
+}
+
 TEST_CASE_FIXTURE(Systems,
                   "seen failures: the shards count a failed trial once" * Needs{"python3"}) {
   const std::string shard = "partitions --seeds 2 --no-shrink --results r --shard ";

@@ -295,7 +295,7 @@ TEST_CASE(
     CHECK(programs.says(what));
   CHECK(programs.run("$Q scenarios late_threads system.json >copy.json && "
                      "$Q sweep copy.json system.json --seeds 40") == 0);
-  CHECK(sweep(R"(, "max_value_bytes": 500)") == 1);
+  CHECK((sweep(R"(, "max_value_bytes": 500)") == 0 && programs.says("more than 16 bytes")));
 }
 
 TEST_CASE("swarms: a server that recovers without a sync loses what it has shown") {

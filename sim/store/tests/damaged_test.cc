@@ -314,7 +314,7 @@ TEST_CASE("scenario_json: one more or less than a limit allows, is refused") {
   damaged_members(in("workload", "clients\": 65"), "/workload/clients: ", "from 1 to 64");
   damaged_members(in("workload", "keys\": 0"), "/workload/keys: ", "from 1 to 1000");
   damaged_members(in("workload", "writes\": 100001"), "/workload/writes: ", "from 0 to 100000");
-  damaged_members(in("workload", "value_bytes\": 65537"), "/workload/value_bytes: ");
+  damaged_members(in("workload", "value_bytes\": 131073"), "/workload/value_bytes: ");
   damaged_members(in("workload", "operations\": []"), "/workload/operations: ", "from 1 to");
   damaged_members(in("random_faults", "window_ms\": 3600001"), "/random_faults/window_ms: ");
   damaged_members(in("expect", "reached\": [\"a\", \"a\"]"), "/expect/reached/1: ", "twice");

@@ -1,11 +1,12 @@
 """A store in memory for one node, with a limit on its values or its keys.
 
-    sizes.py ADDRESS [refuses|cuts|aborts|collides]
+    sizes.py ADDRESS [refuses|hangs|closes|cuts|aborts|collides]
 
-It is sound without a limit, and with `refuses`.
+It is sound without a limit, and with the first three.
 """
 import os
 import sys
+import time
 
 from http_node import Reply, found, serve
 
@@ -23,6 +24,10 @@ def get(key: str) -> Reply:
 def put(key: str, value: str) -> Reply:
     if LIMIT == "refuses" and len(value) > LONGEST_VALUE:
         return 413, "too long"
+    if LIMIT == "hangs" and len(value) > LONGEST_VALUE:
+        time.sleep(3600)
+    if LIMIT == "closes" and len(value) > LONGEST_VALUE:
+        sys.exit()  # only this thread
     if LIMIT == "aborts" and len(values) == MOST_KEYS:
         os.abort()
     values[key] = value[:LONGEST_VALUE] if LIMIT == "cuts" else value
