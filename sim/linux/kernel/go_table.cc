@@ -40,7 +40,7 @@ struct GoTable::Format {
   std::uint64_t function_bytes;  // of _func, whose last byte counts its items of data
   std::uint64_t call_bytes;      // of inlinedCall
   std::uint64_t name_in_call;    // the offset of the call in its caller follows it
-  std::uint64_t data_in_module;  // moduledata.gofunc
+  std::uint64_t data_in_module;  // moduledata.gofunc, in a program without `epclntab`
 };
 
 const GoTable::Format& GoTable::format() const {
@@ -130,7 +130,8 @@ GoCall GoTable::call(const Function& function, std::uint32_t name, std::uint64_t
 }
 
 // Where in the file the functions' items of data begin. Only runtime.moduledata says so, and a
-// stripped program has no symbol for that. But it begins with two known addresses.
+// stripped program has no symbol for that. But it begins with two known addresses. Since Go 1.26
+// the items end the table, and their address precedes that of the table's end, `epclntab`.
 std::optional<std::uint64_t> GoTable::function_data() const {
   const std::array beginning{section_.sh_addr, section_.sh_addr + header_.names};
   for (const char* const name : {".go.module", ".noptrdata"}) {
@@ -138,7 +139,13 @@ std::optional<std::uint64_t> GoTable::function_data() const {
     const std::span module(
         std::search(words.begin(), words.end(), beginning.begin(), beginning.end()), words.end());
     if (module.size_bytes() <= format().data_in_module) continue;
-    const std::uint64_t address = module[format().data_in_module / sizeof(std::uint64_t)];
+    const auto before_end = std::ranges::adjacent_find(module, [this](auto one, auto next) {
+      return one - section_.sh_addr < section_.sh_size &&
+             next - section_.sh_addr == section_.sh_size;
+    });
+    const std::uint64_t address = before_end != module.end()
+                                      ? *before_end
+                                      : module[format().data_in_module / sizeof(std::uint64_t)];
     for (const Elf64_Phdr& segment : file_.segments())
       if (segment.p_type == PT_LOAD && address - segment.p_vaddr < segment.p_filesz)
         return segment.p_offset + (address - segment.p_vaddr);

@@ -28,6 +28,16 @@ const std::string kTraceback =
     "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nKeyError: 'k'\n";
 const std::string kException = "java.io.EOFException\n\tat A.f(A.java:1)\n";
 
+TEST_CASE("last words: a panic of Go has its stack, however long its message is") {
+  std::string lines;
+  for (int nth = 0; nth < 300; ++nth) lines += "\nwrapped in step\n\t/src/log.go:1";
+  const std::string stack = "\ngoroutine 1 [running]:\nmain.f()\n\t/a.go:4 +0x1\n";
+  CHECK(group("panic: no log" + lines + '\n' + stack, {.exit_code = 2}) == "panic, in main.f");
+  // These stacks are of a handler that goes on, and of a dump on request.
+  for (const std::string& later : {stack, "\nSIGQUIT: quit\n" + stack})
+    CHECK_FALSE(said("panic: the peer has gone" + lines + later, {.exit_code = 2}).is_certain);
+}
+
 TEST_CASE("last words: a panic of Go is grouped by its first place, not by its handlers") {
   const auto call = [](const std::string& function) { return function + "()\n\t/a.go:4 +0x1\n"; };
   const std::string running = "\n\ngoroutine 1 [running]:\n",

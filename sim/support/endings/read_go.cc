@@ -13,9 +13,10 @@ namespace quorate::sim::endings {
 
 namespace {
 
-// "goroutine 1 [running]:"
+// "goroutine 1 [running]:", or with profile labels "goroutine 1 [running] {request: checkout}:"
 bool is_goroutine(std::string_view line) {
-  return line.starts_with("goroutine ") && line.ends_with("]:");
+  return line.starts_with("goroutine ") &&
+         (line.ends_with("]:") || (line.ends_with("}:") && contains_any(line, {"] {"})));
 }
 
 // Each is a function, and then an indented line with its file.
@@ -58,6 +59,30 @@ std::size_t end_of_dump(const Output& output, std::size_t at) {
   while (at < output.size() && (output[at].empty() || is_goroutine(output[at]) ||
                                 output[at].starts_with('\t') || output[at + 1].starts_with('\t')))
     ++at;
+  return at;
+}
+
+// Returns the line in which the stack of the report in line `at` begins, or `at` if it has none.
+// Beyond a few lines, only the runtime's own layout shows that a stack belongs to the message.
+std::size_t stack_of_panic(const Output& output, std::size_t at, bool begins_line) {
+  constexpr std::size_t kNearLines = 40;  // room for the runtime's own stack
+  const std::size_t end = begins_line ? output.size() : at + kNearLines;
+  for (std::size_t next = at + 1; next < end && !output[next].starts_with("panic: "); ++next) {
+    const bool is_near = next <= at + kNearLines;
+    if (is_goroutine(output[next])) {
+      const bool is_own = output[next - 1].empty() && contains_any(output[next], {" [running"});
+      return is_near || is_own ? next : at;
+    }
+    if (!is_near && starts_with_any(output[next], {"fatal error: ", "SIGQUIT: "})) break;
+  }
+  return at;
+}
+
+// Returns the first line after the message in line `at`. Go 1.23 and later indent its further
+// lines.
+std::size_t end_of_message(const Output& output, std::size_t at) {
+  do ++at;
+  while (starts_with_any(output[at], {"\t", "[signal "}));
   return at;
 }
 
@@ -159,7 +184,6 @@ Cause for_all_of(Cause last, const std::vector<std::string>& messages, const Cau
 }  // namespace
 
 void read_go_panics(const Output& output, Causes& found) {
-  constexpr std::size_t kLongestMessage = 40;  // lines, with the runtime's own stack
   for (std::size_t at = 0; at < output.size(); ++at) {
     const std::size_t column =
         std::min(output[at].find("panic: "), output[at].find("fatal error: "));
@@ -177,21 +201,16 @@ void read_go_panics(const Output& output, Causes& found) {
         .exit_code = 2,
         .line = at,
         .end = at + 1};
-    std::size_t stack = at + 1;
-    while (stack < at + kLongestMessage && !is_goroutine(output[stack]) &&
-           !output[stack].starts_with("panic: "))
-      ++stack;
+    const std::size_t after = end_of_message(output, at);
+    const bool is_plain = output[after].empty() && is_goroutine(output[after + 1]);
+    const std::size_t stack = is_plain ? after + 1 : stack_of_panic(output, at, column == 0);
     // A handler that has recovered prints a stack which it has taken itself, and may exit as it
     // likes.
     const bool is_of_handler = output[stack + 1].starts_with("runtime/debug.Stack(");
     if (is_of_handler) panic.exit_code = kAnyExitCode;
     // It may follow an unfinished line. But only the runtime's own layout tells that from a log.
-    const bool has_signal = output[at + 1].starts_with("[signal ");
-    if (column > 0 && !is_of_handler &&
-        (stack != at + (has_signal ? 3 : 2) || !output[stack - 1].empty() ||
-         !is_goroutine(output[stack])))
-      continue;
-    if (is_goroutine(output[stack])) {
+    if (column > 0 && !is_of_handler && !is_plain) continue;
+    if (stack != at) {
       panic.frames = go_frames(output, stack + 1);
       if (line.starts_with("panic: ") && is_only_repeated(output, at, stack))
         panic.handler_frames = handler_frames(output, stack + 1);
@@ -209,7 +228,7 @@ Causes goroutines_in(const Output& output) {
   for (std::size_t at = 0; at < output.size(); ++at)
     if (is_goroutine(output[at]))
       goroutines.push_back(
-          {.headline = between(output[at], "[", "]:"), .frames = go_frames(output, at + 1)});
+          {.headline = between(output[at], "[", "]"), .frames = go_frames(output, at + 1)});
   return goroutines;
 }
 

@@ -1,5 +1,6 @@
 // Python: tracebacks, unittest and pytest.
 #include <map>
+#include <set>
 
 #include "sim/support/endings/log_lines.h"
 #include "sim/support/endings/origins.h"
@@ -60,35 +61,72 @@ std::string unittest_name(std::string_view heading) {
   return subtest.empty() ? test : test + '/' + subtest;
 }
 
+// A test of pytest, and one of its subtests, such as "[a message] (i=1)".
+struct PytestPart {
+  std::string test, subtest;
+
+  std::string name() const { return subtest.empty() ? test : test + '/' + subtest; }
+};
+
+// Of a heading's "TestBank.test_sum[a b] (i=1)".
+PytestPart part_in_title(const std::string& title) {
+  std::size_t blank = title.find(' ');
+  if (title.find('[') < blank) {
+    blank = std::min(title.find("] ["), title.find("] ("));
+    if (blank != title.npos) ++blank;
+  }
+  if (blank == title.npos || !starts_with_any(title.substr(blank), {" [", " ("}))
+    return {title, ""};
+  return {title.substr(0, blank), title.substr(blank + 1)};
+}
+
+// Of a test that has failed only in its subtests, pytest says "contains 2 failed subtests".
+constexpr std::string_view kCountOfSubtests = "contains ";
+
 // The ids of the tests that pytest reports as failed, in its short summary or else with -v.
 class PytestIds {
  public:
   explicit PytestIds(const Output& output) {
     const bool has_summary = output.find(0, {"= short test summary info ="}).has_value();
     for (std::size_t at = 0; at < output.size(); ++at)
-      for (const std::string word : {"FAILED", "ERROR"}) {
-        if (has_summary && output[at].starts_with(word + ' ')) add(word, id_in_summary(output[at]));
+      for (const std::string word : {"FAILED", "ERROR", "SUBFAILED"}) {
+        if (has_summary && starts_with_any(output[at], {word + ' ', word + '(', word + '['}))
+          add(word, part_in_summary(output[at]).test);
         if (!has_summary && contains_any(output[at], {' ' + word}))
           add(word, between(output[at], "", ' ' + word));
       }
   }
 
-  // Of "FAILED a.py::test_b[x - y] - message".
-  static std::string id_in_summary(std::string_view line) {
-    const std::string id = between(line, " ", " - ");
-    if (!contains_any(id, {"["}) || id.ends_with(']')) return id;
-    const std::string longer = between(line, " ", "] - ");
-    return contains_any(line, {"] - "}) ? longer + ']' : longer;
+  // Of "FAILED a.py::test_b[x - y] - message", or "SUBFAILED(i=1) a.py::test_b - message".
+  static PytestPart part_in_summary(std::string_view line) {
+    constexpr std::string_view kWord = "SUBFAILED";
+    if (!line.starts_with(kWord)) return {id_after_blank(line), ""};
+    std::size_t blank = line.find(".py::");
+    do blank = line.rfind(' ', blank - 1);
+    while (blank != line.npos && line[blank - 1] != ')' && line[blank - 1] != ']');
+    if (blank == line.npos) return {};
+    return {id_after_blank(line.substr(blank)),
+            std::string(line.substr(kWord.size(), blank - kWord.size()))};
   }
 
   // The next with that name, as a heading has it: "TestBank.test_sum[1]". Tests of one name in
   // different files are in the same order in both places.
   std::string take(const std::string& word, const std::string& name) {
     const auto [next, end] = ids_.equal_range({word, name});
-    return next == end ? name : ids_.extract(next).mapped();
+    if (next != end) return ids_.extract(next).mapped();
+    const PytestPart part = part_in_title(name);
+    if (part.subtest.empty()) return name;
+    return PytestPart{take("SUBFAILED", part.test), part.subtest}.name();
   }
 
  private:
+  static std::string id_after_blank(std::string_view line) {
+    const std::string id = between(line, " ", " - ");
+    if (!contains_any(id, {"["}) || id.ends_with(']')) return id;
+    const std::string longer = between(line, " ", "] - ");
+    return contains_any(line, {"] - "}) ? longer + ']' : longer;
+  }
+
   void add(const std::string& word, const std::string& id) {
     std::string name = between(id, "::");
     for (std::size_t at = 0; (at = name.find("::")) < name.find('[');) name.replace(at, 2, ".");
@@ -136,6 +174,25 @@ Cause pytest_failure(const Output& output, std::size_t heading, PytestIds& ids) 
   return error;
 }
 
+// With --tb=no there is only the short summary. It cuts or omits a message that does not fit.
+void read_pytest_summary(const Output& output, Causes& found) {
+  std::set<std::string> with_subtests;
+  for (std::size_t at = 0; at < output.size(); ++at) {
+    if (!starts_with_any(output[at], {"FAILED ", "ERROR ", "SUBFAILED"}) ||
+        !contains_any(output[at], {".py::"}))
+      continue;
+    const PytestPart part = PytestIds::part_in_summary(output[at]);
+    const std::string message = between(output[at], part.test + " - ");
+    const std::string shown =
+        message.substr(0, std::min(message.find("..."), kCountOfSubtests.size()));
+    if (!part.subtest.empty())
+      with_subtests.insert(part.test);
+    else if (with_subtests.contains(part.test) && kCountOfSubtests.starts_with(shown))
+      continue;
+    found.push_back(failed_check(part.name(), "", message, at));
+  }
+}
+
 }  // namespace
 
 void read_tracebacks(const Output& output, Causes& found) {
@@ -173,17 +230,12 @@ void read_pytest(const Output& output, Causes& found) {
     for (std::size_t at = *begin; at < output.size(); ++at) {
       if (contains_any(output[at], {"= FAILURES =", "= ERRORS ="})) are_failures = true;
       if (contains_any(output[at], {"PASSES =", "= XFAILURES ="})) are_failures = false;
-      if (are_failures && is_pytest_heading(output[at]))
-        found.push_back(pytest_failure(output, at, ids));
+      if (!are_failures || !is_pytest_heading(output[at])) continue;
+      Cause failure = pytest_failure(output, at, ids);  // this also uses up its id
+      if (!output[at + 1].starts_with(kCountOfSubtests)) found.push_back(std::move(failure));
     }
   }
-  if (found.size() == first)  // with --tb=no there is only the short summary
-    for (std::size_t at = 0; at < output.size(); ++at)
-      if (starts_with_any(output[at], {"FAILED ", "ERROR "}) &&
-          contains_any(output[at], {".py::"})) {
-        const std::string id = PytestIds::id_in_summary(output[at]);
-        found.push_back(failed_check(id, "", between(output[at], id + " - "), at));
-      }
+  if (found.size() == first) read_pytest_summary(output, found);
   // It prints its failures only after the last test.
   for (std::size_t nth = first; nth < found.size(); ++nth) found[nth].summary = output.size() - 1;
 }
