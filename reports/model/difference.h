@@ -14,6 +14,7 @@ struct Difference {
   // With equal evidence, an earlier kind is the likelier cause of a failure.
   enum class Kind : std::uint8_t {
     group_traffic,     // subject: "multicast" or "broadcast"
+    low_port,          // subject: the number of a port below 1024 that a test has bound
     unserved_port,     // subject: the number of a refused port on which nothing has ever listened
     read_only_folder,  // subject: a path that a program was not allowed to change
     empty_folder,      // subject: a missing path in a system folder that starts empty
@@ -23,9 +24,9 @@ struct Difference {
     missing_file,      // subject: a path in /proc or /sys
     missing_user,      // subject: the name of a user of the host
   };
-  static constexpr std::array<std::string_view, 9> kKindWords{
-      "group_traffic", "unserved_port",   "read_only_folder", "empty_folder", "refused_call",
-      "limit",         "outside_address", "missing_file",     "missing_user"};
+  static constexpr std::array<std::string_view, 10> kKindWords{
+      "group_traffic", "low_port", "unserved_port",   "read_only_folder", "empty_folder",
+      "refused_call",  "limit",    "outside_address", "missing_file",     "missing_user"};
 
   Kind kind = Kind::refused_call;
   std::string subject;

@@ -5,6 +5,8 @@
 // wait(), and is later retried from its beginning. It keeps any state in Thread::wait.
 #pragma once
 
+#include <unistd.h>
+
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -110,7 +112,12 @@ class Call {
   }
   FileRef for_change(FileRef file) const;
   Viewpoint viewpoint() const {
-    return {process.directory, process.pid, &machine, &kernel.observer(), process.root};
+    return {process.directory,  process.pid,  &machine,
+            &kernel.observer(), process.root, &process.credentials};
+  }
+  // Fails with EACCES unless permits() grants `wanted`.
+  void require_permission(FileRef file, int wanted) const {
+    require(permits(disk, process.credentials, file, wanted), EACCES);
   }
 
   // ---- time

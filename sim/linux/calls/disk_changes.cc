@@ -116,17 +116,11 @@ void bytes_changed(Call& call, InodeId file) {
 }
 
 bool is_only_for_root(const FileSystem& disk, FileRef file) {
-  if (disk.users_folders.empty()) return false;
+  if (!disk.is_of_test()) return false;
   const std::string path = path_of(disk, file) + '/';
   const auto has_it = [&path](const std::string& folder) { return path.starts_with(folder + '/'); };
   return (file.inode == FileSystem::kRoot || std::ranges::any_of(kSystemFolders, has_it)) &&
          std::ranges::none_of(disk.users_folders, has_it);
-}
-
-void require_permission(const Call& call, FileRef file) {
-  require(call.process.credentials.may_write(owner_of(call.disk, file), mode_of(call.disk, file)) ||
-              (file.inode != 0 && call.disk.at(file.inode).special != Special::none),
-          EACCES);
 }
 
 [[noreturn]] void refuse_change(const Call& call, const std::string& path, int error) {
@@ -161,7 +155,7 @@ void require_writable(const Call& call, FileRef file) {
   if (file.installed != nullptr && !call.disk.may_change(*file.installed))
     refuse_change(call, path_of(call.disk, file), EROFS);
   if (is_only_for_root(call.disk, file)) refuse_change(call, path_of(call.disk, file), EACCES);
-  require_permission(call, file);
+  call.require_permission(file, W_OK);
 }
 
 void require_on_disk(const Call& call, FileRef file) {
@@ -177,7 +171,7 @@ void require_changeable(const Call& call, const Found& found) {
     call.kernel.observer().changes_entry(path_in(call, found));
   if (is_only_for_root(call.disk, found.directory))
     refuse_change(call, path_in(call, found), EACCES);
-  require_permission(call, found.directory);
+  call.require_permission(found.directory, W_OK | X_OK);
   require(!found.file || call.disk.at(found.file.inode).special != Special::assertions, EBUSY);
 }
 

@@ -42,8 +42,7 @@ bool finish_sync(Kernel& kernel, Machine& machine, const FileSystem::Mark& mark)
 
 // Fails unless the caller may create or remove the name `found`.
 void require_changeable(const Call& call, const Found& found);
-// Fails with EROFS or EACCES unless the caller may write to the file. For a node's own files, only
-// the permissions to write and to execute are enforced.
+// Fails with EROFS or EACCES unless the caller may write to the file.
 void require_writable(const Call& call, FileRef file);
 // Fails with EROFS if the file is still the host's after Call::for_change().
 void require_on_disk(const Call& call, FileRef file);

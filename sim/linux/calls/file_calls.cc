@@ -120,6 +120,7 @@ long sys_openat(Call& call, int directory, Path path, int flags, mode_t mode) {
     require(type != S_IFLNK, ELOOP);
     require(type != S_IFSOCK, ENXIO);
     require(type != S_IFDIR || !(writes || (flags & O_CREAT) != 0), EISDIR);
+    if (found.file && (flags & O_ACCMODE) != O_WRONLY) call.require_permission(found.file, R_OK);
     require(!found.file || !fails_to_open(call, found.file), EIO);
     if (found.file && (writes || (flags & O_TRUNC) != 0)) {
       require_writable(call, found.file);
@@ -359,6 +360,7 @@ long sys_truncate(Call& call, Path path, long size) {
   const FileRef file = call.for_change(call.find_existing(AT_FDCWD, path, 0));
   require(!S_ISDIR(mode_of(call.disk, file)), EISDIR);
   require_on_disk(call, file);
+  if (call.disk.is_of_test()) require_writable(call, file);
   resize_on_disk(call, file.inode, size);
   return 0;
 }

@@ -1,6 +1,4 @@
 // The calls that make, change and remove names, and those on a file's attributes.
-//
-// Permissions are checked for writing and executing, but everybody may read.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -122,6 +120,10 @@ long sys_renameat2(Call& call, int old_directory, Path old_path, int directory, 
     require(is_directory == S_ISDIR(mode_of(call.disk, to.file)), is_directory ? ENOTDIR : EISDIR);
     require(!is_directory || list_directory(call.disk, to.file).empty(), ENOTEMPTY);
   }
+  // A folder's entry ".." changes, too.
+  if (call.disk.is_of_test() && from.directory != to.directory)
+    for (const FileRef moved : {from.file, exchanges ? to.file : from.file})
+      if (S_ISDIR(mode_of(call.disk, moved))) call.require_permission(moved, W_OK);
   rename_on_disk(call, from, to, exchanges);
   return 0;
 }
@@ -139,7 +141,10 @@ long sys_faccessat2(Call& call, int directory, Path path, int wanted, int flags)
   const FileRef file = call.find(directory, path, flags).file;
   if (!file) return -ENOENT;
   if ((wanted & W_OK) != 0) require_writable(call, file);
-  require((wanted & X_OK) == 0 || (mode_of(call.disk, file) & 0111) != 0, EACCES);
+  // A node may search any folder, but is not told so.
+  require(call.disk.is_of_test() || (wanted & X_OK) == 0 || (mode_of(call.disk, file) & 0111) != 0,
+          EACCES);
+  call.require_permission(file, wanted);
   return 0;
 }
 long sys_faccessat(Call& call, int directory, Path path, int wanted) {
@@ -165,6 +170,7 @@ long sys_readlink(Call& call, Path path, Address to, int size) {
 
 long enter_directory(Call& call, FileRef directory) {
   require(S_ISDIR(mode_of(call.disk, directory)), ENOTDIR);
+  call.require_permission(directory, X_OK);
   call.process.directory = directory;
   return 0;
 }
@@ -197,6 +203,7 @@ long set_mode(Call& call, FileRef file, mode_t mode) {
   const Credentials& own = call.process.credentials;
   require(own.is_privileged || owner_of(call.disk, file).user == own.user.effective, EPERM);
   call.disk.edit(file.inode).mode = (mode_of(call.disk, file) & S_IFMT) | (mode & 07777);
+  call.disk.edit(file.inode).has_own_mode = true;
   notify_of_file(call.kernel, call.machine, file.inode, IN_ATTRIB);
   return 0;
 }

@@ -64,7 +64,9 @@ long sys_bind(Call& call, int descriptor, Address at, unsigned size) {
     require(!socket.local.is_set(), EINVAL);
     to.inode = create_on_disk(call, found, S_IFSOCK | 0777);
   }
+  const std::uint16_t port = to.port;
   call.kernel.network.bind(socket, std::move(to));
+  if (port != 0 && port < IPPORT_RESERVED) call.kernel.observer().bound_low_port(port);
   return 0;
 }
 

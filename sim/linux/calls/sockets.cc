@@ -134,6 +134,7 @@ Endpoint get_destination(const Call& call, const Socket& socket, Address at, uns
   if (!has_file(to)) return to;
   const FileRef file = find_path(call.disk, call.viewpoint(), to.path, true).file;
   require(static_cast<bool>(file), ENOENT);
+  if (call.disk.is_of_test()) call.require_permission(file, W_OK);
   require(S_ISSOCK(mode_of(call.disk, file)), ECONNREFUSED);
   to.inode = file.inode;
   return to;

@@ -22,6 +22,7 @@ long sys_inotify_add_watch(Call& call, int descriptor, Path path, std::uint32_t 
   const FileRef file = call.for_change(
       call.find_existing(AT_FDCWD, path, (mask & IN_DONT_FOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0));
   require((mask & IN_ONLYDIR) == 0 || S_ISDIR(mode_of(call.disk, file)), ENOTDIR);
+  call.require_permission(file, R_OK);
   call.machine.has_watches = true;
   for (auto& [number, watch] : watcher.watches) {
     if (watch.file != file) continue;

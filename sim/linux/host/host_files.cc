@@ -119,6 +119,17 @@ std::optional<Status> status_of(const std::string& path) {
   return status;
 }
 
+bool allows(const std::string& path, int wanted) {
+  if (const std::optional<SeenFiles>& packed = view().packed) {
+    const auto found = packed->files.find(path);
+    return wanted != R_OK || found == packed->files.end() ||
+           found->second.contents != SeenFiles::Contents::unreadable;
+  }
+  if (::access(path.empty() ? "/" : path.c_str(), wanted) == 0) return true;
+  if (wanted == R_OK) note(kRead, path);
+  return false;
+}
+
 std::vector<std::string> names_in(const std::string& folder) {
   std::vector<std::string> names;
   const std::string prefix = folder + '/';

@@ -29,6 +29,9 @@ struct Status {
 
 std::optional<Status> status_of(const std::string& path);
 std::vector<std::string> names_in(const std::string& folder);  // sorted
+// Returns whether the caller has the permission `wanted`: R_OK or X_OK. A pack knows only the
+// first.
+bool allows(const std::string& path, int wanted);
 // Convert between a path of the original host and the path at which this process finds the file.
 std::string stored_path(const std::string& path);
 std::string original_path(const std::string& stored);

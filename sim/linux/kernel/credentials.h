@@ -27,11 +27,10 @@ struct Credentials {
   bool is_in(std::uint32_t id) const {
     return id == group.effective || std::ranges::count(further_groups, id) > 0;
   }
-  bool may_write(FileOwner file, std::uint32_t mode) const {
-    const std::uint32_t bit = file.user == user.effective ? S_IWUSR
-                              : is_in(file.group)         ? S_IWGRP
-                                                          : S_IWOTH;
-    return is_privileged || (mode & bit) != 0;
+  // Returns whether `mode` grants all of `wanted`, which is made of R_OK, W_OK and X_OK.
+  bool may(int wanted, FileOwner file, std::uint32_t mode) const {
+    const int shift = file.user == user.effective ? 6 : is_in(file.group) ? 3 : 0;
+    return is_privileged || (static_cast<int>(mode >> shift) & wanted) == wanted;
   }
   // Updates the saved ids and the privilege, as execve() does.
   void renew() {

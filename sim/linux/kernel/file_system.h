@@ -97,6 +97,7 @@ struct Inode {
   const InstalledFile* under = nullptr;
   // The real file of which this is a copy; programs see its inode number.
   const InstalledFile* origin = nullptr;
+  bool has_own_mode = false;     // a program has called chmod() on it
   bool is_in_memory = false;     // as in /run: takes no disk space, and is lost at a power loss
   bool is_mount_point = false;   // it stays when the tmpfs above it is emptied
   bool copies_on_write = false;  // the files of `under` may be changed, which copies them
@@ -255,8 +256,10 @@ class FileSystem {
 
   // Where the commands of a system with a Project start; otherwise empty.
   std::string project_folder;
-  // Unless this is empty, programs can't change / and kSystemFolders, except within these folders.
+  // Only a test's disk has these. Its programs can't change / and kSystemFolders, except within
+  // these folders.
   std::vector<std::string> users_folders;
+  bool is_of_test() const { return !users_folders.empty(); }
   bool is_strict = false;  // change it only while all is synced
 
  private:

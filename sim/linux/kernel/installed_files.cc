@@ -202,6 +202,12 @@ std::size_t InstalledFile::read(std::uint64_t offset, std::span<char> to) const 
   return read_real(offset, to);
 }
 
+bool InstalledFile::allows(int wanted) const {
+  const auto for_all = static_cast<std::uint32_t>(wanted * 0111);
+  const auto ask = [&] { return std::string(host::allows(host_path(), wanted) ? "yes" : "no"); };
+  return (mode & for_all) == for_all || derived("allows" + std::to_string(wanted), ask) == "yes";
+}
+
 std::size_t InstalledFile::read_real(std::uint64_t offset, std::span<char> to) const {
   const Fd file(::open(host::path_to_read(host_path()).c_str(),
                        O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));

@@ -52,6 +52,8 @@ class InstalledFile {
   std::vector<std::string_view> names(std::size_t most = SIZE_MAX) const;
   // Returns the entries for all names(). The caller must skip those that are null.
   const Entries& entries() const;
+  // Returns whether the user running quorate has the permission `wanted`: R_OK or X_OK.
+  bool allows(int wanted) const;
   // Reads from this regular file, and returns the number of bytes read. Throws CallFails.
   std::size_t read(std::uint64_t offset, std::span<char> to) const;
   // Reads `count` items at `offset`, or fewer if the file ends. Throws CallFails.

@@ -47,8 +47,11 @@ class KernelObserver {
   virtual void direct_child_ended(const Exit& /*exit*/) {}
   // Nothing listens where a program has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
-  // A program has bound a TCP socket to this port, other than by connecting.
+  // A program has bound a TCP socket to this port. If it has done so by connecting, this is called
+  // only before refused().
   virtual void bound(std::uint16_t /*port*/) {}
+  // A program has bound a socket of TCP or UDP to a port that Linux usually keeps for root.
+  virtual void bound_low_port(std::uint16_t /*port*/) {}
   // A program has tried to reach an address beyond the simulated network.
   virtual void leaves_network(const Endpoint& /*to*/) {}
   // Returns whether these bytes, which a server writes to a regular file, may explain its end. The

@@ -4,6 +4,7 @@
 #include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -38,6 +39,7 @@ FileRef find_executable(const Machine& machine, const Viewpoint& from, const std
   require(static_cast<bool>(file), ENOENT);
   const std::uint32_t mode = mode_of(machine.disk, file);
   require(S_ISREG(mode) && (mode & 0111) != 0, EACCES);
+  require(from.user == nullptr || permits(machine.disk, *from.user, file, X_OK), EACCES);
   return file;
 }
 
@@ -253,8 +255,9 @@ std::vector<FileRef> files_to_load(const Machine& machine, FileRef directory, Co
 void load(Kernel& kernel, Machine& machine, Process& process, Thread& thread, Command command) {
   if (command.words.empty()) command.words.emplace_back();
   const std::string name = command.path.substr(command.path.rfind('/') + 1, 15);
-  Parts parts = find_parts(
-      machine, {process.directory, process.pid, &machine, nullptr, process.root}, command);
+  const Viewpoint from{process.directory, process.pid,  &machine,
+                       nullptr,           process.root, &process.credentials};
+  Parts parts = find_parts(machine, from, command);
   Elf& program = parts.program;
   Elf& linker = parts.linker;
   std::string command_line = joined_by_zeros(command.words);

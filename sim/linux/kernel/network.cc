@@ -497,7 +497,8 @@ void Network::send(Socket& socket, std::string bytes, std::vector<FileNumber> fi
     hooks_.trace->note(
         socket.machine,
         "answers " + host_name_of(socket.remote_machine, roles) +
-            " after reading only the first piece of a request that has arrived in two",
+            " before it has read the rest of a request that the network has split; that is"
+            " harmless if the answer does not need the rest",
         Topic::trouble);
   if (socket.machine == socket.remote_machine)
     return transmit(socket, Kind::data, std::move(bytes), is_urgent);

@@ -263,7 +263,16 @@ void Network::give_up(Socket& socket, Time since) {
 void Network::break_off(Socket& socket, int error) {
   drop_sent(socket);
   if (socket.is_closed || socket.state == State::broken) return;
-  if (error == ECONNREFUSED) hooks_.observer->refused(socket.machine, socket.remote);
+  if (error == ECONNREFUSED) {
+    // Tests find a port that refuses by taking that of an outgoing connection.
+    const auto has_port = [&socket](const auto& entry) {
+      const Socket& other = entry.second;
+      return other.is_stream && !other.is_closed && other.local.port == socket.remote.port;
+    };
+    if (!socket.is_unix && std::ranges::any_of(sockets_, has_port))
+      hooks_.observer->bound(socket.remote.port);
+    hooks_.observer->refused(socket.machine, socket.remote);
+  }
   switch (error) {
     case ECONNREFUSED: note(socket, "is refused"); break;
     case ETIMEDOUT: note(socket, "times out"); break;

@@ -1,6 +1,7 @@
 #include "sim/linux/kernel/paths.h"
 
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <climits>
@@ -101,6 +102,7 @@ Found walk(const FileSystem& disk, const Viewpoint& from, FileRef start, std::st
     at += name.size();
     require(static_cast<bool>(found.file), ENOENT);
     require(S_ISDIR(mode_of(disk, found.file)), ENOTDIR);
+    require(from.user == nullptr || permits(disk, *from.user, found.file, X_OK), EACCES);
     require(name.size() <= NAME_MAX, ENAMETOOLONG);
     found.directory = std::exchange(found.file, entry_of(disk, found.file, name, from));
     if (!found.file || path.find_first_not_of('/', at) == path.npos) found.name = name;
@@ -128,6 +130,22 @@ Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view 
   Found found = walk(disk, from, from.directory, path, follows, links);
   require(!found.must_be_directory || !found.file || S_ISDIR(mode_of(disk, found.file)), ENOTDIR);
   return found;
+}
+
+bool permits(const FileSystem& disk, const Credentials& user, FileRef file, int wanted) {
+  const Inode* const inode = file.inode == 0 ? nullptr : &disk.at(file.inode);
+  const std::uint32_t mode = mode_of(disk, file);
+  const InstalledFile* const real = inode == nullptr      ? file.installed
+                                    : inode->has_own_mode ? nullptr
+                                                          : inode->origin;
+  if (inode != nullptr && inode->special != Special::none) wanted &= ~W_OK;
+  if (real != nullptr || !disk.is_of_test()) {
+    if ((wanted & X_OK) != 0 && !S_ISDIR(mode) && (mode & 0111) == 0) return false;
+    for (const int one : {R_OK, X_OK})
+      if ((wanted & one) != 0 && disk.is_of_test() && !real->allows(one)) return false;
+    wanted &= W_OK;
+  }
+  return wanted == 0 || user.may(wanted, owner_of(disk, file), mode);
 }
 
 // Every failed lookup calls this, so it builds a path only where that is likely to match.

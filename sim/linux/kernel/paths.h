@@ -9,6 +9,7 @@
 
 namespace quorate::sim::program {
 
+struct Credentials;
 struct Machine;
 struct OpenFile;
 class KernelObserver;
@@ -44,12 +45,18 @@ struct Viewpoint {
   const Machine* machine = nullptr;    // null: /proc shows no processes
   KernelObserver* observer = nullptr;  // is told of paths that the simulator lacks
   FileRef root{FileSystem::kRoot};     // where an absolute path begins
+  const Credentials* user = nullptr;   // null: no permission is checked
 };
 
 // `follows`: whether a symbolic link at the end is followed. A missing last component is no error;
 // other failures throw CallFails. A link in /proc/PID/fd to something without a path resolves to
 // itself.
 Found find_path(const FileSystem& disk, const Viewpoint& from, std::string_view path, bool follows);
+
+// Returns whether the file's mode gives `user` all of `wanted`, which is made of R_OK, W_OK and
+// X_OK. Only a test needs the permissions to read and to search. For a file of the host it has
+// those of the user running quorate, until it changes the file's mode.
+bool permits(const FileSystem& disk, const Credentials& user, FileRef file, int wanted);
 
 // Returns whether the folder is /run, /var or one of the initial folders in /var, and hides the
 // host's folder of that name.

@@ -24,6 +24,8 @@ struct DifferenceWords {
 constexpr std::string_view kDoWithout = "If the program needs that, configure it to do without.";
 constexpr DifferenceWords kDifferenceWords[] = {  // by Difference::Kind
     {"The simulator lacks ", ".", "Give the programs each other's addresses instead."},
+    {"Port ", " can be bound here, while Linux usually keeps it for root.",
+     "If the test expects an error there, deselect it in the command."},
     {"Nothing has ever listened on port ", ", and your machine's servers are out of reach.",
      "Start the server with the tests, as in: -- sh -c 'SERVER & sleep 1; TESTS'",
      "Check the port, or add that server to the system file as a role."},
@@ -145,6 +147,9 @@ class DifferenceList {
         ports.insert(port);
     for (const std::uint16_t port : ports)
       add(DifferenceKind::unserved_port, std::to_string(port), names(':' + std::to_string(port)));
+    if (!failure_.has_system_file)  // a server has been given that right
+      for (const std::uint16_t port : gaps_.low_ports)
+        add(DifferenceKind::low_port, std::to_string(port), /*is_named=*/false);
     for (const std::string& address : gaps_.outside_addresses)
       add(DifferenceKind::outside_address, address, names(address));
   }

@@ -42,6 +42,7 @@ struct Gaps {
   std::set<std::string> lost_paths;     // those of them whose entry a program had created before
   std::set<std::uint16_t> bound_ports;  // of TCP, on any machine
   std::set<std::pair<std::uint16_t, Party>> refused_ports;  // each with the machine that has asked
+  std::set<std::uint16_t> low_ports;                        // see KernelObserver::bound_low_port()
   std::set<std::string> outside_addresses;
 
   std::set<std::string> exceeded_limits;  // see KernelObserver::exceeds()
@@ -77,6 +78,7 @@ class GapCollector : public KernelObserver {
   void misses_entry(const std::string& entry, std::string_view rest) override;
   void changes_entry(const std::string& entry) override;
   void bound(std::uint16_t port) override { gaps_.bound_ports.insert(port); }
+  void bound_low_port(std::uint16_t port) override { gaps_.low_ports.insert(port); }
   void refused(Party machine, const Endpoint& to) override;
   void leaves_network(const Endpoint& to) override;
   void exceeds(const std::string& limit) override;

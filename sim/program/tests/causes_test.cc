@@ -274,7 +274,7 @@ TEST_CASE("causes: the story has a request that arrived in pieces, if it was ans
   programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 100},
       "workload": {"clients": 1, "keys": 1, "writes": 9, "reads_percent": 50}})");
   programs.run("$Q replay s.json --system system.json");
-  CHECK(programs.says("after reading only the first piece of a request that has arrived in two"));
+  CHECK(programs.says("before it has read the rest of a request that the network has split"));
 }
 
 }  // namespace causes_test

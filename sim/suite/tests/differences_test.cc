@@ -77,6 +77,20 @@ TEST_CASE_FIXTURE(Differing, "differences: a port is listed only if nothing has 
   CHECK(of_test("./node listens").empty());
 }
 
+TEST_CASE_FIXTURE(Differing, "differences: a low port is listed, but not that of a connection") {
+  compile_main(R"(struct sockaddr_in at = {AF_INET, htons(atoi(argv[1])), {inet_addr("127.0.0.1")}};
+      const int server = socket(AF_INET, SOCK_STREAM, 0), client = socket(AF_INET, SOCK_STREAM, 0);
+      if (argc > 2) return bind(socket(AF_INET, SOCK_DGRAM, 0), &at, sizeof at) == 0;
+      bind(server, &at, sizeof at), listen(server, 1), connect(client, &at, sizeof at);
+      getsockname(client, &at, &(socklen_t){sizeof at});
+      return connect(socket(AF_INET, SOCK_STREAM, 0), &at, sizeof at) != 0;)");
+  CHECK(of_test("./node 1023") == "low_port 1023");
+  CHECK(of_test("./node 53 udp") == "low_port 53");
+  CHECK(of_test("./node 1024").empty());
+  write("system.json", R"({"nodes": 1, "run": "./node 80", "agree": "true"})");
+  CHECK(of_replay(1).empty());
+}
+
 TEST_CASE_FIXTURE(Differing, "differences: a test can start its database, as the remedy says" *
                                  Needs{"redis-server"}) {
   CHECK(of_test("redis-cli ping") == "unserved_port 6379");
