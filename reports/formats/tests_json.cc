@@ -23,6 +23,8 @@ void map_test(const sim::JsonMapping& json, SweptScenario& scenario, const Sweep
     json["skipped"].count(scenario.skipped, 0, scenario.runs);
     json["skip_reason"].text(scenario.skip_reason);
   }
+  if (json.has("repeated_imports", scenario.repeated_imports > 0))
+    json["repeated_imports"].count(scenario.repeated_imports, 0, scenario.runs - scenario.skipped);
   if (json.has("only_together",
                scenario.runs == 0 && scenario.together.state != RunTogether::State::unknown))
     map_together(json["only_together"], scenario.together);

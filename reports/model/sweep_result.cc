@@ -47,10 +47,16 @@ double rate_bound_after(std::uint64_t clean_runs) {
   return -std::expm1(std::log(0.05) / static_cast<double>(clean_runs));
 }
 
-// The runs of one test say nothing about another, and a few say next to nothing.
+// The runs of one test say nothing about another, and a few say next to nothing. Runs with the same
+// imports count once.
 std::optional<double> bound_for_each_test(const SweepResult& sweep) {
-  const std::uint64_t seeds = fewest_seeds_of_passed_tests(sweep);
-  return seeds < kFewestTellingSeeds ? std::nullopt : std::optional(rate_bound_after(seeds));
+  if (fewest_seeds_of_passed_tests(sweep) < kFewestTellingSeeds) return {};
+  std::uint64_t runs = UINT64_MAX;
+  for (const SweptScenario& test : sweep.scenarios)
+    if (test.together_of == 0 && outcome_of(test, sweep) == TestOutcome::passed)
+      runs = std::min(runs, test.runs - test.skipped - test.repeated_imports);
+  return runs == 0 || rate_bound_after(runs) >= 0.5 ? std::nullopt
+                                                    : std::optional(rate_bound_after(runs));
 }
 
 }  // namespace

@@ -87,6 +87,9 @@ struct SweptScenario {
   std::map<std::string, WarnedRun> warned = {};  // by warned_key()
   std::map<std::string, WarnedRun> waived = {};  // by waiver_key()
   RunTogether together = {};  // for a test; it matters only while the test has no run of its own
+  // For a test: the passed runs that began at the checkpoint of an earlier seed, and so had that
+  // seed's random data from the test's imports.
+  std::uint64_t repeated_imports = 0;
 };
 
 // The runs of one scenario that failed in the same way.

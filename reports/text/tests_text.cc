@@ -90,9 +90,13 @@ std::string alone_or_together(const Failure& failure, const SweepResult& sweep) 
         alone->runs - alone->violations - alone->skipped - alone->given_up.runs;
     if (alone->violations > 0 || passed == 0)
       return "that is in runs together with the other tests";
-    return std::string(is_beyond_chance(broken.runs, first.runs, passed) ? "only"
-                                                                         : "that is in runs") +
-           " together with the other tests; alone it has passed " + counted(passed, "run");
+    const std::uint64_t different = passed - std::min(passed, alone->repeated_imports);
+    return std::string(is_beyond_chance(broken.runs, first.runs, different) ? "only"
+                                                                            : "that is in runs") +
+           " together with the other tests; alone it has passed " + counted(passed, "run") +
+           (different == passed ? ""
+                                : ", but with only " + counted(different, "set") +
+                                      " of random data from its imports");
   }
   const SweptScenario* const together = together_with(first, sweep);
   if (together == nullptr || broken.runs < first.runs) return {};

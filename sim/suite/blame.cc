@@ -1,6 +1,7 @@
 #include "sim/suite/blame.h"
 
 #include <algorithm>
+#include <map>
 
 #include "reports/model/sweep_result.h"
 #include "sim/support/text/wording.h"
@@ -28,17 +29,17 @@ bool is_short_for(const std::string& printed, std::string name) {
     if (('/' + printed + '/').find('/' + name.substr(file + 2) + '/') != std::string::npos)
       return true;
   for (std::size_t at = 0; (at = name.find("::", at)) != name.npos;) name.replace(at, 2, ".");
-  return name.ends_with('.' + printed) || printed.ends_with('/' + name) ||
+  const std::size_t subtest = std::min(printed.find("/("), printed.find("/["));
+  return name.ends_with('.' + printed.substr(0, subtest)) || printed.ends_with('/' + name) ||
          printed.starts_with("__main__." + name);
 }
 
 // The one of those tests that the output means. Empty if that is not certain.
 std::string test_meant_by(const std::string& printed, const std::vector<std::string>& names) {
+  if (std::ranges::find(names, printed) != names.end()) return printed;
   std::vector<std::string> meant;
-  for (const std::string& name : names) {
-    if (name == printed) return name;
+  for (const std::string& name : names)
     if (printed.starts_with(name + '/') || is_short_for(printed, name)) meant.push_back(name);
-  }
   return meant.size() == 1 ? meant.front() : "";
 }
 
@@ -78,12 +79,16 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
   const std::vector<std::string> passed = names_in(results, TestResult::State::passed),
                                  failed = names_in(results, TestResult::State::failed);
   std::vector<FurtherFailure> failures;
-  const auto add = [&failures](FurtherFailure one) {
+  std::map<std::string, std::vector<endings::Signature>> signatures;  // by test
+  const auto add = [&](FurtherFailure one) {
     one.finding.signature.role = one.test;
-    if (std::ranges::none_of(failures, [&one](const FurtherFailure& earlier) {
-          return is_same_group(compare(earlier.finding.signature, one.finding.signature));
-        }))
-      failures.push_back(std::move(one));
+    std::vector<endings::Signature>& earlier = signatures[one.test];
+    const auto is_same = [&one](const endings::Signature& other) {
+      return is_same_group(compare(other, one.finding.signature));
+    };
+    if (std::ranges::any_of(earlier, is_same)) return;
+    earlier.push_back(one.finding.signature);
+    failures.push_back(std::move(one));
   };
   for (std::size_t nth = 0; nth < seen.size(); ++nth) {
     const SeenFailure& one = seen[nth];

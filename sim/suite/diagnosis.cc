@@ -4,6 +4,7 @@
 #include "sim/harness/run/runs.h"
 #include "sim/harness/saved/failure_signature.h"
 #include "sim/harness/search/shrink.h"
+#include "sim/suite/test_program.h"
 
 namespace quorate::sim::program {
 
@@ -59,8 +60,8 @@ class Diagnosis {
     std::size_t hits = 0;
     const auto is_extreme = [](std::size_t nth) { return nth % 3 == 2; };
     const auto order = [&](std::size_t nth) {
-      return RunOrder{
-          is_extreme(nth) ? extreme : usual, whole_.seed + 1 + nth, {.checks_repeats = false}};
+      const std::uint64_t seed = whole_.seed + (1 + nth) * kPeriodOfCheckpoints;
+      return RunOrder{is_extreme(nth) ? extreme : usual, seed, {.checks_repeats = false}};
     };
     run_all(kind_, 3 * kMostRuns, order, {}, [&](std::size_t nth, const RunResult& run) {
       return !shows_failure(run) || (is_extreme(nth) && ++hits < kHits);

@@ -62,7 +62,7 @@ class TestCluster final : public BlackBoxCluster {
       timing_.strike(machine_->kernel(), machine_->machine(), hold->fault);
   }
 
-  void happened(const Happening& /*happening*/) override {
+  void happened(const Happening& /*happening*/) override try {
     World& world = *run().world;
     const auto slices = machine_->kernel().slices;
     advance();
@@ -80,6 +80,13 @@ class TestCluster final : public BlackBoxCluster {
     if (!options_.files_to.empty())
       export_changes(machine_->users_files(), test_->program->disk().end(), options_.files_to);
     conclude();
+  } catch (CannotRun& why) {  // the tests that have ended by then keep their results
+    if (test_->together_of() > 0) {
+      const Outputs outputs = machine_->outputs();
+      note_each_test(outputs, test_->program->framework()->results(outputs));
+      why.tests = together_;
+    }
+    throw;
   }
   bool continues_at_end(const Aftermath& /*aftermath*/) override { return !machine_->status(); }
   bool can_be_forked() const override { return false; }
@@ -88,6 +95,7 @@ class TestCluster final : public BlackBoxCluster {
     InstalledFile::require_unchanged();
     to.skip_reason = skip_reason_;
     to.tests = together_;
+    to.repeats_imports = test_->program->repeats_imports(*test_, run().plan->world.seed);
     for (const std::string& remark : remarks_)
       to.observations[{Observation::Kind::remark, remark}] = 1;
     const std::uint64_t judged = skip_reason_ ? 0 : 1;
@@ -134,18 +142,14 @@ class TestCluster final : public BlackBoxCluster {
 
   void end_if_out_of_time() {
     if (wall_us() < run().suite_ends_at_us) return;
-    const Outputs outputs = machine_->outputs();
-    const TestResults results = test_->program->framework()->results(outputs);
-    note_each_test(outputs, results);
+    const TestResults results = test_->program->framework()->results(machine_->outputs());
     std::string why = "it has not ended in its share of the time (--for)";
     for (const auto& [state, words] : {std::pair{TestResult::State::failed, " has failed"},
                                        {TestResult::State::running, " still runs"}})
       if (const auto one = std::ranges::find(results.tests, state, &TestResult::state);
           one != results.tests.end() && !one->name.empty())
         why += "; " + reading::shown(one->name, kLongestSkipReason) + words;
-    CannotRun late(why);
-    late.tests = together_;
-    throw CannotRun(late);
+    throw CannotRun(why);
   }
 
   // The other half of the simulator's limit is left for Go to print its goroutines.

@@ -73,7 +73,10 @@ void TestKind::load_program(Invocation program, std::string prefix) {
   }
   programs_.clear();
   TestProgram& only = programs_.emplace_back(*invocation_, std::move(prefix), options);
-  options.is_whole ? only.take_as_one_test() : only.list_tests(/*may_select_none=*/false);
+  if (options.is_whole)
+    only.take_as_one_test();
+  else
+    only.list_tests_if_possible(/*may_select_none=*/false);
   take_tests();
 }
 
@@ -98,11 +101,15 @@ std::vector<std::string> TestKind::load_built_programs() {
                                                   : list_declared_tests(*invocation_);
   programs_.clear();
   bool has_tests = false;
+  std::exception_ptr first_error;
   for (BuiltProgram& one : built.programs) {
     TestProgram& program = programs_.emplace_back(std::move(one.invocation), one.prefix, options);
-    program.list_tests(/*may_select_none=*/true);
-    has_tests = has_tests || !program.tests().empty();
+    const std::exception_ptr error = program.list_tests_if_possible(/*may_select_none=*/true);
+    if (!first_error) first_error = error;
+    has_tests = has_tests || (!error && !program.tests().empty());
   }
+  // If no program lists a test, the command itself is probably wrong.
+  if (!has_tests && first_error) std::rethrow_exception(first_error);
   if (!has_tests) throw CannotRun("the command has no test to run");
   if (built.not_swept.empty()) return {};
   return {"not swept: " + built.not_swept};

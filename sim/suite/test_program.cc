@@ -4,6 +4,7 @@
 
 #include "core/base/bad_input.h"
 #include "sim/harness/run/run_again.h"
+#include "sim/harness/search/shared_imports.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/program/output/output_tail.h"
@@ -26,12 +27,19 @@ void members(Packing& each, Outputs& of) {
 namespace {
 
 // Each image has its own seed of Python's hash(), time of day and results of imports. Each costs
-// every worker one start of the program.
-constexpr std::uint64_t kImagesPerProgram = 8;
+// every worker one start of the program. A block of seeds takes turns at its images, so that even a
+// short sweep sees eight. With four seeds for each, a suite of five tests spends about half of its
+// time on starts.
+constexpr std::uint64_t kImagesPerBlock = kCheckpointsPerBlock, kSeedsPerBlock = 32;
 // Of a command with one test. Such a start costs as much as ten to thirty runs from an image.
 constexpr std::uint64_t kSeedsPerNewStart = 32;
 constexpr std::size_t kLongestTestName = 1000;
 constexpr int kNoStatus = -1;  // of a run that could not be made; its only line says why
+
+// The first seed of its block that has this image.
+std::uint64_t seed_of_image(std::uint64_t seed) {
+  return seed % kPeriodOfCheckpoints / kSeedsPerBlock * kSeedsPerBlock + seed % kImagesPerBlock;
+}
 
 }  // namespace
 
@@ -107,8 +115,24 @@ void TestProgram::list_tests(bool may_select_none) {
   if (tests_.size() == 1) tests_.front().scope = Test::Scope::only;
   if (tests_.size() > 1 && options_.runs_together)
     tests_.push_back({prefix_ + "(all together)", Test::Scope::together, this});
-  if (tests_.empty() && has_tests_without_list(may_select_none))
-    tests_.push_back({prefix_.empty() ? file_name() : prefix_ + "(all)", Test::Scope::whole, this});
+  if (tests_.empty() && has_tests_without_list(may_select_none)) add_unlisted_tests();
+}
+
+std::exception_ptr TestProgram::list_tests_if_possible(bool may_select_none) {
+  std::exception_ptr error;
+  try {
+    list_tests(may_select_none);
+  } catch (const BadInput&) {
+    error = std::current_exception();
+  } catch (const CannotRun&) {
+    error = std::current_exception();
+  }
+  if (error) add_unlisted_tests();
+  return error;
+}
+
+void TestProgram::add_unlisted_tests() {
+  tests_ = {{prefix_.empty() ? file_name() : prefix_ + "(all)", Test::Scope::whole, this}};
 }
 
 std::vector<ListedTest> TestProgram::list(const Launch& launch) const {
@@ -118,10 +142,7 @@ std::vector<ListedTest> TestProgram::list(const Launch& launch) const {
     OutputTail tail;
     for (const std::string& line : outputs.lines) tail.hear("", invocation_.without_values(line));
     const std::string text =
-        (prefix_.empty() ? "the command fails to list its tests (--whole runs it as one test)"
-                         : "the program of the tests " + reports::printable(prefix_) +
-                               "* fails to list them; omit it from the command") +
-        tail.text();
+        "the command fails to list its tests (--whole runs it as one test)" + tail.text();
     if (outputs.status == kNoStatus) throw CannotRun(text);
     throw BadInput(text);
   });
@@ -202,7 +223,15 @@ Outputs TestProgram::run_calmly_with(const std::string& first) const {
 
 // Null if the program does not get that far; then each run shows why.
 const TestImage* TestProgram::image_for(const DatedSeed& run) const {
-  const auto [entry, is_new] = images_.try_emplace({run.seed % kImagesPerProgram, run.date});
+  const std::uint64_t seed = seed_of_image(run.seed);
+  // The first block's images stay, since plain runs and diagnoses return to them.
+  if (seed >= kSeedsPerBlock)
+    std::erase_if(images_, [seed](const auto& one) {
+      const std::uint64_t other = one.first.seed;
+      return other >= kSeedsPerBlock && other != seed &&
+             other % kImagesPerBlock == seed % kImagesPerBlock;
+    });
+  const auto [entry, is_new] = images_.try_emplace({seed, run.date});
   if (is_new) try {
       Launch launch = launch_;
       framework_->ask_for_results(launch);
@@ -215,13 +244,19 @@ const TestImage* TestProgram::image_for(const DatedSeed& run) const {
   return entry->second ? &*entry->second : nullptr;
 }
 
+// Whole commands start anew, and so meet all that a seed can draw for imports.
+bool TestProgram::starts_from_image(const Test& test, std::uint64_t seed) const {
+  return test.is_listed() && framework_->traits.can_wait &&
+         (test.scope != Test::Scope::only || seed % kSeedsPerNewStart != 0);
+}
+
+bool TestProgram::repeats_imports(const Test& test, std::uint64_t seed) const {
+  return starts_from_image(test, seed) && seed % kSeedsPerBlock >= kImagesPerBlock;
+}
+
 std::unique_ptr<TestMachine> TestProgram::make_machine(const Test& test, const DatedSeed& run,
                                                        Exchanged& exchanged) const {
-  // Whole commands start anew, and so meet all that a seed can draw for imports.
-  const bool is_whole_run =
-      !test.is_listed() || (test.scope == Test::Scope::only && run.seed % kSeedsPerNewStart == 0);
-  const TestImage* const image =
-      !is_whole_run && framework_->traits.can_wait ? image_for(run) : nullptr;
+  const TestImage* const image = starts_from_image(test, run.seed) ? image_for(run) : nullptr;
   Launch launch = launch_;
   if (framework_ != nullptr) framework_->ask_for_results(launch);
   if (test.scope == Test::Scope::selected) framework_->select(launch, test.listed);

@@ -1,6 +1,7 @@
 // One of the user's test programs: its tests, and how a run of each begins.
 #pragma once
 
+#include <exception>
 #include <memory>
 
 #include "sim/suite/frameworks/framework.h"
@@ -30,7 +31,8 @@ struct Test {
   std::uint64_t together_of() const;
   // Returns whether the framework reports this test under the name `reported`.
   bool is_reported_as(const std::string& reported) const {
-    return listed.name == reported || listed.name.starts_with(reported + '/');
+    return listed.name.starts_with(reported) &&
+           (listed.name.size() == reported.size() || listed.name[reported.size()] == '/');
   }
 };
 
@@ -41,6 +43,9 @@ struct DatedSeed {
   auto operator<=>(const DatedSeed&) const = default;
 };
 
+// Seeds that differ by a multiple of this number begin at the same checkpoint.
+inline constexpr std::uint64_t kPeriodOfCheckpoints = std::uint64_t{1} << 32;
+
 class TestProgram {
  public:
   // `prefix` begins the name of each test. `options` must outlive this object. Throws
@@ -49,11 +54,14 @@ class TestProgram {
   TestProgram(const TestProgram&) = delete;
   TestProgram& operator=(const TestProgram&) = delete;
 
-  // Call one of these two. Both throw BadInput and CannotRun.
+  // Call one of these three. They throw BadInput and CannotRun.
   void take_as_one_test();
   // tests() stays empty if a build tool has started a program without tests. With
   // `may_select_none`, it also stays empty if the user's filter selects none.
   void list_tests(bool may_select_none);
+  // Like list_tests(), for one of several programs. If it fails to list its tests, it becomes one
+  // test, whose runs show why, and the error is returned.
+  std::exception_ptr list_tests_if_possible(bool may_select_none);
 
   // Returns the listed tests, followed by the one that runs them together, if there is one.
   const std::vector<Test>& tests() const { return tests_; }
@@ -70,6 +78,10 @@ class TestProgram {
   // Returns a machine on which the test is about to run. Requires that no other machine exists.
   std::unique_ptr<TestMachine> start(const Test& test, const DatedSeed& run, const Speed& speed,
                                      Exchanged& exchanged) const;
+
+  // Returns whether this run begins at a checkpoint that an earlier seed has, too. Then it has the
+  // same random data from the test's imports.
+  bool repeats_imports(const Test& test, std::uint64_t seed) const;
 
   // Like start(), but shows no output, and always uses the usual speed and the same seed.
   std::unique_ptr<TestMachine> start_quietly(const Test& test, const std::string& date,
@@ -93,6 +105,8 @@ class TestProgram {
   std::unique_ptr<TestMachine> make_machine(const Test& test, const DatedSeed& run,
                                             Exchanged& exchanged) const;
   std::unique_ptr<TestMachine> new_machine(const DatedSeed& run, Exchanged& exchanged) const;
+  void add_unlisted_tests();
+  bool starts_from_image(const Test& test, std::uint64_t seed) const;
   const TestImage* image_for(const DatedSeed& run) const;
 
   Invocation invocation_;

@@ -49,6 +49,7 @@ struct Coverage {
   // The run's cost besides its events, expressed in events. It is the same on every machine.
   std::uint64_t work = 0;
   std::optional<std::string> skip_reason;  // set if the run has skipped its test; may be empty
+  bool repeats_imports = false;            // see SweptScenario::repeated_imports
   DrillFate drill = DrillFate::pending;
   std::vector<Site> sites;  // filled only for programs, and on request
   NodeSet applying_nodes =

@@ -35,6 +35,7 @@ class ScriptedKind final : public NodeKind {
     std::atomic<int> set_ups = 0;
     std::atomic<int> runs = 0;  // runs that were made from their start
     std::atomic<int> copies = 0;
+    std::atomic<int> listings = 0;  // of the scenarios
   };
 
   explicit ScriptedKind(std::optional<std::int64_t> endless_after_cpu_ms = {})
@@ -43,10 +44,21 @@ class ScriptedKind final : public NodeKind {
   }
 
   std::unique_ptr<Cluster> make_cluster() const override { return std::make_unique<Nodes>(*this); }
-  std::vector<NamedScenario> scenarios() const override { return named; }
+  std::vector<NamedScenario> scenarios() const override {
+    ++counts->listings;
+    return named;
+  }
   Prepared prepare(const std::vector<Scenario>& /*scenarios*/) const override { return prepared; }
   std::optional<std::uint64_t> together_of(const Scenario& scenario) const override {
     return suites.contains(scenario.file) ? std::optional(suites.at(scenario.file)) : std::nullopt;
+  }
+
+  // Names that many scenarios, which a sweep takes for a user's tests.
+  void add_tests(int count) {
+    mutable_traits().scenario_noun = "test";
+    constexpr std::string_view kText =
+        R"({"about": "A test.", "cluster": {"nodes": 1}, "workload": {"writes": 1}})";
+    for (int nth = 0; nth < count; ++nth) named.push_back({"test_" + std::to_string(nth), kText});
   }
 
   std::map<std::string, std::uint64_t> suites;  // scenarios, with their numbers of tests

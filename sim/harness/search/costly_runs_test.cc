@@ -18,7 +18,9 @@
 #include "sim/harness/search/merge.h"
 #include "sim/harness/search/nearby.h"
 #include "sim/harness/search/result_file.h"
+#include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/shrink.h"
+#include "sim/harness/search/shrink_failures.h"
 #include "sim/harness/search/shrink_steps.h"
 #include "sim/harness/search/sweep.h"
 #include "sim/harness/search/why.h"
@@ -66,6 +68,56 @@ TEST_CASE("costly runs: a replay that passes has one set-up and two runs") {
   CHECK(replay(kind, kind.two_crashes, 1).violations.empty());
   CHECK(kind.counts->set_ups == 1);
   CHECK(kind.counts->runs == 2);
+}
+
+TEST_CASE("costly runs: the start of a sweep does not list the tests for each test") {
+  ScriptedKind kind;
+  kind.add_tests(100);
+  const std::vector<Scenario> tests = default_scenarios(kind);
+  const SweepOptions options{.plan = {}, .jobs = {}, .progress = {}};
+  CHECK(Sweeper(kind, tests, options).so_far().scenarios.back().file == "test_99");
+  CHECK(kind.counts->listings < 10);
+}
+
+TEST_CASE("costly runs: each test runs once before the cheapest is repeated") {
+  for (const bool repeats : {true, false}) {
+    ScriptedKind kind;
+    kind.add_tests(5);
+    std::vector<Scenario> tests = default_scenarios(kind);
+    tests.front() = kind.two_crashes;  // it has far more events
+    kind.on_start = [&](const Start& start) {
+      if (!repeats && kind.counts->runs > 5) start.world.digest_decision(kind.counts->runs);
+    };
+    std::vector<int> made;
+    const reports::SweepResult result = sweep(
+        kind, tests,
+        {.plan = {.first_seed = 1, .last_seed = 1}, .jobs = {1}, .progress = [&](auto, auto, auto) {
+           made.push_back(kind.counts->runs);
+         }});
+    CHECK(made == std::vector{1, 2, 3, 4, 5});
+    if (repeats) CHECK(kind.counts->runs == 6);
+    CHECK(result.scenarios.front().violations == 0);
+    CHECK(result.violations == (repeats ? 0 : 1));
+    CHECK(result.runs == 5);
+  }
+}
+
+TEST_CASE("costly runs: hundreds of failures share their checkpoints") {
+  ScriptedKind kind;
+  kind.add_tests(200);
+  kind.on_start = [](const Start& start) { start.require(false, "the node never starts"); };
+  std::vector<std::uint64_t> told;
+  const reports::SweepResult result =
+      sweep(kind, default_scenarios(kind),
+            {.plan = {.last_seed = 0},
+             .jobs = {1},
+             .keep_going = true,
+             .deadline = Deadline([] { return 0; }),
+             .progress = {},
+             .checkpoint = [&](const auto& so_far) { told.push_back(so_far.violations); }});
+  CHECK(result.violations == 200);
+  REQUIRE(told.size() == 25);
+  CHECK(told[19] == 20);
 }
 
 TEST_CASE("costly runs: a sweep, its story, why and shrink share the set-ups") {
@@ -255,6 +307,31 @@ TEST_CASE("costly runs: a sweep that is called off in an endless story has its v
   REQUIRE(result.failures.size() == 1);
   CHECK(has(text_of(result), "it is not the first run"));
   CHECK_FALSE(has(text_of(result), kNotAlone));
+}
+
+TEST_CASE("costly runs: an interrupted shrink keeps its best run, if need be without its story") {
+  ScriptedKind kind;
+  kind.on_start = [](const Start& start) { start.require(start.nth < 1, "it starts once"); };
+  for (const bool is_slow : {false, true}) {
+    std::atomic<bool> is_interrupted = false;
+    const std::vector scenarios{kind.two_crashes};
+    SweepOptions options;
+    options.jobs = {1, &is_interrupted};
+    Sweeper sweeper(kind, scenarios, options);
+    reports::SweepResult result = sweeper.run();
+    const Doing doing = [&](const std::string& what) {
+      is_interrupted = is_interrupted || (has(what, " write") && !has(what, "40 writes"));
+    };
+    const Supervisor supervisor([&] { return is_interrupted.load(); }, doing);
+    std::int64_t now_us = 0;
+    const Deadline deadline([&] { return now_us += is_slow ? 60'000'000 : 0; });
+    FailureShrinker{kind, options, doing}.shrink_all(scenarios, sweeper, deadline, result);
+    REQUIRE(is_interrupted);
+    const reports::Failure& failure = result.failures.at(0);
+    const reports::ShortStory story = failure.first.value().short_story.value();
+    CHECK((!failure.shrunk.empty() && !story.shrunk_to.empty() && !story.rows.empty()));
+    CHECK(has(story.advice, "story of the original run") == is_slow);
+  }
 }
 
 TEST_CASE("costly runs: the story of a sweep's failure takes one more run") {

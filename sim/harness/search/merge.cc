@@ -67,6 +67,7 @@ void add_scenario(reports::SweptScenario& sum, const reports::SweptScenario& par
   sum.aimed_faults.add(part.aimed_faults);
   if (sum.skipped == 0) sum.skip_reason = part.skip_reason;
   sum.skipped += part.skipped;
+  sum.repeated_imports += part.repeated_imports;
   add_given_up(sum.given_up, part.given_up);
   add_given_up(sum.unrepeated, part.unrepeated);
   for (const auto& [warning, run] : part.warned) add_warned_run(sum.warned, warning, run);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 
 #include "sim/harness/explain/repository_path.h"
@@ -22,11 +23,15 @@ namespace fs = std::filesystem;
 bool is_name(const std::string& word) { return word.find_first_of("/.") == std::string::npos; }
 
 // A file of that name hides one that is installed, but not one that is compiled in.
-std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word) {
+bool is_hidden(const NamedScenario& scenario) {
   std::error_code none;
-  const bool is_file = fs::exists(word, none) && !fs::is_directory(word, none);
+  return !scenario.file.empty() && fs::exists(scenario.name, none) &&
+         !fs::is_directory(scenario.name, none);
+}
+
+std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word) {
   for (NamedScenario& scenario : kind.scenarios())
-    if (scenario.name == word && (scenario.file.empty() || !is_file)) return std::move(scenario);
+    if (scenario.name == word && !is_hidden(scenario)) return std::move(scenario);
   return {};
 }
 
@@ -122,10 +127,28 @@ Scenario find_scenario(const NodeKind& kind, const std::string& word) {
   return scenario;
 }
 
-std::vector<Scenario> default_scenarios(const NodeKind& kind) {
+// The thousands of tests of a suite have one text, which is read once.
+std::vector<Scenario> unfitted_default_scenarios(const NodeKind& kind) {
+  const std::vector<NamedScenario> all = kind.scenarios();
   std::vector<Scenario> scenarios;
-  for (const NamedScenario& named : kind.scenarios())
-    if (named.is_default) scenarios.push_back(find_scenario(kind, named.name));
+  scenarios.reserve(all.size());
+  std::string_view last_text;
+  for (const NamedScenario& one : all) {
+    if (!one.is_default) continue;
+    if (!one.file.empty())
+      scenarios.push_back(unfitted_scenario(kind, one.name));
+    else if (!scenarios.empty() && one.text == last_text)
+      scenarios.emplace_back(scenarios.back()).file = one.name;
+    else
+      scenarios.push_back(read_scenario(kind.format(), one.text, one.name));
+    last_text = one.text;
+  }
+  return scenarios;
+}
+
+std::vector<Scenario> default_scenarios(const NodeKind& kind) {
+  std::vector<Scenario> scenarios = unfitted_default_scenarios(kind);
+  for (Scenario& scenario : scenarios) kind.fit(scenario);
   return scenarios;
 }
 
@@ -135,11 +158,21 @@ Scenario with_seed(Scenario scenario, std::uint64_t seed) {
   return scenario;
 }
 
-std::string scenario_path(const NodeKind& kind, const std::string& word) {
-  const std::optional<NamedScenario> known = named(kind, word);
-  if (!known || !known->file.empty()) return known ? known->file : word;
+std::vector<std::string> scenario_paths(const NodeKind& kind,
+                                        const std::vector<Scenario>& scenarios) {
   const std::optional<reports::SourceLine> source = source_in_repository(kind);
-  return source ? source->file : "";
+  const std::string own = source && !source->file.empty() ? plain_path(source->file) : "";
+  std::map<std::string, std::string> by_name;
+  for (const NamedScenario& one : kind.scenarios())
+    if (!is_hidden(one)) by_name.emplace(one.name, one.file.empty() ? own : plain_path(one.file));
+  std::vector<std::string> paths;
+  for (const Scenario& scenario : scenarios) {
+    const auto known = by_name.find(scenario.file);
+    paths.push_back(known != by_name.end()  ? known->second
+                    : scenario.file.empty() ? ""
+                                            : plain_path(scenario.file));
+  }
+  return paths;
 }
 
 }  // namespace quorate::sim

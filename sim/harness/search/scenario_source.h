@@ -24,11 +24,13 @@ std::vector<std::string> with_folders_expanded(const NodeKind& kind,
 
 // Returns the scenarios that a sweep runs if the user names none.
 std::vector<Scenario> default_scenarios(const NodeKind& kind);
+std::vector<Scenario> unfitted_default_scenarios(const NodeKind& kind);
 
 // Returns `scenario` with its seed set to `seed`.
 Scenario with_seed(Scenario scenario, std::uint64_t seed);
 
-// Returns the file to which reports link for the scenario `word`, or "" if there is none.
-std::string scenario_path(const NodeKind& kind, const std::string& word);
+// Returns the file to which reports link for each of `scenarios`, or "" if there is none.
+std::vector<std::string> scenario_paths(const NodeKind& kind,
+                                        const std::vector<Scenario>& scenarios);
 
 }  // namespace quorate::sim

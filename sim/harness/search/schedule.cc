@@ -70,6 +70,7 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
     : lasts_us_(plan.lasts_us),
       has_costly_runs_(plan.has_costly_runs),
       runs_each_scenario_(plan.runs_each_scenario),
+      is_of_tests_(plan.is_of_tests),
       jobs_(static_cast<std::uint64_t>(jobs)),
       reached_(plan.first_seed) {
   const bool has_swarms = std::any_of(scenarios.begin(), scenarios.end(), is_swarm);
@@ -226,6 +227,15 @@ std::vector<PlannedRun> Schedule::runs_up_to(std::uint64_t runs, bool Lane::*fla
       if (const Lane& lane = lanes_[i]; lane.together_of == 0 && nth >= lane.runs &&
                                         nth - lane.runs < lane.left && lane.*flag == value)
         round.push_back({i, lane.seeds[nth]});
+  return in_order(std::move(round));
+}
+
+// A lane's own seed stays before its others, whatever its value.
+std::vector<PlannedRun> Schedule::in_order(std::vector<PlannedRun> round) const {
+  if (is_of_tests_)
+    std::ranges::stable_sort(round, {}, [this](const PlannedRun& run) {
+      return lanes_[run.scenario].seeds.is_own(run.seed) ? 0 : run.seed + 1;
+    });
   return round;
 }
 
@@ -287,6 +297,7 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
     runs += lane.counted_runs;
     (lane.is_test ? tests : swarms) += lane.shares;
   }
+  round = in_order(std::move(round));
   std::stable_partition(round.begin(), round.end(),
                         [this](const PlannedRun& run) { return lanes_[run.scenario].is_favoured; });
   if (!round.empty()) return round;
@@ -313,7 +324,7 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
     round.push_back({i, lanes_[i].seeds[lanes_[i].runs + planned[i]++]});
     enqueue(i);
   }
-  return round;
+  return in_order(std::move(round));
 }
 
 std::vector<PlannedRun> Schedule::next_stage(std::int64_t elapsed_us) {

@@ -15,9 +15,13 @@
 // share of the work. Within a round the work is estimated, so the order does not depend on the
 // number of jobs.
 //
-// The one exception is a sweep of tests whose first round turns out not to fit into its time limit.
-// Then whole suites run first, and single tests follow in the order of urgent_tests(). Slow tests
-// often stand together, so a sample from the rest of the list has to confirm the estimate.
+// A round of users' tests is sorted by seed. So runs that share a checkpoint follow each other, and
+// each shard begins with other tests.
+//
+// The one exception to the fixed order is a sweep of tests whose first round turns out not to fit
+// into its time limit. Then whole suites run first, and single tests follow in the order of
+// urgent_tests(). Slow tests often stand together, so a sample from the rest of the list has to
+// confirm the estimate.
 //
 // Seeds run in order, since no strategy for choosing them has found bugs faster.
 #pragma once
@@ -56,6 +60,7 @@ struct SweepPlan {
   std::map<std::size_t, std::uint64_t> together_of = {};
   // If false, the time limit ends even the first round.
   bool runs_each_scenario = true;
+  bool is_of_tests = false;  // the scenarios are a user's own tests
 };
 
 // Describes the settings on which all shards of one sweep must agree.
@@ -155,6 +160,7 @@ class Schedule {
   std::vector<PlannedRun> urgent_tests(std::int64_t elapsed_us) const;
   std::vector<PlannedRun> next_stage(std::int64_t elapsed_us);
   std::vector<PlannedRun> next_costly_round() const;
+  std::vector<PlannedRun> in_order(std::vector<PlannedRun> round) const;
   void drop_suites_longer_than(std::int64_t us);
   void add_runs(std::size_t scenario, std::uint64_t most, std::vector<PlannedRun>& round) const;
   std::vector<double> runs_owed(std::int64_t elapsed_us) const;
@@ -166,6 +172,7 @@ class Schedule {
   std::optional<std::int64_t> lasts_us_;
   bool has_costly_runs_;
   bool runs_each_scenario_;
+  bool is_of_tests_;
   std::uint64_t jobs_;
   std::uint64_t reached_;
   std::uint64_t most_work_ = 1;  // the greatest work of a single run

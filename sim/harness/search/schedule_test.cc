@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace quorate::sim::schedule_test {
@@ -264,6 +265,36 @@ TEST_CASE("a test that has failed gets 16 runs, however long they are") {
   CHECK(std::ranges::count(schedule.next_round(0), 1U, &PlannedRun::scenario) == 0);
   schedule.favour(1);
   CHECK(std::ranges::count(schedule.next_round(0), 1U, &PlannedRun::scenario) == 15);
+}
+
+TEST_CASE("each test begins with the first seed, and each shard with other tests") {
+  static constexpr std::size_t kTests = 12, kShards = 3;
+  for (const std::optional<std::int64_t> lasts_us : {std::optional<std::int64_t>(), {1000}}) {
+    std::set<std::size_t> begun;
+    for (std::uint64_t number = 1; number <= kShards; ++number) {
+      const SweepPlan plan{.first_seed = 500,
+                           .lasts_us = lasts_us,
+                           .shard = {number, kShards},
+                           .has_costly_runs = true,
+                           .is_of_tests = true};
+      const auto round = Schedule(std::vector(kTests, swarm()), plan, 1).next_round(0);
+      REQUIRE(round.size() == kTests);
+      for (const PlannedRun& run : std::span(round).first(kTests / kShards)) {
+        CHECK(run.seed == 500);
+        begun.insert(run.scenario);
+      }
+    }
+    CHECK(begun.size() == kTests);
+  }
+}
+
+TEST_CASE("a round of tests is sorted by seed") {
+  Schedule schedule({swarm(), swarm()}, {.has_costly_runs = true, .is_of_tests = true}, 1);
+  for (int nth = 0; nth < 4; ++nth) {
+    const std::vector<PlannedRun> round = schedule.next_round(0);
+    CHECK(std::ranges::is_sorted(round, {}, &PlannedRun::seed));
+    for (const PlannedRun& run : round) schedule.played(run, 1, 1 + 2 * run.scenario);
+  }
 }
 
 }  // namespace quorate::sim::schedule_test

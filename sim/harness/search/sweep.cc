@@ -5,11 +5,11 @@
 
 #include "reports/model/test_outcome.h"
 #include "sim/harness/explain/replay.h"
+#include "sim/harness/run/repeats.h"
 #include "sim/harness/run/warm_workers.h"
 #include "sim/harness/saved/failure_signature.h"
 #include "sim/harness/saved/links.h"
 #include "sim/harness/search/merge.h"
-#include "sim/harness/search/pace.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/supervisor.h"
 #include "sim/support/workers/wall_clock.h"
@@ -22,6 +22,7 @@ constexpr std::size_t kLongRound = 2048;  // no more runs are announced to the w
 
 SweepPlan plan_for(const NodeKind& kind, const std::vector<Scenario>& scenarios, SweepPlan plan) {
   plan.has_costly_runs = !kind.shares_process();
+  plan.is_of_tests = kind.traits().scenario_noun == reports::kTestNoun;
   for (std::size_t i = 0; i < scenarios.size(); ++i)
     if (const auto tests = kind.together_of(scenarios[i])) plan.together_of[i] = *tests;
   return plan;
@@ -43,7 +44,8 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
       options_(options),
       plan_(plan_for(kind, scenarios, options.plan)),
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
-      tally_(kind, scenarios, options.known, options.history, options.tells_each_scenario) {
+      tally_(kind, scenarios, options.known, options.history, options.tells_each_scenario,
+             plan_.first_seed) {
   for (std::size_t i = 0; i < scenarios.size(); ++i)
     if (kind.has_failed_before(scenarios[i])) schedule_.favour(i);
 }
@@ -136,7 +138,42 @@ bool Sweeper::fails(const RunResult& run) {
 RunOrder Sweeper::order_for(const PlannedRun& run) const {
   RunOptions options{.finds_cause_of_loss = options_.keep_going};
   if (plan_.together_of.contains(run.scenario)) options.suite_ends_at_us = suites_end_at_us_;
+  if (plan_.is_of_tests) options.checks_repeats = RepeatSample::has_seed(run.seed);
   return {scenarios_[run.scenario], run.seed, options};
+}
+
+// Without a time limit the choice must be the same on every machine.
+void Sweeper::note_if_cheapest(const PlannedRun& planned, const RunResult& run) {
+  if (!plan_.is_of_tests || has_repeated_ || run.has_failed() || run.is_given_up() ||
+      run.coverage.skip_reason)
+    return;
+  if (!cheapest_ || (plan_.lasts_us ? run.took_us < cheapest_->result.took_us
+                                    : run.cost() < cheapest_->result.cost()))
+    cheapest_ = {planned, run};
+}
+
+// The second run counts only if it differs, or has no verdict.
+void Sweeper::repeat_cheapest_run() {
+  auto [planned, run] = *std::exchange(cheapest_, std::nullopt);
+  has_repeated_ = true;
+  if (is_spoiled_ || options_.jobs.is_interrupted()) return;
+  try {
+    if (auto differs = check_repeats(kind_, scenarios_[planned.scenario], planned.seed, run, {}))
+      run.outcome = RunResult::Failed{std::move(*differs)};
+  } catch (const CannotRun&) {  // the next round meets it again
+  }
+  if (Supervisor::calls_off() || !tally_.add_repeated(planned, run)) return;
+  if (options_.checkpoint) options_.checkpoint(so_far());
+}
+
+// A checkpoint takes time for each failure so far. So among hundreds, the new ones wait for others.
+bool Sweeper::is_checkpoint_due(bool is_news, Pace& pace) {
+  constexpr std::uint64_t kToldAtOnce = 20;
+  news_ += is_news ? 1 : 0;
+  const bool is_due = (is_news && (news_ <= kToldAtOnce || news_ >= told_news_ + told_news_ / 2)) ||
+                      pace.is_due(options_.deadline.elapsed_us());
+  if (is_due) told_news_ = news_;
+  return is_due;
 }
 
 // Keeps warm workers busy during second runs and stories, and behind the round's slowest run. A
@@ -203,7 +240,6 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
     return plan_.lasts_us.value_or(0) - options_.deadline.left_us().value_or(0) +
            (reserve_us ? reserve_us() : 0);
   };
-  const bool is_of_tests = kind_.traits().scenario_noun == reports::kTestNoun;
   Pace checkpoints(1'000'000);
   std::uint64_t total = 0;
 
@@ -218,9 +254,10 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
     }
     schedule_.played(planned, outcome.took_us, outcome.cost());
     schedule_.learn(planned.scenario, outcome.coverage.tests);
-    if (is_of_tests && outcome.violated())
+    if (plan_.is_of_tests && outcome.violated())
       favour_failed_tests(*outcome.violated(), scenarios_, schedule_);
-    if (options_.checkpoint && (is_news || checkpoints.is_due(options_.deadline.elapsed_us())))
+    note_if_cheapest(planned, outcome);
+    if (options_.checkpoint && is_checkpoint_due(is_news, checkpoints))
       options_.checkpoint(so_far());
     const reports::SweptScenario& swept = tally_.swept(planned.scenario);
     if (swept.given_up.runs + swept.skipped == swept.runs &&
@@ -249,8 +286,10 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
       expect(round);
       make_runs(round, options_.jobs, take_in_time);
     }
+    if (cheapest_ && schedule_.first_runs().empty()) repeat_cheapest_run();
   }
   kind_.warm_workers().forget_expected();
+  if (cheapest_) repeat_cheapest_run();
   if (start_ && start_->trial) take_failed_trial();
   return result(options_.jobs.is_interrupted());
 }

@@ -2,6 +2,9 @@
 //
 // Without a time limit the result depends on nothing but scenarios, plan and code: not on the
 // number of jobs, and not on the machine. Only its times do.
+//
+// A user's test may be very slow, so no run is repeated to check determinism until each test has
+// run. Then the cheapest run is, or at the end if the time has not sufficed for all.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +16,7 @@
 #include "reports/model/sweep_result.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/search/deadline.h"
+#include "sim/harness/search/pace.h"
 #include "sim/harness/search/schedule.h"
 #include "sim/harness/search/sweep_start.h"
 #include "sim/harness/search/tally.h"
@@ -33,8 +37,8 @@ struct SweepOptions {
   std::function<void(std::uint64_t runs, std::uint64_t total, std::uint64_t violations)> progress;
   // Called once, when the kind has tried out its nodes.
   std::function<void(const Prepared&)> on_prepared = {};
-  // Gets the result so far, as if the sweep were interrupted: at once when it has a new failure,
-  // and otherwise now and then.
+  // Gets the result so far, as if the sweep were interrupted: at once for each of its first new
+  // failures, and otherwise now and then.
   std::function<void(reports::SweepResult)> checkpoint = {};
   std::string commit = {};
   std::uint64_t build = 0;  // see reports::Resume
@@ -80,6 +84,9 @@ class Sweeper {
   bool repeats(reports::SweepResult& earlier) const;
   void take_first_runs();
   void take_failed_trial();
+  void note_if_cheapest(const PlannedRun& planned, const RunResult& run);
+  void repeat_cheapest_run();
+  bool is_checkpoint_due(bool is_news, Pace& pace);
   bool fails(const RunResult& run);
   reports::SweepResult result(bool is_interrupted);
 
@@ -92,6 +99,10 @@ class Sweeper {
   Tally tally_;
   std::int64_t suites_end_at_us_ = INT64_MAX;  // see RunOptions::suite_ends_at_us
   std::optional<reports::SweepResult> earlier_;
+  std::optional<SweepStart::Run> cheapest_;  // of the passed runs, until it is repeated
+  bool has_repeated_ = false;
+  // The runs with new failures: all, and those up to the last checkpoint.
+  std::uint64_t news_ = 0, told_news_ = 0;
   bool has_begun_ = false;
   int jobs_ = 1;
   bool is_spoiled_ = false;

@@ -17,6 +17,7 @@
 #include "sim/harness/scenario/scenario_json.h"
 #include "sim/harness/search/failure_story.h"
 #include "sim/harness/search/scenario_source.h"
+#include "sim/harness/search/shared_imports.h"
 #include "sim/harness/search/sums.h"
 #include "sim/harness/world/digest.h"
 #include "sim/support/endings/groups.h"
@@ -34,7 +35,8 @@ FaultKindSet possible_faults(const Scenario& scenario) {
 }  // namespace
 
 Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-             const KnownFailures& known, bool history, bool tells_each_scenario)
+             const KnownFailures& known, bool history, bool tells_each_scenario,
+             std::uint64_t first_seed)
     : kind_(kind),
       scenarios_(scenarios),
       known_(known),
@@ -50,16 +52,17 @@ Tally::Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios,
   result_.system = kind.system_id();
   result_.scenario_noun = kind.traits().scenario_noun;
   result_.version = QUORATE_VERSION;
+  result_.first_seed = first_seed;
   result_.grouping = FailureFile::kPresentGrouping;
   result_.mistake = kind.mistake();
   result_.injected.emplace();
   for (const std::string& name : kind.probes_of(scenarios)) result_.probes.push_back({name, 0});
+  const std::vector<std::string> paths = scenario_paths(kind, scenarios);
   for (const Scenario& scenario : scenarios) {
     reports::SweptScenario& swept = result_.scenarios.emplace_back();
     swept.file = scenario.file;
     swept.about = kind.traits().secrets.hidden_in(scenario.about);
-    if (const std::string path = scenario_path(kind, scenario.file); !path.empty())
-      swept.path = plain_path(path);
+    swept.path = paths[result_.scenarios.size() - 1];
     swept.fingerprint = reports::fingerprint_of(write_scenario(kind.format(), scenario));
     swept.is_swarm = is_swarm(scenario);
     swept.together_of = kind.together_of(scenario).value_or(0);
@@ -83,15 +86,7 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   add_longest(swept.longest, {result.happenings, run.seed});
   if (++swept.runs == 1) samples_.push_back({run.scenario, run.seed, result.digest});
   ++result_.runs;
-  if (result.is_given_up() || result.open_check) ++result_.not_judged;
-  if (result.is_given_up() || !result.cannot_run().empty()) {
-    reports::GivenUp::Run named{
-        run.seed, result.cannot_run().empty() ? reports::kAtLimit : result.cannot_run(),
-        kind_.repro(swept.file, run.seed)};
-    if (swept.given_up.runs == 0) named.waits = clues_of(result.failure_details.waits);
-    named.nodes = result.failure_details.nodes;
-    add_given_up(result.is_given_up() ? swept.given_up : swept.unrepeated, {1, run.seed, {named}});
-  }
+  add_missing_verdict(run, result);
   for (const auto& [one, count] : result.coverage.observations) {
     if (const std::string key = warned_key(one); !key.empty())
       add_warned_run(swept.warned, key, {run.seed, kind_.repro(swept.file, run.seed)});
@@ -100,6 +95,9 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   }
   if (result.coverage.skip_reason && ++swept.skipped == 1)
     swept.skip_reason = *result.coverage.skip_reason;
+  if (result.coverage.repeats_imports && run.seed >= result_.first_seed + kCheckpointsPerBlock &&
+      !result.coverage.skip_reason && !result.has_failed() && !result.is_given_up())
+    ++swept.repeated_imports;
   spent_us_[run.scenario] += result.took_us;
   if (const auto& tests = result.coverage.tests; tests.size() <= run.scenario)
     for (std::size_t nth = 0; nth < tests.size(); ++nth)
@@ -112,6 +110,24 @@ bool Tally::add(const PlannedRun& run, const RunResult& result) {
   if (result.happenings > 0 || (!result.is_given_up() && !result.has_failed()))
     add_gaps(result.coverage.not_looked_at);
   return result.violated() && add_broken(run, result);
+}
+
+bool Tally::add_repeated(const PlannedRun& run, const RunResult& result) {
+  add_missing_verdict(run, result);
+  return result.violated() && add_broken(run, result);
+}
+
+void Tally::add_missing_verdict(const PlannedRun& run, const RunResult& result) {
+  reports::SweptScenario& swept = result_.scenarios[run.scenario];
+  if (result.is_given_up() || result.open_check) ++result_.not_judged;
+  if (result.is_given_up() || !result.cannot_run().empty()) {
+    reports::GivenUp::Run named{
+        run.seed, result.cannot_run().empty() ? reports::kAtLimit : result.cannot_run(),
+        kind_.repro(swept.file, run.seed)};
+    if (swept.given_up.runs == 0) named.waits = clues_of(result.failure_details.waits);
+    named.nodes = result.failure_details.nodes;
+    add_given_up(result.is_given_up() ? swept.given_up : swept.unrepeated, {1, run.seed, {named}});
+  }
 }
 
 const RunResult* Tally::told_run(const PlannedRun& run) const {
@@ -155,7 +171,8 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
     for (const reports::BrokenSeeds& broken : failure.broken)
       if (broken.scenario == run.scenario &&
           (broken.seeds.front() == run.seed || broken.told_seed() == run.seed))
-        firsts_.try_emplace({run.scenario, run.seed}, First{result, told});
+        if (const RunId id{run.scenario, run.seed}; !firsts_.contains(id))
+          firsts_.emplace(id, First{result, told});
     const auto index = static_cast<std::size_t>(&failure - result_.failures.data());
     const bool is_first = runs_of(failure) == 1 && gets_story(result_.failures, index);
     is_news = is_news || ((is_first_of_scenario || is_first) && !known_.has(one.check, part.place));
@@ -260,11 +277,13 @@ const reports::ReplayResult& Tally::story(const RunId& run, const std::string& p
     return told->second;
   const Scenario& scenario = scenarios_[run.first];
   if (!first.story) first.story = story_of(kind_, scenario, run.second, first.result, history_);
-  const std::vector<Violated> failures = failures_in(*first.result.violated());
-  const Violated& failure = *std::ranges::find(
-      failures, place, [&](const Violated& one) { return known_.place_of(one, scenario); });
+  if (!first.failures_by_place.contains(place))
+    for (const Violated& one : failures_in(*first.result.violated()))
+      first.failures_by_place.emplace(known_.place_of(one, scenario), one);
+  const Violated& failure = first.failures_by_place.at(place);
   return first.stories_by_place[place] =
-             story_about(kind_, scenario, failure, known_.has(failure.check, place), *first.story);
+             story_about(kind_, scenario, failure, known_.has(failure.check, place),
+                         copy_about(*first.story, failure));
 }
 
 void Tally::tell_stories(reports::SweepResult& sum) {

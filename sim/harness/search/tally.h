@@ -20,13 +20,15 @@ namespace quorate::sim {
 class Tally {
  public:
   // The arguments must outlive this object. With `history`, stories include the clients' history.
-  // `tells_each_scenario` is as in SweepOptions.
+  // `tells_each_scenario` is as in SweepOptions, and `first_seed` as in SweepPlan.
   Tally(const NodeKind& kind, const std::vector<Scenario>& scenarios, const KnownFailures& known,
-        bool history, bool tells_each_scenario = false);
+        bool history, bool tells_each_scenario = false, std::uint64_t first_seed = 0);
 
   // Adds a run. Returns true if it has a failure that is not marked as known and needs a new story,
   // being the first in its scenario or the first of its group.
   bool add(const PlannedRun& run, const RunResult& result);
+  // Like add(), for what the repetition of a passed run has shown. The run has been added before.
+  bool add_repeated(const PlannedRun& run, const RunResult& result);
 
   std::uint64_t runs() const { return result_.runs; }
   std::uint64_t violations() const { return result_.violations; }
@@ -65,6 +67,7 @@ class Tally {
   struct First {
     RunResult result;
     std::optional<reports::ReplayResult> story = {};
+    std::map<std::string, Violated> failures_by_place = {};  // filled for the first story
     std::map<std::string, reports::ReplayResult> stories_by_place = {};
   };
 
@@ -72,6 +75,7 @@ class Tally {
   void add_effects(const PlannedRun& run, const RunResult& result);
   void add_coverage(const Coverage& coverage);
   void add_gaps(const std::vector<std::string>& not_looked_at);
+  void add_missing_verdict(const PlannedRun& run, const RunResult& result);
   bool add_broken(const PlannedRun& run, RunResult result);
   void count_fault_pairs(reports::SweepResult& sum) const;
   std::vector<std::string> idle_faults(std::size_t index) const;

@@ -1,5 +1,6 @@
 // Go's package `testing`. Its results are the lines that test2json reads.
 #include <algorithm>
+#include <set>
 #include <sstream>
 
 #include "sim/suite/frameworks/recognisers.h"
@@ -74,6 +75,7 @@ class GoTests final : public Framework {
   // Go can't list subtests, so the part of a filter that selects them becomes a part of the name.
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
     std::vector<ListedTest> listed;
+    std::set<std::string> names;
     std::string rest = take_option(launch.words, "-test.run");
     launch.words.insert(launch.words.begin() + 1, "");  // Go reads no options after another word
     do {
@@ -83,8 +85,7 @@ class GoTests final : public Framework {
       for (const std::string& line : run(launch, false).lines) {
         const std::string name = line + filter.substr(slash);
         if (starts_with_any(line, {"Test", "Example", "Fuzz"}) &&
-            line.find_first_of(" :.") == line.npos &&
-            std::ranges::count(listed, name, &ListedTest::name) == 0)
+            line.find_first_of(" :.") == line.npos && names.insert(name).second)
           listed.push_back({name});
       }
       rest.erase(0, filter.size() + 1);

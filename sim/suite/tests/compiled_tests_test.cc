@@ -199,6 +199,15 @@ TEST_CASE_FIXTURE(GoTests, "go: `go test` is one sweep of all its packages" * Ne
   CHECK(sweep(R"(--seeds 1 -- printf 'ok  \tsums\t(cached)\n')") == 4);
 }
 
+TEST_CASE_FIXTURE(GoTests, "go: a package that can't list its tests fails alone" * Needs{"go"}) {
+  write_package("bad", R"(func init() { panic("no settings") }; func TestA(t *testing.T) {})");
+  write_package("good", "func TestB(t *testing.T) {}");
+  CHECK(outcomes("--seeds 1 -- go test -vet=off ./...", kCaches) ==
+        "exit 1; bad.(all) failed; good.TestB passed");
+  CHECK(says("panic: no settings"));
+  CHECK(outcomes("--seeds 1 -- go test -vet=off ./good -shrot", kCaches).starts_with("exit 2"));
+}
+
 TEST_CASE_FIXTURE(Suites, "rust: its tests, and a list for another runner" * Needs{"rustc"}) {
   write("sums.rs", R"(#[test] fn sum() { assert!(1 > 2, "wrong sum") }
     #[test] fn sum_of_none() { println!("FAILED") }

@@ -141,6 +141,19 @@ TEST_CASE_FIXTURE(LargeSuite, "large suites: a common run that is cut short keep
   CHECK(run.coverage.tests.back().state == reports::RunTogether::State::unknown);
 }
 
+TEST_CASE_FIXTURE(LargeSuite, "large suites: a common run that meets a limit keeps its results" *
+                                  Needs{"python3"}) {
+  write("t.py", "import time, unittest\nclass T(unittest.TestCase):\n" +
+                    eight_of("    def test_a#(self): pass\n") +
+                    "    def test_endless(self): time.sleep(9999)\nunittest.main()\n");
+  load({"/usr/bin/python3", "t.py"});
+  const RunResult run = run_one(kind, default_scenarios(kind).back(), 0, {.checks_repeats = false});
+  CHECK(run.is_given_up());
+  REQUIRE(run.coverage.tests.size() == 9);
+  CHECK(run.coverage.tests[7].state == reports::RunTogether::State::passed);
+  CHECK(run.coverage.tests[8].state == reports::RunTogether::State::unknown);
+}
+
 TEST_CASE_FIXTURE(LargeSuite, "large suites: Rust's own threads do not count" * Needs{"rustc"}) {
   write("t.rs", eight_of("@[test] fn a#() {}\n") +
                     "@[test] fn sleeps() { std::thread::sleep(std::time::Duration::new(1, 0)) }");

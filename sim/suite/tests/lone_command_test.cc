@@ -171,6 +171,33 @@ TEST_CASE_FIXTURE(Programs, "test: the system's folders are read-only, as for an
   CHECK(run("$Q test --seeds 1 -- mkdir -p state /tmp/state /var/tmp/state") == 0);
 }
 
+TEST_CASE_FIXTURE(Programs, "test: the modes of its files hold as on Linux") {
+  compile("node", "../linux/conformance/permissions.c");
+  REQUIRE(run("./node") == 0);
+  const std::string real = out;
+  if (real.empty()) {
+    MESSAGE("skipped: no privilege to become an ordinary user");
+    return;
+  }
+  CHECK(says("EACCES"));
+  CHECK(run("$Q run --test node --seed 0 -- ./node") == 0);
+  CHECK(out == real);
+}
+
+TEST_CASE_FIXTURE(Programs, "test: it can read what its user can, until it changes the mode") {
+  REQUIRE(run("mkdir closed && echo text | tee closed/file >own && chmod 0 closed own") == 0);
+  for (const std::string script : {"ls closed", "cd closed", "cat closed/file", "true <own",
+                                   "touch closed; mv own moved; cat moved; mv moved own"}) {
+    const bool is_allowed = run("sh -ec '" + script + "'") == 0;
+    run("test ! -e moved || mv moved own");
+    CHECK_MESSAGE((run("$Q run --test sh -- sh -ec '" + script + "'") == 0) == is_allowed, script);
+  }
+  CHECK(run("$Q run --test sh -- sh -c 'chmod 0 own && cat own'") == 1);
+  CHECK(says("Permission denied"));
+  CHECK(run("$Q run -- sh -c 'echo >new && chmod 0 new && cat new'") == 0);  // as on a node
+  REQUIRE(run("chmod 700 closed") == 0);
+}
+
 TEST_CASE_FIXTURE(Programs, "run: a folder that quorate has made does not hide the user's files") {
   REQUIRE(run("$Q test --seeds 1 --jobs 1 --failures new/failures -- true && touch new/own") == 0);
   CHECK(run("$Q run -- find . -name own") == 0);

@@ -47,6 +47,38 @@ def test_it():
   CHECK(first.second != second.second);
 }
 
+TEST_CASE_FIXTURE(Suites, "python: random data of an import differs as the sweep goes on" *
+                              Needs{"python3"}) {
+  const auto write_tests = [this](const std::string& least) {
+    write("t.py", R"(import random, unittest
+generator = random.Random()
+class T(unittest.TestCase):
+    def test_draw(self): self.assertGreater(generator.random(), )" +
+                      least + R"()
+    def test_other(self): pass
+unittest.main()
+)");
+  };
+  const std::string command = " --date 2030-01-01 --without together -- /usr/bin/python3 -B t.py";
+  write_tests("0.09");
+  CHECK(sweep("--seeds 8" + command) == 0);
+  REQUIRE(sweep("--seeds 200 --fail-fast" + command) == 1);
+  CHECK(run(printed_command()) == 1);
+
+  write_tests("-1");
+  CHECK(sweep("--seeds 1000..1007 --json" + command) == 0);
+  CHECK_FALSE(says("repeated_imports"));
+  CHECK(sweep("--seeds 40 --json" + command) == 0);
+  const nlohmann::json whole = nlohmann::json::parse(out);
+  CHECK(whole.at("scenarios").at(0).at("repeated_imports") == 24);
+  CHECK(whole.at("failure_rate_below").dump().starts_with("0.17"));
+  for (const std::string shard : {"1/2", "2/2"})
+    CHECK(run("$Q test --jobs 2 --seeds 40 --results r --shard " + shard + command) == 0);
+  CHECK(run("$Q merge r --json") == 0);
+  for (const char* const key : {"digest", "failure_rate_below"})
+    CHECK(nlohmann::json::parse(out).at(key) == whole.at(key));
+}
+
 TEST_CASE_FIXTURE(Suites, "pytest: what happens beside its tests counts" * Needs{"pytest-3"}) {
   write("test_one.py", "def test_it(): pass\n");
   write("test_broken.py", "import none_such\n");
