@@ -156,7 +156,16 @@ void Network::node_is_gone(Timeline& time, NodeId id, bool silent) {
     Pipe& pipe = pipes_[index];
     if (!pipe.in_use) continue;
     for (const std::uint32_t end : {0u, 1u}) {
-      if (pipe.ends[end] != id.value() || !pipe.open[end]) continue;
+      if (pipe.ends[end] != id.value()) continue;
+      // Only their sender could send blocked bytes again, even those of an end that it has closed.
+      Stream& sent = pipe.to[1 - end];
+      if (silent && !sent.arrivals.empty() &&
+          time.now < link(pipe.ends[end], pipe.ends[1 - end]).blocked_until) {
+        time.note({FaultKind::partition, pipe.ends[end], pipe.ends[1 - end]});
+        pipe.vanished[end] = pipe.vanished[end] || sent.ends;
+        sent.drop_arrivals();
+      }
+      if (!pipe.open[end]) continue;
       pipe.open[end] = false;
       pipe.to[end].drop_arrivals();
       const bool told = pipe.open[1 - end] && !pipe.broken;

@@ -4,7 +4,7 @@
 // connection with two ends: end 0 has dialed end 1. A stream is one direction of it, named by the
 // end that reads it. A link is one direction between two parties, whichever pipe carries the bytes.
 // Streams behave like TCP's: bytes come in order or the pipe ends, and bytes that a partition
-// delays arrive when it is over.
+// delays arrive when it is over, unless their sender has lost power.
 #pragma once
 
 #include <quorate/env.h>

@@ -393,7 +393,10 @@ Happening World::arrival(const Event& event, Observer& observer) {
   Link& in = link(pipe.ends[1 - end], reader);
   if (time_.now < in.blocked_until) {
     note({FaultKind::partition, pipe.ends[1 - end], reader});
-    hold_up(stream, event, network_.through_partition(in));
+    if (pipe.vanished[1 - end])
+      stream.drop_arrivals();  // their sender has no power to send them again
+    else
+      hold_up(stream, event, network_.through_partition(in));
     return {};
   }
   if (!is_client(reader) && wait_for_reader(pipe, event)) return {};

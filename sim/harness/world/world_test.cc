@@ -203,6 +203,38 @@ TEST_CASE("world: a node that is back, ends its old connections behind what flie
   CHECK(quiet.heard(wire, 0) == "last#");
 }
 
+TEST_CASE("world: a machine without power, delivers nothing that a partition has blocked") {
+  QuietWorld quiet;
+  const QuietWorld::Wire wire = quiet.connect();
+  const auto block = [&quiet] {
+    quiet.world.link(2, 1).blocked_until = quiet.world.now() + microseconds(3000);
+  };
+  const auto lose_power = [&quiet] {
+    quiet.world.lose_power(kTwo, ByteCount(), 0, 0, quiet.witness);
+  };
+  SUBCASE("it writes into the partition") {
+    block();
+    quiet.say(wire, 1, "last");
+    lose_power();
+  }
+  SUBCASE("it has closed its end") {
+    block();
+    quiet.say(wire, 1, "last");
+    quiet.close(wire, 1);
+    lose_power();
+  }
+  SUBCASE("the partition catches what is under way") {
+    quiet.say(wire, 1, "last");
+    lose_power();
+    block();
+  }
+  quiet.run_for(5000);
+  CHECK(quiet.heard(wire, 0) == "");
+  quiet.start(kTwo);
+  quiet.run_for(200);
+  CHECK(quiet.heard(wire, 0) == "#");
+}
+
 TEST_CASE("world: a cut within a partition, is known to both at once") {
   QuietWorld quiet;
   const QuietWorld::Wire wire = quiet.connect();
