@@ -80,11 +80,9 @@ class DiagramPainter {
     out_.append(kPageColours).append(kDiagramStyle);
     out_ += "</style>\n<rect class=\"paper\" width=\"100%\" height=\"100%\"/>\n";
     int top = 0;
-    for (const std::string& line : lines_within(diagram_.title, layout_.width - 2 * kMargin))
-      text("name", kMargin, top += kLine, {line});
-    for (const std::string& line : lines_within(diagram_.about, layout_.width - 2 * kMargin))
-      text("aside", kMargin, top += kLine, {line});
-    return top + kLine;
+    for (const std::string& line : layout_.title) text("name", kMargin, top += kLine, {line});
+    for (const std::string& line : layout_.about) text("aside", kMargin, top += kLine, {line});
+    return layout_.title_height();
   }
 
   void draw_heads() {
@@ -203,7 +201,7 @@ class DiagramPainter {
       const std::string words = counted(diagram_.left_out, "step") + " left out";
       text("aside", layout_.width - kMargin - text_width(words), top, {words});
     }
-    return top + kLine + kPadding;
+    return layout_.height + DiagramLayout::kLegendHeight;
   }
 
   const Diagram& diagram_;

@@ -14,13 +14,15 @@ class DiagramLayouter {
  public:
   explicit DiagramLayouter(const Diagram& diagram) : diagram_(diagram) {}
 
-  DiagramLayout layout() && {
+  DiagramLayout layout(int wanted_width) && {
     place_lanes();
-    while (layout_.width > kWantedWidth && widest_note_ > kNarrowestNote) {
+    while (layout_.width > wanted_width && widest_note_ > kNarrowestNote) {
       widest_note_ -= kClearance;
       place_lanes();
     }
     place_items();
+    layout_.title = lines_within(diagram_.title, layout_.width - 2 * DiagramLayout::kMargin);
+    layout_.about = lines_within(diagram_.about, layout_.width - 2 * DiagramLayout::kMargin);
     return std::move(layout_);
   }
 
@@ -29,8 +31,7 @@ class DiagramLayouter {
   using Item = Diagram::Item;
   using enum Diagram::Shape;
 
-  static constexpr int kWantedWidth = 1080;  // fits beside the page's panel on a laptop
-  static constexpr int kLeastWidth = 640;    // of the lanes together, for the text of a band
+  static constexpr int kLeastWidth = 640;  // of the lanes together, for the text of a band
   static constexpr int kNarrowestNote = 220;
   static constexpr int kWidestNote = 780;
   static constexpr int kRoomyGap = 190;  // between two lifelines, if the diagram has few
@@ -105,6 +106,7 @@ class DiagramLayouter {
       box.left = layout_.left;
       box.width = layout_.right - layout_.left;
       box.height += item.shape == band ? 4 : -8;
+      if (item.lines.empty()) box.height = 1;
       return box;
     }
     const int x = layout_.lanes[item.lane];
@@ -161,7 +163,16 @@ int rune_width(const Rune& rune) { return rune.sound && rune.code >= 0x2E80 ? 14
 
 }  // namespace
 
-DiagramLayout layout_of(const Diagram& diagram) { return DiagramLayouter(diagram).layout(); }
+DiagramLayout layout_of(const Diagram& diagram) {
+  constexpr int kStep = 120;
+  DiagramLayout narrow = DiagramLayouter(diagram).layout(DiagramLayout::kLaptopWidth);
+  if (narrow.fits(DiagramLayout::kSlideWidth) || narrow.height > 2 * DiagramLayout::kSlideHeight)
+    return narrow;
+  for (int width = DiagramLayout::kLaptopWidth + kStep; width <= DiagramLayout::kSlideWidth;
+       width += kStep)
+    if (DiagramLayout wide = DiagramLayouter(diagram).layout(width); wide.fits(width)) return wide;
+  return narrow;
+}
 
 int text_width(std::string_view text) {
   int tenths = 0;

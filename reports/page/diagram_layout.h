@@ -16,6 +16,9 @@ struct DiagramLayout {
   static constexpr int kMargin = 16;
   static constexpr int kPadding = 7;      // between a box's side and its text
   static constexpr int kHeadHeight = 40;  // the names of the lanes are above this
+  static constexpr int kLegendHeight = kLineHeight + 2 * kPadding;
+  static constexpr int kLaptopWidth = 1080;                     // fits beside the page's panel
+  static constexpr int kSlideWidth = 1440, kSlideHeight = 810;  // 16:9
 
   // No two boxes overlap. An arrow runs along the bottom of its box.
   struct Box {
@@ -27,12 +30,22 @@ struct DiagramLayout {
     int bottom() const { return top + height; }
   };
 
-  int left = 0, right = 0;  // the edges of the lanes; the times are drawn outside
-  int width = 0, height = 0;
-  std::vector<int> lanes;  // the x of each lifeline
-  std::vector<Box> boxes;  // by item
+  int left = 0, right = 0;                // the edges of the lanes; the times are drawn outside
+  int width = 0, height = 0;              // without title and legend
+  std::vector<std::string> title, about;  // wrapped to fit
+  std::vector<int> lanes;                 // the x of each lifeline
+  std::vector<Box> boxes;                 // by item
+
+  int title_height() const {
+    return static_cast<int>(title.size() + about.size() + 1) * kLineHeight;
+  }
+  // Returns whether the whole picture is at most that wide, and at most as high as a slide.
+  bool fits(int most_width) const {
+    return width <= most_width && title_height() + height + kLegendHeight <= kSlideHeight;
+  }
 };
 
+// The diagram is as wide as a slide only if fewer broken lines then make it fit one.
 DiagramLayout layout_of(const Diagram& diagram);
 
 // Returns the width of a printable text in the widest of the diagram's fonts.

@@ -21,7 +21,8 @@ constexpr std::string_view kHead = R"(<!DOCTYPE html>
 <meta charset="utf-8">
 <meta name="generator" content="quorate">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta http-equiv="Content-Security-Policy"
+      content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
 )";
 
 std::string element(const std::string& tag, const std::string& markup,
@@ -43,7 +44,7 @@ std::string section(std::string_view title, const std::string& markup) {
 }
 
 std::string command(const std::string& line) {
-  return line.empty() ? "" : text("code", shown_command(line));
+  return line.empty() ? "" : element("p", text("code", shown_command(line)), "command");
 }
 
 // A result may have only the fingerprint of a system file, so `merge` may not know its name.
@@ -170,7 +171,8 @@ void write_index(std::ostream& out, const SweepResult& sweep, const ShellCommand
                element("style", std::string(kPageColours).append(kIndexStyle)) +
                header(sweep, summary, system_name(sweep, system)) + section("Failures", failures) +
                section("Unmet requirements", objections) + section("Warnings", warnings) +
-               section("What was covered", coverage(summary) + scenarios(sweep)) + "</html>\n");
+               section("What was covered", coverage(summary) + scenarios(sweep)) +
+               element("script", std::string(kCopyScript)) + "</html>\n");
 }
 
 }  // namespace quorate::reports

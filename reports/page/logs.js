@@ -13,6 +13,9 @@ class Logs {
      * @type {string | undefined}
      */
     this.search = undefined;
+    const arrival = this.run.wrongAnswer?.cause;
+    /** The sending of the wrong answer. */
+    this.wrongReply = arrival?.type === 'receive' ? arrival.cause : undefined;
     byId('log-names').append(element('th', 'time', 'ms'),
       ...this.names.map((name) => element('th', '', name)));
     byId('logs').style.setProperty('--nodes', String(this.names.length));
@@ -57,10 +60,14 @@ class Logs {
     time.dataset.event = String(event.number);
     const row = element('tr', '', element('th', 'time', time));
     const style = event.isAlarming ? 'alarming' : event.type;
-    if (event.lane < 0 && event.affected === 0) {
-      row.append(Object.assign(element('td', style, event.words), {colSpan: this.names.length}));
+    if (event === this.run.wrongAnswer || (event.lane < 0 && event.affected === 0)) {
+      const cell = event.lane < 0 ? element('td', style, event.words) :
+        element('td', 'violation', `WRONG ANSWER at ${whoOf(this.run, event)}: ${event.words}`);
+      row.append(Object.assign(cell, {colSpan: this.names.length}));
       return row;
     }
+    const isOfWrongReply = event.isLogged && event.lane === this.wrongReply?.lane &&
+      event.step === this.wrongReply.step;
     const faults = this.run.faults.filter(
       (span) => span.first.number <= event.number && event.at < span.to);
     const outages = this.run.roles.filter(({first, last}) => first.type === 'down' &&
@@ -68,6 +75,10 @@ class Logs {
     row.append(...this.names.map((_, lane) => {
       const isOwn = event.lane === lane || affects(event, lane);
       const cell = isOwn ? element('td', style, event.words) : element('td', '');
+      if (event.lane === lane) cell.dataset.node = this.names[lane];
+      if (event.lane === lane && isOfWrongReply) {
+        cell.append(element('strong', 'with-wrong-reply', 'as it sends the wrong answer'));
+      }
       cell.classList.toggle('is-affected', faults.some((span) => affects(span.first, lane)));
       cell.classList.toggle('is-down', outages.some((span) => span.first.lane === lane));
       return cell;

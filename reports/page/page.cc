@@ -119,8 +119,9 @@ std::string figures_of(const Page& page) {
            "</figure>\n";
   };
   const Diagram story = diagram_of(page);
-  const bool has_more = page.tells_story && story.left_out > 0;
-  return figure("story", story) + (has_more ? figure("steps", detailed_diagram_of(page)) : "");
+  if (story.left_out == 0) return figure("story", story);
+  const Diagram steps = detailed_diagram_of(page);
+  return figure("story", story) + (steps.left_out < story.left_out ? figure("steps", steps) : "");
 }
 
 }  // namespace
@@ -147,6 +148,7 @@ void write_html(std::ostream& out, const Page& page) {
   html +=
       "<script type=\"application/json\" id=\"data\">{\"head\":" + json_for_script(head_of(page));
   html += ",\n\"events\":" + EventColumns(page.events).json() + "}</script>\n";
+  html.append("<script>\n").append(kCopyScript).append("</script>\n");
   for (const std::string_view script : kPageScripts)
     html.append("<script>\n").append(script).append("</script>\n");
   put(out, html.append(kPageMarkup.substr(place + kPlace.size())));

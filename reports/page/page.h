@@ -54,6 +54,7 @@ struct Page {
     bool is_alarming = false;
     bool is_harm = false;  // the event reports the damage that a fault has done
     bool is_needed_hold = false;
+    bool is_detail = false;  // as in RunEvent
     Weight weight = Weight::usual;
     std::int64_t before_start_us = 0;  // for a line of the warm-up: how long before time 0
   };
@@ -87,10 +88,12 @@ struct Page {
 
   // For the diagrams.
   bool tells_story = false;  // the first diagram has only the steps that explain the failure
+  bool is_outlined = false;  // otherwise: it is an outline of the whole run, if that fits a slide
   std::vector<std::uint64_t> short_story;  // the numbers of the short story's events
   std::set<std::uint64_t> disputed;        // the requests that contradict each other
   // Where the diagrams end. A check may detect a violation long after it happened.
   std::optional<std::int64_t> drawn_until_us;
+  std::optional<std::int64_t> deadline_us;  // that the answer to a disputed request has missed
   std::optional<Clue> ending;  // the violation that has ended the run, and so has no event
 
   // Returns what `why` has found about the fault with this event number.

@@ -58,6 +58,25 @@ while True:
     client.close()
 """
 
+# A node that has no value, and says so when a timer expires. Its reply comes in two pieces.
+LATE = r"""#!/usr/bin/python3 -Su
+import socket, time
+listener = socket.create_server(("", 7000))
+while True:
+    client = listener.accept()[0]
+    request = b""
+    while b"\r\n\r\n" not in request:
+        request += client.recv(4096) or b"\r\n\r\n"
+    status = "404 No" if request.startswith(b"GET") else "200 OK"
+    time.sleep(0.02)
+    print("answers", status)
+    client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    client.sendall(f"HTTP/1.0 {status}\r\n".encode())
+    client.sendall(b"Server: late\r\nContent-Length: 0\r\n\r\n")
+    while client.recv(4096):
+        pass
+"""
+
 # The labels of the visible diagrams that overlap another or leave their box, as the browser has
 # drawn them.
 MISPLACED_LABELS = """[...document.querySelectorAll('svg')].flatMap((svg) => {
@@ -137,7 +156,7 @@ class Browser:
         assert "errorText" not in opened, opened
         deadline = time.monotonic() + 60
         is_ready = {"expression": "document.readyState === 'complete' && "
-                    "(document.scripts.length ? location.hash : document.title) !== ''"}
+                    "(document.getElementById('data') ? location.hash : document.title) !== ''"}
         while not self.call("Runtime.evaluate", **is_ready)["result"].get("value"):
             assert time.monotonic() < deadline and not self.errors, self.errors
             time.sleep(0.02)
@@ -163,8 +182,16 @@ class Browser:
         self.drag(box["y"] + box["height"] / 2, box["x"] + box["width"] / 2)
 
     def press(self, key: str) -> None:
+        native = {"Tab": {"windowsVirtualKeyCode": 9},
+                  "Enter": {"windowsVirtualKeyCode": 13, "text": "\r"}}.get(key, {})
         for kind in ("keyDown", "keyUp"):
-            self.call("Input.dispatchKeyEvent", type=kind, key=key)
+            self.call("Input.dispatchKeyEvent", type=kind, key=key, **native)
+
+    def pasted(self) -> str:
+        """What the clipboard has."""
+        self.value("document.body.appendChild(document.createElement('textarea')).focus()")
+        self.call("Input.dispatchKeyEvent", type="keyDown", commands=["paste"])
+        return str(self.value("document.activeElement.value"))
 
     def place(self) -> dict[str, str]:
         """The keys of the address, which follows a moment after a change."""
@@ -247,26 +274,129 @@ class Rest(PageTest):
         box = self.browser.box(f'[data-lane="{self.browser.texts("[data-lane]").index(name)}"]')
         return box["y"] + box["height"] / 2
 
-    def test_a_phone_has_the_verdict_in_one_line_and_all_lanes_in_view(self) -> None:
+    def resize(self, width: int, height: int) -> None:
         self.addCleanup(self.browser.resize, 1400, 900)
-        self.browser.resize(390, 844)
-        self.show("replay", "deposed_leader_that_reads", "--mistake=reads_unconfirmed")
-        self.assertEqual(self.browser.value("byId('verdict').getClientRects().length"), 1)
-        self.assertLessEqual(self.browser.box("#story-diagram svg")["right"], 390)
-        self.assertGreater(self.browser.box("#story")["height"], 0)
+        self.browser.resize(width, height)
 
-    def test_the_lesson_has_six_labelled_arrows_for_each_write(self) -> None:
+    def is_in_sight(self, selector: str) -> bool:
+        """Whether its middle is in the window without scrolling, and nothing covers it."""
+        return bool(self.browser.value(f"""((one) => {{
+          const {{x, y, width, height}} = one.getBoundingClientRect();
+          return one.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+        }})(document.querySelector({json.dumps(selector)}))"""))
+
+    def test_the_address_keeps_the_followed_request(self) -> None:
+        self.resize(1280, 800)
+        trace = self.replay("slow_ack_500ms", address="#view=timeline")
+        browser = self.browser
+        browser.drag(self.y_of("client-1"), self.x_of(300_000))
+        self.assertTrue(self.is_in_sight("#selected .row"))
+        way = browser.texts("#selected .row")
+        ack = next(one for one in trace if one.words == "receives from follower-2: ack LSN=1")
+        browser.click(f'#selected [data-event="{ack.number}"]')
+        self.assertEqual(int(browser.place()["event"]), ack.number)
+        browser.open(browser.value("location.href"))
+        self.assertEqual(browser.texts("#selected .row"), way)
+        self.assertEqual(browser.texts("#selected .is-selected .words"), [ack.words])
+        self.assertTrue(self.is_in_sight("#selected .is-selected"))
+
+    def test_the_keyboard_copies_the_command_of_the_index_and_of_a_failure(self) -> None:
+        self.json_of("sweep", "five_records", "--mistake=ok_before_quorum", "--seeds=1",
+                     "--jobs=1", "--pages=keys")
+        browser = self.browser
+        pages = sorted((self.folder / "keys").glob("*.html"))
+        self.assertEqual(len(pages), 2)
+        for page in pages:
+            self.open(str(page))
+            for _ in range(20):
+                browser.press("Tab")
+                if browser.value("document.activeElement.textContent") == "Copy":
+                    break
+            browser.press("Enter")
+            command = browser.texts("footer code, article code")[0]
+            self.assertRegex(command, "quorate replay .*ok_before_quorum")
+            self.assertEqual(browser.texts(":focus"), ["Copied"])
+            self.assertEqual(browser.pasted(), command)
+
+    @unittest.skipUnless(os.uname().machine == "x86_64", "programs run only there")
+    def test_a_request_to_a_program_is_followed_to_its_node_and_back(self) -> None:
+        (self.folder / "late.json").write_text(json.dumps({
+            "nodes": 1, "files": {"node": LATE}, "run": "./node", "warm_up_ms": 200,
+            "client": {"write": "PUT http://{address}:7000/{key} {value}",
+                       "read": "GET http://{address}:7000/{key}"}}))
+        (self.folder / "miss.json").write_text(json.dumps(
+            {"workload": {"clients": 1, "writes": 3, "reads_percent": 50, "think_ms": 50}}))
+        self.show("replay", "miss.json", "--system", "late.json", address="#view=timeline")
+        browser = self.browser
+        way = "\n".join(browser.texts("#selected .row"))
+        self.assertRegex(way, "(?s)sends to node-1: GET /k.*from client-1: GET /k.*answers 404.*"
+                              "sends to client-1: 404 No.*receives from node-1: 404 No.*gets no")
+        self.assertNotIn("Server: late", way)
+        causes = []
+        while not browser.texts("#selected .caption"):
+            self.assertLess(len(causes), 10)
+            browser.press("c")
+            causes.append(browser.texts("#selected p")[0])
+        self.assertRegex("\n".join(causes), "^receives from node-1: 404 No\nsends to client-1: 404 "
+                                            "No\n.*from client-1: .*\nsends to node-1: .*\nasks ")
+        self.assertIn("No earlier event", browser.texts("#selected .caption")[0])
+
+        self.resize(390, 844)
+        browser.press("v")
+        browser.click('[data-view="logs"]')
+        *earlier, last = (words.endswith("wrong answer") for words in browser.texts("#logs .note"))
+        self.assertEqual((set(earlier), last), ({False}, True))
+        self.assertRegex(browser.texts("#logs .violation")[0], "WRONG ANSWER at client-1: GET k")
+        self.assertTrue(self.is_in_sight(".with-wrong-reply"))
+
+    def test_a_phone_has_the_story_as_rows_and_diagrams_that_are_legible(self) -> None:
+        self.resize(390, 844)
+        browser = self.browser
+        for run in (["book_jupiter_adopts_b1"],
+                    ["deposed_leader_that_reads", "--mistake=reads_unconfirmed"]):
+            self.show("replay", *run)
+            self.assertEqual(browser.value("byId('verdict').getClientRects().length"), 1)
+            self.assertTrue(self.is_in_sight("#story-rows .fault"))
+            self.assertGreaterEqual(browser.box("#story-diagram .name")["height"], 9)
+            self.assertLessEqual(browser.value("document.documentElement.scrollWidth"), 390)
+        browser.click('[data-view="steps"]')
+        self.assertGreater(browser.value("byId('steps-diagram').scrollTop"), 0)
+        self.assertTrue(self.is_in_sight("#steps-diagram .heads"))
+
+    def test_a_narrow_window_has_all_lanes_and_the_start_leads_to_the_start(self) -> None:
+        self.resize(1024, 768)
+        self.show("why", "deposed_leader_that_reads", "--mistake=reads_unconfirmed",
+                  "--runs=8", "--jobs=1")
+        browser = self.browser
+        self.assertLessEqual(browser.box("svg")["width"], browser.box("figure")["width"])
+        self.assertEqual(browser.texts("#why .time")[0], "the start")
+        browser.click("#why .row")
+        self.assertEqual(browser.place()["event"], "1")
+
+    def test_a_search_finds_labels_and_goes_on_at_the_other_end(self) -> None:
+        self.show("replay", "book_jupiter_adopts_b1", address="#cursor=900000&find=B%3DB1")
+        browser = self.browser
+        self.assertEqual(browser.texts("#rows .who"), ["Neptune", "Neptune", "Saturn"])
+        self.assertEqual(browser.texts("#rows .words")[2], "sends to Jupiter: LSN=2 [B=B1]")
+        browser.press("/")
+        browser.press("Enter")
+        self.assertEqual(browser.texts("#rows .is-selected .words"),
+                         ["sends to Saturn: LSN=2 [B=B1]"])
+
+    def test_the_lesson_opens_on_one_write_and_has_the_others_under_more_steps(self) -> None:
         self.show("replay", "five_records", "--picture", "five.svg")
         browser = self.browser
         self.assertEqual(self.drawn(".heads"), "client-1 leader follower-1 follower-2")
         arrows = []
         for n, value in enumerate(("one", "two", "three", "four", "five"), 1):
-            arrows += [f"SET record-{n} {value}", *[f"LSN={n}"] * 2, *[f"ack LSN={n}"] * 2, "OK"]
-        self.assertCountEqual(browser.texts(".message text"), arrows)
-        self.assertEqual(len(browser.texts(".pause")), 4)
-        self.assertEqual(browser.texts("#views :not([hidden])"), ["Story", "Timeline"])
+            arrows += [f"SET record-{n} {value}", *[f"LSN={n} [record-{n}={value}]"] * 2,
+                       *[f"ack LSN={n}"] * 2, "OK"]
+        self.assertCountEqual(browser.texts("#story-diagram .message text"), arrows[:6])
+        self.assertIn("SET record-5 five returns OK", self.drawn(".note"))
+        self.assertCountEqual(browser.texts("#steps-diagram .message text"), arrows)
+        self.assertEqual(len(browser.texts("#steps-diagram .pause")), 4)
         self.open("five.svg")
-        self.assertCountEqual(browser.texts(".message text"), arrows)
+        self.assertCountEqual(browser.texts(".message text"), arrows[:6])
 
     def test_a_long_run_has_more_steps_and_back_returns_to_its_story(self) -> None:
         self.show("why", "deposed_leader_that_reads", "--mistake=reads_unconfirmed",
@@ -494,7 +624,11 @@ class Rest(PageTest):
         self.assertEqual(self.browser.texts("header strong"), ["passed"])
         self.assertEqual(self.browser.texts(".doubtful .rate"), ["no_effect"])
         self.assertEqual(self.browser.texts("td"), ["<img src=x>.json", "2", "0", HOSTILE])
-        self.assertEqual(self.browser.texts("img, script"), [])
+        self.assertEqual(self.browser.texts("img, table script"), [])
+        self.resize(390, 844)
+        self.assertEqual(self.browser.value(
+            "((name) => (name.selectNodeContents(document.querySelector('td')),"
+            "name.getClientRects().length))(new Range())"), 1)
 
     def test_an_index_says_a_cause_once_and_a_known_failure_is_not_red(self) -> None:
         sweep = ("sweep", "deposed_leader_that_reads", "raft_figure_8", "--seeds=1", "--jobs=1",

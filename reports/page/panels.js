@@ -32,6 +32,15 @@ function evidenceFor(fault) {
     ` and ${fault.failed_without} without)`;
 }
 
+/**
+ * The text of a diagram as a row has it, where no arrow shows the receiver.
+ * @param {Run} run @param {RunEvent} event @param {string} text
+ */
+function labelOf(run, event, text) {
+  if (event.lane < 0) return event.words;
+  return event.type === 'send' ? `sends to ${run.head.lanes[event.peer]}: ${text}` : text;
+}
+
 class Panels {
   /** @param {Timeline} timeline */
   constructor(timeline) {
@@ -39,12 +48,13 @@ class Panels {
     this.run = timeline.place.run;
     /**
      * What the panels were last made for.
-     * @type {{listed?: RunEvent[], cursor?: string}}
+     * @type {{listed?: RunEvent[], cursor?: string, request?: RunEvent}}
      */
     this.shown = {};
     this.fillHeader();
     this.fillNames(timeline);
     this.fillStory();
+    this.fillStoryRows();
     byId('list').addEventListener('scroll', () => this.fillList());
   }
 
@@ -54,6 +64,9 @@ class Panels {
     const row = element(tag, `row ${event.type}`, time,
       element('span', 'who', whoOf(this.run, event)), element('span', 'words', event.words));
     const {head} = this.run;
+    if (tag === 'div' && !this.place.isFoundIn(event.words) && this.place.isFoundIn(event.label)) {
+      row.lastElementChild?.replaceChildren(labelOf(this.run, event, event.label));
+    }
     row.classList.toggle('is-focus', event.number === head.focus && !head.is_stall);
     row.classList.toggle('is-selected', event === this.place.selected);
     row.dataset.event = String(event.number);
@@ -124,6 +137,21 @@ class Panels {
     }
   }
 
+  /** The first diagram as text, for a screen that is too narrow for its lanes. */
+  fillStoryRows() {
+    /** @type {Map<RunEvent, string[]>} */
+    const lines = new Map();
+    for (const text of byId('story-diagram').querySelectorAll('text')) {
+      const event = this.run.event(Number(text.dataset.event));
+      if (event) lines.set(event, [...lines.get(event) || [], (text.textContent || '').trim()]);
+    }
+    for (const [event, parts] of lines) {
+      const row = this.row(event);
+      row.lastElementChild?.replaceChildren(labelOf(this.run, event, parts.join(' ')));
+      byId('story-rows').append(row);
+    }
+  }
+
   /** @param {string} title @param {Clue[]} clues */
   fillClues(title, clues) {
     if (clues.length > 0) byId('clues').append(heading(title));
@@ -156,8 +184,8 @@ class Panels {
       const bar = element('span', 'chance', `${percent(chance.failed)} %`);
       bar.style.setProperty('--share', `${percent(chance.failed)}%`);
       const words = (chance.rises && !chance.sudden ? 'by the time of ' : '') + chance.words;
-      byId('why').append(
-        line(chance.event, time(chance.at_us), bar, element('span', 'words', words)));
+      const event = chance.at_us < 0 ? this.run.head.first : chance.event;
+      byId('why').append(line(event, time(chance.at_us), bar, element('span', 'words', words)));
     }
     if (why.faults.length > 0) byId('why').append(heading('The faults'));
     for (const fault of why.faults) {
@@ -186,10 +214,11 @@ class Panels {
     const {place, shown} = this;
     const cursor = `${place.cursor} ${place.selected ? place.selected.number : ''}`;
     if (shown.listed === place.listed && shown.cursor === cursor) return;
-    this.shown = {listed: place.listed, cursor};
+    this.shown = {listed: place.listed, cursor, request: place.path[0]?.event};
     this.showFilters();
     this.fillStandings();
     this.fillSelected();
+    if (place.path.length > 0) this.scrollToPath(shown.request !== this.shown.request);
     this.scrollList();
     this.fillList();
     for (const row of byId('story-panel').querySelectorAll('button')) {
@@ -255,6 +284,9 @@ class Panels {
       element('p', '', selected.words));
     if (selected.lesson) panel.append(element('p', 'lesson', selected.lesson));
     const cause = toldCause(selected);
+    if (!cause && this.run.head.nodes > 0) {
+      panel.append(element('p', 'caption', 'No earlier event on this page is known to cause it.'));
+    }
     if (path.length > 0) {
       this.fillPath(panel);
     } else {
@@ -264,9 +296,24 @@ class Panels {
       panel.append(...effects.slice(0, mostEffects).map((effect) => this.row(effect)));
     }
     const command = this.run.head.debugger;
-    if (command) panel.append(element('code', '', command + selected.number));
+    if (command) {
+      addCopyButton(panel.appendChild(
+        element('p', 'command', element('code', '', command + selected.number))));
+    }
     const next = panel.querySelector('.is-selected') || panel.querySelector('.row');
     if (hadFocus && next instanceof HTMLElement) next.focus();
+  }
+
+  /**
+   * Brings the selected step into sight, and for a new request as much of its way as fits.
+   * @param {boolean} isNew
+   */
+  scrollToPath(isNew) {
+    const panel = byId('cursor-panel');
+    const {top, bottom} = panel.getBoundingClientRect();
+    if (isNew) panel.scrollTop += byId('selected').getBoundingClientRect().top - top;
+    const row = byId('selected').querySelector('.is-selected')?.getBoundingClientRect();
+    if (row) panel.scrollTop += Math.max(row.bottom - bottom, 0) + Math.min(row.top - top, 0);
   }
 
   /** @param {HTMLElement} panel */

@@ -60,8 +60,13 @@ class Place {
 
   /** @param {RunEvent} event */
   matches(event) {
-    return !this.search ||
-      `${whoOf(this.run, event)}: ${event.words}`.toLowerCase().includes(this.search.toLowerCase());
+    return !this.search || this.isFoundIn(`${whoOf(this.run, event)}: ${event.words}`) ||
+      this.isFoundIn(event.label);
+  }
+
+  /** @param {string} text */
+  isFoundIn(text) {
+    return text.toLowerCase().includes(this.search.toLowerCase());
   }
 
   /** @param {string} search */
@@ -135,13 +140,14 @@ class Place {
   }
 
   /**
-   * To the next or the previous event of the list.
+   * To the next or the previous event of the list. A search goes on at the other end.
    * @param {1 | -1} direction
    */
   step(direction) {
     const upTo = countUpTo(this.listed, 'number', this.lastNumber());
     const isOnListed = this.selected !== undefined && this.listed[upTo - 1] === this.selected;
-    this.select(this.listed[direction > 0 ? upTo : upTo - (isOnListed ? 2 : 1)]);
+    const next = direction > 0 ? upTo : upTo - (isOnListed ? 2 : 1);
+    this.select(this.listed[this.search ? (next + this.listed.length) % this.listed.length : next]);
   }
 
   /** Where things went wrong, with the last part of the story. Of a sound run, its beginning. */
@@ -189,13 +195,14 @@ class Place {
     return flights.length > 0 ? flightsInSight * flights[flights.length >> 1] : Infinity;
   }
 
-  /** "view=timeline&from=1000&to=2000&event=17&hide=folded" */
+  /** "view=timeline&from=1000&to=2000&event=17&request=2&hide=folded" */
   toAddress() {
     return new URLSearchParams({
       view: this.view,
       from: String(Math.floor(this.from)),
       to: String(Math.ceil(this.to)),
       ...(this.selected ? {event: String(this.selected.number)} : {cursor: String(this.cursor)}),
+      ...(this.path.length > 0 ? {request: String(this.path[0].event.request)} : {}),
       hide: [...this.hidden].join('.'),
       ...(this.search ? {find: this.search} : {}),
     }).toString();
@@ -214,6 +221,8 @@ class Place {
     this.find(keys.get('find') || '');
     this.open();
     if (Number.isFinite(number('cursor'))) this.moveCursor(number('cursor'));
+    this.path = keys.has('event') ? [] : this.path;
+    this.select(this.run.requests.get(number('request'))?.first);
     this.select(this.run.event(number('event')));
     if (Number.isFinite(number('to') - number('from'))) this.show(number('from'), number('to'));
   }

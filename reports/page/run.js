@@ -69,7 +69,9 @@
  * @property {Span[]} faults
  * @property {Map<number, Span>} requests
  * @property {RunEvent[][]} ofNode For each node, the events that tell where it stands.
- * @property {RunEvent[]} log What nodes print, their outages, the faults and the violations.
+ * @property {RunEvent | undefined} wrongAnswer
+ * @property {RunEvent[]} log What nodes print, their outages, the faults, the violations and
+ *   the wrong answer.
  */
 
 /** @param {string} json @returns {Run} */
@@ -84,6 +86,9 @@ function loadRun(json) {
   foldRedirects(events);
   const telling = new Set(['up', 'down', 'lead', 'state']);
   const landmarks = new Set(['up', 'down', 'fault', 'violation']);
+  const focus = events[head.focus - head.first];
+  const wrongAnswer = focus?.type === 'answer' && focus.outcome === 'ok' && !head.is_stall &&
+    focus.at === head.violated_at_us ? focus : undefined;
   return {
     head, events, from, to,
     event: (number) => events[number - head.first],
@@ -95,8 +100,9 @@ function loadRun(json) {
     ofNode: head.lanes.slice(0, head.nodes).map(
       (_, lane) => events.filter(
         (event) => event.lane === lane && (telling.has(event.type) || event.isLogged))),
-    log: events.filter((event) => event.lane < head.nodes &&
-      (event.isLogged || landmarks.has(event.type)) && !(event.type === 'up' && event.step === 0)),
+    wrongAnswer,
+    log: events.filter((event) => event === wrongAnswer || (event.lane < head.nodes &&
+      (event.isLogged || landmarks.has(event.type)) && !(event.type === 'up' && event.step === 0))),
   };
 }
 

@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "reports/page/diagram_layout.h"
+#include "reports/page/outline.h"
 #include "reports/page/step_choice.h"
 #include "reports/page/steps.h"
 #include "sim/support/text/wording.h"
@@ -18,10 +20,12 @@ namespace {
 // Goes through the events once, and turns the chosen steps into items.
 class DiagramBuilder {
  public:
-  DiagramBuilder(const Page& page, const RunSteps& steps, std::set<std::uint64_t> chosen)
+  DiagramBuilder(const Page& page, const RunSteps& steps, std::set<std::uint64_t> chosen,
+                 bool is_detailed = false)
       : page_(page),
         steps_(steps),
         chosen_(std::move(chosen)),
+        is_detailed_(is_detailed),
         long_us_(std::max(kShortestPauseUs, kFlightsInPause * steps.usual_flight_us())) {}
 
   Diagram build() && {
@@ -30,8 +34,11 @@ class DiagramBuilder {
     diagram_.has_clock = page_.has_clock;
     add_lanes();
     find_marks();
-    for (std::uint64_t n = steps_.first(); n < steps_.end(); ++n) {
+    std::optional<std::int64_t> deadline_us = page_.deadline_us;
+    for (const std::uint64_t n : steps_.drawing_order()) {
       const std::uint64_t step = steps_.step_of(n);
+      if (deadline_us && steps_.event(n).at_us > *deadline_us)
+        add_deadline(*std::exchange(deadline_us, {}));
       if (chosen_.contains(n)) {
         add_step(n);
       } else if (departures_.contains(step) && steps_.link_of(step) == n) {
@@ -41,6 +48,7 @@ class DiagramBuilder {
       }
       follow_state(n);
     }
+    if (deadline_us) add_deadline(*deadline_us);
     if (page_.ending) add_violation(page_.ending->words, page_.ending->at_us.value_or(0), 0);
     while (!open_spans_.empty()) end_span(open_spans_.begin()->first, /*is_drawn=*/true);
     std::erase_if(diagram_.spans, [](const auto& span) { return span.first == span.last; });
@@ -57,7 +65,7 @@ class DiagramBuilder {
   // A time is long if it stands out from the usual delay of a message.
   static constexpr std::int64_t kShortestPauseUs = 5000;
   static constexpr std::int64_t kFlightsInPause = 10;
-  // A story skips time between most of its steps, so only its long pauses have a label.
+  // Stories and outlines skip time between most steps, so only their long pauses have a label.
   static constexpr std::int64_t kLabelledPauseUs = 1'000'000;
   static constexpr std::size_t kLongestText = 400;  // bytes; the timeline has the whole text
 
@@ -98,7 +106,7 @@ class DiagramBuilder {
   void add_pause(std::int64_t at_us, std::int64_t lasts_us) {
     for (const std::size_t span : just_ended_) diagram_.spans[span].last = items_.size();
     items_.push_back({.shape = Shape::pause, .at_us = at_us});
-    if (!page_.tells_story || lasts_us >= kLabelledPauseUs)
+    if (is_detailed_ || lasts_us >= kLabelledPauseUs)
       items_.back().lines = {{rough_time(lasts_us) + " later"}};
   }
 
@@ -137,6 +145,13 @@ class DiagramBuilder {
          .tone = Tone::wrong,
          .at_us = at_us,
          .lines = {{page_.verdict + ": " + sim::reading::shown(words, kLongestText), step}}});
+  }
+
+  void add_deadline(std::int64_t at_us) {
+    add({.shape = Shape::band,
+         .tone = Tone::evidence,
+         .at_us = at_us,
+         .lines = {{"DEADLINE: the client must be answered by now"}}});
   }
 
   void add_fault(std::uint64_t step) {
@@ -283,6 +298,7 @@ class DiagramBuilder {
   const Page& page_;
   const RunSteps& steps_;
   const std::set<std::uint64_t> chosen_;
+  const bool is_detailed_;
   const std::int64_t long_us_;
   std::map<int, std::size_t> lanes_;     // the diagram's, by the page's
   std::map<std::uint64_t, Tone> marks_;  // by step
@@ -297,14 +313,23 @@ class DiagramBuilder {
 }  // namespace
 
 Diagram diagram_of(const Page& page) {
-  if (!page.tells_story) return detailed_diagram_of(page);
   const RunSteps steps(page);
-  return DiagramBuilder(page, steps, steps_of_story(page, steps)).build();
+  const StepsFit fits = [&](const std::set<std::uint64_t>& chosen, Room room) {
+    const DiagramLayout layout = layout_of(DiagramBuilder(page, steps, chosen).build());
+    return layout.fits(room == Room::slide ? DiagramLayout::kSlideWidth
+                                           : DiagramLayout::kLaptopWidth);
+  };
+  std::optional<std::set<std::uint64_t>> chosen;
+  if (page.tells_story)
+    chosen = steps_of_story(page, steps, fits);
+  else if (page.is_outlined)
+    chosen = steps_of_outline(page, steps, fits);
+  return chosen ? DiagramBuilder(page, steps, *chosen).build() : detailed_diagram_of(page);
 }
 
 Diagram detailed_diagram_of(const Page& page) {
   const RunSteps steps(page);
-  return DiagramBuilder(page, steps, steps_in_detail(page, steps)).build();
+  return DiagramBuilder(page, steps, steps_in_detail(page, steps), /*is_detailed=*/true).build();
 }
 
 }  // namespace quorate::reports

@@ -9,8 +9,8 @@
 
 namespace quorate::reports {
 
-// Returns about one screen of steps that explain the failure if `page.tells_story`, and otherwise
-// the same as detailed_diagram_of().
+// Returns about one slide: the steps that explain the failure if `page.tells_story`, or else an
+// outline if `page.is_outlined` and the run is short. Otherwise returns detailed_diagram_of().
 Diagram diagram_of(const Page& page);
 
 // Returns up to about ten screens of steps.

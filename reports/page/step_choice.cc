@@ -12,21 +12,21 @@ class StepChooser {
  public:
   StepChooser(const Page& page, const RunSteps& steps) : page_(page), steps_(steps) {}
 
-  std::set<std::uint64_t> story() {
-    room_ = 2 * kScreen;  // evidence is worth scrolling for
-    take(page_.focus);
-    for (std::uint64_t n = steps_.first(); n < steps_.end(); ++n)
-      if (steps_.event(n).type == "fault" && page_.need_of(n) == Page::Need::needed) take(n);
-    for (const Clue& hold : page_.holds) take(hold.event);
-    // The story was ranked before it was known which faults are needed.
-    for (const std::uint64_t n : page_.short_story)
-      if (steps_.has(n) && !is_of_unneeded_fault(n)) take_with_arrows(n);
+  std::set<std::uint64_t> story(const StepsFit& fits) {
+    take_evidence();
+    const std::set<std::uint64_t> evidence = chosen_;
     take_all_within(kScreen + kScreen / 3);
+    if (chosen_ != evidence && fits(chosen_, Room::laptop)) return chosen_;
+    chosen_ = evidence;
+    for (auto step = evidence.rbegin(); step != evidence.rend(); ++step) {
+      std::set<std::uint64_t> more = with_earlier_arrows(*step);
+      if (more != chosen_ && fits(more, Room::slide)) chosen_ = std::move(more);
+    }
     return chosen_;
   }
 
   std::set<std::uint64_t> detail() {
-    if (page_.has_failed) story();
+    if (page_.has_failed) take_evidence();
     room_ = kMostSteps / 3;
     for (std::uint64_t n = steps_.first(); n < steps_.end(); ++n)
       if (steps_.event(n).lane == Page::kNoLane || steps_.event(n).term != 0) take_notable(n);
@@ -42,6 +42,40 @@ class StepChooser {
  private:
   static constexpr std::size_t kScreen = 22;  // steps in a laptop's window
   static constexpr std::size_t kMostSteps = 400;
+
+  void take_evidence() {
+    room_ = 2 * kScreen;  // evidence is worth scrolling for
+    take(page_.focus);
+    for (std::uint64_t n = steps_.first(); n < steps_.end(); ++n)
+      if (steps_.event(n).type == "fault" && page_.need_of(n) == Page::Need::needed) take(n);
+    for (const Clue& hold : page_.holds) take(hold.event);
+    // The story was ranked before it was known which faults are needed.
+    for (const std::uint64_t n : page_.short_story)
+      if (steps_.has(n) && !is_of_unneeded_fault(n) && !is_of_getting_ready(n)) take_with_arrows(n);
+  }
+
+  // Returns the chosen steps, and if this is a message between nodes, the two that led to it: for
+  // an ack, the record and the client's request.
+  std::set<std::uint64_t> with_earlier_arrows(std::uint64_t step) const {
+    std::set<std::uint64_t> more = chosen_;
+    const Page::Event& arrow = steps_.event(step);
+    if (arrow.type != "send" || std::max(arrow.lane, arrow.peer) >= static_cast<int>(page_.nodes))
+      return more;
+    int wanted = 2;
+    for (std::uint64_t n = arrow.cause; steps_.has(n) && wanted > 0; n = steps_.event(n).cause) {
+      if (steps_.event(n).type != "send") continue;
+      if (!steps_.is_notable(n) || steps_.event(n).is_routine || steps_.event(n).is_detail) break;
+      more.insert(n);
+      --wanted;
+    }
+    return more;
+  }
+
+  // What a program prints before the start may be the cause, and so may any trouble there.
+  bool is_of_getting_ready(std::uint64_t number) const {
+    const Page::Event& event = steps_.event(number);
+    return number < steps_.start() && !event.is_logged && !event.is_alarming && !event.is_harm;
+  }
 
   void take(std::uint64_t event) {
     if (steps_.has(event) && chosen_.size() < room_) chosen_.insert(steps_.step_of(event));
@@ -88,8 +122,9 @@ class StepChooser {
 
 }  // namespace
 
-std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps) {
-  return StepChooser(page, steps).story();
+std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps,
+                                       const StepsFit& fits) {
+  return StepChooser(page, steps).story(fits);
 }
 
 std::set<std::uint64_t> steps_in_detail(const Page& page, const RunSteps& steps) {

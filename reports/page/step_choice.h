@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <set>
 
 #include "reports/page/page.h"
@@ -10,9 +11,16 @@
 
 namespace quorate::reports {
 
-// Returns the steps that explain a failure: the needed faults, and the rows of the ShortStory with
-// their messages. A short run is returned whole.
-std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps);
+// Both are as high as a slide. A slide is wider than the room beside the page's panel on a laptop.
+enum class Room : std::uint8_t { laptop, slide };
+// Returns whether the diagram of these steps fits.
+using StepsFit = std::function<bool(const std::set<std::uint64_t>&, Room)>;
+
+// Returns the steps that explain a failure: the needed faults, the rows of the ShortStory with
+// their messages, and as far as they fit, the messages that led to those. A short run is returned
+// whole.
+std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps,
+                                       const StepsFit& fits);
 
 // Returns about ten screens of steps: those of the story, the faults and changes of leader, and
 // then the steps that lead up to the violation. For a run that has passed, returns the first steps.

@@ -18,6 +18,23 @@ RunSteps::RunSteps(const Page& page) : page_(page) {
     link_turn(from, to);
   }
   keep_routine_with_effects();
+  find_start();
+}
+
+std::vector<std::uint64_t> RunSteps::drawing_order() const {
+  std::vector<std::uint64_t> order;
+  std::map<int, std::uint64_t> downs;  // by lane
+  for (std::uint64_t n = first(); n < end(); ++n) {
+    const Page::Event& one = event(n);
+    if (one.type == "down") downs[one.lane] = n;
+    if (one.type == "up") downs.erase(one.lane);
+    auto place = order.end();
+    if (const auto down = downs.find(one.lane);
+        one.type == "send" && down != downs.end() && event(down->second).step == one.step)
+      place = std::find(order.rbegin(), order.rend(), step_of(down->second)).base() - 1;
+    order.insert(place, n);
+  }
+  return order;
 }
 
 std::uint64_t RunSteps::last_try_of(std::uint64_t request) const {
@@ -42,6 +59,13 @@ void RunSteps::join(std::uint64_t number, std::uint64_t other) {
 bool RunSteps::were_sent_together(std::uint64_t arrival, std::uint64_t other) const {
   const Page::Event &send = event(step_of(arrival)), &other_send = event(step_of(other));
   return send.type == "send" && send.lane == other_send.lane && send.step == other_send.step;
+}
+
+void RunSteps::find_start() {
+  start_ = first();
+  while (has(start_) && event(start_).type != "request" && event(start_).type != "fault") ++start_;
+  if (!has(start_) || first() > 1 || (has(page_.focus) && page_.focus < start_)) start_ = first();
+  for (std::uint64_t n = first(); n < start_; ++n) entry(n).is_notable = false;
 }
 
 void RunSteps::link_messages() {

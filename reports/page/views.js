@@ -12,12 +12,15 @@ function prepareViews(place) {
   }
   for (const figure of document.querySelectorAll('figure')) {
     const heads = /** @type {Element} */ (figure.querySelector('.heads'));
-    figure.onscroll = () => heads.setAttribute('transform', `translate(0 ${figure.scrollTop})`);
+    const svg = /** @type {SVGSVGElement} */ (figure.firstElementChild);
+    figure.onscroll = () => heads.setAttribute('transform',
+      `translate(0 ${figure.scrollTop * svg.viewBox.baseVal.width / (svg.clientWidth || 1)})`);
   }
 }
 
 /**
- * Shrinks a diagram that is a little too large, so that all of it is in sight.
+ * Shrinks a diagram as far as it stays legible, so that all of it, or else all its lanes, are in
+ * sight. If the panel beside it leaves too little room for that, the panel moves below.
  * @param {HTMLElement} figure
  */
 function fitDiagram(figure) {
@@ -25,8 +28,13 @@ function fitDiagram(figure) {
   const svg = /** @type {SVGSVGElement} */ (figure.firstElementChild);
   const {width, height} = svg.viewBox.baseVal;
   svg.style.height = svg.style.width = '';
-  const scale = Math.min((figure.offsetWidth - 1) / width, (figure.offsetHeight - 1) / height);
-  if (scale >= 1 || scale < leastScale) return;
+  if (figure.clientWidth - 1 < leastScale * width && !byId('story-panel').hidden) {
+    document.body.classList.add('is-stacked');
+  }
+  const [across, down] = [(figure.offsetWidth - 1) / width, (figure.offsetHeight - 1) / height];
+  const scale = Math.min(across, down) >= leastScale ? Math.min(across, down) :
+    Math.max((figure.clientWidth - 1) / width, leastScale);
+  if (scale >= 1) return;
   svg.style.width = `${width * scale}px`;
   svg.style.height = `${height * scale}px`;
 }
@@ -43,6 +51,8 @@ function showView(view) {
   document.body.classList.toggle('has-panel', hasPanel);
   document.body.classList.toggle('shows-diagram', showsDiagram);
   document.body.classList.toggle('shows-logs', view === 'logs');
+  document.body.classList.remove('is-stacked');
+  byId('story-rows').hidden = view !== 'story';
   byId('logs').hidden = view !== 'logs';
   for (const figure of document.querySelectorAll('figure')) {
     const wasHidden = figure.hidden;
@@ -50,6 +60,10 @@ function showView(view) {
     if (figure.hidden) continue;
     fitDiagram(figure);
     const wrong = figure.querySelector('.wrong');
-    if (wasHidden && view === 'steps' && wrong) wrong.scrollIntoView({block: 'center'});
+    if (wasHidden && view === 'steps' && wrong) {
+      const [at, within] = [wrong, figure].map((one) => one.getBoundingClientRect());
+      figure.scrollBy(at.x + at.width / 2 - within.x - within.width / 2,
+        at.y - within.y - within.height / 2);
+    }
   }
 }

@@ -73,6 +73,7 @@ struct Violated {
   std::optional<std::vector<CodeAddress>> throw_stack = {};
   std::vector<NamedEvent> events = {};  // those that it names besides `requests`
   bool may_be_gone = false;             // no later read has found `missed_value`; see ValueFate
+  Time deadline = Time::never();        // that the answer to `requests` has missed
 
   // Returns whether the check has waited for something that did not come.
   bool is_overdue() const { return waited > Duration() || reports::is_liveness_check(check); }

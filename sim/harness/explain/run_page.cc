@@ -8,6 +8,7 @@
 #include <quorate/words.h>
 
 #include "reports/page/failed_test_page.h"
+#include "reports/page/request_links.h"
 #include "reports/text/screen.h"
 #include "reports/text/violation_text.h"
 #include "sim/harness/explain/story_row.h"
@@ -80,6 +81,7 @@ Page::Event page_event(const RunEvent& event, std::size_t nodes) {
           .is_logged = event.is_logged,
           .is_alarming = event.is_alarming,
           .is_harm = event.salience == RunEvent::Salience::high,
+          .is_detail = event.is_detail,
           .weight = diagram_weight(event),
           .before_start_us = event.before_start.us()};
 }
@@ -151,20 +153,13 @@ void annotate(const reports::ReplayResult& result, Page& page) {
   }
 }
 
-// The store with a fixed leader gets ready in the same way each time.
-void mark_start_as_minor(Page& page) {
-  const auto first = std::ranges::find_if(page.events, [](const Page::Event& event) {
-    return event.type == "request" || event.type == "fault";
-  });
-  if (first == page.events.end() || page.first > 1) return;
-  for (auto event = page.events.begin(); event != first; ++event)
-    event->weight = Page::Weight::minor;
-}
-
 // `survived`: the number of violations after which the run has gone on.
 void add_ending(const RunResult& run, std::size_t survived, TimeWindow window, Page& page) {
   if (!run.violated()) return;
   for (const std::uint32_t request : run.violated()->requests) page.disputed.insert(request + 1);
+  if (const Time deadline = run.violated()->deadline;
+      deadline < run.violated()->at && window.has(deadline))
+    page.deadline_us = deadline.us();
   if (survived > run.further_violations().size()) return;
   const Violated& last = survived == 0 ? *run.violated() : run.further_violations().back();
   if (window.has(last.at))
@@ -211,10 +206,11 @@ Page page_of(const NodeKind& kind, const Scenario& scenario, const reports::Repl
   const RunResult run = run_one(kind, scenario, result.seed, options);
   add_ending(run, survived, window, page);
   annotate(result, page);
-  if (kind.is_trusted() && !scenario.elects) mark_start_as_minor(page);
+  reports::link_requests(page);
   if (!goes_on) page.drawn_until_us = page.violated_at_us;
   const bool is_whole = window.from == Time() && window.to == Time::never();
   page.tells_story = page.has_failed && is_whole && !goes_on;
+  page.is_outlined = is_whole;
   return page;
 }
 

@@ -69,7 +69,7 @@ void members(Packing& each, Violated& of) {
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
               of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy,
               of.nodes, of.subject, of.detail, of.stuck_stacks, of.throw_stack, of.events,
-              of.may_be_gone);
+              of.may_be_gone, of.deadline);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);
@@ -106,7 +106,7 @@ void members(Packing& each, FailureDetails& of) {
 void members(Packing& each, Coverage& of) {
   each.all_of(of, of.probe_counts, of.reached, of.requests, of.observations, of.evidence,
               of.settings, of.not_looked_at, of.excused_errors, of.build_ids, of.costs, of.work,
-              of.skip_reason, of.drill, of.sites, of.applying_nodes, of.tests);
+              of.skip_reason, of.repeats_imports, of.drill, of.sites, of.applying_nodes, of.tests);
 }
 void members(Packing& each, RunEvent& of) {
   each.all_of(of, of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged,
@@ -114,7 +114,7 @@ void members(Packing& each, RunEvent& of) {
               of.lasts, of.affected, of.term, of.request, of.is_write, of.value, of.outcome,
               of.salience, of.is_logged, of.is_alarming, of.printed, of.before_start,
               of.changes_members, of.is_status, of.stage, of.staged_request, of.link_change,
-              of.link_peer);
+              of.link_peer, of.is_detail);
 }
 void members(Packing& each, RunResult::Failed& of) {
   each.all_of(of, of.first, of.further, of.signal);

@@ -417,7 +417,8 @@ std::uint64_t Recorder::add_send(Message message, std::string bytes) {
                             "sends to " + name_of(message.to, scenario_) + ": " +
                                 reading::shown(message.words.text, kLongestMessage));
   send.peer = message.to;
-  send.caption = message.words.text;
+  send.caption = message.words.caption.empty() ? message.words.text : message.words.caption;
+  send.is_detail = message.words.is_detail;
   send.is_damaged = message.words.is_damaged;
   send.is_routine = message.words.is_routine;
   send.bytes = std::move(bytes);

@@ -15,8 +15,10 @@ namespace quorate::sim {
 
 struct MessageWords {
   std::string text;
-  bool is_damaged = false;  // a byte of it has changed on its way
-  bool is_routine = false;  // it is sent whatever happens, like a heartbeat
+  bool is_damaged = false;   // a byte of it has changed on its way
+  bool is_routine = false;   // it is sent whatever happens, like a heartbeat
+  bool is_detail = false;    // as in RunEvent
+  std::string caption = {};  // its label in the sequence diagram, if that says more than `text`
 };
 
 struct RunEvent {
@@ -79,7 +81,7 @@ struct RunEvent {
 
   std::uint32_t fault = 0;  // for a fault: its index in the plan
   Duration lasts = {};      // for a fault: how long it is in force
-  NodeSet affected = 0;     // for a fault: its nodes; of a partition, all but the largest side
+  NodeSet affected = 0;     // a fault's or intervention's nodes, without the largest side
   std::uint64_t term = 0;   // for a lead; 0: the node is not known to lead
   // For a request or an answer: the request's number, from 1, in the order of their beginnings.
   std::uint32_t request = 0;
@@ -102,7 +104,11 @@ struct RunEvent {
   LinkChange link_change = LinkChange::none;
   Party link_peer = 0;
 
+  bool is_detail = false;  // a diagram that is short of room omits this note or message first
+
   const std::string& words() const { return text.empty() ? detail : text; }
+  // Whether the note says that quorate's operator has restarted a node, or has repeated an action.
+  bool is_intervention() const { return type == Type::note && affected != 0; }
   bool is_of_node() const { return party != 0 && !is_client(party); }
 };
 

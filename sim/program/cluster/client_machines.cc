@@ -298,7 +298,8 @@ void ClientMachines::check_answer_time(const Client& client, bool has_succeeded)
                                   .at = run_.world.now(),
                                   .requests = {client.request->number},
                                   .anomaly = "no answer in time",
-                                  .waited = milliseconds(limit_ms)});
+                                  .waited = milliseconds(limit_ms),
+                                  .deadline = client.tried_at + milliseconds(limit_ms)});
 }
 
 std::string ClientMachines::words_on(const Client& client, const Reply& reply) const {
@@ -390,6 +391,11 @@ void ClientMachines::check_for_client_bug(const Client& client, const Reply& rep
 }
 
 void ClientMachines::add_coverage(Coverage& to) const {
+  if (!confirmed_values_.empty())
+    to.observations[{
+        Observation::Kind::longest_value,
+        reports::counted(std::ranges::max(confirmed_values_, {}, &std::string::size).size(),
+                         "byte")}] = 1;
   if (system().answers_within_ms > 0) to.evidence["answers_within_ms"] = timed_;
   if (is_preflight_ && has_withheld_answer_ && !has_replied_ && system().has_client_program())
     to.observations[{Observation::Kind::remark,

@@ -64,8 +64,9 @@ class AlwaysHearsSoundPeers : public Diagnostic {
     const bool stops = driver_on(node) != nullptr && driver_on(node)->halted();
     for (const NodeId peer : evidence().nodes)
       if (!stops && contains(unexplained_[node] & gone_[node], peer))
-        violate("{} hung up on {}, which was not silent and whose frames had arrived intact", node,
-                peer);
+        violate("{} hung up on {}, which was not silent{}", node, peer,
+                contains(corrupted_from_[node], peer) ? ", without reporting any corruption"
+                                                      : " and whose frames had arrived intact");
     explain(node, NodeId());
   }
 

@@ -66,6 +66,7 @@ class AlwaysWaitEndsInTime : public Guarantee {
                              reports::virtual_time(deadline.us()));
     violated.requests = {request.number};
     violated.nodes = bit(node);
+    violated.deadline = deadline;
     verdict().violate(std::move(violated));
   }
 

@@ -1,10 +1,12 @@
 #include "sim/store/nodes/store_words.h"
 
 #include <variant>
+#include <vector>
 
 #include "core/log/record_codec.h"
 #include "core/protocol/effects.h"
 #include "core/protocol/facts.h"
+#include "core/protocol/founding.h"
 #include "core/wire/frame.h"
 #include "sim/harness/run/trace.h"
 #include "sim/support/text/wording.h"
@@ -89,6 +91,31 @@ std::string short_key(std::string_view key) {
   return short_value(key) + " (" + std::to_string(key.size()) + " bytes)";
 }
 
+std::string name_of_record(const RecordView& record, OperationKind operation) {
+  const std::string key = short_value(record.key);
+  if (operation == OperationKind::set) return key + '=' + short_value(record.value);
+  return std::string(row_of(operation).verb) + ' ' + key;
+}
+
+// Returns " [B=B1]" for the clients' writes among the records, or nothing if there is none.
+std::string names_of_records(ByteSpan records) {
+  std::vector<std::string> names;
+  for (RecordScan scan; (scan = scan_record(records)).status == RecordStatus::whole;
+       records = records.subspan(scan.size))
+    if (const auto operation = operation_of(scan.record.op);
+        operation && scan.record.key != kIdentityKey)
+      names.push_back(name_of_record(scan.record, *operation));
+  if (names.empty()) return {};
+  const std::string others = names.size() > 2 ? ", ..., " : ", ";
+  return " [" + names.front() + (names.size() > 1 ? others + names.back() : "") + ']';
+}
+
+bool is_of_pre_vote(const MessageBody& body) {
+  const auto* const request = std::get_if<VoteRequest>(&body);
+  const auto* const vote = std::get_if<Vote>(&body);
+  return (request != nullptr && request->is_pre) || (vote != nullptr && vote->is_pre);
+}
+
 std::string expected_by(const Request& cas) {
   return cas.expects_absent ? "absent" : short_value(cas.from);
 }
@@ -124,7 +151,13 @@ MessageWords frame_words(ByteSpan bytes) {
   const bool is_routine =
       std::holds_alternative<Hello>(body) || std::holds_alternative<Heartbeat>(body) ||
       std::holds_alternative<Confirm>(body) || std::holds_alternative<Confirmed>(body);
-  return {std::visit(Speaker(), body), has_damaged_record(scan.records), is_routine};
+  const bool is_of_log = std::holds_alternative<Ship>(body) || std::holds_alternative<Give>(body);
+  const std::string text = std::visit(Speaker(), body);
+  return {.text = text,
+          .is_damaged = has_damaged_record(scan.records),
+          .is_routine = is_routine,
+          .is_detail = is_of_pre_vote(body),
+          .caption = is_of_log ? text + names_of_records(scan.records) : ""};
 }
 
 std::string asks_words(const Request& request) {

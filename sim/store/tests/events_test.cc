@@ -33,7 +33,7 @@ TEST_CASE("events: the causes of an answer lead back through the quorum to its r
     return chain;
   };
   CHECK(chain_from(*std::ranges::find(events, Type::answer, &RunEvent::type)) ==
-        "client-1: asks lead; client-1: SET a 1; leader: LSN=1; "
+        "client-1: asks lead; client-1: SET a 1; leader: LSN=1 [a=; "
         "follower-1: appends 4; follower-1: has synce; follower-1: ack LSN=1; leader: OK; "
         "client-1: gets OK a; ");
   const auto appends = [](const RunEvent& event) {
@@ -41,7 +41,7 @@ TEST_CASE("events: the causes of an answer lead back through the quorum to its r
   };
   REQUIRE(std::ranges::any_of(events, appends));
   CHECK(chain_from(*std::ranges::find_if(events, appends)) ==
-        "client-1: asks lead; client-1: SET a 1; leader: LSN=1; "
+        "client-1: asks lead; client-1: SET a 1; leader: LSN=1 [a=; "
         "follower-1: appended ; ");
 }
 

@@ -4,8 +4,10 @@
 #include <map>
 #include <string>
 
+#include "reports/page/diagram_layout.h"
 #include "reports/page/run_diagram.h"
 #include "sim/harness/explain/run_page.h"
+#include "sim/harness/search/scenario_source.h"
 #include "sim/store/general_swarm.h"
 #include "sim/store/mistakes/mistakes.h"
 #include "sim/store/tests/store_fixture.h"
@@ -59,8 +61,9 @@ std::map<std::size_t, std::vector<std::uint64_t>> events_by_lane(const reports::
   std::map<std::size_t, std::vector<std::uint64_t>> lanes;
   for (const Diagram::Item& item : diagram_of(page).items) {
     if (item.shape == Diagram::Shape::band || item.shape == Diagram::Shape::pause) continue;
-    if (!item.departure)
-      for (const Diagram::Line& line : item.lines) lanes[item.lane].push_back(line.event);
+    for (const Diagram::Line& line : item.lines)  // a node's last messages precede its fault
+      if (!item.departure && page.events[line.event - page.first].type != "fault")
+        lanes[item.lane].push_back(line.event);
     if (item.shape == Diagram::Shape::arrow && item.fate == Diagram::Fate::arrived)
       lanes[item.to].push_back(arrivals.at(item.lines.front().event));
   }
@@ -72,8 +75,8 @@ std::map<std::size_t, std::vector<std::uint64_t>> events_by_lane(const reports::
 TEST_CASE("picture: a write begins with its request and ends with its answer") {
   CHECK(drawn(one_write()) == R"(client-1 > leader: SET a 1
 leader: appended LSN=1
-leader > follower-1: LSN=1
-leader > follower-2: LSN=1
+leader > follower-1: LSN=1 [a=1]
+leader > follower-2: LSN=1 [a=1]
 leader: durable up to LSN=1
 follower-1: appended LSN=1; durable up to LSN=1; applied LSN=1
 follower-2: appended LSN=1; durable up to LSN=1; applied LSN=1
@@ -143,10 +146,10 @@ TEST_CASE("picture: what is under way when a connection is cut, is shown lost") 
   cut.node = "leader";
   cut.peer = "follower-1";
   scenario.faults = {cut};
-  CHECK(drawn(scenario) == Contains("leader > follower-1: LSN=1 (lost)\n"));
+  CHECK(drawn(scenario) == Contains("leader > follower-1: LSN=1 [a=1] (lost)\n"));
 }
 
-TEST_CASE("picture: a fault is drawn after the turn that it followed") {
+TEST_CASE("picture: a fault is drawn after the turn that it followed, and after its messages") {
   Scenario scenario = one_write();
   FaultEntry crash;
   crash.fault = FaultKind::crash;
@@ -154,7 +157,7 @@ TEST_CASE("picture: a fault is drawn after the turn that it followed") {
   crash.node = "leader";
   scenario.faults = {crash};
   CHECK(drawn(scenario) ==
-        Contains("answered the write of LSN=1\nleader: FAULT: leader loses power"));
+        Contains("write of LSN=1\nleader > client-1: OK\nleader: FAULT: leader loses power"));
 }
 
 TEST_CASE("picture: a fault shades its node's lane for as long as it lasts") {
@@ -205,6 +208,72 @@ TEST_CASE("picture: of several replies that arrive together, the right one is ma
   std::erase_if(diagram.items, [](const auto& item) { return item.tone != Diagram::Tone::wrong; });
   REQUIRE(diagram.items.size() == 3);  // the reply, the answer and the violation
   CHECK(diagram.items[1].lines[0].text.ends_with(" returns " + diagram.items[0].lines[0].text));
+}
+
+TEST_CASE("picture: each run of the lesson and the book fits a slide, and shows its point") {
+  struct Run {
+    const char *scenario, *point, *mistake = nullptr;
+    bool goes_on = false;
+    std::uint64_t seed = 1;
+  };
+  const Run runs[] = {
+      {"five_records", "quorum reached for LSN=1 (2/2 acks)"},
+      {"five_records", "VIOLATED", "ok_before_quorum"},
+      {"leader_fetches_unsynced_tail", "> leader: LSN=2 [city=Thun]"},
+      {"leader_fetches_unsynced_tail", "no longer has LSN=2", "ok_before_quorum", true},
+      {"slow_ack_500ms", "ack LSN=1 (took 500 ms)"},
+      {"four_followers_one_down", "(3/3 acks)"},
+      {"four_followers_one_down", "VIOLATED", "quorum_is_all"},
+      {"four_followers_two_down", "quorum reached for LSN=3"},
+      {"four_followers_two_down", "VIOLATED", "quorum_of_connected"},
+      {"rejoin_after_five_missed_records", "LSN=2..6 [missed-1=1, ..., DEL missed-1]"},
+      {"crc_failure_reship", "LSN=3 arrived corrupted"},
+      {"wake_ups_do_not_extend_the_deadline", "no quorum for LSN=1 in time"},
+      {"ack_just_after_the_deadline", "DEADLINE", "restarts_timeout"},
+      {"book_saturn_leads_with_b1", "does not vote for Jupiter"},
+      {"book_saturn_leads_with_b1", "Neptune > Saturn: LSN=2 [B=B1]", "votes_for_older_log"},
+      {"book_jupiter_adopts_b1", "Saturn > Jupiter: LSN=2 [B=B1]"},
+      {"two_candidates_of_one_generation", "node-3: is elected", "votes_twice", true, 8}};
+  for (const Run& run : runs) {
+    CAPTURE(std::string(run.scenario));
+    const StoreKind kind = run.mistake != nullptr ? store_with(run.mistake) : StoreKind();
+    const Diagram diagram =
+        diagram_of(page_for(find_scenario(kind, run.scenario), kind, run.seed, run.goes_on));
+    CHECK(layout_of(diagram).fits(reports::DiagramLayout::kSlideWidth));
+    CHECK(doctest::String(lines_of(diagram).c_str()) == Contains(run.point));
+  }
+}
+
+TEST_CASE("picture: it begins at the first request, also with elections or a failure") {
+  const reports::Page page = page_for(find_scenario(StoreKind(), "book_jupiter_adopts_b1"));
+  for (const Diagram& diagram : {diagram_of(page), detailed_diagram_of(page)})
+    CHECK(lines_of(diagram).starts_with("client-1 > Neptune: SET B B1\n"));
+  const Diagram story = diagram_of(page_for(one_write(), store_with("ok_before_quorum")));
+  CHECK(lines_of(story).starts_with("client-1 > leader: SET a 1\n"));
+}
+
+TEST_CASE("picture: a late answer comes with the records that were shipped, and its deadline") {
+  const Scenario scenario = read_scenario_text(
+      R"({"about": "Acks trickle in.",
+          "cluster": {"followers": 4, "write_timeout_ms": 100, "peer_silence_ms": 2000},
+          "workload": {"operations": [{"at_ms": 20, "key": "k", "value": "v"}]},
+          "faults": [
+            {"fault": "delay", "at_ms": 10, "node": "follower-1", "for_ms": 1000, "by_ms": 80},
+            {"fault": "delay", "at_ms": 10, "node": "follower-2", "for_ms": 1000, "by_ms": 160},
+            {"fault": "delay", "at_ms": 10, "node": "follower-3", "for_ms": 1000, "by_ms": 240},
+            {"fault": "crash", "at_ms": 10, "node": "follower-4"}]})",
+      "trickling.json");
+  const reports::Page page = page_for(scenario, store_with("restarts_timeout"));
+  const Diagram diagram = diagram_of(page);
+  const std::string lines = lines_of(diagram);
+  CAPTURE(lines);
+  for (const std::string follower : {"follower-1", "follower-2", "follower-3"})
+    CHECK(lines.find("leader > " + follower + ": LSN=1 [k=v]") != std::string::npos);
+  CHECK(lines.find("LSN=0") == std::string::npos);
+  CHECK(lines.find("(took 80 ms)") < lines.find("DEADLINE"));
+  CHECK(lines.find("DEADLINE") < lines.find("(took 160 ms)"));
+  CHECK(page.sentence.ends_with("its deadline was " + ms_text(page.deadline_us.value())));
+  CHECK(layout_of(diagram).fits(reports::DiagramLayout::kSlideWidth));
 }
 
 }  // namespace picture_test
