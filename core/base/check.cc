@@ -4,7 +4,11 @@
 
 #include <string>
 
+#include "core/base/check_hook.h"
+
 namespace quorate {
+
+void (*before_invariant_throws)() = nullptr;
 
 std::string invariant_text(const char* file, int line, const char* condition,
                            const char* sentence) {
@@ -12,6 +16,7 @@ std::string invariant_text(const char* file, int line, const char* condition,
 }
 
 void invariant_broken(const char* file, int line, const char* condition, const char* sentence) {
+  if (before_invariant_throws != nullptr) before_invariant_throws();
   throw InvariantBroken(invariant_text(file, line, condition, sentence));
 }
 

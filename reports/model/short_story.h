@@ -1,7 +1,6 @@
 // A failure on one screen: the few events of a run that show its cause.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -14,8 +13,6 @@
 namespace quorate::reports {
 
 struct ShortStory {
-  static constexpr std::size_t kMostRows = 16;
-
   struct Row {
     std::int64_t at_us = 0;
     std::string who;  // a node or a client; empty for a fault of several nodes
@@ -54,7 +51,7 @@ struct ShortStory {
   bool is_partly_shrunk = false;             // a limit or an interrupt has ended the shrink
   std::vector<std::string> conditions = {};  // the run's unusual settings: "syncs take up to 9 ms"
   std::uint64_t faults = 0;                  // how many were injected before the violation
-  std::uint64_t named_rows = 0;  // the first ranks are the events that the sentence names
+  std::uint64_t named_rows = 0;  // the first ranks: the sentence's events, and the faults
   std::string anomaly = {};      // set if the sentence names it more exactly than its group does
   Differences differences = {};  // as in ReplayResult, but of this run
 };

@@ -1,8 +1,10 @@
 #include "reports/model/sweep_warnings.h"
 
 #include <algorithm>
+#include <set>
 
 #include "reports/model/test_outcome.h"
+#include "sim/support/endings/groups.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
@@ -50,8 +52,12 @@ void add_abort_warning(const SweepResult& sweep, std::vector<Warning>& to) {
 }
 
 void add_observed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
+  std::set<std::string> answers;  // of failing actions; those that differ only in numbers are one
   for (const auto& [one, count] : sweep.observations) {
-    if (one.kind == Observation::Kind::caveat) to.push_back(raised_warning(one, sweep));
+    if (one.kind == Observation::Kind::caveat &&
+        (one.warning != WarningName::failing_action ||
+         answers.insert(one.reason + sim::endings::without_numbers(one.text)).second))
+      to.push_back(raised_warning(one, sweep));
     if (one.kind == Observation::Kind::assertion && count == 0 && !sweep.stopped_early)
       to.push_back({WarningName::unmet_assertion, "no run has met the assertion: " + one.text});
     if (one.kind == Observation::Kind::log_pattern && count == 0 && !sweep.stopped_early)

@@ -17,7 +17,7 @@ namespace quorate::reports {
 
 namespace {
 
-constexpr std::size_t kLeastStoryLines = 10, kFewestRows = 4, kLongestName = 20;
+constexpr std::size_t kLeastStoryLines = 10, kFewestFurtherRows = 4, kLongestName = 20;
 
 // A stored result, or that of an interrupted sweep, may have no short story.
 ShortStory story_to_show(const ReplayResult& run) {
@@ -128,7 +128,7 @@ Screen event_lines(const std::vector<ShortStory::Row>& rows, std::uint64_t fault
 
 Screen events_that_fit(const ShortStory& story, std::size_t most_lines, std::size_t columns) {
   std::vector<ShortStory::Row> rows = story.rows;
-  const std::size_t fewest = std::max<std::size_t>(kFewestRows, story.named_rows + 2);
+  const std::size_t fewest = story.named_rows + kFewestFurtherRows;
   while (rows.size() > fewest && event_lines(rows, story.faults, columns).size() > most_lines)
     rows.erase(std::ranges::max_element(rows, {}, &ShortStory::Row::rank));
   return event_lines(rows, story.faults, columns);

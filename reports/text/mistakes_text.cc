@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "reports/text/name_list.h"
 #include "reports/text/text_report.h"
 #include "sim/support/text/shell_command.h"
 #include "sim/support/text/table.h"
@@ -139,6 +140,15 @@ std::string mistakes_text(const MistakesResult& mistakes, bool colour, std::size
   if (!mistakes.searched) return list_of(mistakes, columns);
   return rows_of(mistakes, colour) + verdict_on(mistakes, colour) + search_of(mistakes) +
          example_of(mistakes);
+}
+
+std::string mistakes_overview(const MistakesResult& mistakes, std::size_t columns) {
+  std::vector<std::pair<std::string, std::string>> rows;
+  for (const MistakeResult& mistake : mistakes.mistakes)
+    rows.emplace_back(mistake.name, mistake.about);
+  return name_list(rows, columns) + '\n' + counted(rows.size(), "mistake") +
+         ". Switch one on with --mistake NAME.\n"
+         "Add a name, or a word to search for, to see more.\n";
 }
 
 void write_text(std::ostream& out, const MistakesResult& mistakes, TextOptions options) {

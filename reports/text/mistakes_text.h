@@ -16,6 +16,9 @@ namespace quorate::reports {
 std::string mistakes_text(const MistakesResult& mistakes, bool colour,
                           std::size_t columns = kTextColumns);
 
+// Returns one line for each mistake: its name, and what it does.
+std::string mistakes_overview(const MistakesResult& mistakes, std::size_t columns = kTextColumns);
+
 // The table of a search alone, in Markdown: mistake, seeds, check.
 std::string mistakes_markdown(const MistakesResult& mistakes);
 

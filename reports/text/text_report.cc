@@ -6,6 +6,7 @@
 #include "reports/model/summary.h"
 #include "reports/text/differences_text.h"
 #include "reports/text/failure_screen.h"
+#include "reports/text/name_list.h"
 #include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/text/shell_command.h"
@@ -83,20 +84,13 @@ std::string short_report_of(const ReplayResult& run, const TextOptions& options)
          (run.real ? '\n' + confirmation_text(*run.real) : "");
 }
 
-// One line for each, with as much of its sentence as fits.
 std::string excerpt_text(const ScenariosResult& listed, std::size_t columns) {
-  constexpr std::string_view kMore = " ...";
-  std::size_t indent = 0;
-  for (const ListedScenario& one : listed.scenarios) indent = std::max(indent, one.name.size() + 2);
-  std::string text;
-  for (const ListedScenario& one : listed.scenarios) {
-    std::string line = printable(one.name + std::string(indent - one.name.size(), ' ') + one.about);
-    if (line.size() > columns)
-      line = line.substr(0, line.rfind(' ', columns - kMore.size())).append(kMore);
-    text += line + '\n';
-  }
-  return text + '\n' + grouped(listed.scenarios.size()) + " of " +
-         counted(listed.excerpt_of, "scenario") + ". Add --all for all, or a word to search for.\n";
+  std::vector<std::pair<std::string, std::string>> rows;
+  for (const ListedScenario& one : listed.scenarios) rows.emplace_back(one.name, one.about);
+  const bool is_whole = rows.size() == listed.excerpt_of;
+  return name_list(rows, columns) + '\n' + (is_whole ? "" : grouped(rows.size()) + " of ") +
+         counted(listed.excerpt_of, "scenario") + ". Add --all for " +
+         (is_whole ? "more on each" : "all") + ", or a word to search for.\n";
 }
 
 std::string full_list_text(const ScenariosResult& listed, std::size_t columns) {

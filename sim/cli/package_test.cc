@@ -38,7 +38,7 @@ void check_files(Shell& shell) {
 void check_use(Shell& shell) {
   const std::string usr = (shell.path() / "root/usr").string();
   REQUIRE(shell.run("rm -r root/usr/share/doc") == 0);
-  CHECK(shell.run("root/usr/bin/quorate scenarios") == 0);
+  CHECK(shell.run("root/usr/bin/quorate scenarios --all") == 0);
   CHECK(shell.out.find(" in " + usr + "/share/") != std::string::npos);
   CHECK(shell.run("root/usr/bin/quorate sweep general_swarm --seeds 5") == 0);
   CHECK(shell.run("COLUMNS=999 root/usr/share/quorate/gallery/run --help") == 0);

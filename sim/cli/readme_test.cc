@@ -339,8 +339,9 @@ TEST_CASE("the command lines of each page end as it says and print what it quote
 TEST_CASE("the diagrams of the manual are those that their commands draw" *
           doctest::test_suite("smoke")) {
   Folder folder;
-  for (const auto& [page, name] : std::map<std::string, std::string>{
-           {"README.md", "stale.svg"}, {"sim/docs/lesson.md", "late.svg"}}) {
+  for (const auto& [page, name] : std::multimap<std::string, std::string>{
+           {"README.md", "stale.svg"}, {"sim/docs/lesson.md", "late.svg"},
+           {"sim/docs/lesson.md", "book.svg"}}) {
     for (const Example& example : examples_of(page))
       if (example.arguments.find("--picture " + name) != std::string::npos)
         folder.play(example.arguments);

@@ -1,6 +1,7 @@
 // Are the scenarios found by their names, from any folder, as a person would look for them?
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -37,6 +38,20 @@ TEST_CASE("scenarios: the list has a sentence for each file, and a command that 
   CHECK(shell.run("$Q scenarios five_records") == 0);
   CHECK(shell.out.starts_with("five_records\n  The lesson: five records"));
   CHECK(shell.out.ends_with("Run one by its name:\n  " QUORATE_BINARY " replay five_records\n"));
+}
+
+TEST_CASE("scenarios and mistakes: the lists begin with the lesson's and the book's, a line each") {
+  for (const auto& [command, first, of_book] :
+       {std::tuple{"scenarios", "five_records ", "book_jupiter_adopts_b1 "},
+        {"mistakes", "ok_before_quorum ", "adopts_nothing "}}) {
+    Shell shell;
+    REQUIRE(shell.run("$Q " + std::string(command) + " --json") == 0);
+    const auto count = std::ssize(nlohmann::json::parse(shell.out));
+    REQUIRE(shell.run("$Q " + std::string(command)) == 0);
+    CHECK(shell.out.starts_with(first));
+    CHECK(std::ranges::count(shell.out.substr(0, shell.out.find(of_book)), '\n') < 12);
+    CHECK(std::ranges::count(shell.out.substr(0, shell.out.find("\n\n")), '\n') == count - 1);
+  }
 }
 
 TEST_CASE("scenarios: words choose those that have them all, whatever their case") {

@@ -28,7 +28,7 @@ TEST_CASE("short story: a sweep tells of the shrunk run, and its command repeats
   CHECK(first_failure("--jobs 2") == shrunk);
   CHECK(first_failure("--details") == whole);
   const json story = shrunk.at("short_story");
-  CHECK(story.at("shrunk_to") == "1 write and 1 fault");
+  CHECK(story.at("shrunk_to") == "2 writes and 1 fault");
   CHECK(story.at("rows").size() <= 16);
   CHECK(has(story.at("rows").dump(), "status=CRC_FAILURE"));
   CHECK_FALSE(whole.at("short_story").contains("shrunk_to"));
@@ -142,6 +142,29 @@ TEST_CASE("short story: the screens of the store's mistakes have their decisive 
     REQUIRE(shell.run("$Q sweep --jobs 1 " + sample.arguments) == 1);
     for (const std::string& row : sample.rows) CHECK_MESSAGE(has(shell.out, row), row, shell.out);
   }
+}
+
+TEST_CASE_FIXTURE(Shell, "short story: its headline agrees with its rows") {
+  REQUIRE(run("$Q sweep general_swarm --seeds 60 --mistake skips_crc --keep-going --json") == 1);
+  const json failures = json::parse(out).at("failures");
+  for (const json& failure : failures) {
+    const json story = failure.at("first").at("short_story");
+    const std::string sentence = story.at("sentence"), replay = story.at("replay");
+    CHECK_FALSE(has(sentence, "intact"));
+    run("$Q" + replay.substr(replay.find(' ')) + " --history h.jsonl");
+    run("grep -c 'invoke.*write' h.jsonl");
+    CHECK(std::stoi(out) == std::stoi(story.at("shrunk_to").get<std::string>()));
+  }
+  CHECK(failures.size() == 2);
+}
+
+TEST_CASE_FIXTURE(Shell, "short story: with --go-on, no fault is called unneeded") {
+  write("a.json", R"({"workload": {"operations": [{"at_ms": 20, "key": "k", "value": "v"}]},
+      "faults": [{"fault": "partition", "at_ms": 15, "node": "leader", "for_ms": 100},
+                 {"fault": "crash", "at_ms": 21, "node": "leader", "restart_after_ms": 200}]})");
+  CHECK(run("$Q replay a.json --mistake ok_before_quorum --go-on --picture p.svg --page p.html") ==
+        1);
+  CHECK((has(text_of("p.svg"), "loses power") && !has(text_of("p.svg"), "not needed")));
 }
 
 TEST_CASE("short story: a mistyped name of a shrunk scenario is refused") {

@@ -53,14 +53,23 @@ std::size_t of_acks() {
 
 }  // namespace
 
+TEST_CASE("find_mistakes: one that no swarm reaches is searched for in its own scenario") {
+  const reports::MistakesResult result =
+      find_mistakes(StoreKind(), {}, within(10, "writes_while_overtaking"));
+  CHECK(result.scenario == "write_while_the_leader_overtakes");
+  CHECK(result.mistakes.at(0).found_after_seeds.has_value());
+}
+
 TEST_CASE("find_mistakes: the list, has all of them and has searched for none") {
   const reports::MistakesResult list = list_mistakes(StoreKind());
   CHECK((list.mistakes.size() == mistakes().size() && !list.searched));
-  for (std::size_t i = 0; i < list.mistakes.size(); ++i) {
-    CHECK(list.mistakes[i].name == mistakes()[i].name);
-    CHECK(list.mistakes[i].source == mistakes()[i].source);
-    CHECK(list.mistakes[i].profile == to_text(mistakes()[i].profile));
-    CHECK_FALSE(list.mistakes[i].found_after_seeds);
+  for (const Mistake& mistake : mistakes()) {
+    const auto listed =
+        std::ranges::find(list.mistakes, mistake.name, &reports::MistakeResult::name);
+    REQUIRE(listed != list.mistakes.end());
+    CHECK(listed->source == mistake.source);
+    CHECK(listed->profile == to_text(mistake.profile));
+    CHECK_FALSE(listed->found_after_seeds);
   }
 }
 

@@ -7,25 +7,23 @@
 
 namespace quorate::sim {
 
-namespace {
-
-Scenario built_in(const char* name) {
+Scenario built_in_without_expect(std::string_view name) {
   const auto file = std::ranges::find(built_in_scenarios(), name, &BuiltInScenario::name);
-  Scenario swarm = read_scenario_text(file->text, name);
+  Scenario swarm = read_scenario_text(file->text, std::string(name));
   swarm.expect = {};
   return swarm;
 }
 
-}  // namespace
-
-Scenario general_swarm() { return built_in("general_swarm"); }
+Scenario general_swarm() { return built_in_without_expect("general_swarm"); }
 
 Scenario elected_swarm(ElectionRule rule) {
-  return built_in(rule == ElectionRule::adopt ? "elected_swarm_adopt" : "elected_swarm");
+  return built_in_without_expect(rule == ElectionRule::adopt ? "elected_swarm_adopt"
+                                                             : "elected_swarm");
 }
 
 Scenario swarm_for(Profile profile) {
-  return built_in(profile == Profile::ack_quorum ? "union_swarm_fixed" : "union_swarm");
+  return built_in_without_expect(profile == Profile::ack_quorum ? "union_swarm_fixed"
+                                                                : "union_swarm");
 }
 
 }  // namespace quorate::sim

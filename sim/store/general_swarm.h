@@ -10,6 +10,8 @@
 // - A damaged log matters while a leader is elected, and few seeds have one just then.
 #pragma once
 
+#include <string_view>
+
 #include "core/protocol/rules.h"
 #include "sim/harness/spec/scenario.h"
 
@@ -17,6 +19,8 @@ namespace quorate::sim {
 
 // Each expects nothing, and its `file` is the name by which any command finds it: "general_swarm".
 Scenario general_swarm();
+// Requires that scenarios/ has a file of that name.
+Scenario built_in_without_expect(std::string_view name);
 // Of the profile replicated_log: elected_swarm.json, or elected_swarm_adopt.json.
 Scenario elected_swarm(ElectionRule rule);
 // The union swarm in which the mistakes of that profile show.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check_hook.h"
 #include "sim/harness/run/recorder.h"
 #include "sim/harness/run/trace.h"
 #include "sim/store/nodes/lesson.h"
@@ -12,10 +13,13 @@
 #include "sim/store/store_kind.h"
 #include "sim/support/text/words.h"
 #include "sim/support/workers/call_site.h"
+#include "sim/support/workers/own_stack.h"
 
 namespace quorate::sim {
 
 namespace {
+
+OwnStack stack_of_broken_invariant;
 
 // What a message shows, needs no words where it leaves.
 bool is_shown_by_message(const Fact& fact) {
@@ -28,6 +32,18 @@ bool is_trouble(FactKind kind) {
   using enum FactKind;
   return kind == damage_found || kind == doubt_lasts || kind == foreign_cluster ||
          kind == commit_disputed || kind == stepped_down;
+}
+
+// Whether a picture can tell the story without the fact: it is the work on each record, or an arrow
+// or a later fact implies it.
+bool is_detail(const Fact& fact) {
+  using enum FactKind;
+  constexpr FactKind kDetails[] = {
+      appended,      synced,     applied,     ack_counted, write_answered,   mark_learned,
+      vote_counted,  vote_given, adopted,     serving,     reads_confirmed,  generation_entered,
+      peer_silent,   peer_gone,  doubt_begun, doubt_ended, identity_settled, crc_failure_heard,
+      mismatch_heard};
+  return std::ranges::count(kDetails, fact.kind) > 0 || (fact.kind == stood && fact.b == 0);
 }
 
 // What the picture shows by itself, or with another fact of the same turn.
@@ -106,6 +122,8 @@ Checker& StoreCluster::begin(const RunContext& run) {
   if (run.recorder != nullptr) servers_.before_call = [this] { run_.recorder->add_causes(); };
   faults_.reset();
   recorded_dials_.clear();
+  campaigned_at_ = Time();
+  before_invariant_throws = [] { record_stack(stack_of_broken_invariant); };
   checker_.begin(*run.world, servers_, run.plan->clients, run.plan->pipeline);
   if (settings_.base.is_none()) return checker_;
   const Bytes file = first_file(settings_.base);
@@ -165,6 +183,21 @@ void StoreCluster::explain_exception(Violated& violated, bool is_assertion) {
     violated = violation_by({node, violated.sentence, violated.at});
   else
     violated.detail = "an exception in " + node_name(node, settings_.node.profile);
+  // The assertion is often in a helper function, while the bug is in its caller.
+  if (is_assertion && !servers_.failed_assertion())
+    violated.throw_stack = stack_of_broken_invariant.in_files();
+}
+
+// A timer that never runs out leaves no event for the story.
+FailureDetails StoreCluster::failure_details() const {
+  const std::optional<Violated>& violated = checker_.verdict().violated();
+  FailureDetails details;
+  if (run_.recorder != nullptr && run_.scenario->elects && violated && violated->is_overdue() &&
+      checker_.evidence().leader().is_none() &&
+      violated->at - campaigned_at_ > 2 * settings_.node.election_timeout)
+    details.waits.push_back(
+        {"no node's election timer has started a campaign since " + ms_text(campaigned_at_.us())});
+  return details;
 }
 
 std::string StoreCluster::unfinished_start() const {
@@ -190,6 +223,12 @@ void StoreCluster::add_coverage(Coverage& to) const {
   // A violation gets the same advice, and an expectation or a swarm may intend the failures.
   if (!checker_.verdict().sound()) return;
   if (scenario.expect != ExpectSpec() || !scenario.random_faults.faults.empty()) return;
+  const auto expects_failure = [](const Operation& one) {
+    using enum ExpectedOutcome;
+    const auto outcome = one.expected.outcome;
+    return outcome == timeout || outcome == error || outcome == lost;
+  };
+  if (std::ranges::any_of(scenario.workload.operations, expects_failure)) return;
   if (const std::string advice = advice_on_timeouts(scenario, Delays::with_faults); !advice.empty())
     to.observations[{Observation::Kind::remark, "no request has succeeded; " + advice}] = 1;
 }
@@ -198,10 +237,12 @@ void StoreCluster::record_turn(NodeId node) {
   const Facts& turn = servers_.decided(*run_.world, node);
   const Node* const core = running_node(*run_.world, node);
   for (const Fact& fact : turn) {
+    if (fact.kind == FactKind::stood) campaigned_at_ = run_.world->now();
     RunEvent note;
     note.text = narrate(fact, settings_.node.profile);
     note.caption = caption_of(fact, turn, note.text);
     if (is_shown_by_message(fact)) note.peer = fact.peer.value();
+    note.is_detail = is_detail(fact);
     note.lesson = lesson_of(fact.kind);
     note.is_alarming = is_trouble(fact.kind);
     note.link_change = link_change_in(fact);

@@ -34,6 +34,7 @@ class StoreCluster final : public Cluster {
   void passed() override;
   void explain_exception(Violated& violated, bool is_assertion) override;
   void add_coverage(Coverage& to) const override;
+  FailureDetails failure_details() const override;
 
   void record_turn(NodeId node) override;
   std::size_t message_size(ByteSpan bytes) const override;
@@ -64,6 +65,7 @@ class StoreCluster final : public Cluster {
   StoreFaults faults_{servers_};
   Stranger stranger_;
   std::map<std::pair<NodeId, NodeId>, std::uint32_t> recorded_dials_;  // by dialer and target
+  Time campaigned_at_;                                                 // the last recorded campaign
 };
 
 }  // namespace quorate::sim

@@ -36,6 +36,20 @@ constexpr std::string_view kFirstScenarios[] = {"five_records",
                                                 "general_swarm",
                                                 "elected_swarm"};
 
+// The mistakes of the lesson and the book, in the order of sim/docs/lesson.md.
+constexpr std::string_view kFirstMistakes[] = {"ok_before_quorum",
+                                               "quorum_is_one",
+                                               "quorum_is_all",
+                                               "quorum_of_connected",
+                                               "forgets_missed_records",
+                                               "counts_crc_failure",
+                                               "ignores_crc_failure",
+                                               "restarts_timeout",
+                                               "votes_for_older_log",
+                                               "adopts_nothing",
+                                               "votes_twice",
+                                               "leader_applies_at_once"};
+
 // Unless the result could not be read again.
 ScenarioChange back_to_default(auto StoreKeys::*key) {
   return [key](Scenario& scenario) {
@@ -199,8 +213,14 @@ std::vector<KnownMistake> StoreKind::known_mistakes() const {
                      std::string(mistake.source), std::string(mistake.rule),
                      std::string(to_text(mistake.profile)),
                      mistake.profile == Profile::replicated_log,
-                     [&mistake] { return swarm_for(mistake.profile); },
+                     [&mistake] {
+                       return mistake.scenario.empty() ? swarm_for(mistake.profile)
+                                                       : built_in_without_expect(mistake.scenario);
+                     },
                      [&mistake] { return shown_by(mistake); }});
+  std::ranges::stable_sort(known, {}, [](const KnownMistake& one) {
+    return std::ranges::find(kFirstMistakes, one.name);
+  });
   return known;
 }
 

@@ -165,7 +165,7 @@ class EventuallyServes : public Check {
     if (!world().roles().empty()) return counts + ": no role has lost more than it may";
     return counts +
            (count_up(members) == count_of(members)
-                ? ""
+                ? " and only other nodes down"
                 : ": a majority has to be enough, unless the scenario has restart_all_after_ms");
   }
 

@@ -17,10 +17,8 @@ namespace {
 
 std::vector<sim::Scenario> find_all(const sim::NodeKind& kind,
                                     const std::vector<std::string>& words) {
+  if (words.empty()) return sim::unfitted_default_scenarios(kind);
   std::vector<sim::Scenario> scenarios;
-  if (words.empty())
-    for (const sim::NamedScenario& named : kind.scenarios())
-      if (named.is_default) scenarios.push_back(sim::unfitted_scenario(kind, named.name));
   for (const std::string& word : words)
     if (const auto kept = sim::read_if_failure_file(word))
       kind.add_known_assertions(kept->known_assertions);

@@ -107,7 +107,9 @@ int run_mistakes(const sim::NodeKind& kind, const MistakesArguments& options) {
     std::cerr << "quorate: interrupted: "
               << std::ranges::count(result.mistakes, true, &reports::MistakeResult::is_searched)
               << " of " << reports::counted(result.mistakes.size(), "mistake") << " searched for\n";
+  const bool is_overview = options.words.empty() && !options.find && !options.json;
   const bool is_written = options.markdown ? print(reports::mistakes_markdown(result))
+                          : is_overview    ? print(reports::mistakes_overview(result))
                                            : print_result(result, options.json);
   return exit_code(verdict_of(std::ranges::any_of(result.mistakes, is_missed), result.interrupted),
                    is_written);

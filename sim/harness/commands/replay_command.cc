@@ -170,7 +170,7 @@ int run_replay(const sim::NodeKind& sound, const ReplayRequest& request) {
     is_written = is_written && is_closed;
     if (is_closed && !history->is_standard_output()) result.history = request.history;
   }
-  if (page)
+  if (page && !how.goes_on)  // a fault that the first violation does not need may cause a later one
     add_why_to(result, tested.kind, scenario, /*is_reticent=*/request.json, sim::Deadline());
   reports::Page shown;
   if (page || picture) shown = sim::page_of(tested.kind, scenario, result, how.goes_on, window);

@@ -1,7 +1,6 @@
 // scenarios [WORD...]
 #include <algorithm>
 #include <filesystem>
-#include <utility>
 
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/commands/print_result.h"
@@ -15,19 +14,28 @@ namespace quorate::cli {
 
 namespace {
 
-// Leaves what fits on a screen of 24 lines.
-void keep_first_screen(const sim::NodeKind& kind, reports::ScenariosResult& result) {
-  constexpr std::size_t kMostRows = 16;
-  std::vector<reports::ListedScenario> all = std::exchange(result.scenarios, {});
-  result.excerpt_of = all.size();
+// Puts the newcomer's scenarios first. Returns how many there are.
+std::size_t put_first_ones_first(const sim::NodeKind& kind,
+                                 std::vector<reports::ListedScenario>& all) {
+  auto rest = all.begin();
   for (const std::string_view name : kind.traits().first_scenarios)
     if (const auto one = std::ranges::find(all, name, &reports::ListedScenario::name);
         one != all.end())
-      result.scenarios.push_back(*one);
-  if (!result.scenarios.empty()) return;
-  std::ranges::stable_sort(all, std::greater(), &reports::ListedScenario::is_default);
-  all.resize(std::min(all.size(), kMostRows));
-  result.scenarios = std::move(all);
+      std::rotate(rest++, one, one + 1);
+  return static_cast<std::size_t>(rest - all.begin());
+}
+
+// Gives each scenario one line. A terminal gets what fits on a screen of 24 lines.
+void make_overview(const sim::NodeKind& kind, reports::ScenariosResult& result) {
+  constexpr std::size_t kMostRows = 16;
+  std::vector<reports::ListedScenario>& all = result.scenarios;
+  const std::size_t first_ones = put_first_ones_first(kind, all);
+  const bool is_screen = is_terminal(STDOUT_FILENO);
+  if (first_ones > 0 || is_screen) result.excerpt_of = all.size();
+  if (!is_screen) return;
+  if (first_ones == 0)
+    std::ranges::stable_sort(all, std::greater(), &reports::ListedScenario::is_default);
+  all.resize(first_ones > 0 ? first_ones : std::min(all.size(), kMostRows));
 }
 
 }  // namespace
@@ -61,7 +69,7 @@ int run_scenarios(const sim::NodeKind& kind, const ScenariosRequest& request) {
                    (request.words.size() > 1 ? " and the other words" : "") +
                    " in its name, profile or sentence" + sim::reading::did_you_mean(word, known));
   }
-  if (is_overview && is_terminal(STDOUT_FILENO)) keep_first_screen(kind, result);
+  if (is_overview) make_overview(kind, result);
   result.first_replay = sim::command_of(kind, {"replay", result.scenarios.front().name}).line();
   return exit_code(kFine, print_result(result, request.json));
 }
@@ -72,7 +80,7 @@ void declare(Command& command, ScenariosRequest& request, const sim::NodeKind& /
               "list only the scenarios that have all these words in their name, profile or "
               "description; the exact name of a built-in one prints its JSON");
   command.add("--all", &request.all,
-              "also list retired swarms, and more than one screen on a terminal");
+              "list every scenario with its whole description, also retired swarms");
   command.add("--json", &request.json, "print one JSON array");
 }
 

@@ -425,6 +425,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   sim::Deadline& deadline = options.deadline;
   WaitProgress progress(is_reticent);
   progress.count_down(deadline);
+  if (options.keep_going) progress.keep_going();
   const sim::Doing doing = [&progress](const std::string& what) { progress.doing(what); };
   std::optional<std::int64_t> seen_us;
   const sim::Supervisor supervisor([&] { return calls_off_runs(seen_us); }, doing);
@@ -463,7 +464,6 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   const std::int64_t earlier_us = continue_or_clear(tested.kind, sweeper, result_file);
   deadline = deadline.leaving(earlier_us);
   outputs.save(sweeper.so_far(), /*result_file=*/{});  // or a killed sweep would leave old reports
-
   kept = sim::run_kept(tested.kind, outputs.failure_files(), options, doing, [&](auto& so_far) {
     kept = so_far;
     options.checkpoint(sweeper.so_far());

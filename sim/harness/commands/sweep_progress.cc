@@ -21,6 +21,10 @@ void SweepProgress::ran(std::uint64_t runs, std::uint64_t total, std::uint64_t v
   const std::int64_t now_us = wall_us_();
   if (runs == 1) first_run_us_ = now_us;
   if (!is_due(now_us)) return;
+  if (!named_.empty() && std::exchange(owes_hint_, false)) {
+    end_progress();
+    complain("the sweep goes on to look for more; Ctrl-C explains what it has found now");
+  }
   const std::string left = time_left();
   const int columns = is_live_ ? terminal_columns() - 1 : kLogColumns;
   show(reports::progress_line(runs, total, static_cast<double>(now_us - first_run_us_) / 1e6,

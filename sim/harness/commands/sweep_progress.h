@@ -30,6 +30,8 @@ class SweepProgress {
   void found(const reports::SweepResult& result);
   // Lets each line end with the time that is left. `deadline` must outlive this object.
   void count_down(const sim::Deadline& deadline) { deadline_ = &deadline; }
+  // Makes the first progress line after a failure say that Ctrl-C ends the sweep.
+  void keep_going() { owes_hint_ = true; }
 
  private:
   static constexpr std::int64_t kFirstLineUs = 5'000'000;
@@ -42,6 +44,7 @@ class SweepProgress {
   const sim::Deadline* deadline_ = nullptr;
   bool is_reticent_;
   bool is_live_;
+  bool owes_hint_ = false;
   std::int64_t began_us_;
   std::int64_t first_run_us_ = 0;
   std::int64_t shown_us_ = 0;

@@ -58,6 +58,26 @@ TEST_CASE("under --for, each line says how much time is left") {
   CHECK(log.ends_with("shrinking, the time is up\n"));
 }
 
+TEST_CASE("a sweep that goes on after a failure says once how to get its explanation") {
+  reports::SweepResult result;
+  result.failures = {{"always_a", "here"}};
+  result.failures[0].first.emplace().violations = {{"always_a", "it broke", 0, {}}};
+  for (const bool keeps_going : {false, true}) {
+    const std::string log = log_of([&] {
+      std::int64_t now_us = 0;
+      SweepProgress progress(false, [&now_us] { return now_us; });
+      if (keeps_going) progress.keep_going();
+      for (std::uint64_t runs = 1; runs <= 200; ++runs, now_us += 1'000'000) {
+        if (runs == 20) progress.found(result);
+        progress.ran(runs, 10'000, runs < 20 ? 0 : 1);
+      }
+    });
+    CHECK((log.find("Ctrl-C") != log.npos) == keeps_going);
+    CHECK(log.find("Ctrl-C") == log.rfind("Ctrl-C"));
+    CHECK(log.find("Ctrl-C") > log.find("it broke"));
+  }
+}
+
 TEST_CASE("a log gets each failure once, as plain text") {
   reports::SweepResult result;
   result.failures = {{"always_a", "here"}};

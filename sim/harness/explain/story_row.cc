@@ -55,8 +55,8 @@ reports::ShortStory::Row story_row(const RunEvent& event, std::string_view words
           .who = who,
           .what = with_short_words(words),
           .event = event.number,
-          .is_fault = is_fault || is_damage,
-          .fault = is_fault ? event.fault + 1 : 0};
+          .is_fault = is_fault || is_damage || event.is_intervention(),
+          .fault = is_fault || event.is_intervention() ? event.fault + 1 : 0};
 }
 
 }  // namespace quorate::sim

@@ -18,7 +18,9 @@ namespace {
 using Salience = RunEvent::Salience;
 
 constexpr std::size_t kMostKept = 2'000;  // events in each list
-constexpr std::size_t kRowsInFull = 24, kLongestRow = 240;
+// A story has up to this many rows, unless its essential ones would leave too few for the others.
+constexpr std::size_t kRowsInShort = 16, kRowsInFull = 24, kFewestOtherRows = 4;
+constexpr std::size_t kLongestRow = 240;
 constexpr int kRoundsOnScreen = 2;
 constexpr std::uint64_t kRare = 3;  // a line that a node has printed more often is not rare
 
@@ -66,14 +68,16 @@ void Storyteller::add(const RunEvent& event) {
   keep(recent_, event);
   recent_.back().bytes = std::string();
   add_sighting(event);
+  const RunEvent* const cause = recent(event.cause);
+  if (!faults_.add(recent_.back(), cause != nullptr && cause->type == fault) && event.is_of_node())
+    add_trouble(recent_.back());
   if (event.type != fault)
     return event.is_of_node() ? add_of_node(recent_.back()) : add_of_client(recent_.back());
-  keep(faults_, {event});
   write_before_fault_ = latest_write_;
   write_after_fault_.reset();
-  if (event.changes_members) keep(member_changes_, {event});
-  injected_.insert(event.fault);
   first_fault_ = std::min(first_fault_, event.number);
+  last_fault_ = event.number;
+  faults_end_at_ = std::max(faults_end_at_, event.at + event.lasts);
 }
 
 // The trail of a value is in the nodes' lines. That of a user's id is in all messages, too.
@@ -84,17 +88,12 @@ void Storyteller::add_sighting(const RunEvent& event) {
   sightings_.back().event.text = *words;
 }
 
-// Besides the harm that is reported, a node's states before and after its restart show what it has
-// forgotten.
-void Storyteller::add_damage(const RunEvent& event) {
+// A node's states before and after its restart show what it has forgotten.
+void Storyteller::add_trouble(const RunEvent& event) {
   using enum RunEvent::Type;
   Node& node = nodes_[event.party];
-  const RunEvent* const cause = recent(event.cause);
-  const bool is_by_fault = cause != nullptr && cause->type == fault;
-  if (event.salience == Salience::high || (event.type == receive && event.is_damaged) ||
-      (event.type == store && is_by_fault)) {
-    if (std::exchange(node.last_harm, event.words()) != event.words() || is_by_fault)
-      keep(damage_, {event});
+  if (event.salience == Salience::high) {
+    if (std::exchange(node.last_trouble, event.words()) != event.words()) keep(troubles_, {event});
   } else if (event.type == down) {
     node.has_restarted = true;
   } else if (event.type == state) {
@@ -102,8 +101,8 @@ void Storyteller::add_damage(const RunEvent& event) {
     if (!std::exchange(node.has_restarted, false) || before.number == 0 ||
         before.words() == event.words())
       return;
-    keep(damage_, {before});
-    keep(damage_, {event, " (after its restart)"});
+    keep(troubles_, {before});
+    keep(troubles_, {event, " (after its restart)"});
   }
 }
 
@@ -125,20 +124,15 @@ void Storyteller::add_if_named(const RunEvent& event) {
 void Storyteller::add_of_node(const RunEvent& event) {
   using enum RunEvent::Type;
   Node& node = nodes_[event.party];
-  add_damage(event);
   add_if_named(event);
-  if (event.type == down && !faults_.empty() &&
-      contains(faults_.back().event.affected, NodeId(event.party)))
-    node.downed_by = faults_.back().event.number;
   if (event.type == lead && event.term != 0 && event.step > 0) keep(leads_, {event});
   if (event.type == up) {
     ++node.starts;
-    node.downed_by = 0;
     node.last_message.reset();
   }
   if (event.type == receive || event.type == delivery) node.last_message = event;
   node.has_sent = node.has_sent || event.type == send;
-  if (!node.has_sent && faults_.empty()) node.end_of_banner = event.number;
+  if (!node.has_sent && last_fault_ == 0) node.end_of_banner = event.number;
   // The message and the stack of the crash are above the story.
   const std::string& crash = violated_.finding.message;
   if (event.type == send || event.type == up) node.prints_crash = false;
@@ -243,8 +237,7 @@ std::uint64_t Storyteller::turning_point() const {
     if (row->event.is_write) return row->event.number;
   if (disputed_.size() > 1) return disputed_.front().event.number;
   if (!is_stall_) return recent_.back().number;
-  const std::uint64_t last_fault = faults_.empty() ? 0 : faults_.back().event.number;
-  return std::min(last_write_ ? last_write_->event.number : last_fault, standings_.oldest_state());
+  return std::min(last_write_ ? last_write_->event.number : last_fault_, standings_.oldest_state());
 }
 
 Storyteller::Rows Storyteller::nearest_first(Rows rows) const {
@@ -274,13 +267,17 @@ Storyteller::Rows Storyteller::named_events() const {
   return rows;
 }
 
-Storyteller::Rows Storyteller::faults() const {
-  Rows rows(faults_.rbegin(), faults_.rend());
-  std::stable_partition(rows.begin(), rows.end(), [this](const Row& row) {
-    return row.event.at + row.event.lasts >= violated_.at ||
-           std::ranges::any_of(
-               nodes_, [&](const auto& one) { return one.second.downed_by == row.event.number; });
-  });
+// A stall is noticed long after its cause, so its event is the last write that has succeeded.
+Storyteller::Rows Storyteller::essential_rows(const FailureDetails& details) const {
+  Rows rows = named_events();
+  const Time stalled_at = last_write_ ? last_write_->event.at : Time();
+  StoryFaults::Headline headline{
+      violated_.nodes, {is_stall_ ? stalled_at : violated_.at}, violated_.at, details.trail};
+  for (const Row& row : rows) headline.times.push_back(row.event.at);
+  for (Row& row : faults_.rows(headline)) {
+    const auto is_it = [&row](const Row& one) { return one.event.number == row.event.number; };
+    if (std::ranges::none_of(rows, is_it)) rows.push_back(std::move(row));
+  }
   return rows;
 }
 
@@ -331,8 +328,7 @@ Storyteller::Rows Storyteller::trail(const std::vector<reports::Clue>& on_disks)
 // What nodes print now and then during that wait is routine.
 bool Storyteller::is_long_after_faults(const RunEvent& event) const {
   if (!names_lagging_nodes_ || is_stall_) return false;
-  Time calm_at = latest_write_ ? latest_write_->event.at : Time();
-  for (const Row& fault : faults_) calm_at = std::max(calm_at, fault.event.at + fault.event.lasts);
+  const Time calm_at = std::max(latest_write_ ? latest_write_->event.at : Time(), faults_end_at_);
   return event.at - calm_at > microseconds(violated_.waited.us() / 2);
 }
 
@@ -351,7 +347,7 @@ bool Storyteller::may_matter(const DistinctLines::Line& line) const {
   const Node& node = nodes_.at(event.party);
   const bool is_banner = event.number <= node.end_of_banner &&
                          (line.count <= kRare * node.starts || line.last <= node.end_of_banner);
-  return !is_banner || (faults_.empty() && (event.is_alarming || is_crash_));
+  return !is_banner || (last_fault_ == 0 && (event.is_alarming || is_crash_));
 }
 
 // A repeated line is shown where its series began. But if it was last printed with the wrong reply,
@@ -381,7 +377,9 @@ Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
 
 // ---- the ranking
 
-Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds) const {
+// Returns the rows that are already `taken`, and then the others.
+Storyteller::Rows Storyteller::ranked(Rows taken, const std::vector<reports::Clue>& on_disks,
+                                      int rounds) const {
   using Line = DistinctLines::Line;
   const auto is_error = [](const Line& line) {
     return line.event.is_alarming || line.event.salience == Salience::outcome;
@@ -396,7 +394,7 @@ Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds)
   // What a program has printed before any fault, too, is routine, like its log of requests.
   const auto is_news = [this](const Line& line) {
     return line.count > kRare && is_named(line.event) &&
-           (!line.event.is_logged || line.first > first_fault_ || faults_.empty());
+           (!line.event.is_logged || line.first > first_fault_ || last_fault_ == 0);
   };
   struct List {
     int rows_per_round;
@@ -406,34 +404,24 @@ Storyteller::Rows Storyteller::ranked(const FailureDetails& details, int rounds)
   // The nodes that have only answered a disputed request need no connection to each other.
   const NodeSet linked = is_stall_ ? kAllNodes : disputed_.empty() ? violated_.nodes : 0;
   const Rows tries = disputed_tries_.with_effect();
-  List lists[] = {{4, faults()},
-                  {2, Rows(member_changes_.rbegin(), member_changes_.rend())},
-                  {2, nearest_first(about_lagging_nodes(damage_))},
+  List lists[] = {{2, nearest_first(about_lagging_nodes(troubles_))},
                   {2, connections_.closed(linked)},
                   {4, tries},
                   {2, requests()},
                   {2, has_failed_at_step ? steps_up_to(last_line()) : steps_of_answer_},
                   {1, is_stall_ ? connections_.last_messages() : Rows()},
                   {1, standings_.count() > 1 && scenario_.elects ? nearest_first(leads_) : Rows()},
-                  {2, about_lagging_nodes(trail(details.trail))},
+                  {2, about_lagging_nodes(trail(on_disks))},
                   {1, printed(is_error)},
                   {2, printed(is_rare)},
                   {1, printed(is_news)}};
-  Rows taken = named_events();
   std::set<std::uint64_t> numbers;
   for (const Row& row : taken) numbers.insert(row.event.number);
   for (int round = 0; round < rounds; ++round)
     for (auto& [rows_per_round, rows] : lists)
       for (int left = rows_per_round; left > 0 && !rows.empty(); rows.pop_front()) {
-        const RunEvent& event = rows.front().event;
-        if (!numbers.insert(event.number).second) continue;
+        if (!numbers.insert(rows.front().event.number).second) continue;
         --left;
-        // Damage is never shown without its fault.
-        const auto next = std::ranges::upper_bound(faults_, event.number, {},
-                                                   [](const Row& row) { return row.event.number; });
-        if (next != faults_.begin() && next[-1].event.at == event.at &&
-            numbers.insert(next[-1].event.number).second)
-          taken.push_back(next[-1]);
         taken.push_back(rows.front());
       }
   for (const Rows& rest : {tries, disputed_tries_.without_effect()})
@@ -471,12 +459,14 @@ reports::ShortStory Storyteller::tell(const FailureDetails& details,
                                       reports::Violation& violation) const {
   reports::ShortStory story;
   if (recent_.empty()) return story;
-  story.faults = injected_.size();
-  story.named_rows = named_events().size();
+  const Rows essential = essential_rows(details);
+  const std::size_t least_rows = essential.size() + kFewestOtherRows;
+  story.faults = faults_.count();
+  story.named_rows = essential.size();
   story.nodes = standings_.lines(scenario_, lines_, value_, details);
   violation.standings = standings_.sentences(story.nodes);
-  for (const auto& [event, suffix] : ranked(details, kRoundsOnScreen)) {
-    if (story.rows.size() == reports::ShortStory::kMostRows) break;
+  for (const auto& [event, suffix] : ranked(essential, details.trail, kRoundsOnScreen)) {
+    if (story.rows.size() == std::max(kRowsInShort, least_rows)) break;
     // A step of the trail says more than its event: what has become of the value.
     const auto step =
         std::find_if(details.trail.rbegin(), details.trail.rend(),
@@ -491,8 +481,8 @@ reports::ShortStory Storyteller::tell(const FailureDetails& details,
   std::ranges::sort(story.rows, {}, &reports::ShortStory::Row::event);
 
   // The full report lists the trail on the disks by itself.
-  Rows full = ranked({}, kRowsInFull);
-  full.resize(std::min(full.size(), kRowsInFull));
+  Rows full = ranked(essential, {}, kRowsInFull);
+  full.resize(std::min(full.size(), std::max(kRowsInFull, least_rows)));
   std::ranges::sort(full, {}, [](const Row& row) { return row.event.number; });
   for (const auto& [event, suffix] : full) {
     violation.last_lines.push_back(reading::both_ends(trace_line(event, scenario_), kLongestRow) +

@@ -1,14 +1,14 @@
 // The story of a violation: the few events of its run that a person should read first.
 //
-// The Storyteller knows no protocol and computes no scores. It sorts the candidate events into a
-// few lists, and takes rows from them in a fixed order ("disputed" means named by the violation):
+// The Storyteller knows no protocol. Every story has the events that the violation names, and the
+// faults with their harm (story_faults.h). The other events are sorted into a few lists, from which
+// rows are taken in a fixed order ("disputed" means named by the violation):
 //
-//   1. all events that the violation names;
-//   2. faults and actions, first those in effect and then the latest; membership changes; damage;
-//   3. closed connections; the tries of disputed writes that may have taken effect; other requests;
+//   1. what a restart has made a node forget, and trouble that no fault has caused;
+//   2. closed connections; the tries of disputed writes that may have taken effect; other requests;
 //      the step at which the check has failed, or for a stall the last messages between nodes;
-//   4. changes of leader, and the trail of the disputed value;
-//   5. the nodes' own words: errors, rare lines, and lines that repeat.
+//   3. changes of leader, and the trail of the disputed value;
+//   4. the nodes' own words: errors, rare lines, and lines that repeat.
 //
 // Each round takes a few rows from every list, so that no list crowds out the later ones. The other
 // tries of disputed requests get the room that is left after that. The screen, the picture, the
@@ -18,7 +18,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +27,7 @@
 #include "sim/harness/explain/distinct_lines.h"
 #include "sim/harness/explain/node_standings.h"
 #include "sim/harness/explain/request_tries.h"
+#include "sim/harness/explain/story_faults.h"
 #include "sim/harness/explain/value_sightings.h"
 
 namespace quorate::sim {
@@ -56,16 +56,15 @@ class Storyteller {
   struct Node {
     RunEvent state;                        // its last description of itself
     std::optional<RunEvent> last_message;  // the last message that it has received
-    std::string last_harm;
+    std::string last_trouble;
     std::uint64_t starts = 0;
-    std::uint64_t downed_by = 0;      // while it is down: the event of the fault
     std::uint64_t end_of_banner = 0;  // its last event before its first send, and before any fault
     bool has_restarted = false;       // since `state`
     bool has_sent = false, prints_crash = false;
   };
 
   void add_of_client(RunEvent& event);
-  void add_damage(const RunEvent& event);
+  void add_trouble(const RunEvent& event);
   void add_of_node(const RunEvent& event);
   void add_if_named(const RunEvent& event);
   void add_sighting(const RunEvent& event);
@@ -77,7 +76,7 @@ class Storyteller {
   Rows nearest_first(Rows rows) const;
   Rows about_lagging_nodes(Rows rows) const;
   Rows named_events() const;
-  Rows faults() const;
+  Rows essential_rows(const FailureDetails& details) const;
   Rows requests() const;
   Rows trail(const std::vector<reports::Clue>& on_disks) const;
   bool is_long_after_faults(const RunEvent& event) const;
@@ -85,7 +84,7 @@ class Storyteller {
   const RunEvent& shown_occurrence(const DistinctLines::Line& line) const;
   template <class Predicate>
   Rows printed(Predicate is_wanted) const;
-  Rows ranked(const FailureDetails& details, int rounds) const;
+  Rows ranked(Rows taken, const std::vector<reports::Clue>& on_disks, int rounds) const;
   const RunEvent& last_line() const;
   void set_focus(const Rows& story, reports::Violation& violation) const;
 
@@ -98,8 +97,8 @@ class Storyteller {
   RequestTries disputed_tries_{scenario_, violated_};
   DistinctLines lines_{scenario_};
   std::deque<RunEvent> recent_;
-  std::set<std::uint32_t> injected_;  // by index into the plan; a fault may have several events
-  Rows faults_, member_changes_, damage_, disputed_, steps_of_answer_, leads_, sightings_;
+  StoryFaults faults_;
+  Rows troubles_, disputed_, steps_of_answer_, leads_, sightings_;
   std::map<std::uint32_t, RunEvent> unanswered_;  // the last try of each open disputed request
   std::map<std::size_t, Row> named_;              // by index into Violated::events
   std::map<Party, Try> tries_;
@@ -108,7 +107,8 @@ class Storyteller {
   std::optional<Row> last_write_;  // the last successful write
   // The writes that may have taken effect just before and just after the last fault.
   std::optional<Row> write_before_fault_, write_after_fault_, latest_write_;
-  std::uint64_t first_fault_ = UINT64_MAX;
+  std::uint64_t first_fault_ = UINT64_MAX, last_fault_ = 0;  // events of the plan's faults
+  Time faults_end_at_;
   std::uint64_t wrong_reply_ = 0;  // the event that has sent the last disputed answer
 };
 

@@ -33,6 +33,18 @@ struct Run {
     std::tie(event.at, event.step, event.cause) = std::tie(cause.at, cause.step, cause.number);
     return event;
   }
+  RunEvent& hit(Party node, const std::string& words) {
+    RunEvent& event = add(fault, 0, words);
+    std::tie(event.fault, event.affected) = std::tuple(planned++, bit(NodeId(node)));
+    last_fault = &event;
+    return event;
+  }
+  // Adds what the last fault destroys at once.
+  RunEvent& harm(Party node, const std::string& words) {
+    RunEvent& event = then(note, node, words);
+    std::tie(event.salience, event.cause) = std::tuple(Salience::high, last_fault->number);
+    return event;
+  }
   RunEvent& print(Party node, const std::string& line) {
     RunEvent& event = add(note, node, line);
     event.is_logged = true;
@@ -70,7 +82,8 @@ struct Run {
   Violated violated{"eventually_serves", "", "", {}};
   FailureDetails details;
   std::deque<RunEvent> events;
-  std::uint32_t requests = 0;
+  std::uint32_t requests = 0, planned = 0;
+  const RunEvent* last_fault = nullptr;
   reports::Violation full;
   reports::ShortStory story;
 };
@@ -110,17 +123,52 @@ TEST_CASE_FIXTURE(Run, "story: many faults leave room for each later kind of row
   add(lead, 2, "leads in term 2").term = 2;
   print(2, "cannot read").is_alarming = true;
   for (int i = 0; i < 60; ++i) {
-    add(fault, 0, "outage " + std::to_string(i));
-    if (i == 30) then(note, 2, "loses changes").salience = Salience::high;
+    hit(i == 30 ? 2 : 3, "outage " + std::to_string(i));
+    if (i == 30) harm(2, "loses changes");
   }
   ask(2, "GET");
   violated = {"always_linearizable", "", "", {}, {0, 1}};
   const std::string rows = tell();
   CAPTURE(rows);
-  CHECK(rows.starts_with("SET (asked node-1); leads in term 2; cannot read; outage 30; loses"));
+  CHECK(rows.starts_with("SET (asked node-1); leads in term 2; cannot read; outage 0; "));
+  CHECK(contains_any(rows, {"outage 30; loses changes"}));
   CHECK(rows.ends_with("outage 59; GET (asked node-2)"));
   for (const reports::ShortStory::Row& row : story.rows)
     CHECK(std::ranges::count(full.story_events, row.event) == 1);
+}
+
+TEST_CASE_FIXTURE(Run, "story: every view has all of a few faults, with what each destroyed") {
+  hit(2, "a full disk");
+  add(note, 2, "finds it full").salience = Salience::high;
+  hit(2, "power loss");
+  harm(2, "loses a rename");
+  for (int nth = 1; nth <= 5; ++nth) {
+    hit(1, "power loss " + std::to_string(nth));
+    for (const char* what : {"loses bytes", "loses a name"}) harm(1, what);
+  }
+  RunEvent& restart = add(note, 3, "is stopped by an operator");
+  std::tie(restart.affected, restart.salience) = std::tuple(bit(NodeId(3)), Salience::high);
+  const std::string rows = tell();
+  CAPTURE(rows);
+  CHECK(rows.starts_with("a full disk; finds it full; power loss; loses a rename; power loss 1; "));
+  std::set<std::uint64_t> faults;
+  for (const reports::ShortStory::Row& row : story.rows) {
+    CHECK(row.rank < story.named_rows);
+    if (row.is_fault) faults.insert(row.fault);
+  }
+  CHECK((faults.size() == 8 && story.faults == 8));
+}
+
+TEST_CASE_FIXTURE(Run, "story: of many faults, it has the one that has touched the value") {
+  ask(1, "SET", "c1.0");
+  for (int nth = 0; nth < 40; ++nth) {
+    hit(nth == 20 ? 3 : 1, "power loss " + std::to_string(nth));
+    const RunEvent& loss = harm(nth == 20 ? 3 : 1, "loses bytes");
+    if (nth == 20) details.trail = {{"the value is gone", loss.number, loss.at.us(), {}, 3}};
+  }
+  ask(1, "GET");
+  violated = {"always_linearizable", "", "", {}, {0, 1}};
+  CHECK(contains_any(tell(), {"power loss 20; the value is gone"}));
 }
 
 TEST_CASE_FIXTURE(Run, "story: the nodes that a check names come first, whatever they are called") {
@@ -142,7 +190,7 @@ TEST_CASE_FIXTURE(Run, "story: it has what a crash has made a node forget") {
   CHECK(tell().starts_with("term 4; power loss; term 3 (after its restart)"));
 }
 
-TEST_CASE_FIXTURE(Run, "story: damage is shown only for the node that lags, whose status lasts") {
+TEST_CASE_FIXTURE(Run, "story: trouble without a fault is shown only for the node that lags") {
   add(note, 1, "loses a name").salience = Salience::high;
   add(note, 3, "finds its disk full").salience = Salience::high;
   add(note, 3).is_status = true;
@@ -208,13 +256,21 @@ TEST_CASE_FIXTURE(Run, "story: a node's line says only what was seen of the valu
         "down/had c1.7 on disk;leads in term 2/c1.7 not seen on its disk;up/has c1.7 on disk;");
 }
 
-TEST_CASE_FIXTURE(Run, "story: faults in effect come first, and then the latest") {
-  add(fault, 0, "lost for good").affected = bit(NodeId(2));
-  then(down, 2);
-  add(fault, 0, "still cut off").lasts = milliseconds(9000);
-  for (int nth = 1; nth <= 30; ++nth) add(fault, 0, "pause " + std::to_string(nth));
-  CHECK(tell().starts_with("lost for good; still cut off; pause 2"));
-  CHECK(tell().ends_with("pause 30"));
+TEST_CASE_FIXTURE(Run, "story: a stall has the faults around its start, and those that last") {
+  for (int nth = 1; nth <= 9; ++nth) hit(1, "early pause " + std::to_string(nth));
+  ask(1, "SET", "c1.0");
+  for (int nth = 1; nth <= 9; ++nth) hit(2, "remove node-2").changes_members = true;
+  for (int nth = 1; nth <= 30; ++nth) hit(1, "late pause " + std::to_string(nth));
+  hit(3, "lost for good");
+  then(down, 3);
+  hit(1, "still cut off").lasts = milliseconds(9000);
+  hit(1, "last pause");
+  add(note, 1);
+  const std::string rows = tell();
+  CAPTURE(rows);
+  CHECK(contains_any(rows, {"early pause 9; SET (asked node-1), the last write to succeed; "
+                            "remove node-2; lost for good; still cut off"}));
+  CHECK(rows.ends_with("still cut off"));
 }
 
 TEST_CASE_FIXTURE(Run, "story: a refused write has its record, and its refusals in one row") {

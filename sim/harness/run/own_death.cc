@@ -1,6 +1,5 @@
 #include "sim/harness/run/own_death.h"
 
-#include <algorithm>
 #include <csignal>
 #include <stdexcept>
 #include <string>
@@ -9,23 +8,10 @@
 #include "core/base/bad_input.h"
 #include "sim/harness/check/always_alive.h"
 #include "sim/harness/run/trace.h"
+#include "sim/harness/run/users_frames.h"
 #include "sim/support/endings/groups.h"
 
 namespace quorate::sim {
-
-namespace {
-
-// Returns the frames above the world's call into the node, without those of the C++ library.
-endings::Frames frames_of_turn(const Death& death) {
-  endings::Frames frames = users_frames(endings::symbolize(death.stack));
-  const auto is_world = [](const endings::Frame& frame) {
-    return frame.function.starts_with("quorate::sim::World::");
-  };
-  frames.erase(std::ranges::find_if(frames, is_world), frames.end());
-  return frames;
-}
-
-}  // namespace
 
 RunResult result_of_own_death(const Death& death, const RunOrder& run) {
   const CallSite& place = death.place;
@@ -33,7 +19,7 @@ RunResult result_of_own_death(const Death& death, const RunOrder& run) {
   const bool lacks_memory = death.last_words.find("std::bad_alloc") != std::string::npos;
   if (lacks_memory && !place.is_in_brief_call())
     throw BadInput("there is not enough memory for this run" + in_run);
-  endings::Finding finding{.frames = frames_of_turn(death)};
+  endings::Finding finding{.frames = frames_of_turn(death.stack)};
   const bool is_killed = death.cause == Death::Cause::signal && death.code == SIGKILL;
   if (place.node == 0 || (is_killed && !place.is_in_brief_call()))
     throw std::runtime_error(words(death) + endings::in_functions(own_functions(finding.frames)) +

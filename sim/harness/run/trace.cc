@@ -70,7 +70,7 @@ bool TraceFilter::lets_through(const RunEvent& event) const {
   if (event.party != 0 && !parties.empty() && std::ranges::count(parties, event.party) == 0)
     return false;
   const auto has = [this](std::string_view kind) { return std::ranges::count(kinds, kind) > 0; };
-  return has("all") || has(kind_of(event.type)) ||
+  return has("all") || has(kind_of(event.type)) || (event.is_intervention() && has("faults")) ||
          (!event.text.empty() && (kinds.empty() || has("usual")));
 }
 

@@ -53,10 +53,26 @@ void record_stuck_threads(const FailureDetails& details, Violated& violated) {
     for (const endings::WaitKind kind : {hopeless, other, idle}) record(kind);
 }
 
+endings::Frames frames_of_turn(const CodeStack& stack) {
+  endings::Frames frames = users_frames(endings::symbolize(stack));
+  const auto is_world = [](const endings::Frame& frame) {
+    return frame.function.starts_with("quorate::sim::World::");
+  };
+  frames.erase(std::ranges::find_if(frames, is_world), frames.end());
+  std::erase_if(frames, [](const endings::Frame& frame) {
+    return frame.function.starts_with("quorate::invariant_broken");
+  });
+  return frames;
+}
+
 void add_users_frames(Violated& violated) {
   if (!violated.stuck_stacks.empty())
     add_waiting_functions(std::exchange(violated.stuck_stacks, {}), violated.finding);
-  if (violated.throw_stack) add_throwing_functions(*violated.throw_stack, violated.finding);
+  // An assertion of quorate's own code keeps its line as its name.
+  if (violated.throw_stack && violated.check == kInvariant)
+    violated.finding.frames = frames_of_turn(*violated.throw_stack);
+  else if (violated.throw_stack)
+    add_throwing_functions(*violated.throw_stack, violated.finding);
   violated.throw_stack.reset();
 }
 

@@ -13,6 +13,10 @@ namespace quorate::sim {
 // waits count only in a deadlock.
 void record_stuck_threads(const FailureDetails& details, Violated& violated);
 
+// For a node of the store: returns the frames above the world's call into it, without those of the
+// C++ library.
+endings::Frames frames_of_turn(const CodeStack& stack);
+
 // Turns Violated::stuck_stacks and ::throw_stack into fields of its finding, and clears them.
 void add_users_frames(Violated& violated);
 

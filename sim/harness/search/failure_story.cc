@@ -14,6 +14,9 @@ namespace quorate::sim {
 
 namespace {
 
+// Each of a test's hundreds of subtests may fail, and has a story of its own.
+constexpr std::size_t kMostViolations = 10;
+
 // A story may be merged on a machine that has the project elsewhere.
 void use_project_paths(endings::Finding& finding) {
   if (finding.source) finding.source->file = project_path(finding.source->file);
@@ -74,11 +77,20 @@ std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
   return story;
 }
 
+reports::ReplayResult copy_about(reports::ReplayResult& story, const Violated& failure) {
+  std::vector<reports::Violation> all = std::exchange(story.violations, {});
+  reports::ReplayResult copy = story;
+  const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), kMostViolations));
+  copy.violations.assign(all.begin(), end);
+  const auto own = std::ranges::find(all, failure.sentence, &reports::Violation::sentence);
+  if (own >= end && own != all.end()) copy.violations.push_back(*own);
+  story.violations = std::move(all);
+  return copy;
+}
+
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,
                                   const Violated& failure, bool is_known,
                                   reports::ReplayResult story) {
-  // Each of a test's hundreds of subtests may fail, and has a story of its own.
-  constexpr std::size_t kMostViolations = 10;
   std::vector<reports::Violation>& all = story.violations;
   const auto own = std::ranges::find(all, failure.sentence, &reports::Violation::sentence);
   if (own != all.end()) {

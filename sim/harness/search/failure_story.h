@@ -29,6 +29,10 @@ std::optional<reports::ReplayResult> story_with_cause(const NodeKind& kind,
                                                       const Scenario& scenario, std::uint64_t seed,
                                                       RunResult& failed, bool history);
 
+// Returns a copy of a run's `story` with only those violations that story_about() needs for
+// `failure`, since a run of a suite may have thousands. `story` is the same afterwards.
+reports::ReplayResult copy_about(reports::ReplayResult& story, const Violated& failure);
+
 // Adapts a run's `story` to `failure`, which is one of the run's failures_in(). Skips
 // NodeKind::diagnose(), which takes many runs, if the failure is known.
 reports::ReplayResult story_about(const NodeKind& kind, const Scenario& scenario,

@@ -72,6 +72,24 @@ bool holds_threads(const Scenario& scenario) {
       scenario.faults, [](const FaultEntry& fault) { return row_of(fault.fault).takes("holds"); });
 }
 
+// While a check waits, it may try any number of writes in vain. Those are not counted.
+std::uint64_t writes_made(const NodeKind& kind, const Shrunk& shrunk) {
+  const auto load = static_cast<std::uint64_t>(load_of(shrunk.scenario));
+  std::set<std::uint32_t> begun;
+  std::uint64_t succeeded = 0;
+  const auto count = [&](const RunEvent& event) {
+    if (!event.is_write || event.at > shrunk.violated.at) return;
+    begun.insert(event.request);
+    if (event.type == RunEvent::Type::answer && event.outcome == Outcome::ok) ++succeeded;
+  };
+  const RunResult run = run_one(kind, shrunk.scenario, shrunk.scenario.seed,
+                                {.records_events = true, .on_event = count});
+  if (!run.violated()) return load;  // it was called off
+  return shrunk.violated.is_overdue()
+             ? std::min<std::uint64_t>(begun.size(), std::max(load, succeeded))
+             : begun.size();
+}
+
 class Shrinker {
  public:
   // `failed` is the run of `scenario`, which must be pinned.
@@ -524,15 +542,16 @@ bool may_have_hung(const RunResult& run) {
   return run.happenings == 0 && run.died_of_signal() == 0 && !has_failed_amid_data;
 }
 
-std::string load_and_faults(const Shrunk& shrunk) {
+std::string load_and_faults(const NodeKind& kind, const Shrunk& shrunk) {
   const Scenario& scenario = shrunk.scenario;
   std::uint64_t faults = scenario.faults.size();
   // A run whose process has died has no figures.
   if (shrunk.run.happenings > 0) faults = std::min(faults, shrunk.run.faults);
   std::string struck = faults == 0 ? "no fault" : reports::counted(faults, "fault");
   if (!scenario.offers.has_clients) return struck;
-  return reports::counted(static_cast<std::uint64_t>(load_of(scenario)),
-                          scenario.workload.operations.empty() ? "write" : "request") +
+  const std::size_t listed = scenario.workload.operations.size();
+  return (listed > 0 ? reports::counted(listed, "request")
+                     : reports::counted(writes_made(kind, shrunk), "write")) +
          " and " + struck;
 }
 

@@ -88,7 +88,8 @@ std::uint64_t work_of_shrink(const NodeKind& kind, const ShrinkOptions& options 
 // Returns whether the run may have taken long without counting any work.
 bool may_have_hung(const RunResult& run);
 
-// Returns "1 write and 2 faults", without the faults that were never injected.
-std::string load_and_faults(const Shrunk& shrunk);
+// Returns "1 write and 2 faults": those that the run has made before its violation, including the
+// writes of checks. That takes one more run.
+std::string load_and_faults(const NodeKind& kind, const Shrunk& shrunk);
 
 }  // namespace quorate::sim

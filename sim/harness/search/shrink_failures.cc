@@ -14,6 +14,7 @@
 #include "sim/harness/spec/topology.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/text/words.h"
+#include "sim/support/workers/supervisor.h"
 
 namespace quorate::sim {
 
@@ -22,6 +23,9 @@ namespace {
 // The runs that a failure gets, however long they are. Most failures with dozens of faults are
 // down to a handful by then.
 constexpr std::uint64_t kRunsOfSweepsShrink = 80;
+// After an interrupt, the best run so far still needs its story, and a stall its full wait. That is
+// up to three runs. The original run has been saved before, in case a kill follows.
+constexpr std::int64_t kGraceOfShrinkUs = 10'000'000;
 
 // Makes the commands of `first` refer to the shrunk run.
 void name_run(const NodeKind& kind, const ShrunkName& shrunk, std::uint64_t seed,
@@ -65,27 +69,28 @@ bool needs_skew(const NodeKind& kind, const Shrunk& shrunk) try {
   return false;
 }
 
-// Returns false if an interrupt has called off the run for the new story.
-bool tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& shrunk,
-                     const Violated& failure, reports::ReplayResult& first) {
+// Without `told`, the story of the original run stays.
+void tell_shrunk_run(const NodeKind& kind, const Scenario& whole, const Shrunk& shrunk,
+                     const Violated& failure, std::optional<reports::ReplayResult> told,
+                     reports::ReplayResult& first) {
   constexpr std::size_t kUsualNodes = 3;  // a smaller cluster may fail for other reasons
   const Scenario& scenario = shrunk.scenario;
-  auto told = retell(kind, scenario, scenario.seed, shrunk.run);
-  if (!told || !told->short_story) return false;
   reports::ShortStory& story = *first.short_story;
-  story = *story_about(kind, scenario, failure, /*is_known=*/true, std::move(*told)).short_story;
+  if (told && told->short_story)
+    story = *story_about(kind, scenario, failure, /*is_known=*/true, std::move(*told)).short_story;
+  else
+    story.advice = "this is still the story of the original run; `replay` tells the shrunk one";
   describe_shrink(kind, shrunk, story);
   const auto size = topology_of(scenario).size;
   if ((scenario.cluster.*size).max < (whole.cluster.*size).max && story.nodes.size() < kUsualNodes)
     story.conditions.push_back("only " + reports::counted(story.nodes.size(), "node"));
   name_run(kind, shrunk.name, scenario.seed, first);
-  return true;
 }
 
 }  // namespace
 
 void describe_shrink(const NodeKind& kind, const Shrunk& shrunk, reports::ShortStory& story) {
-  story.shrunk_to = load_and_faults(shrunk);
+  story.shrunk_to = load_and_faults(kind, shrunk);
   story.is_partly_shrunk = shrunk.is_partial;
   if (!shrunk.has_tested_conditions) story.conditions.clear();
   if (story.nodes.size() > 1 && needs_skew(kind, shrunk))
@@ -155,6 +160,12 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
                                  const Deadline& deadline, reports::SweepResult& result) const try {
   // One run may have several failures.
   std::map<std::pair<std::size_t, std::uint64_t>, std::optional<Shrunk>> by_run;
+  std::optional<std::int64_t> interrupted_at_us;
+  const auto calls_off = [&] {
+    if (!options.jobs.is_interrupted()) return false;
+    if (!interrupted_at_us) interrupted_at_us = deadline.elapsed_us();
+    return deadline.elapsed_us() - *interrupted_at_us >= kGraceOfShrinkUs;
+  };
   const std::vector<std::size_t> indexes = failures_in(result);
   if (options.checkpoint && !indexes.empty()) options.checkpoint(result);
   for (std::size_t left = indexes.size(); const std::size_t i : indexes) {
@@ -166,10 +177,16 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
     const Deadline its_deadline = deadline.share(left--);
     const auto [entry, is_new] = by_run.try_emplace({run.scenario, run.seed});
     std::optional<Shrunk>& shrunk = entry->second;
-    if (is_new && (is_for_files || told == nullptr || !may_have_hung(*told)))
-      shrunk =
-          shrink_run(with_seed(scenarios[run.scenario], run.seed), failure.check, its_deadline);
     const bool has_story = is_for_screen && failure.first->short_story;
+    std::optional<reports::ReplayResult> retold;
+    {
+      const Supervisor patient(calls_off, doing);
+      if (is_new && (is_for_files || told == nullptr || !may_have_hung(*told)))
+        shrunk =
+            shrink_run(with_seed(scenarios[run.scenario], run.seed), failure.check, its_deadline);
+      if (shrunk && has_story)
+        retold = retell(kind, shrunk->scenario, shrunk->scenario.seed, shrunk->run);
+    }
     if (!shrunk) {
       if (has_story) name_unshrunk_run(kind, whole, failure);
       continue;
@@ -177,10 +194,7 @@ void FailureShrinker::shrink_all(const std::vector<Scenario>& scenarios, const S
     const RecordedFailure record{failure.check, failure.signature};
     const Violated own =
         record.find_in(shrunk->violated, shrunk->scenario).value_or(shrunk->violated);
-    if (has_story && !tell_shrunk_run(kind, whole, *shrunk, own, *failure.first)) {
-      name_unshrunk_run(kind, whole, failure);
-      continue;
-    }
+    if (has_story) tell_shrunk_run(kind, whole, *shrunk, own, std::move(retold), *failure.first);
     failure.shrunk = write_scenario(kind.format(), shrunk->scenario);
     failure.shrunk_digest = shrunk->run.digest;
     failure.message = own.sentence;

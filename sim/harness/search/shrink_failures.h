@@ -12,7 +12,7 @@
 namespace quorate::sim {
 
 // Adds to the story of a shrunk run how far the shrink has come, and whether the failure needs
-// clock skew. That takes up to three further runs.
+// clock skew. That takes up to four further runs.
 void describe_shrink(const NodeKind& kind, const Shrunk& shrunk, reports::ShortStory& story);
 // Gives a later result of the same sweep the runs that were shrunk before.
 void keep_shrunk_runs(const std::vector<reports::Failure>& earlier, reports::SweepResult& later);

@@ -75,8 +75,8 @@ bool FinalActions::advance(Repetition& tries) {
   const NodeId receiver = tries.receivers.front();
   tries.receivers.pop_front();
   const auto& [name, subject] = tries.action;
-  run_.journal.note_outcome(receiver.value(), "the operator repeats " + reading::in_quotes(name) +
-                                                  " for " + run_.system.name_of(subject.value()));
+  run_.journal.note_intervention(receiver, "the operator repeats " + reading::in_quotes(name) +
+                                               " for " + run_.system.name_of(subject.value()));
   operator_.act(receiver, {name, subject.value()});
   has_acted_ = tries.awaits_answer = true;
   wait(tries, milliseconds(run_.scenario.recover_within_ms / kRoundsOfFinalAction));

@@ -106,7 +106,7 @@ void NodeLives::halt(NodeId node, const std::string& why) {
 }
 
 void NodeLives::stop_by_operator(NodeId node, const std::string& why) {
-  run_.journal.note_stop(node, why);
+  run_.journal.note_intervention(node, why);
   halt(node);
 }
 

@@ -65,7 +65,7 @@ void Operator::look() {
                           : reply->kind == Reply::Kind::fail      ? Result::not_done
                                                                   : Result::unknown;
     const std::string quote = run_.system.all_secrets.values.hidden_in(text);
-    settle(open, result, with_numbers_masked(reading::shown(quote, kLongestQuote)));
+    settle(open, result, reading::shown(quote, kLongestQuote));
     return true;
   });
 }
@@ -81,7 +81,7 @@ void Operator::has_ended(NodeId node, const Exit& exit) {
     result = run_.output.has_printed(node.value(), exit.command, refusals_of(node))
                  ? Result::refused
                  : Result::unknown;
-  settle(*open, result, run_.output.message_of(node.value(), exit));
+  settle(*open, result, run_.output.answer_of(node.value(), exit));
   open_.erase(open);
 }
 

@@ -22,8 +22,8 @@ class Journal {
   // Adds a line that the short report of a failure may show, too: a process has ended, or a request
   // or action has failed.
   virtual void note_outcome(Party /*machine*/, const std::string& /*text*/) {}
-  // Adds a line that ranks with the harm of a fault: an operator stops a node that runs.
-  virtual void note_stop(NodeId /*node*/, const std::string& /*text*/) {}
+  // Adds a line that counts as a fault: the operator stops a node, or repeats an action.
+  virtual void note_intervention(NodeId /*node*/, const std::string& /*text*/) {}
   // Adds a line about the end of a command: with note_outcome() if it failed, else with note().
   void note_result(Party machine, const std::string& text, bool has_succeeded) {
     has_succeeded ? note(machine, text) : note_outcome(machine, text);

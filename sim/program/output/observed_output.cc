@@ -187,6 +187,18 @@ std::string ObservedOutput::message_of(Party machine, const Exit& exit) const {
                        : with_numbers_masked(reading::shown(quote, kLongestCause));
 }
 
+// A tool such as curl prints the server's answer, and then its own complaint.
+std::string ObservedOutput::answer_of(Party machine, const Exit& exit) const {
+  constexpr std::size_t kLines = 3, kLongestLine = 150;
+  std::vector<std::string> last;
+  if (const auto found = printed_.find({machine, exit.command}); found != printed_.end())
+    for (auto line = found->second.lines.rbegin();
+         line != found->second.lines.rend() && last.size() < kLines; ++line)
+      if (const std::string text(trimmed(*line)); !text.empty())
+        last.insert(last.begin(), reading::shown(secrets_.hidden_in(text), kLongestLine));
+  return last.empty() ? summary_of(machine, exit) : join(last, "; ");
+}
+
 bool ObservedOutput::has_printed(Party machine, CommandId command,
                                  const LinePattern& pattern) const {
   const auto found = printed_.find({machine, command});

@@ -51,6 +51,8 @@ class ObservedOutput {
   std::string summary_of(Party machine, const Exit& exit) const;
   // Returns quote_of() without its numbers, or summary_of() if the process has printed nothing.
   std::string message_of(Party machine, const Exit& exit) const;
+  // Returns the command's last few lines, or summary_of() if it has printed nothing.
+  std::string answer_of(Party machine, const Exit& exit) const;
   // Returns whether one of the command's last lines matches.
   bool has_printed(Party machine, CommandId command, const LinePattern& pattern) const;
   // Returns whether the last lines of any command contain the text.

@@ -40,8 +40,10 @@ void RunTrace::tell_of_outcome(Party machine, const std::string& text) {
     recorder_->note_as(Salience::outcome, NodeId(machine), reading::shown(text, kLongestNote));
 }
 
-void RunTrace::tell_of_stop(NodeId node, const std::string& text) {
-  if (is_traced) recorder_->note_as(Salience::high, node, text);
+void RunTrace::tell_of_intervention(NodeId node, const std::string& text) {
+  if (!is_traced) return;
+  recorder_->note(node,
+                  {.at = {}, .text = text, .affected = bit(node), .salience = Salience::high});
 }
 
 void RunTrace::tell_of_damage(NodeId node, const std::string& words) {

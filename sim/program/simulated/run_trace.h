@@ -29,7 +29,7 @@ class RunTrace final : public KernelTrace {
   void tell_of_output(Party machine, CommandId command, std::string_view process,
                       std::string_view line, Duration before_start = {});
   void tell_of_outcome(Party machine, const std::string& text);
-  void tell_of_stop(NodeId node, const std::string& text);
+  void tell_of_intervention(NodeId node, const std::string& text);
   // Records that a fault has damaged or wiped the node's disk.
   void tell_of_damage(NodeId node, const std::string& words);
   // Updates the ValueTrail after an event that may have changed the node's disk. `words` describe

@@ -10,7 +10,9 @@ class SimulatedJournal final : public Journal {
   SimulatedJournal(KernelRun& run, RunTrace& trace) : run_(run), trace_(trace) {}
 
   void note(Party machine, const std::string& text) override { trace_.tell(machine, text); }
-  void note_stop(NodeId node, const std::string& text) override { trace_.tell_of_stop(node, text); }
+  void note_intervention(NodeId node, const std::string& text) override {
+    trace_.tell_of_intervention(node, text);
+  }
   void note_outcome(Party machine, const std::string& text) override {
     trace_.tell_of_outcome(machine, text);
   }

@@ -72,6 +72,18 @@ TEST_CASE_FIXTURE(Aftermath, "aftermath: an action that keeps failing is a warni
   CHECK(sweep() == "failing_action");
 }
 
+TEST_CASE_FIXTURE(Aftermath, "aftermath: the warning quotes an action's answer, with its numbers") {
+  system["spares"] = 1;
+  scenario["cluster"] = {{"nodes", 4}, {"spares", 1}};
+  act(10, "add", "node-4");
+  write("add.sh", "echo the last member, at $(date +%N); echo curl: error: 400 >&2; exit 22");
+  system["actions"]["add"] = "sh ./add.sh";
+  REQUIRE(sweep() == "failing_action");
+  CHECK((says("the last member, at ") && says("; curl: error: 400")));
+  CHECK(run("$Q replay s.json --system system.json --trace --show faults") == 0);
+  CHECK(says("the operator repeats"));
+}
+
 TEST_CASE_FIXTURE(Aftermath, "aftermath: an action may need another node, or more time") {
   act(10, "tidy", "node-1");
   for (const char* command : {"test {id} = 3", "test -e late"}) {

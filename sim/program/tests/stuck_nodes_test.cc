@@ -59,7 +59,8 @@ TEST_CASE_FIXTURE(Replicas, "stuck nodes: a removal is shown amid other faults, 
     faults += R"(, {"fault": "action", "name": "backup", "node": "node-2", "at_ms": )" +
               std::to_string(at_ms) + '}';
   CHECK(replay("sound", {{"actions", {{"remove", "true"}, {"backup", "true"}}}}, faults) == 1);
-  CHECK((says("remove node-1") && says("with 2 of 2 members up") && says("more faults")));
+  CHECK((says("remove node-1") && says("more faults")));
+  CHECK((says("with 2 of 2 members up") && says("only other nodes down")));
   CHECK(line_of("node-1") == "down  removed");
 }
 

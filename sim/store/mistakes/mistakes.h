@@ -25,13 +25,16 @@ struct WrongRules {
 
 struct Mistake : WrongRules {
   Mistake(std::string_view its_name, std::string_view sentence, std::string_view made_by,
-          WrongRules wrong, Profile shows_in = Profile::ack_quorum)
-      : WrongRules(wrong), name(its_name), about(sentence), source(made_by), profile(shows_in) {}
+          WrongRules wrong, Profile shows_in = Profile::ack_quorum, std::string_view only_in = {})
+      : WrongRules(wrong), name(its_name), about(sentence), source(made_by), profile(shows_in),
+        scenario(only_in) {}
 
   std::string_view name;    // as in --mistake
   std::string_view about;   // what it does, in a sentence
   std::string_view source;  // who made it
   Profile profile;          // in which it shows
+  // The scenario that `--find` runs if no swarm reaches this mistake; otherwise empty.
+  std::string_view scenario;
 };
 
 std::span<const Mistake> mistakes();

@@ -89,6 +89,21 @@ TEST_CASE("own edits: an assertion that ends a turn names its node, and shows th
   REQUIRE(run.violations.size() == 1);
   CHECK(run.violations[0].sentence.starts_with("assertion failed in follower-"));
   CHECK(has_row(run, "appended LSN=3"));
+  CHECK(std::ranges::any_of(run.violations[0].finding.frames, [](const endings::Frame& frame) {
+    return frame.source && frame.source->file.ends_with("core/protocol/follower.cc");
+  }));
+}
+
+TEST_CASE("own edits: an outage says so if no election timer runs out, but not if one does") {
+  const auto clues_with = [](const std::string& keys) {
+    const Scenario scenario = read_scenario_text(R"({"profile": "replicated_log", )" + keys, "x");
+    return traced(StoreKind(), scenario, 1).violations.at(0).waits;
+  };
+  CHECK(clues_with(R"("cluster": {"stands_after_ms": [60000, 60000, 60000]}})")
+            .at(0)
+            .words.starts_with("no node's election timer"));
+  CHECK(
+      clues_with(R"("network": {"delay_ms": 400}, "cluster": {"peer_silence_ms": 5000}})").empty());
 }
 
 TEST_CASE("own edits: a crash or an endless loop has its node, its stack and its last message") {

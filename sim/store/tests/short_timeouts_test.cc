@@ -63,6 +63,19 @@ TEST_CASE("short timeouts: they are not blamed for a slow follower that no write
   CHECK(report.ends_with("but it was 5"));
 }
 
+TEST_CASE("short timeouts: an operation that expects its timeout gets no advice against it") {
+  const auto report_with = [](const std::string& expect) {
+    return report_on(read_scenario_text(
+        R"({"cluster": {"write_timeout_ms": 100, "peer_silence_ms": 2000}, "faults":
+            [{"fault": "delay", "at_ms": 10, "node": "follower-2", "by_ms": 200, "for_ms": 900}],
+            "workload": {"operations": [{"at_ms": 20, "key": "k", "value": "v")" +
+            expect + "}]}}",
+        "x"));
+  };
+  CHECK(contains_any(report_with(""), {"raise cluster.write_timeout_ms"}));
+  CHECK(report_with(R"(, "expect": "timeout")").empty());
+}
+
 TEST_CASE("short timeouts: an outage is in the same group with and without a fault") {
   const auto group_with = [](const std::string& faults) {
     const Scenario scenario =
