@@ -12,18 +12,21 @@ import sys
 from json import dumps, loads
 from os import close, getpid, write
 from os import open as open_file
-from typing import Any, List, Optional
+from typing import Any, Dict, List, Optional
 
 FOLDER = os.path.dirname(__file__)
 EVENTS = os.path.join(FOLDER, "events")
 FOR_APPENDING = os.O_WRONLY | os.O_CREAT | os.O_APPEND
 OWN_PID = getpid()
-FIRST_RANDOM_STATE = random.getstate()
 # In seconds. On a busy machine a thread may lose Python's lock at any line; in simulated time the
 # usual interval hardly ever runs out.
 USUAL_SWITCH_INTERVAL, SHORT_SWITCH_INTERVAL = 0.005, 0.000001
 
+MAKE_GENERATOR, STATE_OF_GENERATOR = random.Random.__init__, random.Random.getstate
+
 has_waited = False  # this process is a copy of an image
+# The random generators that the system has seeded, with the state that it gave them.
+first_states: Dict[Any, Any] = {random: random.getstate()}
 
 
 def tell(event: str, test: str = "", reason: str = "") -> None:
@@ -46,15 +49,32 @@ def finish() -> None:
         gc.freeze()  # or the end of each run would walk through all modules, and copy their pages
 
 
+def watch_generators() -> None:
+    def make(generator: Any, x: Any = None) -> None:
+        MAKE_GENERATOR(generator, x)
+        if x is None and type(generator) is random.Random:
+            first_states[generator] = STATE_OF_GENERATOR(generator)
+
+    def state_of(generator: Any) -> Any:
+        if type(generator) is random.Random:
+            first_states.pop(generator, None)  # a copy must draw the same numbers
+        return STATE_OF_GENERATOR(generator)
+    setattr(random.Random, "__init__", make)
+    setattr(random.Random, "getstate", state_of)
+
+
 def wait_for_choice() -> None:
     """quorate makes an image of the stopped process, and starts each run from that."""
     global has_waited
     has_waited = True
-    has_used_random = random.getstate() != FIRST_RANDOM_STATE
+    setattr(random.Random, "__init__", MAKE_GENERATOR)
+    setattr(random.Random, "getstate", STATE_OF_GENERATOR)
+    # The tests may have seeded any other.
+    unused = [one for one, state in first_states.items() if one.getstate() == state]
     gc.collect()
     os.kill(OWN_PID, signal.SIGSTOP)
-    if not has_used_random:  # otherwise the tests may have seeded it
-        random.seed()
+    for generator in unused:
+        generator.seed()
 
 
 def choose(names: List[str]) -> Optional[int]:
@@ -75,3 +95,7 @@ def choose(names: List[str]) -> Optional[int]:
     number, name = chosen
     is_elsewhere = names[number:number + 1] != [name] and name in names
     return names.index(name) if is_elsewhere else int(number)
+
+
+if choice() in ("wait", "wait and switch"):
+    watch_generators()

@@ -51,9 +51,9 @@ TEST_CASE_FIXTURE(Suites, "python: random data of an import differs as the sweep
                               Needs{"python3"}) {
   const auto write_tests = [this](const std::string& least) {
     write("t.py", R"(import random, unittest
-generator = random.Random()
+drawn = random.Random().random()
 class T(unittest.TestCase):
-    def test_draw(self): self.assertGreater(generator.random(), )" +
+    def test_draw(self): self.assertGreater(drawn, )" +
                       least + R"()
     def test_other(self): pass
 unittest.main()
@@ -77,6 +77,26 @@ unittest.main()
   CHECK(run("$Q merge r --json") == 0);
   for (const char* const key : {"digest", "failure_rate_below"})
     CHECK(nlohmann::json::parse(out).at(key) == whole.at(key));
+}
+
+TEST_CASE_FIXTURE(Suites, "python: each run seeds the generators that an import has left unused" *
+                              Needs{"python3"}) {
+  write("t.py", R"(import copy, random, unittest
+unused, fixed, reseeded, original = random.Random(), random.Random(7), random.Random(), random.Random()
+reseeded.seed(7)
+twin = copy.copy(original)
+class T(unittest.TestCase):
+    def test_draw(self): self.assertGreater(unused.random(), 0.09)
+    def test_fixed(self):
+        self.assertEqual([fixed.random(), reseeded.random()], 2 * [random.Random(7).random()])
+    def test_twin(self): self.assertEqual(original.random(), twin.random())
+unittest.main()
+)");
+  REQUIRE(
+      sweep("--seeds 32 --date 2030-01-01 --without together --json -- /usr/bin/python3 -B t.py") ==
+      1);
+  for (const nlohmann::json& test : nlohmann::json::parse(out).at("scenarios"))
+    CHECK((test.at("violations") > 0) == (test.at("file") == "T.test_draw"));
 }
 
 TEST_CASE_FIXTURE(Suites, "pytest: what happens beside its tests counts" * Needs{"pytest-3"}) {
