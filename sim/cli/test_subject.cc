@@ -61,6 +61,7 @@ struct PackedProgram {
   TestArguments test = {};
   ProgramArguments programs = {};
   sim::program::OpenFilesLimit open_files = {};
+  sim::program::TextsByName secrets = {};  // see TestKind::secrets_in_arguments()
 };
 
 void map_declared_test(const sim::JsonMapping& json, sim::program::DeclaredTest& test) {
@@ -73,13 +74,22 @@ void map_declared_test(const sim::JsonMapping& json, sim::program::DeclaredTest&
   json["timeout_ms"].count(test.timeout_ms);
 }
 
+// As a list of NAME=VALUE.
+void map_assignments(const sim::JsonMapping& json, sim::program::TextsByName& values) {
+  std::vector<std::string> list = sim::program::environment_of(values);
+  json.texts(list);
+  for (const std::string& both : list)
+    values[both.substr(0, both.find('='))] = both.substr(both.find('=') + 1);
+}
+
 void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
   sim::program::Invocation& invocation = program.invocation;
-  std::vector<std::string> variables = sim::program::environment_of(invocation.variables);
   json["command"].texts(invocation.words);
   json.require(!invocation.words.empty(), "the command is empty");
   json["folder"].text(invocation.folder);
-  json["variables"].texts(variables);
+  map_assignments(json["variables"], invocation.variables);
+  if (json.has("secrets", !program.secrets.empty()))
+    map_assignments(json["secrets"], program.secrets);
   json["prefix"].text(program.prefix);
   if (auto& declared = invocation.declared; json.has("declared", declared.has_value()))
     map_declared_test(json["declared"], declared ? *declared : declared.emplace());
@@ -91,15 +101,12 @@ void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
   json["memory_mib"].count(program.test.memory_mib);
   json["open_files"].count(program.open_files.soft);
   json["most_open_files"].count(program.open_files.hard);
-  if (!json.reads()) return;
-  for (const std::string& both : variables)
-    invocation.variables[both.substr(0, both.find('='))] = both.substr(both.find('=') + 1);
 }
 
 std::unique_ptr<TestKind> load_packed_program(const PackedProgram& program) {
   std::unique_ptr<TestKind> kind = unloaded_kind(program.test, program.programs);
   kind->options.open_files = program.open_files;
-  kind->load_program(program.invocation, program.prefix);
+  kind->load_program(program.invocation, program.prefix, program.secrets);
   return kind;
 }
 
@@ -108,8 +115,12 @@ PackedProgram program_to_pack(const TestCommand& subject) {
   const std::unique_ptr<TestKind> kind = load_chosen_test(subject);
   const sim::program::TestProgram& own =
       *kind->test_of(sim::find_scenario(*kind, subject.chosen)).program;
-  PackedProgram program{own.invocation(), own.prefix(), subject.test, subject.programs,
-                        kind->options.open_files};
+  PackedProgram program{own.invocation(),
+                        own.prefix(),
+                        subject.test,
+                        subject.programs,
+                        kind->options.open_files,
+                        kind->secrets_in_arguments(own)};
   program.test.is_whole = kind->options.is_whole;
   program.test.date = kind->options.date;
   program.test.memory_mib = kind->options.memory_mib;

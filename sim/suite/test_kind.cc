@@ -59,17 +59,15 @@ std::vector<std::string> TestKind::load(const Arguments& words,
   return notices;
 }
 
-void TestKind::load_program(Invocation program, std::string prefix) {
+void TestKind::load_program(Invocation program, std::string prefix, const TextsByName& secrets) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   invocation_ = std::move(program);
   options.workers = worker_settings(*this, {});
-  // A pack has its arguments, but not the variables from which they came.
-  const std::string typed = join(invocation_->words, " ");
-  for (const auto& [name, value] : Invocation::here({"quorate"}).variables) {
-    Secrets one;
-    one.add_variable(name, value);
-    if (parts_of_argument(typed, one).size() > 1)
-      mutable_traits().secrets.add_variable(name, value);
+  for (const auto& [name, value] : secrets) {
+    if (name.starts_with('$'))
+      mutable_traits().secrets.add_variable(name.substr(1), value);
+    else
+      mutable_traits().secrets.add(name, value);
   }
   programs_.clear();
   TestProgram& only = programs_.emplace_back(*invocation_, std::move(prefix), options);
@@ -80,6 +78,14 @@ void TestKind::load_program(Invocation program, std::string prefix) {
   take_tests();
 }
 
+TextsByName TestKind::secrets_in_arguments(const TestProgram& program) const {
+  const Secrets& secrets = traits().secrets;
+  TextsByName found;
+  for (const auto& [text, name] : parts_of_argument(join(program.invocation().words, " "), secrets))
+    if (!name.empty()) found[(secrets.hidden_in(text).starts_with('$') ? "$" : "") + name] = text;
+  return found;
+}
+
 void TestKind::take_tests() {
   tests_.clear();
   for (const TestProgram& program : programs_)
@@ -88,6 +94,10 @@ void TestKind::take_tests() {
       variables_in({typed_words().begin() + 1, typed_words().end()}, traits().secrets);
   for (const TestProgram& program : programs_)
     for (const Test& test : program.tests()) tests_[test.name] = &test;
+  // A failure to list the tests was saved under this name, and is replayed after its fix.
+  for (const TestProgram& program : programs_)
+    if (!program.prefix().empty() && !program.tests().empty())
+      tests_.try_emplace(program.prefix() + "(all)", &program.tests().back());
   const bool has_jit =
       !programs_.front().invocation().declared &&
       std::set<std::string>{"node", "nodejs", "java"}.contains(programs_.front().file_name());

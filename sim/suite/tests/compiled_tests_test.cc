@@ -206,6 +206,8 @@ TEST_CASE_FIXTURE(GoTests, "go: a package that can't list its tests fails alone"
         "exit 1; bad.(all) failed; good.TestB passed");
   CHECK(says("panic: no settings"));
   CHECK(outcomes("--seeds 1 -- go test -vet=off ./good -shrot", kCaches).starts_with("exit 2"));
+  write_package("bad", "func TestA(t *testing.T) {}");
+  CHECK(run(std::string(kCaches) + "$Q run --test 'bad.(all)' -- go test -vet=off ./...") == 0);
 }
 
 TEST_CASE_FIXTURE(Suites, "rust: its tests, and a list for another runner" * Needs{"rustc"}) {

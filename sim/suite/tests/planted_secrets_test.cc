@@ -180,8 +180,9 @@ TEST_CASE_FIXTURE(Suites,
   REQUIRE(run(test + words) == 1);
   CHECK((says(R"(app:"$URL_PASSWORD"@db)") && (out + err).find("madeup") == std::string::npos));
   if (!can_pack()) return;
-  REQUIRE(run(test + "--pack p" + words) == 1);
-  CHECK(run(shell + "$Q replay p") == 1);
+  write(".env", "PIN=madeup7\n");
+  REQUIRE(run(test + "--pack p" + words + " madeup7") == 1);
+  CHECK(run("rm .env; QUORATE_CACHE=$PWD/cache $Q replay p") == 1);
   CHECK_MESSAGE((out + err).find("madeup") == std::string::npos, out, err);
 }
 
