@@ -87,7 +87,8 @@ jobs:
           meson configure build -Dprefer_static=true
           meson compile -C build quorate
           build/sim/cli/quorate sweep scenarios/*.json --seeds 20
-          tar -czf dist/quorate-static-x86_64.tar.gz LICENSE -C build/sim/cli quorate
+          sim/cli/list_licences build/sim/cli/quorate >build/sim/cli/LICENSE
+          tar -czf dist/quorate-static-x86_64.tar.gz -C build/sim/cli LICENSE quorate
       - uses: actions/upload-artifact@v7
         with: {name: packages, path: dist, if-no-files-found: error}
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "core/base/config/config.h"
 #include "sim/harness/commands/help_text.h"
 #include "sim/store/mistakes/mistakes.h"
+#include "sim/support/system/installation.h"
 #include "sim/support/text/words.h"
 
 namespace quorate::cli {
@@ -150,7 +150,7 @@ std::string bash_completion(const Program& program) {
   first += "-h --help --help-all --version ";
   return "# Completes the command lines of quorate in bash; printed by `quorate manual bash`.\n"
          "_quorate_folder=" +
-         shell_word(QUORATE_DATA_FOLDER "/scenarios") + kBashFunctions + "    1,*) " +
+         shell_word(sim::scenario_folder(/*only_installed=*/true)) + kBashFunctions + "    1,*) " +
          bash_reply({Completes::words, first}) + " ;;\n" + branches +
          "  esac\n"
          "}\n"
@@ -167,7 +167,7 @@ std::string zsh_completion(const Program& program) {
   return "#compdef quorate\n"
          "# Completes the command lines of quorate in zsh; printed by `quorate manual zsh`.\n"
          "_quorate_folder=" +
-         shell_word(QUORATE_DATA_FOLDER "/scenarios") + kZshFunctions + commands +
+         shell_word(sim::scenario_folder(/*only_installed=*/true)) + kZshFunctions + commands +
          "  )\n"
          "  if ((CURRENT == 2)); then\n"
          "    _describe command commands\n"

@@ -2,6 +2,7 @@
 
 #include "core/base/config/config.h"
 #include "sim/harness/commands/help_text.h"
+#include "sim/support/system/installation.h"
 
 namespace quorate::cli {
 
@@ -71,10 +72,10 @@ std::string man_page(const Program& program) {
       ".TP\n130\nInterrupted.\n"
       ".PP\nA command with other exit codes lists them above.\n"
       ".SH FILES\n.TP\n" +
-      troff(QUORATE_DATA_FOLDER "/scenarios") +
+      troff(sim::scenario_folder(/*only_installed=*/true)) +
       "\nThe scenarios, and their JSON schema.\n"
       ".TP\n" +
-      troff(QUORATE_PAGES_FOLDER) + "\nThe manual. Its index is sim/docs/README.md.\n";
+      troff(sim::manual_folder()) + "\nThe manual. Its index is sim/docs/README.md.\n";
   return page;
 }
 

@@ -1,15 +1,16 @@
 // quorate manual [man|bash|zsh]
-#include "core/base/config/config.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/completion.h"
 #include "sim/cli/man_page.h"
 #include "sim/harness/commands/cli.h"
+#include "sim/support/system/installation.h"
 
 namespace quorate::cli {
 
 std::string place_of_manual() {
   return "The manual begins at sim/docs/README.md: in quorate's sources, or if it is\n"
-         "installed, below " QUORATE_PAGES_FOLDER ".";
+         "installed, below " +
+         sim::manual_folder() + '.';
 }
 
 void add_manual(Program& program) {

@@ -40,6 +40,10 @@ void check_use(Shell& shell) {
   REQUIRE(shell.run("rm -r root/usr/share/doc") == 0);
   CHECK(shell.run("root/usr/bin/quorate scenarios --all") == 0);
   CHECK(shell.out.find(" in " + usr + "/share/") != std::string::npos);
+  CHECK(shell.run("root/usr/bin/quorate manual") == 0);
+  CHECK(shell.out.find(" below " + usr + "/share/doc/quorate.") != std::string::npos);
+  CHECK(shell.run("root/usr/bin/quorate manual bash") == 0);
+  CHECK(shell.out.find(usr + "/share/quorate/scenarios") != std::string::npos);
   CHECK(shell.run("root/usr/bin/quorate sweep general_swarm --seeds 5") == 0);
   CHECK(shell.run("COLUMNS=999 root/usr/share/quorate/gallery/run --help") == 0);
   CHECK(shell.out.find("default: " + usr + "/bin/quorate") != std::string::npos);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "core/base/config/config.h"
 #include "reports/model/liveness.h"
 #include "reports/model/sweep_result.h"
 #include "sim/harness/run/runner.h"
@@ -15,6 +14,7 @@
 #include "sim/store/store_cluster.h"
 #include "sim/store/store_format.h"
 #include "sim/store/store_runner.h"
+#include "sim/support/system/installation.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/words.h"
 
@@ -59,24 +59,6 @@ ScenarioChange back_to_default(auto StoreKeys::*key) {
 }
 
 namespace fs = std::filesystem;
-
-bool is_folder(const fs::path& path) {
-  std::error_code none;
-  return fs::is_directory(path, none);
-}
-
-// It is share/quorate/scenarios beside the folder of the executable, or else in the source tree, to
-// which the build folder has a link, or else in the configured data folder.
-fs::path scenario_folder() {
-  std::error_code none;
-  const fs::path program = fs::read_symlink("/proc/self/exe", none);
-  const fs::path installed =
-      (program.parent_path().parent_path() / "share/quorate/scenarios").lexically_normal();
-  const fs::path built_from = fs::read_symlink(program.parent_path() / "quorate-scenarios", none);
-  return is_folder(installed)    ? installed
-         : is_folder(built_from) ? built_from
-                                 : fs::path(QUORATE_DATA_FOLDER) / "scenarios";
-}
 
 void forget_when_it_stands(Scenario& scenario, std::int64_t node) {
   std::vector<std::int64_t>& times = store_keys(scenario).stands_after_ms;
