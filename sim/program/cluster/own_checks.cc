@@ -142,7 +142,8 @@ OwnChecks::CommandEnd OwnChecks::read_end(Party machine, const Exit& exit,
       run_.output.process_end(machine, exit), {}, run_.output.summary_of(machine, exit)};
   if (exit.status != 0) {
     result.failure = run_.output.failure_of(machine, exit, whose);
-  } else if (auto printed = run_.output.printed_failure(machine, exit.command, exit.name, words)) {
+  } else if (auto printed = run_.output.printed_failure(
+                 machine, exit.command, exit.name, words + ", but no retry has printed a pass")) {
     result.failure = std::move(*printed);
     result.end.ending = Ending::code_one;
   }

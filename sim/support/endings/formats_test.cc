@@ -93,8 +93,17 @@ TEST_CASE("formats: the last lines of a framework's report show that it has fail
                                  " 1 FAILED TEST", "Tests:       1 failed, 1 total"})
     CHECK_MESSAGE(has_failure(Output({line})), line);
   for (const std::string line :
-       {"FAILED to connect, try 1", "3 failed writes in 20 ms", "FAIL", "2 errors so far in 3 s"})
+       {"FAILED to connect, try 1", "3 failed writes in 20 ms", "FAIL", "2 errors so far in 3 s",
+        "not ok 503, retrying", "not ok 000 yet"})
     CHECK_FALSE_MESSAGE(has_failure(Output({line})), line);
+}
+
+TEST_CASE("formats: CTest's verdict counts for the frameworks that it has repeated") {
+  const std::string failure = "FAILED (errors=1)",
+                    pass = "100% tests passed, 0 tests failed out of 1";
+  CHECK_FALSE(has_failure(Output({failure, pass})));
+  CHECK(has_failure(Output({pass, failure})));
+  CHECK(has_failure(Output({failure, "0% tests passed, 1 tests failed out of 1"})));
 }
 
 TEST_CASE("formats: a framework's failure stands until the same framework has passed") {

@@ -148,8 +148,9 @@ void read_tap(const Output& output, Causes& found) {
     if (!name.starts_with("not ok ") || contains_any(name, {" # TODO"})) continue;
     name.remove_prefix(std::string_view("not ok ").size());
     const std::size_t number_end = std::min(name.find_first_not_of("0123456789"), name.size());
-    if (number_end == 0 || tap_field(output, at, "failureType") == Lines{"subtestsFailed"})
-      continue;
+    const bool is_numbered =
+        number_end > 0 && name[0] != '0' && (number_end == name.size() || name[number_end] == ' ');
+    if (!is_numbered || tap_field(output, at, "failureType") == Lines{"subtestsFailed"}) continue;
     // The number changes with each new test, so it names only a test without words.
     if (const std::size_t words = name.find_first_not_of(" -", number_end); words != name.npos)
       name.remove_prefix(words);

@@ -31,10 +31,11 @@ std::optional<std::size_t> last_failed_verdict(const Output& output, const Forma
   return {};
 }
 
+// CTest may repeat a test of any framework, and shows only the attempts that fail.
 bool passes_after(std::size_t line, const Output& output, const Format& format) {
   std::string rest;
   for (std::size_t at = line; at < output.size(); ++at) (rest += output[at]) += '\n';
-  return LinePattern("(?m)" + std::string(format.pass)).is_in(rest);
+  return LinePattern("(?m)^100% tests passed, |" + std::string(format.pass)).is_in(rest);
 }
 
 }  // namespace
